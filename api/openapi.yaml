@@ -293,7 +293,7 @@ paths:
 
         | event | data | when |
         |---|---|---|
-        | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances or the warnings change, at most 4 per second; equal counts can be repeated |
+        | `counts` | `Counts`, with the position and the topic ID in `id:` | first, and whenever the position advances or the warnings change, on average at most 4 per second; equal counts can be repeated |
         | `desk` | `StreamDesk` | directly after the first event, and within a second after a threshold or claim changes or expires: reload what you display |
         | `as_of` | `StreamAsOf` | when `stale` changes, and after 5 s without another event: the position is unchanged, and this is the current staleness |
         | `unavailable` | `StreamUnavailable` | instead of `counts` while they are older than `--max-staleness`, not counted by that dimension in all partitions, not available from `closed_since`, older than `Last-Event-ID`, or while the replica is too busy to compute or send them (`overloaded`); immediately, then at least every 5 s |

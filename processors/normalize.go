@@ -105,9 +105,7 @@ type SourceMetrics struct{ metrics *republish.Metrics }
 // NewSourceMetrics registers the metrics with reg, which may be nil. Dead letters are added to
 // those of the first stage in counted, because both are in the same topic.
 func NewSourceMetrics(reg prometheus.Registerer, sources []string, counted *Metrics) *SourceMetrics {
-	return &SourceMetrics{republish.NewMetrics(reg, sources, republish.Shared{
-		DeadLetters: counted.deadLetters, AddRepairs: counted.repairs.add, DelayBuckets: delayBuckets(),
-	})}
+	return &SourceMetrics{republish.NewMetrics(reg, sources, delayBuckets(), counted.deadLetters, counted.repairs.add)}
 }
 
 // Checkpoints are the greatest checkpoints of each source in a partition of the input.

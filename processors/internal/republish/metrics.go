@@ -15,24 +15,19 @@ import (
 // Metrics counts what was republished in this process, by source. Each
 // owner counts its own partitions: sum over replicas.
 type Metrics struct {
-	shared  Shared
 	records *prometheus.CounterVec
 	lost    *prometheus.CounterVec
 	delay   *prometheus.HistogramVec
-}
 
-// Shared is what the metrics of sources have in common with those of latest-delivery.
-type Shared struct {
-	DeadLetters  map[codecs.Reason]prometheus.Counter // both write them to the same topic
-	AddRepairs   func(records.RepairCounts)
-	DelayBuckets []float64
+	deadLetters map[codecs.Reason]prometheus.Counter // those of latest-delivery, as the repairs
+	addRepairs  func(records.RepairCounts)
 }
 
 // NewMetrics registers the metrics with reg, which may be nil.
-func NewMetrics(reg prometheus.Registerer, sources []string, shared Shared) *Metrics {
+func NewMetrics(reg prometheus.Registerer, sources []string, delayBuckets []float64, deadLetters map[codecs.Reason]prometheus.Counter, addRepairs func(records.RepairCounts)) *Metrics {
 	f := promauto.With(reg)
 	m := &Metrics{
-		shared: shared,
+		deadLetters: deadLetters, addRepairs: addRepairs,
 		records: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "deliverystat_source_events_total",
 			Help: "Records read from a source, by result. Counted at commit; sum over replicas.",
@@ -44,7 +39,7 @@ func NewMetrics(reg prometheus.Registerer, sources []string, shared Shared) *Met
 		delay: f.NewHistogramVec(prometheus.HistogramOpts{
 			Name:                            "deliverystat_source_delay_seconds",
 			Help:                            "Time from the event time of a republished event to its commit, by source.",
-			Buckets:                         shared.DelayBuckets,
+			Buckets:                         delayBuckets,
 			NativeHistogramBucketFactor:     1.1,
 			NativeHistogramMaxBucketNumber:  100,
 			NativeHistogramMinResetDuration: time.Hour,
@@ -66,9 +61,9 @@ func (m *Metrics) add(source string, ep *epoch, now time.Time) {
 	m.records.WithLabelValues(source, counting.Ignored.String()).Add(float64(ep.ignored))
 	m.records.WithLabelValues(source, counting.Refused.String()).Add(float64(len(ep.deadLetters)))
 	for i := range ep.deadLetters {
-		m.shared.DeadLetters[ep.deadLetters[i].Verdict.Reason].Inc()
+		m.deadLetters[ep.deadLetters[i].Verdict.Reason].Inc()
 	}
-	m.shared.AddRepairs(ep.repairs)
+	m.addRepairs(ep.repairs)
 	m.lost.WithLabelValues(source).Add(float64(ep.lost))
 	delay := m.delay.WithLabelValues(source)
 	for i := range ep.events {
