@@ -167,7 +167,7 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Full:         full,
 		Position:     d.position,
 		Clock:        d.stream.Clock,
-		Horizon:      d.settings.WindowWatermarkOf(d.stream.Horizon, d.table.Last()),
+		Horizon:      d.settings.WindowWatermark(d.stream.Horizon, d.table.Last()),
 		SettingsHash: d.settings.Hash(),
 		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),

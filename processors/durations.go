@@ -7,7 +7,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
 )
 
 // durationBuckets returns buckets in seconds: close together up to two hours, for food, and wider
@@ -67,7 +66,7 @@ func (s *epochStats) addDurations(l *codecs.Lifecycle, old, row *codecs.Row) {
 	if from == to || l.Terminal(from) || row.Correction() != nil { // a correction's time need not be that of the change
 		return
 	}
-	s.durations = append(s.durations, duration{from, time.Duration(max(0, end-counting.Since(old)))})
+	s.durations = append(s.durations, duration{from, time.Duration(max(0, end-old.StatusSince()))})
 	if l.Terminal(to) && to != s.abandon {
 		s.durations = append(s.durations, duration{to, time.Duration(end - row.OpenedAt())})
 	}

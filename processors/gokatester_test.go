@@ -109,7 +109,7 @@ func startLatestDelivery(t *testing.T) *stockLatestDelivery {
 		func(value any) ([]byte, error) {
 			return codecs.AppendEnding(nil, 0, l.settings.NewEndingCodec().Append(nil, value.(*delivery).row)), nil
 		},
-		func(data []byte) (any, error) { return l.settings.Ending(data, &codecs.Progress{}) },
+		func(data []byte) (any, error) { return l.settings.NewEndingCodec().Decode(data, 0, 0) },
 	}
 	p.start(t, l.graph(&p.topics, events, summaries, deliveryCodec(l), l.endingsEdges(endings)...))
 	p.emitted, p.ended = p.tester.NewQueueTracker(p.topics.Summaries), p.tester.NewQueueTracker(p.topics.Endings)

@@ -143,7 +143,7 @@ func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *deliver
 		return old != nil && old.Closed && !old.Removed
 	}
 	was := l.settings.RowState(known, l.stream)
-	return was.Closed && !was.Removed && max(was.ClosedAt, counting.Since(known)) >= next.row.OpenedAt() || l.settings.Joins(known, next.row)
+	return was.Closed && !was.Removed && max(was.ClosedAt, known.StatusSince()) >= next.row.OpenedAt() || l.settings.Joins(known, next.row)
 }
 
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {

@@ -1,6 +1,8 @@
 package processors
 
 import (
+	"bytes"
+
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 )
@@ -83,9 +85,13 @@ func StreamTimeOf(p *codecs.Progress) StreamTime { return StreamTime(counting.St
 // CanForget reports whether closed rows may be evicted yet.
 func (s *Settings) CanForget(at StreamTime) bool { return s.rules().CanForget(counting.StreamTime(at)) }
 
-// WindowWatermark returns the order time up to which a partition may lack closed deliveries.
+// WindowWatermark returns the order time up to which a partition may lack closed deliveries, as its tallies report it.
 func (s *Settings) WindowWatermark(checkpointRow *codecs.Progress) int64 {
-	return s.rules().WindowWatermark(checkpointRow)
+	entries, _ := checkpointRow.NumberedSettings() // an older release has written none
+	if len(entries) == 0 {
+		return checkpointRow.Horizon
+	}
+	return s.rules().WindowWatermark(checkpointRow.Horizon, &entries[len(entries)-1])
 }
 
 // RowState is the state of a delivery at a given stream time. See [counting.RowState] for its fields.
@@ -107,8 +113,9 @@ func (s *Settings) AbandonsAt(active int64) int64 { return s.rules().AbandonsAt(
 // ClosedAt returns when a row with a terminal status closed.
 func (s *Settings) ClosedAt(row *codecs.Row) int64 { return s.rules().ClosedAt(row) }
 
-// Since returns when the current status began.
-func Since(row *codecs.Row) int64 { return counting.Since(row) }
+// Since returns when the current status began: its earliest event time
+// after which no other status occurred. It is never after the latest event's event time.
+func Since(row *codecs.Row) int64 { return row.StatusSince() }
 
 // ActiveAt returns the time from which --abandon-after runs.
 func ActiveAt(row *codecs.Row) int64 { return counting.ActiveAt(row) }
@@ -126,9 +133,10 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 	return s.rules().Delivery(id, row, checkpointRow)
 }
 
-// Ending decodes a value of the endings topic as a row. It returns nil if the ending is no longer valid.
+// Ending decodes a value of the endings topic as a row, at the checkpoint row of its partition. It returns
+// nil if the ending has expired, or belongs to an earlier table.
 func (s *Settings) Ending(value []byte, checkpointRow *codecs.Progress) (*codecs.Row, error) {
-	return s.rules().Ending(value, checkpointRow)
+	return s.rules().NewEndingCodec().Decode(bytes.Clone(value), checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
 }
 
 // Recall returns what a row and an ending of one ID say together. Either may be nil.

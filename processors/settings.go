@@ -2,6 +2,7 @@ package processors
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"deliverystat/codecs"
@@ -114,8 +115,36 @@ func (s *Settings) At(checkpointRow *codecs.Progress) *Settings {
 // HasEndings reports whether a table with these settings remembers the endings of evicted deliveries.
 func (s *Settings) HasEndings() bool { return s.rules().HasEndings() }
 
-// Validate returns all problems of s as one error. With allowUnsafe, the lateness may be so short that valid events are late.
-func (s *Settings) Validate(allowUnsafe bool) error { return s.rules().Validate(allowUnsafe) }
+// Validate returns all problems of s as one error. With allowUnsafe the lateness may be so short
+// that valid events can be late. That is for tests and demonstrations.
+func (s *Settings) Validate(allowUnsafe bool) error {
+	var errs []error
+	check := func(wrong bool, format string, args ...any) {
+		if wrong {
+			errs = append(errs, fmt.Errorf(format, args...))
+		}
+	}
+	check(s.Lifecycle == nil, "lifecycle: missing")
+	check(s.OrderBy != ByEventTime && s.OrderBy != BySequence, "order-by: %q is neither %q nor %q", s.OrderBy, ByEventTime, BySequence)
+	check(s.Lateness <= 0, "allowed-lateness: %s is not positive", s.Lateness)
+	check(s.AbandonAfter < 0, "abandon-after: %s is negative", s.AbandonAfter)
+	check(s.RememberEndings < 0, "remember-endings: %s is negative", s.RememberEndings)
+	check(s.MaxFuture < 0, "max-future: %s is negative", s.MaxFuture)
+	check(s.TerminalSkew < 0, "terminal-skew: %s is negative", s.TerminalSkew)
+	if !allowUnsafe {
+		check(s.Lateness > 0 && s.Lateness <= s.TerminalSkew,
+			"allowed-lateness: %s does not exceed terminal-skew %s (set allow-unsafe to override)", s.Lateness, s.TerminalSkew)
+		check(s.Lateness > 0 && s.Lateness <= s.MaxFuture+counting.FutureMargin,
+			"allowed-lateness: %s does not exceed max-future %s + %s (set allow-unsafe to override)", s.Lateness, s.MaxFuture, counting.FutureMargin)
+	}
+	seen := map[codecs.Attribute]bool{}
+	for _, d := range s.Dimensions {
+		check(d >= codecs.NumAttributes, "dimensions: no attribute number %d", d)
+		check(seen[d], "dimensions: %s is listed twice", d)
+		seen[d] = true
+	}
+	return errors.Join(errs...)
+}
 
 // ParseDimensions returns the attributes with the given names. Its error contains all unknown names.
 func ParseDimensions(names []string) ([]codecs.Attribute, error) {

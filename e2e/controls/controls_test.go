@@ -81,7 +81,7 @@ var controls = []control{
 	},
 	{
 		"a repeated terminal status closes a delivery again",
-		[]edit{{rules + "expiry.go", "since := Since(row)", "since := row.Winner.OccurredAt"}},
+		[]edit{{rules + "expiry.go", "since := row.StatusSince()", "since := row.Winner.OccurredAt"}},
 		unbounded, "counts differ from the unbounded model",
 	},
 	{

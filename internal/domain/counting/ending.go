@@ -54,19 +54,13 @@ func (s *Settings) CanBegin(e *codecs.Event) bool {
 	return !s.Lifecycle.Terminal(e.Status) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
 }
 
-// Ending decodes a value of the endings topic as a row, at the checkpoint row of its partition. It returns
-// nil if the ending has expired, or belongs to an earlier table.
-func (s *Settings) Ending(value []byte, checkpointRow *codecs.Progress) (*codecs.Row, error) {
-	return s.NewEndingCodec().Decode(bytes.Clone(value), checkpointRow.Endings.Generation, checkpointRow.Endings.Reach)
-}
-
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
 type EndingCodec struct{ history }
 
 // NewEndingCodec returns a codec for the endings of a table with these settings.
 func (s *Settings) NewEndingCodec() *EndingCodec { return &EndingCodec{history{settings: s}} }
 
-// Decode is [Settings.Ending] for a value that does not change.
+// Decode returns an ending as a row, or nil if it has expired or belongs to an earlier table. The row points into value.
 func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*codecs.Row, error) {
 	if valid, err := h.Load(value, generation, reach); !valid {
 		return nil, err

@@ -135,7 +135,7 @@ func (s *Settings) ClosedAt(row *codecs.Row) int64 {
 // closedAt is when the terminal status began, so repeating it does not close the delivery again, unless a
 // correction within that stay states another time.
 func (s *Settings) closedAt(row *codecs.Row) int64 {
-	since := Since(row)
+	since := row.StatusSince()
 	if row.Corrections != "" {
 		if at, stated := s.Lifecycle.StatedClosing(row, since); stated {
 			return at

@@ -14,7 +14,7 @@ func (s *Settings) legacyRowState(row *codecs.Row, at StreamTime) RowState {
 // legacyView changes d to what readers see of a row of versions 1 to 3. Its terminal status can begin before its closing.
 func legacyView(d *codecs.Delivery, row *codecs.Row) {
 	if d.Partial = legacyPartial(row); d.Status == row.Winner.Status {
-		d.Since = Since(row)
+		d.Since = row.StatusSince()
 	}
 }
 

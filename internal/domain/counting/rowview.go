@@ -16,7 +16,7 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		Status:     st.Status,
 		RawStatus:  row.RawStatus,
 		OccurredAt: row.Winner.OccurredAt,
-		Since:      Since(row),
+		Since:      row.StatusSince(),
 		Timeline:   row.Timeline,
 		Closed:     st.Closed,
 		ClosedAt:   st.ClosedAt,

@@ -160,17 +160,8 @@ func (s *Settings) ReadRow(buffer *codecs.RowBuffer, value []byte) (*codecs.Row,
 	return row, err //nolint:wrapcheck // callers name the row
 }
 
-// WindowWatermark returns the order time up to which a partition may lack closed deliveries, as its tallies report it.
-func (s *Settings) WindowWatermark(checkpointRow *codecs.Progress) int64 {
-	entries, _ := checkpointRow.NumberedSettings() // an older release has written none
-	if len(entries) == 0 {
-		return checkpointRow.Horizon
-	}
-	return s.WindowWatermarkOf(checkpointRow.Horizon, &entries[len(entries)-1])
-}
-
-// WindowWatermarkOf is [Settings.WindowWatermark] for the parts of a checkpoint row that it depends on.
-func (s *Settings) WindowWatermarkOf(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
+// WindowWatermark returns the order time up to which a partition may lack closed deliveries.
+func (s *Settings) WindowWatermark(evictionWatermark int64, current *codecs.NumberedSettings) int64 {
 	if current.ClosedFrom == 0 {
 		return evictionWatermark
 	}

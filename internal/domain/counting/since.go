@@ -15,10 +15,6 @@ import (
 // an event of another status arrives after more than this many later repeats.
 const maxRepeats = 16
 
-// Since returns when the current status began: its earliest event time
-// after which no other status occurred. It is never after the latest event's event time.
-func Since(row *codecs.Row) int64 { return row.StatusSince() }
-
 // addRepeats sets the repeats of next, whose timeline is that of row with e merged in.
 func addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) {
 	next.Repeats, next.ThinnedUntil = row.Repeats, row.ThinnedUntil

@@ -144,7 +144,7 @@ func (s *Settings) keepAbandoned(row, merged *codecs.Row) {
 func (s *Settings) hold(row, merged *codecs.Row, e *codecs.Event, at StreamTime) {
 	if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock {
 		merged.Changed = at.Clock
-		if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && Since(row) == Since(merged) {
+		if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && row.StatusSince() == merged.StatusSince() {
 			merged.Changed = row.Changed // no summary would differ
 		}
 	}
