@@ -49,7 +49,8 @@ func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime
 		!slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime })
 }
 
-// CanBegin reports whether e starts a new delivery after any ending, if it is stamped late enough.
+// CanBegin reports whether e starts a new delivery after any ending, if it is stamped late enough. It saves lookups
+// that [ReuseRule.StartsDelivery] would make useless, so it must follow a change of that rule.
 func (s *Settings) CanBegin(e *codecs.Event) bool {
 	return !s.Lifecycle.Terminal(e.Status) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
 }

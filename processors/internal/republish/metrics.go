@@ -7,7 +7,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"deliverystat/codecs"
-
 	"deliverystat/internal/domain/counting"
 	"deliverystat/processors/internal/records"
 )
