@@ -11,8 +11,10 @@ import (
 // The expiries are those of docs/reference/warnings.md.
 func TestAnIncidentExpiresAsItsCauseSays(t *testing.T) {
 	all := incidents{
-		{Cause: codecs.CauseRetention, At: 100}, {Cause: "of_a_later_release", At: 100},
-		{Cause: codecs.CauseEndingsMissing, At: 100}, {Cause: codecs.CauseSourceRemoved, At: 100},
+		{Cause: codecs.CauseRetention, At: 100},
+		{Cause: "of_a_later_release", At: 100},
+		{Cause: codecs.CauseEndingsMissing, At: 100},
+		{Cause: codecs.CauseSourceRemoved, At: 100},
 	}
 	for _, step := range []struct {
 		before int64
