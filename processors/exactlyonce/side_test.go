@@ -2,6 +2,7 @@ package exactlyonce
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -68,15 +69,18 @@ func sideTableIsFenced(t *testing.T, brokers []string) {
 
 func sideLogStartIsReported(t *testing.T, brokers []string) {
 	w := newWorld(t, brokers)
-	w.recreateSide(t, partitions, "delete") // Kafka deletes no records of a topic that is only compacted
+	w.alter(t, w.Side, "cleanup.policy", "delete") // Kafka deletes no records of a topic that is only compacted
 	for range 3 {
 		require.NoError(t, w.client.ProduceSync(t.Context(), &kgo.Record{Topic: w.Side, Partition: 1, Key: []byte("k")}).FirstErr())
 	}
 	var before kadm.Offsets
 	before.AddOffset(w.Side, 1, 2, -1)
-	deleted, err := kadm.NewClient(w.client).DeleteRecords(t.Context(), before)
-	require.NoError(t, err)
-	require.NoError(t, deleted.Error())
+	var refused error // until the log has the new policy, which is after the broker describes it
+	wait(t, 60*time.Second, func() bool {
+		deleted, err := kadm.NewClient(w.client).DeleteRecords(t.Context(), before)
+		refused = errors.Join(err, deleted.Error())
+		return refused == nil
+	}, func() string { return refused.Error() })
 	w.alter(t, w.Side, "cleanup.policy", "compact")
 	var mu sync.Mutex
 	var starts [partitions]int64

@@ -5,6 +5,7 @@ import (
 	"io"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -165,4 +166,9 @@ func (w *world) alter(t *testing.T, topic, name, value string) {
 	for _, a := range responses {
 		require.NoError(t, a.Err)
 	}
+	// The controller responds before the brokers have the setting.
+	wait(t, 60*time.Second, func() bool {
+		described, err := kadm.NewClient(w.client).DescribeTopicConfigs(t.Context(), topic)
+		return err == nil && slices.ContainsFunc(described[0].Configs, func(c kadm.Config) bool { return c.Key == name && c.MaybeValue() == value })
+	}, func() string { return "no broker knows the new " + name })
 }
