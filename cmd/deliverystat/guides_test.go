@@ -74,8 +74,7 @@ func TestGuideFixAMappingWithTheNamesOfTheExport(t *testing.T) {
 	reconcile, err := guide.Examples(a.page, "reconcile")
 	require.NoError(t, err)
 	command := guide.Session(reconcile[0])[0].Command
-	require.Contains(t, a.do(command), "not proved by this export: counts by region")
-	a.do(command + " --file-profile=built-in")
+	a.do(command)
 	a.requireCountsOfTheTable()
 }
 

@@ -190,3 +190,25 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 	require.Zero(t, older.Rows[0].Event().PromisedBy)
 	require.Contains(t, older.Notes[2], "need semantics version 4")
 }
+
+func TestANativeAttributeColumnIsReadUnlessTheFileHasTheProfilesField(t *testing.T) {
+	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: updated_at, region: destination}"))
+	require.NoError(t, err)
+	const row = "D,CREATED,2025-11-30T10:05:00Z,"
+	for columns, want := range map[string][]string{
+		"region,store_id\n" + row + "seoul,S-1\n" + row + ",\n":                                                   {"seoul S-1", " "},
+		"region,store_id,destination\n" + row + "depot,S-1,\n" + row + "depot,S-2,busan\n" + row + "depot,S-3,\n": {" S-1", "busan S-2", " S-3"},
+	} {
+		from := samples.NewReader(strings.NewReader("delivery_id,status,updated_at," + columns))
+
+		file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
+
+		require.NoError(t, err)
+		var got []string
+		for _, row := range file.Rows {
+			e := row.Event()
+			got = append(got, e.Attributes[codecs.Region]+" "+e.Attributes[codecs.StoreID])
+		}
+		require.Equal(t, want, got, columns)
+	}
+}

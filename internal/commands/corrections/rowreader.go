@@ -33,6 +33,11 @@ type rowReader struct {
 	dropped  Problems // promised_by or starts_at that is invalid
 	unused   int      // rows with a schedule that the table cannot keep
 
+	// Sets of attributes, as bits. An empty cell is like an absent one, so only the end of the file shows
+	// whether it has a field of the profile.
+	mapped    uint8   // those that the profile has found in any row
+	completed []uint8 // by row, those that are from a native column instead
+
 	// texts is shared by many rows: the garbage collector would otherwise mark millions of strings.
 	texts strings.Builder
 	// full holds the rows before Rows. One growing slice would be copied five times over.
@@ -70,6 +75,7 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 // finish returns the file.
 func (f *rowReader) finish(notes []string) *File {
 	f.Rows, f.Notes = slices.Concat(append(f.full, f.Rows)...), notes
+	f.preferMapped()
 	if zone := f.format.Profile.Zone(); f.zoneless && f.format.Zone == "" && zone != "" {
 		f.Notes = append(f.Notes, "times without a zone were read in "+zone+", the zone of the profile; --zone names another")
 	}
@@ -115,22 +121,66 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 			updated = aliased || !f.columns.has(columnOccurredAt)
 		}
 		if f.validate(r, d) {
-			f.readSchedule(d, native, r.Place.Line())
-			f.keep(&d.Event, r.Place.Line(), updated)
+			var completed uint8
+			if !native {
+				completed = f.complete(d)
+			}
+			f.checkSchedule(d, r.Place.Line())
+			f.keep(&d.Event, r.Place.Line(), updated, completed)
 		}
 	})
 }
 
-// readSchedule completes the schedule of an event from the native columns, which a profile's paths may
-// not name, and notes a time that is ignored.
-func (f *rowReader) readSchedule(d *codecs.Decoded, native bool, line int64) {
+// complete adds the attributes and times that the profile has not found in a row from the native
+// columns, which its paths may not name. It returns the set of those attributes.
+func (f *rowReader) complete(d *codecs.Decoded) (completed uint8) {
 	e, c := &d.Event, &f.columns
-	if !native && f.format.Profile.Maps() && (e.PromisedBy == 0 && c.has(columnPromisedBy) || e.StartsAt == 0 && c.has(columnStartsAt)) {
-		var other codecs.Decoded
-		f.native.Decode(&codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q,"promised_by":%s,"starts_at":%s}`,
-			Instant(e.OccurredAt), cmp.Or(c.values[columnPromisedBy].Raw, "null"), cmp.Or(c.values[columnStartsAt].Raw, "null"))}, &other)
-		e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
+	var fields []byte
+	add := func(i column, missing bool) {
+		if missing && c.has(i) {
+			fields = fmt.Appendf(fields, `,%q:%s`, c.names[i], c.values[i].Raw)
+		}
 	}
+	add(columnPromisedBy, e.PromisedBy == 0)
+	add(columnStartsAt, e.StartsAt == 0)
+	for a, value := range e.Attributes {
+		if add(columnAttributes+column(a), value == ""); value != "" {
+			f.mapped |= 1 << a
+		}
+	}
+	if fields == nil || !f.format.Profile.Maps() {
+		return 0
+	}
+	var other codecs.Decoded
+	f.native.Decode(&codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q%s}`, Instant(e.OccurredAt), fields)}, &other)
+	e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
+	for a, value := range other.Event.Attributes {
+		if value != "" {
+			e.Attributes[a], completed = value, completed|1<<a
+		}
+	}
+	return completed
+}
+
+// preferMapped removes the values of a native column if the file also has the profile's field for
+// that attribute: the column then means something else.
+func (f *rowReader) preferMapped() {
+	for i, completed := range f.completed {
+		if wrong := completed & f.mapped; wrong != 0 {
+			e := f.Rows[i].Event()
+			for a := range e.Attributes {
+				if wrong&(1<<a) != 0 {
+					e.Attributes[a] = ""
+				}
+			}
+			f.Rows[i].text = NewRow(new(strings.Builder), &e, 0).text
+		}
+	}
+}
+
+// checkSchedule notes a promised or start time that is ignored.
+func (f *rowReader) checkSchedule(d *codecs.Decoded, line int64) {
+	e := &d.Event
 	switch {
 	case counting.Legacy(f.settings.Rules) && (e.PromisedBy != 0 || e.StartsAt != 0):
 		e.PromisedBy, e.StartsAt = 0, 0
@@ -218,7 +268,7 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 }
 
 // keep adds the row of e, with the columns that events do not have.
-func (f *rowReader) keep(e *codecs.Event, line int64, updated bool) {
+func (f *rowReader) keep(e *codecs.Event, line int64, updated bool, completed uint8) {
 	const blockRows, blockBytes, maxRowBytes = 1 << 14, 256 << 10, 2 << 10
 	removed, valid := f.flag(f.columns.values[columnRemoved])
 	if !valid {
@@ -244,7 +294,7 @@ func (f *rowReader) keep(e *codecs.Event, line int64, updated bool) {
 		}
 		row.OccurredAt = max(row.OccurredAt, row.ClosedAt)
 	}
-	f.Rows = append(f.Rows, row)
+	f.Rows, f.completed = append(f.Rows, row), append(f.completed, completed)
 	if !row.Removed && looksDamaged(row.text) {
 		for _, text := range append(e.Attributes[:], e.DeliveryID, e.RawStatus) {
 			if looksDamaged(text) && f.damaged[text] == 0 {
