@@ -48,6 +48,7 @@ func TestTopicsCreateSurvivesARequestThatTimesOut(t *testing.T) {
 
 			require.True(t, missed.Load())
 			require.Equal(t, 0, got.code, got.stderr)
+			require.Contains(t, got.stderr, "request timed out; retrying")
 			require.Contains(t, got.stdout, "created delivery-events\n")
 			checked := invoke(t, "topics", "check", broker, "--replication-factor=1", "--allow-unsafe")
 			require.Equal(t, 0, checked.code, checked.stdout+checked.stderr)

@@ -64,7 +64,7 @@ func (p *process) connect(ctx context.Context, name string, flags *config.Kafka,
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	cluster, err := brokers.Connect(ctx, client)
+	cluster, err := brokers.Connect(ctx, client, p.logger)
 	if err != nil {
 		return nil, err
 	}

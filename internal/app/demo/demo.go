@@ -57,7 +57,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer broker.Close()
 	client := kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: instance, Hasher: o.Hasher()}
-	if err := createTopics(ctx, client, &o.Serve); err != nil {
+	if err := createTopics(ctx, client, &o.Serve, o.Logger); err != nil {
 		return err
 	}
 	var market *market
@@ -145,8 +145,8 @@ func (o *Options) printDelivery(ctx context.Context, s *service.Service, id stri
 	return nil
 }
 
-func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.Serve) error {
-	cluster, err := brokers.Connect(ctx, client)
+func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.Serve, logger *slog.Logger) error {
+	cluster, err := brokers.Connect(ctx, client, logger)
 	if err != nil {
 		return err
 	}
@@ -175,8 +175,8 @@ func await(ctx context.Context, condition func() bool) error {
 }
 
 // readAll returns all committed records of a topic, partition by partition.
-func readAll(ctx context.Context, client kafka.ClientConfig, topic string) ([]*kafka.Record, error) {
-	cluster, err := brokers.Connect(ctx, client)
+func readAll(ctx context.Context, client kafka.ClientConfig, topic string, logger *slog.Logger) ([]*kafka.Record, error) {
+	cluster, err := brokers.Connect(ctx, client, logger)
 	if err != nil {
 		return nil, err
 	}

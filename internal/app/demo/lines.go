@@ -43,7 +43,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	if err := await(ctx, read); err != nil {
 		return err
 	}
-	deadLetters, err := readAll(ctx, client, o.Topics().DeadLetters)
+	deadLetters, err := readAll(ctx, client, o.Topics().DeadLetters, o.Logger)
 	if err != nil {
 		return err
 	}

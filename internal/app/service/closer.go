@@ -20,7 +20,7 @@ type closer struct {
 }
 
 func (s *Service) closer() *closer {
-	return &closer{corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings}, s.views.Deliveries}
+	return &closer{corrections.Closer{Config: s.o.Client, Topic: s.topics.Events, Settings: s.settings, Logger: s.o.Logger}, s.views.Deliveries}
 }
 
 // Close implements api.Closer.

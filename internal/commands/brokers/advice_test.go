@@ -3,6 +3,7 @@ package brokers_test
 import (
 	"crypto/tls"
 	"crypto/x509"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -55,7 +56,7 @@ func TestAFailedConnectionNamesTheFlag(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, err := brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: []string{test.broker}, ClientID: "test", Tune: test.tune})
+			_, err := brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: []string{test.broker}, ClientID: "test", Tune: test.tune}, slog.New(slog.DiscardHandler))
 
 			require.ErrorContains(t, err, test.names)
 		})
@@ -76,7 +77,7 @@ func TestAFailedConnectionNamesTheProperty(t *testing.T) {
 
 	_, err = brokers.Connect(t.Context(), kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test", PropertiesFile: "client.properties", Tune: func(c *sarama.Config) {
 		c.Net.SASL.Enable, c.Net.SASL.User, c.Net.SASL.Password, c.Net.SASL.Mechanism = true, "me", "right", sarama.SASLTypePlaintext
-	}})
+	}}, slog.New(slog.DiscardHandler))
 
 	require.ErrorContains(t, err, "the broker may not offer PLAIN at this address")
 	require.ErrorContains(t, err, "in client.properties, which these flags override, check sasl.mechanism")

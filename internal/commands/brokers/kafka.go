@@ -60,8 +60,8 @@ func (c *Cluster) Require(names ...string) error {
 
 // Connect connects, or returns an error with exit code exit.Unreachable that
 // names the addresses.
-func Connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
-	c, err := connect(ctx, cfg)
+func Connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
+	c, err := connect(ctx, cfg, logger)
 	if err != nil {
 		return nil, exit.With(exit.Unreachable, fmt.Errorf("connecting to Kafka at %s: %w", strings.Join(cfg.Brokers, ","), err))
 	}
@@ -69,7 +69,7 @@ func Connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	return c, nil
 }
 
-func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
+func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
 	s := cfg.Sarama()
 	s.Net.ReadTimeout = responseTimeout
 	s.Net.Proxy.Enable = true // the only way to dial with a context
@@ -81,7 +81,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 	s.Metadata.Retry.Backoff = 100 * time.Millisecond
 	client, err := sarama.NewClient(cfg.Brokers, s)
 	if err != nil && cfg.Adapt != nil && cfg.Adapt(err) {
-		return connect(ctx, cfg)
+		return connect(ctx, cfg, logger)
 	}
 	if err != nil {
 		return nil, advised(err, s, cfg.PropertiesFile)
@@ -91,7 +91,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig) (*Cluster, error) {
 		_ = client.Close() // err is the one to report
 		return nil, err
 	}
-	return &Cluster{Client: client, Admin: retryingAdmin{admin, client}}, nil
+	return &Cluster{Client: client, Admin: retryingAdmin{admin, client, logger}}, nil
 }
 
 // Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends
@@ -102,7 +102,7 @@ func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*C
 	defer ticker.Stop()
 	var logged time.Time
 	for {
-		c, err := connect(ctx, cfg)
+		c, err := connect(ctx, cfg, logger)
 		if err == nil {
 			if !logged.IsZero() {
 				logger.Info("connected to Kafka")

@@ -3,6 +3,7 @@ package corrections
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -32,6 +33,7 @@ type Closer struct {
 	Config   kafka.ClientConfig
 	Topic    string
 	Settings *processors.Settings
+	Logger   *slog.Logger
 }
 
 // Close publishes the event that closes a delivery whose row is in the given partition, which has
@@ -39,7 +41,7 @@ type Closer struct {
 func (c *Closer) Close(ctx context.Context, id string, partition int32, at processors.StreamTime, latest *codecs.OrderKey,
 	status codecs.Status, mark *codecs.Correction,
 ) (codecs.Position, error) {
-	cluster, err := brokers.Connect(ctx, c.Config)
+	cluster, err := brokers.Connect(ctx, c.Config, c.Logger)
 	if err != nil {
 		return codecs.Position{}, err
 	}
