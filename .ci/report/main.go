@@ -4,6 +4,7 @@
 //	report skipped FILE                    prints the tests that were skipped and passed nowhere else
 //
 // The latter fails unless each skip that says "CI has" goes on to name tests, all of which have passed.
+// "TestA and TestB in api" also names their directory, which is required if several packages have such a test.
 package main
 
 import (
@@ -96,7 +97,31 @@ func skipReason(output []string) string {
 	return ""
 }
 
-var testName = regexp.MustCompile(`\bTest[A-Z][\w/-]*`)
+var (
+	testName  = regexp.MustCompile(`\bTest[A-Z][\w/-]*`)
+	testNames = regexp.MustCompile(`(` + testName.String() + `(?: and ` + testName.String() + `)*)(?: in ([\w/]+))?`)
+)
+
+// holds reports whether claim names tests, and each name stands for one test, which has passed.
+// passed is by package and name. The test that makes the claim is not its own substitute.
+func holds(claim, claimant string, passed map[string]bool) bool {
+	lists := testNames.FindAllStringSubmatch(claim, -1)
+	for _, list := range lists {
+		for _, want := range testName.FindAllString(list[1], -1) {
+			var found []bool
+			for name, ok := range passed {
+				pkg, test, _ := strings.Cut(name, " ")
+				if name != claimant && test == want && (list[2] == "" || strings.HasPrefix(pkg+"/", list[2]+"/")) {
+					found = append(found, ok)
+				}
+			}
+			if len(found) != 1 || !found[0] {
+				return false
+			}
+		}
+	}
+	return lists != nil
+}
 
 func skipped(out io.Writer, path string) error {
 	text, err := os.ReadFile(path)
@@ -110,20 +135,19 @@ func skipped(out io.Writer, path string) error {
 			continue
 		}
 		name := strings.TrimPrefix(fields[2], "deliverystat/") + " " + fields[3]
+		passed[name] = passed[name] || fields[0] == "pass"
 		if fields[0] == "skip" {
 			reasons[name] = fields[4]
 		} else {
-			ran[name], passed[fields[3]] = true, passed[fields[3]] || fields[0] == "pass"
+			ran[name] = true
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(reasons)) {
 		if !ran[name] {
 			fmt.Fprintf(out, "%s: %s\n", name, reasons[name])
 		}
-		_, claim, found := strings.Cut(reasons[name], "CI has ")
-		substitutes := testName.FindAllString(claim, -1)
-		if found && (len(substitutes) == 0 || slices.ContainsFunc(substitutes, func(test string) bool { return !passed[test] })) {
-			err = errors.Join(err, fmt.Errorf("%s is skipped for %q, which must name tests that have passed", name, claim))
+		if _, claim, found := strings.Cut(reasons[name], "CI has "); found && !holds(claim, name, passed) {
+			err = errors.Join(err, fmt.Errorf("%s is skipped for %q, which must name tests that have passed, with their package if the name is ambiguous", name, claim))
 		}
 	}
 	return err

@@ -20,6 +20,12 @@ func TestASkipMustNameTestsThatHavePassed(t *testing.T) {
 		"make e2e runs it; CI has TestSkipped":    false,
 		"CI has TestFails":                        false,
 		"CI has TestPasses/another_case":          false,
+		"CI has TestPasses in api":                true,
+		"CI has TestPasses in views":              false,
+		"CI has TestPasses and TestTwice in cmd":  false,
+		"CI has TestTwice in cmd, with one node":  true,
+		"CI has TestTwice in api":                 false,
+		"CI has TestTwice":                        false,
 	} {
 		var events strings.Builder
 		for _, e := range []event{
@@ -29,6 +35,8 @@ func TestASkipMustNameTestsThatHavePassed(t *testing.T) {
 			{Action: "fail", Package: "deliverystat/api", Test: "TestFails"},
 			{Action: "pass", Package: "deliverystat/api", Test: "TestPasses/a_case"},
 			{Action: "pass", Package: "deliverystat/api", Test: "TestPasses"},
+			{Action: "pass", Package: "deliverystat/cmd/deliverystat", Test: "TestTwice"},
+			{Action: "fail", Package: "deliverystat/api", Test: "TestTwice"},
 		} {
 			require.NoError(t, json.NewEncoder(&events).Encode(e))
 		}
