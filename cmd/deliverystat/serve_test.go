@@ -259,7 +259,7 @@ func TestAPortInUseIsNamed(t *testing.T) {
 
 // No broker at first: serve says which one it waits for, is alive but not
 // ready, and can be stopped.
-func TestServeWaitsForABroker(t *testing.T) {
+func TestServeCanBeStoppedWithoutABroker(t *testing.T) {
 	nobody, httpAddress, admin := freeAddress(t), freeAddress(t), freeAddress(t)
 	_, stop := background(t, "serve", "--kafka-brokers="+nobody, "--state-dir="+t.TempDir(), "--log-format=text", "--instance-id=one",
 		"--http-address="+httpAddress, "--admin-address="+admin)
@@ -280,6 +280,32 @@ func TestServeWaitsForABroker(t *testing.T) {
 	require.Contains(t, metrics, `deliverystat_replica_info{instance_id="one"} 1`)
 	require.Equal(t, 0, got.code, got.stderr)
 	require.Contains(t, got.stderr, `msg="waiting for Kafka" brokers=`+nobody)
+}
+
+// The broker has its topics and an event, and closes every connection until serve waits for it.
+func TestServeWaitsForABroker(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	address := cluster.ListenAddrs()[0]
+	s := &served{http: freeAddress(t), admin: freeAddress(t), broker: "--kafka-brokers=" + address}
+	require.Equal(t, 0, invoke(t, "topics", "create", s.broker, "--partitions=1", "--replication-factor=1").code)
+	send(t, address, event("D-1", "ASSIGNED", time.Minute))
+	var up atomic.Bool
+	cluster.Control(func(kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return nil, net.ErrClosed, !up.Load()
+	})
+	_, log, stop := logged(t, "serve", s.broker, "--allow-unsafe", "--state-dir="+t.TempDir(), "--instance-id=one", "--session-timeout=6s",
+		"--http-address="+s.http, "--admin-address="+s.admin)
+	eventually(t, "serve waits", func() (string, bool) { return log.String(), strings.Contains(log.String(), "waiting for Kafka") })
+
+	up.Store(true)
+
+	awaitReady(t, s.admin)
+	s.await(t, `"ASSIGNED":1`)
+	require.Equal(t, 0, stop().code)
 }
 
 // A format that demands a wrapper is that of the sources: what is republished from
