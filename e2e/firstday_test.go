@@ -85,6 +85,24 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 	}
 }
 
+// The README's command adds the open deliveries to a deployment whose topic has none of them.
+func TestTheReconcileOfTheREADME(t *testing.T) {
+	beforeRelease(t, "TestReconcileNamesEachDifferenceAndCorrectsIt in cmd")
+	t.Parallel()
+	o := newOutbox(t, "postgres", database.PostgreSQL)
+	o.sql(t, "INSERT INTO deliveries SELECT 'OLD-' || n, 'PICKED_UP', now() - n * interval '1 hour' FROM generate_series(1, 50) n;")
+	o.createTopics()
+	r := o.serve("one")
+	waitReady(t, r)
+	command, err := guide.Examples("../README.md", "reconcile")
+	require.NoError(t, err)
+
+	result := o.shell(t, command[0], "PGHOST=127.0.0.1", fmt.Sprint("PGPORT=", o.database.Port), "PGUSER=postgres", "PGDATABASE=shop")
+
+	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
+	o.requireCounted(t, r)
+}
+
 // fillShop writes 12 days of deliveries to the table, with times in Seoul and without a zone. The topic has the events of
 // its age, less 1%, and history.csv those of two more days, without regions.
 func (o *outbox) fillShop(t *testing.T, topic string, topicAge time.Duration) {
