@@ -47,7 +47,7 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 		"a scan after the end": {
 			"", scanned,
 			map[string]int{"CREATED": 1, "DELIVERING": 1},
-			[]string{`1 delivery was reopened by a later event and counts as live ("D-1" went from DELIVERED to DELIVERING)`, "set final: [DELIVERED]", "region was trimmed in 1 events, the first in line 2"},
+			[]string{`1 delivery was reopened by a later event and counts as live ("D-1" went from DELIVERED to DELIVERING)`, "set final: [DELIVERED]", "region was trimmed in 1 event, the first in line 2"},
 		},
 		"a final status": {"final: [DELIVERED]", scanned, map[string]int{"CREATED": 1, "DELIVERED": 1}, nil},
 		"no times":       {"event: {occurred_at: $record}", "delivery_id,status\n" + givenBack.String(), map[string]int{"CREATED": 50}, nil},

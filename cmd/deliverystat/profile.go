@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/base/plural"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/domain/samples"
 )
@@ -75,5 +76,5 @@ func (c *profileCheckCommand) printErrors(w io.Writer, err error) error {
 	if _, printErr := fmt.Fprintln(w, err); printErr != nil {
 		return fmt.Errorf("printing errors: %w", printErr)
 	}
-	return fmt.Errorf("profile %s is invalid: %d errors", c.File, strings.Count(err.Error(), "\n")+1)
+	return fmt.Errorf("profile %s is invalid: %s", c.File, plural.Count(strings.Count(err.Error(), "\n")+1, "error"))
 }

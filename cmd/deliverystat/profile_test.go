@@ -95,7 +95,7 @@ func TestProfileCheckSumsUpASample(t *testing.T) {
 	require.Equal(t, 0, invoke(t, "profile", "check", "built-in", "--sample="+path).code)
 	got = invoke(t, "profile", "check", "built-in", "--sample="+path, "--fail-on-unknown")
 	require.Equal(t, 1, got.code)
-	require.Equal(t, []string{"deliverystat: 1 statuses are not in the profile"}, got.lines())
+	require.Equal(t, []string{"deliverystat: 1 status is not in the profile"}, got.lines())
 }
 
 // What is no file of events is said once, before anything is started.

@@ -73,5 +73,5 @@ func TestProfileCheckShowsTheSchedule(t *testing.T) {
 
 	require.Zero(t, check.code, check.stderr)
 	require.Contains(t, check.stdout, "D-1 CREATED at 2025-12-14T01:00:00Z, promised_by 2025-12-18T14:59:59.999Z\n")
-	require.Contains(t, check.stdout, `starts_at was dropped in 1 events, the first in line 2: starts_at "soon" is not a timestamp`)
+	require.Contains(t, check.stdout, `starts_at was dropped in 1 event, the first in line 2: starts_at "soon" is not a timestamp`)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
@@ -114,8 +115,8 @@ func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
 	}
 	rejected := c.feed.Refused()
 	total := c.events + c.ignored + rejected
-	_, _ = fmt.Fprintf(c.out, "%d records: %d events, %d ignored, %d rejected\n", total, c.events, c.ignored, rejected) // see out
-	_, _ = c.feed.WriteTo(c.out)                                                                                        // see out
+	_, _ = fmt.Fprintf(c.out, "%s: %s, %d ignored, %d rejected\n", plural.Count(total, "record"), plural.Count(c.events, "event"), c.ignored, rejected) // see out
+	_, _ = c.feed.WriteTo(c.out)                                                                                                                        // see out
 	for _, note := range append(c.notes, c.feed.Notes()...) {
 		_, _ = fmt.Fprintf(c.out, "Note: %s.\n", note) // see out
 	}
@@ -127,12 +128,18 @@ func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
 		return readErr
 	case total == 0:
 		return errors.New("the sample has no records")
+	case total == 1 && rejected == 1:
+		return errors.New("the record was rejected")
 	case rejected > 0:
 		return fmt.Errorf("%d of %d records were rejected", rejected, total)
+	case total == 1 && c.events == 0:
+		return errors.New("the record was ignored: check only and except in the profile")
 	case c.events == 0:
 		return fmt.Errorf("all %d records were ignored: check only and except in the profile", total)
 	case contradiction != "":
 		return errors.New(contradiction)
+	case failOnUnknown && c.feed.UnknownStatuses() == 1:
+		return errors.New("1 status is not in the profile")
 	case failOnUnknown && c.feed.UnknownStatuses() > 0:
 		return fmt.Errorf("%d statuses are not in the profile", c.feed.UnknownStatuses())
 	}

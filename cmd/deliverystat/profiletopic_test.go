@@ -34,11 +34,11 @@ func TestProfileCheckReadsATopicAsASource(t *testing.T) {
 
 	got := check(profile)
 	require.Equal(t, 1, got.code)
-	require.Contains(t, got.stdout, "2 records: 1 events, 0 ignored, 1 rejected\n    future: 1, the first in partition 0, offset 0: ")
+	require.Contains(t, got.stdout, "2 records: 1 event, 0 ignored, 1 rejected\n    future: 1, the first in partition 0, offset 0: ")
 
 	got = check(profile, "--last=1")
 	require.Equal(t, 0, got.code, got.stderr)
-	require.Contains(t, got.stdout, "partition 0, offset 1: P-2 PICKED_UP at "+sent.Format(time.RFC3339)+"\n1 records: 1 events")
+	require.Contains(t, got.stdout, "partition 0, offset 1: P-2 PICKED_UP at "+sent.Format(time.RFC3339)+"\n1 record: 1 event,")
 
 	got = check("built-in") // unlike in a file, a key is the delivery ID only if the profile says so
 	require.Contains(t, got.stdout, "2 records: 0 events, 0 ignored, 2 rejected\n")

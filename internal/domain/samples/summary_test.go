@@ -23,6 +23,6 @@ func TestTheSummarySaysWhyATimeWasRepaired(t *testing.T) {
 	var text strings.Builder
 	_, err = summary.WriteTo(&text)
 	require.NoError(t, err)
-	require.Contains(t, text.String(), `promised_by was dropped in 1 events, the first in `+samples.Place(7).String()+`: promised_by "2027-03-02" has no time zone: set one in a profile`)
-	require.Contains(t, text.String(), "starts_at was trimmed in 1 events, the first in "+samples.Place(7).String()+": it is more than 30 days after the event time")
+	require.Contains(t, text.String(), `promised_by was dropped in 1 event, the first in `+samples.Place(7).String()+`: promised_by "2027-03-02" has no time zone: set one in a profile`)
+	require.Contains(t, text.String(), "starts_at was trimmed in 1 event, the first in "+samples.Place(7).String()+": it is more than 30 days after the event time")
 }
