@@ -33,6 +33,10 @@
 //     the load runs for 3 s before the first probe, or 10 s on a JVM. Through a source, the benchmark
 //     first finds the probe in the input. Every system runs in every round.
 //   - backlog: the peak RSS for a longer backlog of the same deliveries in a source.
+//   - reread: a replica reads a source of native events. reread then runs with the same profile, and again after
+//     a restart with a profile that swaps two attributes. The CPU time of serve is taken when its counts are exact
+//     and it is idle: for the first reading since its start, and for a run since just before it. The memory of reread
+//     and the size of its temporary file are sampled every 50 ms. GOMEMLIMIT is not set.
 //   - dimensions: replicas with the same number of deliveries count by 17 regions or by many stores, at
 //     five events per second, while they are polled and scraped. They run at the same time, after the audits
 //     that follow a start. RSS is read afterwards, and the live heap after forced garbage collections.
@@ -56,6 +60,7 @@
 //	go run ./e2e/bench -only=dimensions,viewers -binary=bin/deliverystat -profile=bin/profile
 //	go run ./e2e/bench -only=throughput -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway
 //	go run ./e2e/bench -only=starts -rows=10000000
+//	go run ./e2e/bench -only=reread -reread-events=1000000
 //	go run ./e2e/bench -brokers=3
 //	go run ./e2e/bench -only=throughput,latency -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
 //

@@ -60,6 +60,8 @@ type options struct {
 
 	backlog int // events of the longer backlog, of as many deliveries
 
+	rereadEvents []int
+
 	rows   []int // of the tables that replicas start with, ascending
 	starts int
 
@@ -103,13 +105,14 @@ func parse(args []string) (o options, err error) {
 	count(&o.rounds, "rounds", 3, "throughput, latency, viewers: rounds")
 	count(&o.events, "events", 1_000_000, "throughput, backlog: events")
 	count(&o.deliveries, "deliveries", 167_000, "throughput, backlog: deliveries")
-	flags.Float64Var(&o.repeats, "repeats", 0.02, "throughput, backlog, processors: share of the events that are sent twice or overtaken by a newer one, half of each")
+	flags.Float64Var(&o.repeats, "repeats", 0.02, "throughput, backlog, reread, processors: share of the events that are sent twice or overtaken by a newer one, half of each")
 	list(&o.processors, "processors", []int{1, 2, 4, 8}, "processors: numbers of replicas")
 	count(&o.scalingEvents, "processor-events", 2_000_000, "processors: events of the backlog")
 	count(&o.scalingRounds, "processor-rounds", 5, "processors: rounds of the fewest and the most replicas; the others run once")
 	list(&o.rates, "rates", []int{5000}, "latency: events per second")
 	count(&o.probes, "probes", 500, "latency: probes of each run, 50 per second")
 	count(&o.backlog, "backlog", 5_000_000, "backlog: events of the longer backlog of the same deliveries")
+	list(&o.rereadEvents, "reread-events", []int{1_000_000, 10_000_000}, "reread: events of the sources")
 	count(&o.live, "live", 200_000, "dimensions: live deliveries")
 	list(&o.stores, "stores", []int{50_000, 200_000}, fmt.Sprintf("dimensions: numbers of stores that are compared with %d regions", regions))
 	flags.DurationVar(&o.trickle, "trickle", 2*scrapeInterval, "dimensions: how long the replicas are measured")

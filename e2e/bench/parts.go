@@ -21,6 +21,7 @@ var parts = []part{
 	{"processors", (*stage).scaling},
 	{"latency", (*stage).latencies},
 	{"backlog", (*stage).backlogs},
+	{"reread", (*stage).rereads},
 	{"dimensions", (*stage).dimensions},
 	{"viewers", (*stage).viewers},
 	{"quiet", (*stage).lowTraffic},

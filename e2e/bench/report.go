@@ -25,6 +25,7 @@ type results struct {
 	quiet      []*quiet
 	recoveries []recovered
 	backlogs   []backlog
+	rereads    []rereads
 	started    []tableStarts
 	takeovers  []series[readiness]
 
@@ -73,6 +74,7 @@ func (r *results) markdown() string {
 	r.writeDimensions(&b)
 	r.writeViewers(&b)
 	r.writeBacklogs(&b)
+	r.writeRereads(&b)
 	r.writeQuiet(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)

@@ -13,9 +13,10 @@ import (
 // sourced is a replica with both roles that reads its topic as a source.
 type sourced struct {
 	*service
-	topic string
-	flags []string
-	input *kafka.Table // followed only while probes are timed
+	topic   string
+	profile string // the file
+	flags   []string
+	input   *kafka.Table // followed only while probes are timed
 }
 
 // throughSource is deliverystat on a source of the given shape.
@@ -42,7 +43,7 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape, fla
 		flags = append(flags, "--schema-registry-url="+s.registry.URL)
 	}
 	r, err := s.replica("one", prefix, inputOf(prefix), flags...)
-	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, topic: topic, flags: flags}, err
+	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, topic: topic, profile: profile, flags: flags}, err
 }
 
 func inputOf(prefix string) string { return prefix + "delivery-events" }
