@@ -420,6 +420,7 @@ func TestPodsAreRestricted(t *testing.T) {
 				env[v.Name] = v.Value
 			}
 			require.Equal(t, tenths(t, c.Resources.Limits["memory"], 9), env["GOMEMLIMIT"])
+			require.Contains(t, c.Args, "--config="+env["DELIVERYSTAT_CONFIG"], "a command in the pod has the settings of serve")
 		}
 	})
 }
@@ -534,14 +535,16 @@ func TestStrimziMakesTheSameTopicsAndPermissions(t *testing.T) {
 				allowed = append(allowed, operation+" on "+access.Resource{Kind: kinds[a.Resource.Type], Name: a.Resource.Name}.String())
 			}
 		}
-		d := access.Deployment{Topics: c.Topics(), Processors: true, API: true, Archive: len(m.kind("CronJob")) > 0}
+		d := access.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Archive: len(m.kind("CronJob")) > 0}
 		for _, source := range c.SourceList() {
 			d.Sources = append(d.Sources, source.Topic)
 		}
 		require.NotEmpty(t, d.Sources)
 		var required []string
 		for _, p := range append(access.Required(d), access.Optional(d)...) {
-			required = append(required, p.String())
+			if !strings.HasPrefix(p.String(), "Describe on group") { // which Read implies
+				required = append(required, p.String())
+			}
 		}
 		require.ElementsMatch(t, required, allowed)
 	})

@@ -64,7 +64,8 @@ class ChartTest(unittest.TestCase):
                 kept[kind] = [spec[field] for field in ("securityContext", "serviceAccountName", "volumes")]
                 kept[kind] += [container[field] for field in ("securityContext", "args", "volumeMounts")]
                 if kind != "Pod":  # which has gained podLabels and variables
-                    kept[kind] += [pod["metadata"]["labels"], container["env"], container.get("envFrom")]
+                    env = [v for v in container["env"] if v["name"] != "DELIVERYSTAT_CONFIG"]  # which only repeats --config
+                    kept[kind] += [pod["metadata"]["labels"], env, container.get("envFrom")]
             return kept
 
         with tarfile.open(HERE / "testdata/02ee008.tgz") as archive:
@@ -176,7 +177,7 @@ class ChartTest(unittest.TestCase):
         spec = pods(objects)["StatefulSet"]["spec"]
         self.assertEqual("AWS_MSK_IAM", settings(objects)["kafka-sasl-mechanism"])
         self.assertEqual("123", spec["volumes"][-1]["secret"]["secretName"])
-        self.assertEqual(["POD_NAME", "GOMEMLIMIT"], names(spec["containers"][0]["env"]))
+        self.assertEqual(["POD_NAME", "GOMEMLIMIT", "DELIVERYSTAT_CONFIG"], names(spec["containers"][0]["env"]))
 
     def test_a_client_secret_is_never_sent_as_a_token(self):
         kafka = {"configSecret": "client", "sasl": {"mechanism": "OAUTHBEARER", "secret": "oauth"}}

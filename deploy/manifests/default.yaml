@@ -202,6 +202,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: GOMEMLIMIT
               value: 1843MiB
+            - name: DELIVERYSTAT_CONFIG
+              value: /etc/deliverystat/config/deliverystat.yaml
           ports:
             - {name: http, containerPort: 8080}
             - {name: admin, containerPort: 8081}

@@ -4145,6 +4145,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: GOMEMLIMIT
               value: 1382MiB
+            - name: DELIVERYSTAT_CONFIG
+              value: /etc/deliverystat/config/deliverystat.yaml
           ports:
             - {name: http, containerPort: 8080}
             - {name: admin, containerPort: 8081}
@@ -4307,6 +4309,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: GOMEMLIMIT
               value: 1843MiB
+            - name: DELIVERYSTAT_CONFIG
+              value: /etc/deliverystat/config/deliverystat.yaml
           ports:
             - {name: http, containerPort: 8080}
             - {name: admin, containerPort: 8081}
@@ -4794,7 +4798,7 @@ spec:
   authentication: {type: scram-sha-512}
   authorization:
     type: simple
-    acls: # what `deliverystat topics acls` lists
+    acls: # what `deliverystat topics acls` lists, also for the role corrections
       - resource: {type: topic, name: parcel-delivery-events, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       - resource: {type: topic, name: parcel-latest-delivery-table, patternType: literal}
@@ -4806,7 +4810,7 @@ spec:
       - resource: {type: topic, name: parcel-count-per-status-table, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       - resource: {type: topic, name: parcel-delivery-events-dead-letter, patternType: literal}
-        operations: [Write, DescribeConfigs]
+        operations: [Read, Write, DescribeConfigs]
       - resource: {type: topic, name: parcel-delivery-summaries, patternType: literal}
         operations: [Write, Read, DescribeConfigs]
       - resource: {type: topic, name: parcel-delivery-desk, patternType: literal}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -73,7 +74,7 @@ func TestADayInKubernetes(t *testing.T) {
 			env, err := os.ReadFile(fmt.Sprintf("/proc/%d/environ", l.pid(pod(i))))
 			require.NoError(t, err)
 			require.Contains(t, string(env), "GOMEMLIMIT=460MiB")
-			require.NotContains(t, string(env), "DELIVERYSTAT_", "no service is taken for a setting")
+			require.Equal(t, []string{"DELIVERYSTAT_CONFIG"}, regexp.MustCompile(`DELIVERYSTAT_\w+`).FindAllString(string(env), -1), "no service is taken for a setting")
 			var owned struct{ Partitions []struct{ Group string } }
 			l.get("http://"+l.ip(pod(i))+":8081/partitions", &owned)
 			require.NotEmpty(t, owned.Partitions, "%s works", pod(i))
@@ -183,6 +184,21 @@ func TestADayInKubernetes(t *testing.T) {
 	day("remove them with the flag", 3, func(*testing.T) {
 		l.profile = ""
 		l.install("config.accept-new-meaning=true")
+	})
+	day("run the command of the warning in a pod", 3, func(t *testing.T) {
+		warnings := func() string {
+			var response struct{ Warnings json.RawMessage }
+			l.get("http://"+l.ip(pod(1))+":8080/v1/counts", &response)
+			return string(response.Warnings)
+		}
+		printed := regexp.MustCompile(`"profile_changed".*?(deliverystat reread)[^ ]`).FindStringSubmatch(warnings())
+		require.NotNil(t, printed, warnings())
+		out := l.kubectl(append([]string{"exec", "statefulset/" + release, "--"}, strings.Fields(printed[1])...)...)
+		require.Contains(t, out, "corrected 0 deliveries", "no event had the removed status")
+		l.eventually("the warning has ended", func() (string, bool) {
+			left := warnings()
+			return left, left == ""
+		})
 	})
 
 	day("answer from pods of their own", 5, func(t *testing.T) {

@@ -243,8 +243,9 @@ strimzi:
   # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`.
   inputRetention: 216h
   user:
-    # -- Create a KafkaUser with the ACLs from `deliverystat topics acls`. Its Secret, named after the release, is in
-    # the Kafka resource's namespace; copy it if the release namespace differs.
+    # -- Create a KafkaUser with the ACLs from `deliverystat topics acls`, including those that `reread` and `reconcile`
+    # need in a pod. Its Secret, named after the release, is in the Kafka resource's namespace; copy it if the
+    # release namespace differs.
     enabled: true
     # -- `scram-sha-512` or `tls`.
     authentication: scram-sha-512

@@ -290,7 +290,9 @@ spec:
       env:
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
-        {{- include "deliverystat.env" (dict "root" . "resources" $.resources "reserved" "POD_NAME") | nindent 8 }}
+        {{- /* With the variable, `kubectl exec` runs a command as a warning prints it. */}}
+        {{- $own := dict "DELIVERYSTAT_CONFIG" "/etc/deliverystat/config/deliverystat.yaml" }}
+        {{- include "deliverystat.env" (dict "root" . "resources" $.resources "own" $own "reserved" "POD_NAME") | nindent 8 }}
       {{- with .Values.extraEnvFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
       {{- end }}

@@ -66,15 +66,13 @@ spec:
   {{- if $s.user.authorization }}
   authorization:
     type: simple
-    acls: # what `deliverystat topics acls` lists
+    acls: # what `deliverystat topics acls` lists, also for the role corrections
       - resource: {type: topic, name: {{ $input }}, patternType: literal}
-        operations: [Read, {{ if $sources }}Write, {{ end }}DescribeConfigs]
-      {{- range list "latest-delivery-table" "delivery-endings" "status-tallies" "count-per-status-table" }}
+        operations: [Read, Write, DescribeConfigs]
+      {{- range list "latest-delivery-table" "delivery-endings" "status-tallies" "count-per-status-table" "delivery-events-dead-letter" }}
       - resource: {type: topic, name: {{ $prefix }}{{ . }}, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       {{- end }}
-      - resource: {type: topic, name: {{ $prefix }}delivery-events-dead-letter, patternType: literal}
-        operations: [Write, DescribeConfigs]
       - resource: {type: topic, name: {{ $prefix }}delivery-summaries, patternType: literal}
         operations: [Write, {{ if .Values.archive.to }}Read, {{ end }}DescribeConfigs]
       {{- range list $desk $history }}
