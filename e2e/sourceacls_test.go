@@ -4,6 +4,9 @@ package e2e_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -49,4 +52,35 @@ func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
 
 	require.NoError(t, s.client.Allow(t.Context(), acls(d, "answers", "--roles=api", "--sources="+source)...))
 	awaitResponse(`1 live, stale false, consuming at "0:1"`)
+}
+
+// The Strimzi user of the chart has these ACLs too, so that reread runs in a pod.
+func TestRereadNeedsOnlyTheACLsOfCorrections(t *testing.T) {
+	beforeRelease(t, "TestStrimziMakesTheSameTopicsAndPermissions in cmd")
+	t.Parallel()
+	s := startSecured(t, time.Hour)
+	d := newDeploymentOn(t, s.Cluster)
+	d.createTopics("--partitions=2")
+	source, profile := d.topic("orders"), filepath.Join(d.dir, "orders.yaml")
+	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 1}))
+	require.NoError(t, s.client.Allow(t.Context(), acls(d, "answers", "--roles=corrections", "--sources="+source)...))
+	d.flags = []string{"--sources=" + source + "=" + profile}
+	d.produce(
+		kafka.Record{Topic: source, Value: fmt.Appendf(nil, `{"delivery_id":"D-1","order":"O-1","status":"CREATED","occurred_at":%d}`, start.UnixMilli())},
+		kafka.Record{Topic: source, Value: []byte(`{"delivery_id":"D-2","status":"LOCATION"}`)})
+	r := d.replica("one")
+	for _, mapping := range []string{idFromOrder, strings.Replace(idFromParcel, "}", ", except: {status: [LOCATION]}}", 1)} {
+		require.NoError(t, r.Kill())
+		require.NoError(t, os.WriteFile(profile, []byte("name: orders\n"+mapping), 0o600))
+		require.NoError(t, r.Start())
+		waitReady(t, r)
+		d.awaitSources(map[string]int32{source: 1})
+	}
+
+	d.mustRun([]string{"reread"}, s.password("answers")...)
+
+	counts := d.countsAtEnd(r)
+	require.Empty(t, counts.Warnings)
+	require.Equal(t, []int64{1, 0}, []int64{counts.Live, counts.AsOf.RejectedEvents})
+	d.requireStatus(r, "D-1", "CREATED")
 }
