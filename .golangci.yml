@@ -150,6 +150,7 @@ linters:
             - deliverystat/internal/domain/counting
             - deliverystat/internal/domain/ledger
             - deliverystat/internal/domain/packed
+            - deliverystat/internal/domain/replacement
             - deliverystat/internal/domain/warnings
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/internal
@@ -238,6 +239,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/internal/domain/closings
             - deliverystat/internal/domain/counting
+            - deliverystat/internal/domain/replacement
             - deliverystat/internal/kafkaio
             - deliverystat/processors$
             - deliverystat/processors/kafka
@@ -301,7 +303,7 @@ linters:
         domain:
           list-mode: lax
           files: ["**/internal/domain/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/domain/packed, deliverystat/internal/domain/apiaccess]
+          allow: [deliverystat/codecs, deliverystat/internal/domain/counting, deliverystat/internal/domain/packed, deliverystat/internal/domain/apiaccess]
           deny: *onlycodecs
         desk:
           list-mode: lax

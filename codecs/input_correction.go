@@ -3,6 +3,7 @@ package codecs
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -14,6 +15,8 @@ import (
 const (
 	correctionMember = "deliverystat_correction"
 	correctionPrefix = `{"` + correctionMember + `":`
+	// A replacement is no single event. Only latest-delivery applies it; see internal/domain/replacement.
+	replacementPrefix = correctionPrefix + `{"kind":"replace"},`
 )
 
 // MaxCorrectionText is the maximum length of the author and the reason of a correction, in bytes.
@@ -30,6 +33,10 @@ func (d *Decoder) forCorrections() *Decoder {
 }
 
 func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
+	if d.semantics >= Rules4 && strings.HasPrefix(textOf(r.Value), replacementPrefix) {
+		out.Outcome = IsIgnored
+		return
+	}
 	if d.forCorrections().decodeWrapped(r, out); out.Outcome != IsEvent {
 		return
 	}

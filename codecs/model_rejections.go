@@ -1,8 +1,8 @@
 package codecs
 
 import (
-	"cmp"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -43,7 +43,7 @@ func (r Refusal) String() string {
 	if r.Reason == AllIgnored {
 		return "all records of " + topic + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
 			"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, " +
-			"and run deliverystat reread " + cmp.Or(r.Source, "INPUT with the name of the input topic")
+			strings.TrimSpace("and run deliverystat reread "+r.Source)
 	}
 	events := fmt.Sprintf("%d events of %s were rejected (%s) and are", r.Count, topic, r.Reason)
 	if r.Count == 1 {

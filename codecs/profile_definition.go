@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/cespare/xxhash/v2"
 	"gopkg.in/yaml.v3"
 )
 
@@ -136,4 +137,10 @@ func (d *Decoder) Describe() []string {
 		return nil
 	}
 	return d.mapping.lines()
+}
+
+// Reading returns a short hash of how d turns a record into a native event: its format, its mapping, and the statuses
+// that a source's own profile translates. The lifecycle is no part of it, because native events keep the name that was sent.
+func (d *Decoder) Reading() string {
+	return fmt.Sprintf("%08x", xxhash.Sum64String(fmt.Sprintln(d.format, d.Mapping(), d.statuses))>>32)
 }

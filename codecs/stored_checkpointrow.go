@@ -23,7 +23,7 @@ type Progress struct {
 	Incidents   []Incident
 	Sources     []SourceOffsets
 	Partitions  int32 // of the input; 0 in the rows of older releases
-	// Described is for diagnostics and affects no count: [FormerInput], and in the rows of
+	// Described is for diagnostics and affects no count: [FormerInput], the [Decoder.Reading] of each topic, and in the rows of
 	// release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
 	Described []Setting
 	Rejected  []Series

@@ -27,15 +27,25 @@ func (s *Settings) ValidateEvent(d *codecs.Decoded, timestamp int64, misplaced b
 	case codecs.IsEvent:
 	}
 	e := &d.Event
-	switch {
-	case misplaced:
+	if misplaced {
 		return Verdict{Refused, codecs.WrongPartition, "the record key hashes to a different partition"}
+	}
+	if v := s.ValidateTime(e, timestamp); v.Reason != "" {
+		return v
+	}
+	if s.OrderBy == BySequence && !e.Sequenced {
+		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, but this event has none"}
+	}
+	return Verdict{}
+}
+
+// ValidateTime is the part of [Settings.ValidateEvent] that protects stream time.
+func (s *Settings) ValidateTime(e *codecs.Event, timestamp int64) Verdict {
+	switch {
 	case e.OccurredAt < codecs.MinEventTime:
 		return Verdict{Refused, codecs.InvalidTime, fmt.Sprintf("the event time %s is before 2015", FormatTime(e.OccurredAt))}
 	case e.OccurredAt > AddDuration(timestamp, s.MaxFuture):
 		return Verdict{Refused, codecs.Future, fmt.Sprintf("the event time %s is later than the record's timestamp %s + %s", FormatTime(e.OccurredAt), FormatTime(timestamp), s.MaxFuture)}
-	case s.OrderBy == BySequence && !e.Sequenced:
-		return Verdict{Refused, codecs.NoSequence, "events are ordered by sequence, but this event has none"}
 	}
 	return Verdict{}
 }

@@ -1,0 +1,103 @@
+package counting
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// Replacement corrects what an earlier profile has counted of one delivery ID. Rows do not know the records that
+// they were made from, so it names events by their times. Those that it does not name stay, because no topic may have them any more.
+type Replacement struct {
+	DeliveryID string
+	Retract    []int64 // event times, in ascending order
+	Add        []codecs.Event
+}
+
+// Replace returns the row that takes the place of a row and an ending after r, or nil if no event remains. Either may be nil.
+// changed is false if they can stay as they are. No event of r is late: its sender has compared it with the table.
+func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
+	var added *codecs.Row
+	for i := range r.Add {
+		added = s.Merge(added, &r.Add[i], at).Row
+	}
+	known := s.Recall(row, ending)
+	if s.standsFor(row, ending, known, added) { // the usual case needs no history
+		return known, false
+	}
+	h := &history{settings: s}
+	if known != nil {
+		h.addRow(known)
+		h.retract(r.Retract)
+	}
+	if next = added; len(h.events) > 0 {
+		for i := range r.Add {
+			h.addEvent(&r.Add[i])
+		}
+		// A simple row is smaller, and is not partial as an ending is.
+		if merged := h.row(); added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
+			next = merged
+		}
+	}
+	if s.standsFor(row, ending, known, next) {
+		return known, false
+	}
+	if next != nil {
+		next.Changed = 0 // it need not be held, because no further events of it are on their way
+		s.keepAbandoned(known, next)
+	}
+	return next, true
+}
+
+// standsFor reports whether a row and an ending, which together are known, say the same as other. Each may be nil.
+func (s *Settings) standsFor(row, ending, known, other *codecs.Row) bool {
+	switch {
+	case known == nil || other == nil:
+		return known == other
+	case row == nil:
+		return s.sameOutcome(ending, other)
+	}
+	return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
+}
+
+// sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
+func (s *Settings) sameRow(a, b *codecs.Row) bool {
+	var first, second [8]codecs.StatusStart
+	return a.Winner == b.Winner && sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() &&
+		slices.Equal(s.Lifecycle.Stays(first[:0], a, codecs.Closing{}), s.Lifecycle.Stays(second[:0], b, codecs.Closing{}))
+}
+
+// sameOutcome is sameRow for what an ending keeps. One whose status is no longer terminal has to become a row again.
+func (s *Settings) sameOutcome(ending, b *codecs.Row) bool {
+	return s.Lifecycle.Terminal(b.Winner.Status) && sameTimeAndStatus(&ending.Winner, &b.Winner) && s.ClosedAt(ending) == s.ClosedAt(b) &&
+		ending.OpenedAt() == b.OpenedAt() && ending.Schedule.Times() == b.Schedule.Times() && ending.Corrections == b.Corrections &&
+		!slices.ContainsFunc(s.Dimensions, func(d codecs.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value })
+}
+
+// Reused reports whether row has an earlier delivery of its ID before the current one.
+func (s *Settings) Reused(row *codecs.Row) bool {
+	if row.History == "" {
+		return false
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	h.sort()
+	start, _ := h.current()
+	return start > 0
+}
+
+// retract removes the events at the given times, with all that they carried. Corrections stay: no profile has read them.
+func (h *history) retract(times []int64) {
+	corrections := h.corrections.All()
+	retracted := func(e codecs.OrderKey) bool {
+		_, named := slices.BinarySearch(times, e.OccurredAt)
+		return named && !slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+			status, _ := h.settings.Lifecycle.Parse(c.Status)
+			return c.OccurredAt == e.OccurredAt && status == e.Status && (e.Hash == 0 || e.Hash == c.Hash) // a timeline has no hashes
+		})
+	}
+	h.events = slices.DeleteFunc(h.events, retracted)
+	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return retracted(a.by) })
+	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return retracted(a.by) })
+	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return retracted(e.Key()) })
+}
