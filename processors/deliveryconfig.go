@@ -25,6 +25,9 @@ type LatestDeliveryConfig struct {
 	// SourcesHash identifies Sources and their profiles, so that processors that differ in them are
 	// noticed. 0 is not compared.
 	SourcesHash uint64
+	// SourceDecoders are those of Sources, by topic. If one reads differently than before, responses warn until
+	// deliverystat reread has run.
+	SourceDecoders map[string]*codecs.Decoder
 
 	// Endings says that Topics.Endings exists and may be used. Semantics version 4 needs it: without it,
 	// new tables get version 3, and a table of version 4 is a permanent error.

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"
@@ -55,7 +56,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	if err != nil {
 		return err
 	}
-	if records.IsReread(r) {
+	if records.IsReread(r) || replacement.Is(r.Value) {
 		d.running.stats.countAsReread(verdict)
 	} else {
 		d.running.stats.repairs.Count(&in.Decoded, verdict)

@@ -58,6 +58,7 @@
 //     makes it the latest event of the row. [Settings.Apply] is the same decision as a pure function.
 //  6. Step 4 is repeated, because the changed row may already be due.
 //
+// A replacement, which reread sends, takes steps 3 to 6 with onReplace in place of onEvent.
 // A tombstone in the input or in a source is ignored and retracts nothing.
 //
 // # Guarantees

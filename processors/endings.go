@@ -48,8 +48,8 @@ func (c *endingChanges) find(key string) (value []byte, found bool) {
 // joinEnding returns the ending of a delivery as a *codecs.Row, or nil. If the event can begin a delivery,
 // it also returns nil for an ending that is too old to affect it, whether or not the filters knew that.
 func (p *partition) joinEnding(id string) (any, error) {
-	e := p.scratch.message.event
-	begins := p.ctx.value == nil && p.settings.CanBegin(e)
+	e := p.scratch.message.event // nil during a replacement
+	begins := e != nil && p.ctx.value == nil && p.settings.CanBegin(e)
 	if begins && p.ended.recent.excludes(e) {
 		return nil, nil
 	}
@@ -77,8 +77,12 @@ func (p *partition) ending(id string) (*codecs.Row, error) {
 }
 
 // addEnding adds an ending that a callback has emitted to the running epoch. onExpiry has no row, so its
-// ending is written with the tombstone.
+// ending is written with the tombstone. A nil value deletes the ending.
 func (p *partition) addEnding(id string, value any) {
+	if value == nil {
+		p.running.endings.put(codecs.EndingKey(id), nil)
+		return
+	}
 	p.ended.recent.add(id, &p.stream)
 	if d := value.(*delivery); d.row != nil {
 		p.putEnding(id, p.encodeEnding(d.row))

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -29,6 +30,7 @@ type partition struct {
 	deferred      deferredWrites
 	ended         endingsTable
 	readCommitted func(key string) ([]byte, error)
+	replacements  replacement.Codec
 	scratch       scratch
 	coalesced     int // events that only replaced a row of the running epoch
 }
@@ -47,7 +49,7 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 	p.ended.codec = s.NewEndingCodec()
 	if s.HasEndings() {
 		p.ctx.join, p.ctx.emitJoined = p.joinEnding, p.addEnding
-		p.ended.recent = newRecentEndings(codecs.None)
+		p.ended.recent, p.replacements = newRecentEndings(codecs.None), replacement.NewCodec(s.Lifecycle)
 	}
 	return p
 }
@@ -57,6 +59,13 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
+	if d.Outcome == codecs.IsIgnored && p.settings.HasEndings() && replacement.Is(rec.Value) {
+		msg.event = nil
+		verdict, err := p.replace(rec)
+		msg.verdict = verdict
+		p.running.stats.count(&msg.verdict, codecs.None)
+		return &msg.verdict, err
+	}
 	msg.event, msg.record, msg.verdict = &d.Event, rec, p.settings.ValidateEvent(d, rec.Timestamp, misplaced)
 	valid := msg.verdict.Result == counting.Applied
 	if valid {
@@ -70,26 +79,24 @@ func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced boo
 	return &msg.verdict, err
 }
 
-// applyEvent calls onEvent.
-func (p *partition) applyEvent(msg *eventMessage) error {
-	key := msg.event.DeliveryID
-	e := p.index.entries.get(key)
-	if e != nil {
-		key = e.key
-	} else {
-		key = strings.Clone(key) // it shares the memory of the record
-		if evicted := p.deferred.tombstones[key]; evicted != nil {
-			if err := p.summarize(evicted); err != nil { // before those of a new row
-				return err
-			}
-			if evicted.needsEnding { // the event may depend on it, or change it
-				if err := p.writeTombstone(evicted); err != nil {
-					return err
-				}
-			}
+// load returns the key, the entry and the row of a delivery for a callback. The last two are nil if the table lacks it.
+func (p *partition) load(id string) (key string, e *entry, row *codecs.Row, err error) {
+	if e = p.index.entries.get(id); e != nil {
+		row, err = p.row(e)
+		return e.key, e, row, err
+	}
+	if evicted := p.deferred.tombstones[id]; evicted != nil {
+		err = p.summarize(evicted)             // before those of a new row
+		if evicted.needsEnding && err == nil { // the record may depend on it, or change it
+			err = p.writeTombstone(evicted)
 		}
 	}
-	row, err := p.row(e)
+	return strings.Clone(id), nil, nil, err // id shares the memory of the record
+}
+
+// applyEvent calls onEvent.
+func (p *partition) applyEvent(msg *eventMessage) error {
+	key, e, row, err := p.load(msg.event.DeliveryID)
 	if err != nil {
 		return err
 	}
@@ -148,6 +155,10 @@ func (p *partition) call(callback goka.ProcessCallback, key string, e *entry, ro
 	switch value, written = p.ctx.call(callback, key, value, msg); {
 	case !written, e != nil && e.needsTombstone: // an evicted row only gets its last summary
 	case value == nil:
+		if row != nil { // it is retracted and not due, so a recovery would restore it: its tombstone cannot wait
+			p.running.add(e)
+			e.needsSummary = false
+		}
 		err = p.remove(e)
 	case e == nil:
 		p.insert(key, value.(*delivery))

@@ -3,6 +3,7 @@ package processors
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -10,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 )
@@ -63,10 +65,28 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		missingRows = checkpointRow.Rows - d.rowCount()
 		d.log.Error("the table has lost rows", "rows", missingRows)
 	}
+	readings := replacement.ReadingsOf(d.table.Decoder, d.cfg.SourceDecoders)
 	d.monitor.Recover(monitor.Config{
-		Settings: d.settings, Stream: &d.stream, Assignment: a, Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Now: d.cfg.Now,
+		Settings: d.settings, Stream: &d.stream, Assignment: a, Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Readings: readings, Now: d.cfg.Now,
 	}, checkpointRow, start.reason == startResumed, missingRows)
+	d.recordReadings(checkpointRow, readings)
 	return d.recoverEndings(checkpointRow)
+}
+
+// recordReadings records how each topic is read from now on, and an incident if what the partition has counted was read otherwise.
+func (d *deliveryState) recordReadings(row *codecs.Progress, readings replacement.Readings) {
+	recorded := replacement.RecordedIn(row)
+	changed := readings.Changed(recorded)
+	if former := d.table.former; d.table.changed && (former == nil || d.settings.ChangeFrom(former).Reread) {
+		changed = append(changed, "")
+	}
+	for _, source := range changed {
+		if row.Position > 0 || row.Rows > 0 {
+			d.monitor.ProfileChanged(source, d.position, d.cfg.Now().UnixNano())
+		}
+	}
+	maps.Copy(recorded, readings) // a source that was removed may come back with another profile
+	d.described = append(d.described, codecs.Setting{Name: replacement.Recorded, Value: recorded.String()})
 }
 
 // describe sets what checkpoint rows tell commands about the past of the table.

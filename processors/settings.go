@@ -237,13 +237,18 @@ type SettingsChange struct {
 
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
 // has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics version of s.
-func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*SettingsChange, error) {
-	c, err := s.rules().ChangeOf(rows, accept, hasSources)
+// The last argument has no effect.
+func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, _ bool) (*SettingsChange, error) {
+	c, err := s.rules().ChangeOf(rows, accept)
 	if c == nil {
 		return nil, releasedError(err)
 	}
 	differ, _ := errors.AsType[*SettingsError](releasedError(c.SettingsError))
-	return &SettingsChange{differ, c.Addition, c.Earlier, c.Stop, c.Effects, c.FollowUp}, nil
+	change := &SettingsChange{differ, c.Addition, c.Earlier, c.Stop, c.Effects, nil}
+	if c.Reread {
+		change.FollowUp = []string{"run deliverystat reread; responses have the warning profile_changed until then"}
+	}
+	return change, nil
 }
 
 // SettingDifference is a setting with its Name, and the values that are Stored in the table and Configured.

@@ -25,6 +25,8 @@ type correctionOptions struct {
 	By      string        `help:"Author of the events (default: your user name)." placeholder:"NAME"`
 	Reason  string        `help:"Why the events are published." placeholder:"TEXT"`
 	Timeout time.Duration `help:"Timeout of the command." default:"1h"`
+
+	anyProfile bool // as in corrections.Deployment
 }
 
 // Check implements config.Checker.
@@ -58,7 +60,7 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
 		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
 	}
-	deployment := corrections.Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(), Progress: p.progress()}
+	deployment := corrections.Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(), Progress: p.progress(), AnyProfile: o.anyProfile}
 	defer deployment.Progress.Clear()
 	if p.owned {
 		deployment.Memory = memory.Enforce()

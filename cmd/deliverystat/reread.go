@@ -18,9 +18,9 @@ type rereadCommand struct {
 	config.Deployment
 	config.SchemaRegistry
 
-	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: all sources, and the rejected and skipped records of the input."`
-	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly)." placeholder:"TIME|DURATION"`
-	DryRun  bool          `help:"Report what would be published and settled, and write nothing."`
+	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: all of them."`
+	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly). The warning profile_changed then stays." placeholder:"TIME|DURATION"`
+	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
 	Timeout time.Duration `help:"Timeout of the command." default:"24h"`
 
 	since time.Time // set by Check
@@ -41,7 +41,7 @@ func (c *rereadCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	connection := correctionOptions{Deployment: c.Deployment, Timeout: c.Timeout}
+	connection := correctionOptions{Deployment: c.Deployment, Timeout: c.Timeout, anyProfile: c.DryRun}
 	return connection.withTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
 		o.Progress = p.rereadProgress(table.Progress)
 		report, err := reread.Run(ctx, table, o)
@@ -60,11 +60,14 @@ func (c *rereadCommand) run(ctx context.Context, p *process) error {
 
 // options reads the profiles as serve does.
 func (c *rereadCommand) options(p *process) (o reread.Options, err error) {
-	o = reread.Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun}
-	if o.Decoders, err = sourceDecoders(&c.Deployment); err != nil {
+	o = reread.Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, DefaultProfile: c.Profile == codecs.BuiltinProfileName}
+	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
+	if o.Input, err = serve.Decoder(); err != nil {
 		return o, err
 	}
-	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
+	if o.Decoders, err = serve.SourceDecoders(); err != nil {
+		return o, err
+	}
 	if o.SourcesHash, err = serve.SourcesHash(); err != nil {
 		return o, err
 	}
@@ -72,18 +75,6 @@ func (c *rereadCommand) options(p *process) (o reread.Options, err error) {
 	err = withSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
 	o.Schemas = sources.Schemas
 	return o, err
-}
-
-// sourceDecoders returns the decoder of each source, by topic.
-func sourceDecoders(d *config.Deployment) (all map[string]*codecs.Decoder, err error) {
-	all = map[string]*codecs.Decoder{}
-	serve := config.Serve{Format: d.Format, Sourcing: d.Sourcing}
-	for _, source := range d.SourceList() {
-		if all[source.Topic], err = serve.SourceDecoder(source); err != nil {
-			return nil, fmt.Errorf("--sources: %s: %w", source.Topic, err)
-		}
-	}
-	return all, nil
 }
 
 // progressLogInterval is how often a command without a terminal logs its progress.

@@ -33,7 +33,7 @@ type commands struct {
 	DeadLetters deadLettersCommand `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
 	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about skipped, lost, misplaced or future events." group:"Diagnostic commands"`
 	Rules       rulesCommand       `cmd:"" help:"Show or change stuck thresholds while the service runs." group:"Operations commands"`
-	Reread      rereadCommand      `cmd:"" help:"Read sources again with the current profile, and publish their events to the input. This repairs rejected, ignored and skipped events." group:"Operations commands" example:"reread orders --kafka-brokers=localhost:9092 --sources=orders=orders.yaml --since=48h --dry-run"`
+	Reread      rereadCommand      `cmd:"" help:"Read the sources or the input again with the current profile, and correct the deliveries that differ. This repairs a changed profile, and rejected, ignored and skipped events." group:"Operations commands" example:"reread orders --kafka-brokers=localhost:9092 --sources=orders=orders.yaml --dry-run"`
 	Import      importCommand      `cmd:"" help:"Publish a file of events to the input." group:"Operations commands" example:"import events.csv --kafka-brokers=localhost:9092 --dry-run"`
 	Reconcile   reconcileCommand   `cmd:"" help:"Compare an export of your database with the table, and optionally correct the differences." group:"Operations commands" example:"reconcile export.csv --kafka-brokers=localhost:9092 --as-of=now --apply"`
 	Close       closeCommand       `cmd:"" help:"Close deliveries whose final event will never arrive." group:"Operations commands" example:"close D-1 D-2 --status=CANCELLED --reason=duplicates --kafka-brokers=localhost:9092"`

@@ -241,7 +241,7 @@ func (c *topicsCheckCommand) describeChange(ctx context.Context, cluster *cluste
 	if err != nil {
 		return nil, err
 	}
-	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, len(c.Sources) > 0)
+	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, false)
 	if change == nil {
 		return nil, err
 	}

@@ -80,7 +80,7 @@ func printRewind(w io.Writer, incidents []codecs.Incident, input string) error {
 type warningsAcknowledgeCommand struct {
 	rulesOptions
 
-	Type string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, event_time_shifted or stream_time_ahead."`
+	Type string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted or stream_time_ahead."`
 	Note string `help:"What was done about it." placeholder:"TEXT"`
 	By   string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
 }

@@ -19,13 +19,14 @@ type effects struct {
 	endings  *endingSet // nil if the table has none
 	complete []bool     // by partition: the input has all events of the table
 
-	mu      sync.Mutex
-	pending map[uint64]bool // hashes of the events in the input beyond the position of the table
-	rowless map[string]rowless
-	tooOld  int
-	spans   spans
-	faults  []string
-	notes   []string
+	mu          sync.Mutex
+	retractions map[string][]retraction // by delivery ID; unchanged once lookups begin
+	pending     map[uint64]bool         // hashes of the events in the input beyond the position of the table
+	rowless     map[string]rowless
+	tooOld      int
+	spans       spans
+	faults      []string
+	notes       []string
 }
 
 // rowless is the latest event of a delivery that has neither a row nor an ending, and whose events are
@@ -56,6 +57,9 @@ func (x *effects) home(id string) int32 {
 // lookUp records e if it has had no effect on partition home of the table. inInput means that e
 // is a valid event of that partition. latest reports whether e is the latest event of its row.
 func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
+	if x.retracted(e, at) {
+		return false, nil
+	}
 	s, table := x.rows.Settings[home], x.rows.tables[home]
 	now := processors.StreamTimeOf(table.Progress())
 	row, ending, err := x.state(e.DeliveryID, home, now)

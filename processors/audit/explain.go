@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 )
 
@@ -28,7 +29,7 @@ const (
 // Step is one record of a delivery with its result, or a change of the state of the delivery.
 type Step struct {
 	Offset int64  // of the record that caused the step, which may be of another delivery
-	What   string // applied, duplicate, stale, late, refused, ignored, or one of the above
+	What   string // applied, duplicate, stale, late, refused, ignored, replaced, or one of the above
 	Why    string // one sentence
 
 	// Own is true for a record of the delivery itself. Only then are the other fields set.
@@ -68,9 +69,13 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 	if !x.isOwn(r, &d) {
 		return
 	}
+	step := Step{Offset: offset, Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
+	if replacement.Is(r.Value) {
+		x.addReplacement(step, r, verdict, row)
+		return
+	}
 	ended := row == nil && x.ending != nil
 	row, x.ending = x.settings.Recall(row, x.ending), x.replay.Ending(x.ID)
-	step := Step{Offset: offset, Own: true, Recorded: r.Timestamp, Reason: verdict.Reason}
 	if d.Outcome == codecs.IsEvent {
 		step.Event = &d.Event
 	}
@@ -136,6 +141,8 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 	switch {
 	case d.Outcome == codecs.IsEvent:
 		return d.Event.DeliveryID == x.ID
+	case replacement.Is(r.Value):
+		return replacement.DeliveryID(r.Value) == x.ID
 	case r.Key == x.ID:
 		return true
 	case d.Outcome == codecs.IsRefused:

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -17,6 +18,7 @@ type inputPartition struct {
 	id            int32
 	schedule      schedule
 	decoder       *codecs.Decoder // of its last phase
+	codec         replacement.Codec
 	start, target int64           // the retained offsets that the table reflects
 	incomplete    string          // why the table cannot be rebuilt from them; "" if it can
 	sources       map[string]bool // the topics that its events were republished from
@@ -31,7 +33,7 @@ func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *cons
 		return nil, err
 	}
 	n := len(rows.tables)
-	x := &effects{rows: rows, complete: make([]bool, n), pending: map[uint64]bool{}, rowless: map[string]rowless{}, spans: spans{}}
+	x := &effects{rows: rows, complete: make([]bool, n), retractions: map[string][]retraction{}, pending: map[uint64]bool{}, rowless: map[string]rowless{}, spans: spans{}}
 	parts := make([]inputPartition, n)
 	events := &Recounted{Settings: rows.Settings, Parts: make([]Counts, n)}
 	if err := inParallel(ctx, n, func(ctx context.Context, p int) error {
@@ -76,13 +78,13 @@ func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) e
 	return group.Wait()
 }
 
-// survey finds the comparable offsets of a partition, and records the later events as pending.
+// survey finds the comparable offsets of a partition, records their retractions, and the later events as pending.
 func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
 	table, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
 	if in.schedule, err = s.scheduleOf(table.Progress(), settings); err != nil {
 		return err
 	}
-	in.decoder = in.schedule[len(in.schedule)-1].decoder
+	in.decoder, in.codec = in.schedule[len(in.schedule)-1].decoder, replacement.NewCodec(settings.Lifecycle)
 	start, end, err := s.log(s.Topics.Events, in.id).VisibleBounds(ctx, 0)
 	if err != nil {
 		return err
@@ -108,17 +110,30 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	}
 	x.complete[in.id] = in.incomplete == ""
 	var d codecs.Decoded
-	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.target, end) {
+	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, end) {
 		if err != nil {
 			return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, in.id, err)
 		}
-		if in.decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
-			x.mu.Lock()
-			x.pending[d.Event.Hash] = true
-			x.mu.Unlock()
+		switch replaced := replacementIn(r, in.codec); {
+		case replaced != nil && r.Offset < in.target:
+			x.addRetraction(r, replaced)
+		case replaced != nil:
+			x.addPending(replaced.Add...)
+		case r.Offset >= in.target:
+			if in.decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
+				x.addPending(d.Event)
+			}
 		}
 	}
 	return nil
+}
+
+func (x *effects) addPending(events ...codecs.Event) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for i := range events {
+		x.pending[events[i].Hash] = true
+	}
 }
 
 // compareInput looks up each event of a partition in the table, and replays a complete partition.
@@ -128,6 +143,13 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	replay := processors.NewReplay(phases[0].settings)
 	enter := func(p *phase) { replay.Switch(p.settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
+	lookUp := func(e *codecs.Event, r *kafka.Record) error {
+		latest, err := x.lookUp(e, placeOf(r, ""), in.id, true)
+		if latest && in.incomplete != "" {
+			confirmed[e.Hash] = true
+		}
+		return err
+	}
 	var d codecs.Decoded
 	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, in.target) {
 		if err != nil {
@@ -151,12 +173,13 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if valid && len(phases) > 1 { // the rows are read with the current settings
 			valid = resolveAgain(&d.Event, then.settings.Lifecycle, settings)
 		}
-		switch {
-		case valid:
-			var latest bool
-			if latest, err = x.lookUp(&d.Event, placeOf(r, ""), in.id, true); latest && in.incomplete != "" {
-				confirmed[d.Event.Hash] = true
+		switch replaced := replacementIn(r, in.codec); {
+		case replaced != nil: // under earlier settings, its statuses may have been others
+			for i := 0; i < len(replaced.Add) && len(phases) == 1 && err == nil; i++ {
+				err = lookUp(&replaced.Add[i], r)
 			}
+		case valid:
+			err = lookUp(&d.Event, r)
 		case verdict.Reason == codecs.WrongPartition, verdict.Reason == codecs.KeyMismatch:
 			// If only its key or partition is wrong, the event belongs in the counts.
 			if anyKey.Decode(rec, &d); settings.ValidateEvent(&d, rec.Timestamp, false).Result == processors.Applied {
@@ -187,6 +210,8 @@ func (s *Source) inputIDs(ctx context.Context, parts []inputPartition, visit fun
 			}
 			if decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent {
 				visit(d.Event.DeliveryID)
+			} else if replacement.Is(r.Value) {
+				visit(replacement.DeliveryID(r.Value))
 			}
 		}
 		return nil

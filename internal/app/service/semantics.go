@@ -44,7 +44,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if err := s.checkProfiles(); err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, len(s.o.Sources) > 0)
+	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, false)
 	if _, unknownVersion := errors.AsType[*processors.SettingsError](err); unknownVersion {
 		return exit.With(exit.Usage, err)
 	} else if change != nil {

@@ -210,10 +210,17 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	if len(s.o.SourceList()) == 1 { // else the backlog of one would delay the events of the others
 		rows.UpstreamBehind = s.sourcesBehind
 	}
+	sources, err := s.o.SourceDecoders()
+	if err != nil {
+		return err
+	}
+	for topic, decoder := range sources {
+		sources[topic] = decoder.Under(s.table.SourceRules())
+	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
-		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, Endings: s.noEndings == nil, Rollout: s.rollout,
+		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: sources, Endings: s.noEndings == nil, Rollout: s.rollout,
 	})
 	if err != nil {
 		return err
@@ -229,19 +236,15 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runtimes[s.topics.DeliveryGroup], s.runtimes[s.topics.CountsGroup] = deliveries, counts
-	return s.prepareSources(base, partitions)
+	return s.prepareSources(base, sources, partitions)
 }
 
 // prepareSources wires the processors that republish the sources.
-func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32) error {
-	for _, source := range s.o.SourceList() {
-		decoder, err := s.o.SourceDecoder(source)
-		if err != nil {
-			return err
-		}
+func (s *Service) prepareSources(base exactlyonce.Config, sources map[string]*codecs.Decoder, inputPartitions int32) error {
+	for topic, decoder := range sources {
 		cfg := processors.NormalizeConfig{
-			Runtime: base, Topics: s.topics, Source: source.Topic, Settings: s.settings,
-			Decoder: decoder.Under(s.table.SourceRules()), Metrics: s.republished, Checkpoints: s.checkpoints(),
+			Runtime: base, Topics: s.topics, Source: topic, Settings: s.settings,
+			Decoder: decoder, Metrics: s.republished, Checkpoints: s.checkpoints(),
 			InputPartitions: inputPartitions, SourcesHash: s.sourcesHash,
 		}
 		if s.schemas != nil {
@@ -251,7 +254,7 @@ func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32)
 		if err != nil {
 			return err
 		}
-		s.sources[s.topics.NormalizeGroup(source.Topic)] = runtime
+		s.sources[s.topics.NormalizeGroup(topic)] = runtime
 	}
 	return nil
 }

@@ -129,6 +129,17 @@ func (s *Serve) SourceDecoder(source Source) (*codecs.Decoder, error) {
 	return d.AnyKey(), nil
 }
 
+// SourceDecoders returns the decoder of each source, by topic.
+func (s *Serve) SourceDecoders() (all map[string]*codecs.Decoder, err error) {
+	all = map[string]*codecs.Decoder{}
+	for _, source := range s.SourceList() {
+		if all[source.Topic], err = s.SourceDecoder(source); err != nil {
+			return nil, fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+	}
+	return all, nil
+}
+
 // SourcesHash identifies the sources, in any order, and how each is read. The names of the profile
 // files do not matter.
 func (s *Serve) SourcesHash() (uint64, error) {

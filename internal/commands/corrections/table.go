@@ -35,6 +35,8 @@ type Deployment struct {
 	Sources  []string       // in addition to those that the table names
 	Progress *Progress      // may be nil
 	Memory   *memory.Budget // may be nil
+
+	AnyProfile bool // if none of Profiles is the table's, the one that it has recorded is used
 }
 
 // Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
@@ -87,6 +89,9 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 			continue
 		}
 		settings, err := d.Profiles.ParseSettings(c.Settings)
+		if entries, _ := c.NumberedSettings(); err != nil && d.AnyProfile && len(entries) > 0 { // older releases have recorded none
+			settings, _, err = processors.SettingsOf(&entries[len(entries)-1])
+		}
 		if err != nil {
 			return nil, exit.With(exit.Usage, err)
 		}

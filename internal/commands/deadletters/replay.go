@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -38,12 +39,13 @@ type Replay struct {
 	Books []ledger.Book
 
 	// Counts of the offered dead letters, by outcome.
-	Sent       int // acknowledged; in a dry run, selected
-	Late       int // skipped because AcceptLate is not set
-	Settled    int // skipped because an earlier replay has settled them
-	Incomplete int // skipped because the record was truncated
-	Elsewhere  int // skipped because the record came from another topic
-	Dated      int // skipped because the event time is a record timestamp that cannot be kept
+	Sent         int // acknowledged; in a dry run, selected
+	Late         int // skipped because AcceptLate is not set
+	Settled      int // skipped because an earlier replay has settled them
+	Incomplete   int // skipped because the record was truncated
+	Elsewhere    int // skipped because the record came from another topic
+	Replacements int // skipped because they may be outdated
+	Dated        int // skipped because the event time is a record timestamp that cannot be kept
 
 	obstacle string // for the first of Dated
 	policies map[string]*TimestampPolicy
@@ -95,6 +97,9 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	switch {
 	case booked && slices.ContainsFunc(r.Books, func(b ledger.Book) bool { return b.Settled(ticket) }):
 		r.Settled++
+		return false, nil
+	case replacement.Is(l.Value):
+		r.Replacements++
 		return false, nil
 	case l.Incomplete != "":
 		r.Incomplete++
@@ -215,6 +220,7 @@ func (r *Replay) LeftOut() string {
 	}
 	add(r.Settled, "already replayed")
 	add(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
+	add(r.Replacements, "replacements (deliverystat reread sends those that are still needed)")
 	add(r.Incomplete, "truncated because of their size")
 	add(r.Elsewhere, "from other topics (list them in --sources)")
 	add(r.Dated, "whose event time is the record timestamp, and "+r.obstacle)

@@ -16,6 +16,8 @@ type accounts struct {
 	rows  []*codecs.Progress       // the checkpoint rows before the run; nil where there is none
 	scope func(source string) bool // "" is the input
 	logs  map[topicPartition]*logAccount
+
+	byReport bool // no published record carries a ticket, as a replacement has several events
 }
 
 // logAccount is what a run has found in one partition of a source or of the input.
@@ -179,7 +181,7 @@ func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Ser
 	for _, l := range a.logs {
 		for i := range l.claims {
 			if c := &l.claims[i]; c.outstanding && rejectedHere[c.ticket.Series] && l.repaired(c) {
-				settle(new(c.ticket.Settlement(0)), c.ticket.InSource || c.ignored)
+				settle(new(c.ticket.Settlement(0)), c.ticket.InSource || c.ignored || a.byReport)
 			}
 		}
 	}

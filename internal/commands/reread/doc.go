@@ -1,11 +1,15 @@
-// Package reread reads sources again with the current profile, and publishes their events to the input.
+// Package reread reads the sources and the input again with the current profile, and corrects what the table has counted of them.
 //
-// A run has four steps. It waits until the processors have consumed what there is. It publishes the
-// events of the dead letters whose records it will not read, and then those of the sources. It waits until
-// they are processed, and looks for those that were rejected on arrival. Only then does it send the reports
-// that settle rejected events and repair incidents. An event counts once however often it is published,
-// and reports are idempotent, so a run can be repeated or killed at any point.
+// A run has these steps:
 //
-// The input itself is a topic like the sources, except that only its dead letters and skipped offsets are
-// read unless it is named: its other records are counted already, and it may have other consumers.
+//  1. It waits until the processors have consumed what there is.
+//  2. It collects, by delivery, the table's rows and endings, the old reading of each record, which is in the input, and the
+//     new one. Dead letters stand in for the rejected records that their topics have lost (collection.go, read.go).
+//  3. For each delivery, it applies a replacement as the processor would, and publishes it if that changes something (decide.go).
+//     So it needs no memory of earlier runs: it can be killed, repeated, or run twice at once.
+//  4. It adds the live events again that a replacement has overtaken, and looks for what was rejected on arrival (replace.go).
+//  5. Only then does it send the reports that settle rejected events and repair incidents (accounts.go).
+//
+// A table that cannot take replacements gets each event again instead, which counts once however often it is
+// published. Of the input, only the dead letters and the skipped offsets are read then, unless it is named.
 package reread

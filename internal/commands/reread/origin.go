@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"deliverystat/internal/domain/replacement"
+	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -37,17 +39,47 @@ func originOf(r *kafka.Record, index int) origin {
 	return origin{topicPartition{r.Topic, r.Partition}, place{r.Offset, index}}
 }
 
-// String returns the value of the header processors.HeaderReread, such as orders/3/1207/-1.
+// firstOrigin returns where the event in a record of the input was first read: in that record, unless it is a copy.
+// It is zero for a replacement that was written there, whose events have their own.
+func firstOrigin(r *kafka.Record) origin {
+	if o, ok := parseOrigin(string(header(r, processors.HeaderReread))); ok {
+		return o
+	}
+	source := header(r, processors.HeaderSourceTopic)
+	switch {
+	case source == nil && replacement.Is(r.Value):
+		return origin{}
+	case source == nil:
+		return originOf(r, wholeRecord)
+	}
+	number := func(name string) int {
+		if value := header(r, name); value != nil {
+			if n, err := strconv.Atoi(string(value)); err == nil {
+				return n
+			}
+		}
+		return wholeRecord // no partition or offset has that number
+	}
+	return origin{
+		topicPartition{string(source), int32(number(processors.HeaderSourcePartition))},
+		place{int64(number(processors.HeaderSourceOffset)), number(processors.HeaderSourceIndex)},
+	}
+}
+
+// String returns the value of the header processors.HeaderReread, such as orders/3/1207/-1, or "" if o is zero.
 func (o origin) String() string {
+	if o == (origin{}) {
+		return ""
+	}
 	return fmt.Sprintf("%s/%d/%d/%d", o.topic, o.partition, o.offset, o.index)
 }
 
 // parseOrigin reads what String returns.
 func parseOrigin(text string) (o origin, ok bool) {
-	parts := strings.SplitN(text, "/", 4)
-	if len(parts) != 4 {
+	if strings.Count(text, "/") != 3 {
 		return o, false
 	}
+	parts := strings.Split(text, "/")
 	// An invalid number does not survive the comparison below.
 	partition, _ := strconv.ParseInt(parts[1], 10, 32)
 	offset, _ := strconv.ParseInt(parts[2], 10, 64)

@@ -20,8 +20,8 @@ const (
 	tallyInterval = 100 * time.Millisecond
 )
 
-// ProfileError means that a processor has other sources or source profiles than the command. Published events
-// cannot be taken back, so it must not add any that the processors would read differently.
+// ProfileError means that a processor has other sources or source profiles than the command. The table
+// would then have one reading of the old events, and another of the new ones.
 type ProfileError struct {
 	Sources string // of that processor, comma-separated
 }
@@ -56,4 +56,27 @@ func (r *run) checkProfile(ctx context.Context) error {
 			return exit.With(exit.Usage, &ProfileError{counted[i].Sources})
 		}
 	}
+}
+
+// chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.
+func (r *run) chooseProfile() (err error) {
+	table := r.table.Settings
+	if _, err = r.table.Profiles.ParseSettings(table.Values()); err == nil {
+		r.input, err = r.table.Profiles.NewDecoder(table)
+	}
+	if r.DefaultProfile && err == nil { // a built-in profile need not be named
+		return nil
+	}
+	own := r.Input.Under(table.Rules)
+	switch differs := own.Mapping() != table.Mapping || own.Lifecycle().Version() != table.Lifecycle.Version(); {
+	case differs && r.DryRun:
+		tried := *table
+		tried.Lifecycle = own.Lifecycle()
+		tried.SetDecoder(own)
+		r.table.Settings, r.input, r.trial, err = &tried, own, true, nil
+		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one before you run the command without --dry-run")
+	case differs && err == nil:
+		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")
+	}
+	return err
 }

@@ -32,6 +32,7 @@ type publisher struct {
 	dryRun bool
 	rows   []*codecs.Progress // the newest that were read; nil where there is none
 	limits limits
+	check  func(rows []*codecs.Progress) error // whether it is still safe to publish
 
 	producer    *syncproducer.Producer // nil before the first batch
 	currentTime bool                   // the input rejects old timestamps
@@ -102,7 +103,10 @@ func (p *publisher) flushIfFull(ctx context.Context) error {
 		return err
 	}
 	p.mark, p.unawaited = slices.Clone(p.sent), 0
-	return p.refresh(ctx)
+	if err := p.refresh(ctx); err != nil {
+		return err
+	}
+	return p.check(p.rows)
 }
 
 // drain sends the buffered records, and waits until the counts reflect all that were sent.
@@ -118,7 +122,7 @@ func (p *publisher) flush(ctx context.Context) error {
 	if len(p.batch) == 0 {
 		return ctx.Err()
 	}
-	err := p.send(ctx)
+	err := p.produce(ctx)
 	if errors.Is(err, sarama.ErrInvalidTimestamp) && !p.currentTime { // as for corrections
 		p.currentTime = true
 		err = p.resend(ctx)
@@ -152,10 +156,10 @@ func (p *publisher) resend(ctx context.Context) error {
 		p.batch[i] = &sarama.ProducerMessage{Topic: m.Topic, Partition: m.Partition, Key: m.Key, Value: m.Value, Headers: m.Headers, Metadata: m.Metadata}
 		p.stamp(p.batch[i], time.Time{})
 	}
-	return p.send(ctx)
+	return p.produce(ctx)
 }
 
-func (p *publisher) send(ctx context.Context) (err error) {
+func (p *publisher) produce(ctx context.Context) (err error) {
 	if err := ctx.Err(); err != nil {
 		return err
 	}

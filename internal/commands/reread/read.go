@@ -11,7 +11,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/deadletters"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -69,6 +71,9 @@ func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *dea
 			index = i
 		}
 		covered := record.Topic == r.accounts.input && r.covers("") || source != "" && r.covers(source)
+		if replacement.Is(l.Value) && !r.scope.whole { // only a run that compares all deliveries makes up for it
+			continue
+		}
 		if covered && l.Reread == "" { // else the original has a dead letter of its own, or needs none
 			if err := visit(record, l, originOf(record, index)); err != nil {
 				return err
@@ -88,51 +93,94 @@ func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadl
 		return nil
 	}
 	r.report.topic(record.Topic).DeadLetters++
-	return r.read(ctx, record, c.index, []*claim{c})
+	return r.read(ctx, &rereadRecord{Record: record, index: c.index, claims: []*claim{c}, letter: true})
 }
 
 // readRecord publishes the events of a record that its topic still has.
 func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
+	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
+	in := &rereadRecord{Record: record, index: wholeRecord, claims: log.claimsOf(record.Offset, record.Timestamp.UnixMilli())}
 	if record.Topic == r.accounts.input {
-		skipped := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
-		if skipped != nil && skipped.From <= record.Offset && record.Offset < skipped.To {
+		reset := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
+		skipped := reset != nil && reset.From <= record.Offset && record.Offset < reset.To
+		if skipped && log.reads(record.Offset) {
 			r.bookkeeping.keep(record)
-		} else if header(record, processors.HeaderReread) != nil {
-			return nil // or each run would double the last one
+		}
+		if !r.rereads(in, log.reads(record.Offset), skipped || len(in.claims) > 0) {
+			return nil
 		}
 	}
 	r.report.topic(record.Topic).Records++
-	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
-	return r.read(ctx, record, wholeRecord, log.claimsOf(record.Offset, record.Timestamp.UnixMilli()))
+	return r.read(ctx, in)
 }
 
-// read publishes the events of a record. index is that of the event if the record is the dead letter of one
-// among several. claims are the dead letters of the record.
-func (r *run) read(ctx context.Context, record *kafka.Record, index int, claims []*claim) error {
-	for _, c := range claims {
+// rereads collects the old reading of a record of the input, and reports whether it is to be read again. covered means
+// that the run may do so, and missed that the record was rejected or skipped.
+func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
+	isCopy := header(in.Record, processors.HeaderReread) != nil
+	if r.collection == nil {
+		return missed || !isCopy // or each run would double the last one
+	}
+	if r.scope.addCheckpoint(in.Record); in.Value == nil {
+		return false
+	}
+	own := firstOrigin(in.Record) == originOf(in.Record, wholeRecord)
+	_, earlier := r.collection.phaseOf(in.Record)
+	in.unchanged = covered && own && !earlier
+	wasInvalid := in.unchanged || r.collection.addOld(in.Record) == codecs.IsRefused
+	in.settled = wasInvalid && !missed && r.Topic == ""
+	return covered && (own || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
+}
+
+// rereadRecord is a record that a run reads again.
+type rereadRecord struct {
+	*kafka.Record
+	index     int      // of the event, if the record is the dead letter of one among several
+	claims    []*claim // the dead letters of the record
+	letter    bool     // the record is taken from its dead letter
+	unchanged bool     // it is in the input, and was read with the current settings
+	settled   bool     // if it is invalid, it has always been, and its dead letter has expired
+}
+
+// read publishes the events of a record.
+func (r *run) read(ctx context.Context, in *rereadRecord) (err error) {
+	for _, c := range in.claims {
 		c.reread = true
 	}
-	if record.Topic == r.accounts.input {
-		if err := r.readInput(record, claims); err != nil {
-			return err
-		}
-	} else if err := r.readSource(ctx, record, index, claims); err != nil {
+	if in.Topic == r.accounts.input {
+		err = r.readInput(in)
+	} else {
+		err = r.readSource(ctx, in)
+	}
+	if err != nil {
 		return err
 	}
 	return r.flushIfFull(ctx)
 }
 
-func (r *run) readSource(ctx context.Context, record *kafka.Record, index int, claims []*claim) error {
+func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
+	record := in.Record
+	if r.collection != nil && replacement.Is(record.Value) { // the source is a former input
+		id, o := replacement.DeliveryID(record.Value), originOf(record, wholeRecord)
+		r.scope.add(o, true)
+		r.collection.add(unit{r.partitionOf([]byte(id)), id}, &entry{kind: newEntry, origin: o, value: record.Value})
+		return nil
+	}
 	if err := r.awaitSchemas(ctx, record); err != nil {
 		return err
 	}
 	r.readers[record.Topic].Read(record, func(d *codecs.Decoded, e codecs.Element, v processors.Verdict) {
 		o := originOf(record, e.Index)
-		if index != wholeRecord {
-			o.index = index
+		if in.index != wholeRecord {
+			o.index = in.index
 		}
 		key := []byte(d.Event.DeliveryID)
-		if !r.admit(record, o, key, &d.Event, v, claims) {
+		if !r.admit(in, o, key, &d.Event, v) {
+			return
+		}
+		t := r.report.topic(o.topic)
+		if t.eventTime = max(t.eventTime, d.Event.OccurredAt); r.collection != nil {
+			r.collect(in, o, key, &d.Event)
 			return
 		}
 		headers := []kafka.Header{
@@ -143,8 +191,6 @@ func (r *run) readSource(ctx context.Context, record *kafka.Record, index int, c
 		if o.index != wholeRecord {
 			headers = append(headers, kafka.Header{Key: []byte(processors.HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(o.index), 10)})
 		}
-		t := r.report.topic(o.topic)
-		t.eventTime = max(t.eventTime, d.Event.OccurredAt)
 		r.publish(o, key, codecs.EncodeNative(&d.Event, r.table.Settings.Lifecycle), headers, timing{occurredAt: d.Event.OccurredAt})
 	})
 	return nil
@@ -165,14 +211,8 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 }
 
 // readInput publishes a record of the input again, in its own format. It corrects the key and the partition.
-func (r *run) readInput(record *kafka.Record, claims []*claim) (err error) {
-	in := &codecs.Record{Key: string(record.Key), Value: record.Value, Topic: record.Topic, Timestamp: processors.RecordTime(record.Timestamp)}
-	in.Headers = func() (all []codecs.Header) {
-		for _, h := range record.Headers {
-			all = append(all, codecs.Header{Key: string(h.Key), Value: h.Value})
-		}
-		return all
-	}
+func (r *run) readInput(read *rereadRecord) (err error) {
+	record, claims, in := read.Record, read.claims, inputRecord(read.Record)
 	var d codecs.Decoded
 	if r.input.Decode(in, &d); d.Reason == codecs.KeyMismatch {
 		if r.input.AnyKey().Decode(in, &d); d.Outcome == codecs.IsEvent {
@@ -184,7 +224,11 @@ func (r *run) readInput(record *kafka.Record, claims []*claim) (err error) {
 	for _, c := range claims {
 		c.ignored = v.Result == processors.Ignored
 	}
-	if !r.admit(record, o, key, &d.Event, v, claims) {
+	if !r.admit(read, o, key, &d.Event, v) {
+		return nil
+	}
+	if r.collection != nil {
+		r.collect(read, o, key, &d.Event)
 		return nil
 	}
 	when := timing{occurredAt: d.Event.OccurredAt}
@@ -227,15 +271,23 @@ func (r *run) withdraw(o origin, obstacle string) {
 }
 
 // admit records the verdict on an event, and reports whether it is to be published with that key.
-func (r *run) admit(record *kafka.Record, o origin, key []byte, e *codecs.Event, v processors.Verdict, claims []*claim) bool {
-	t := r.report.topic(o.topic)
+func (r *run) admit(in *rereadRecord, o origin, key []byte, e *codecs.Event, v processors.Verdict) bool {
+	t, partition := r.report.topic(o.topic), r.partitionOf(key)
+	if v.Result == processors.Applied && r.isFuture(e, partition) {
+		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(e.OccurredAt) + " is in the future"}
+	}
+	// Whether the table may have forgotten a delivery is decided later for a replacement, which knows all its events.
+	decidedLater := r.collection != nil && !r.isCopy(in)
+	if decidedLater && !in.letter {
+		r.scope.add(o, v.Reason == "")
+	}
 	switch {
 	case v.Result == processors.Ignored:
 		t.Ignored++
-	case v.Reason == "" && r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[r.partitionOf(key)]:
-		t.Published, t.newest = t.Published+1, max(t.newest, record.Timestamp.UnixMilli())
+	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
+		t.Published, t.newest = t.Published+1, max(t.newest, in.Timestamp.UnixMilli())
 		return true
-	case slices.ContainsFunc(claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
+	case in.settled, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
 	case v.Reason != "":
 		t.addInvalid(v.Reason, v.Detail, o)
 		r.accounts.fail(o)
@@ -244,6 +296,32 @@ func (r *run) admit(record *kafka.Record, o origin, key []byte, e *codecs.Event,
 		r.accounts.fail(o)
 	}
 	return false
+}
+
+// isFuture reports whether an event would move the stream time of a partition into the future. The timestamp of its
+// record does not show that, because it can be in the future too.
+func (r *run) isFuture(e *codecs.Event, partition int32) bool {
+	row := r.rows[partition]
+	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
+}
+
+// isCopy reports whether a record is in the input, and has an event that was read elsewhere.
+func (r *run) isCopy(in *rereadRecord) bool {
+	return in.Topic == r.accounts.input && firstOrigin(in.Record) != originOf(in.Record, wholeRecord)
+}
+
+// collect adds an admitted event to the collection.
+func (r *run) collect(in *rereadRecord, o origin, key []byte, event *codecs.Event) {
+	e := entry{kind: newEntry, origin: o, key: key}
+	switch {
+	case r.isCopy(in): // the current profile has not read it
+		e.kind, e.origin, e.timestamp = wantedEntry, firstOrigin(in.Record), in.Timestamp.UnixMilli()
+	case in.letter:
+		e.kind = letterEntry
+	case in.unchanged:
+		e.kind = sameEntry
+	}
+	r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
 }
 
 // publish buffers an event.

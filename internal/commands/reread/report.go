@@ -18,6 +18,11 @@ type Report struct {
 	Settled, Left Balance
 	Earliest      time.Time // events from then on were not left out; zero if none can have been
 	Notes         []string
+
+	Corrected int64    // deliveries
+	Examples  []string // of those
+	InDoubt   int64    // counted deliveries that may still differ from what the profile would have given from the start
+	OnlyAdded string   // why the run could not replace, and the fix; "" if it could
 }
 
 // Topic counts what was read of a source or of the input.
@@ -72,9 +77,9 @@ func (r *Report) Write(w io.Writer) error {
 			fmt.Fprintf(&b, format+"\n", append([]any{n}, args...)...)
 		}
 	}
-	published, settled := "published", "settled"
+	published, corrected, settled := "published", "corrected", "settled"
 	if r.DryRun {
-		published, settled = "would publish", "would settle"
+		published, corrected, settled = "would publish", "would correct", "would settle"
 	}
 	earliest := r.Earliest.Format(time.RFC3339)
 	for _, t := range r.Topics {
@@ -89,12 +94,21 @@ func (r *Report) Write(w io.Writer) error {
 		line(t.Truncated, "  %d left out: their dead letters are truncated, and the topic no longer has them")
 		line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
 	}
+	if r.OnlyAdded == "" {
+		fmt.Fprintf(&b, "%s %d deliveries\n", corrected, r.Corrected)
+	}
+	for _, example := range r.Examples {
+		b.WriteString("  " + example + "\n")
+	}
 	fmt.Fprintf(&b, "%s %d rejected events and up to %d skipped records\n", settled, r.Settled.Rejected, r.Settled.Skipped)
 	for _, note := range r.Notes {
 		b.WriteString("note: " + note + "\n")
 	}
-	b.WriteString("note: reread only adds events; those that were counted with a wrong time zone or delivery ID stay counted, " +
-		"and need a new input filled from the sources (a new --topic-prefix); an attribute from a wrong field needs deliverystat reconcile --apply\n")
+	line(r.InDoubt, "note: %d counted deliveries may still be wrong, because they have corrections or events that could not be read again, "+
+		"or because stream time is ahead: run deliverystat reconcile FILE --apply with a current export")
+	if r.OnlyAdded != "" {
+		b.WriteString("note: this run only adds events, so what an earlier profile has counted stays: " + r.OnlyAdded + "; then run it again\n")
+	}
 	if _, err := io.WriteString(w, b.String()); err != nil {
 		return fmt.Errorf("printing the report: %w", err)
 	}

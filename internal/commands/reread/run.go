@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/commands/deadletters"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
@@ -25,14 +25,16 @@ import (
 
 // Options configure a run.
 type Options struct {
-	// Topic is a source or the input. "" means all sources, and what the input has rejected or skipped.
+	// Topic is a source or the input. "" means all of them.
 	Topic  string
 	Since  time.Time // the first record timestamp; zero for all that is possible
 	DryRun bool
 
-	Decoders    map[string]*codecs.Decoder // of all sources, by topic
-	SourcesHash uint64                     // as in processors.LatestDeliveryConfig
-	Schemas     processors.Schemas         // may be nil
+	Input          *codecs.Decoder            // as the command's profile reads the input
+	DefaultProfile bool                       // no profile was given
+	Decoders       map[string]*codecs.Decoder // of all sources, by topic
+	SourcesHash    uint64                     // as in processors.LatestDeliveryConfig
+	Schemas        processors.Schemas         // may be nil
 
 	Progress func(format string, args ...any) // called for each record
 }
@@ -44,6 +46,9 @@ type run struct {
 
 	readers     map[string]*processors.SourceReader // of the sources that are read
 	input       *codecs.Decoder
+	trial       bool        // a dry run with another lifecycle or mapping than the table's
+	collection  *collection // nil if the run only adds events
+	scope       scope
 	timestamps  *deadletters.TimestampPolicy // of the input; nil until an event depends on it
 	accounts    accounts
 	bookkeeping bookkeeping
@@ -58,6 +63,11 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 		return nil, exit.With(exit.Usage, err)
 	}
 	defer r.close()
+	defer func() {
+		if r.collection != nil {
+			r.collection.close()
+		}
+	}()
 	switch err := r.execute(ctx); {
 	case errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrGroupAuthorizationFailed):
 		return nil, exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections, with the same --sources, prints the ACLs", err))
@@ -71,7 +81,14 @@ func (r *run) execute(ctx context.Context) error {
 	if err := r.prepare(ctx); err != nil {
 		return err
 	}
-	spans, err := r.plan(ctx)
+	spans, err := r.plan(ctx, slices.Sorted(maps.Keys(r.readers))...)
+	if err != nil {
+		return err
+	}
+	if err := r.beginReplacing(ctx); err != nil {
+		return err
+	}
+	input, err := r.plan(ctx, r.accounts.input)
 	if err != nil {
 		return err
 	}
@@ -79,26 +96,32 @@ func (r *run) execute(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.publishAll(ctx, spans); err != nil {
+	if err := r.publishAll(ctx, append(spans, input...)); err != nil {
 		return err
 	}
 	if err := r.findRejected(ctx, earlier); err != nil {
 		return err
 	}
-	return r.settle(ctx)
+	if err := r.settle(ctx); err != nil {
+		return err
+	}
+	return r.noteRemainingWarning(ctx)
 }
 
-func newRun(table *corrections.Table, o Options) (r *run, err error) {
+func newRun(table *corrections.Table, o Options) (*run, error) {
 	input, partitions := table.Topics.Events, len(table.StreamTimes())
 	if o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
 		return nil, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input)
 	}
-	r = &run{
+	r := &run{
 		Options: o, readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
 		publisher: publisher{table: table, dryRun: o.DryRun, sent: make([]sourceprogress.Range, partitions), mark: make([]sourceprogress.Range, partitions)},
 		report:    &Report{DryRun: o.DryRun, Input: input},
 	}
-	r.accounts = accounts{input: input, scope: r.covers, logs: map[topicPartition]*logAccount{}}
+	r.accounts, r.check = accounts{input: input, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged
+	if err := r.chooseProfile(); err != nil {
+		return nil, err
+	}
 	for _, source := range slices.Sorted(maps.Keys(o.Decoders)) {
 		if o.Topic == "" || o.Topic == source {
 			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{
@@ -110,8 +133,7 @@ func newRun(table *corrections.Table, o Options) (r *run, err error) {
 	if len(r.readers) == 0 {
 		r.report.topic(input)
 	}
-	r.input, err = table.Profiles.NewDecoder(table.Settings)
-	return r, err
+	return r, nil
 }
 
 // covers reports whether the run repairs a source, or the input if that is "".
@@ -130,7 +152,9 @@ func (r *run) prepare(ctx context.Context) error {
 		}
 	}
 	if err := r.checkProfile(ctx); r.DryRun && errors.As(err, new(*ProfileError)) { // a way to try a profile
-		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+err.Error())
+		if !r.trial { // else chooseProfile has said so
+			r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+err.Error())
+		}
 	} else if err != nil {
 		return err
 	}
@@ -159,66 +183,8 @@ func (r *run) catchUp(ctx context.Context) error {
 	return r.table.AwaitProcessed(ctx, ranges)
 }
 
-// plan returns the offsets to read.
-func (r *run) plan(ctx context.Context) (spans []brokers.Span, err error) {
-	since := r.Since
-	if since.IsZero() {
-		since = r.limits.firstUseful(r.table.Settings)
-	}
-	topics := slices.Sorted(maps.Keys(r.readers))
-	if r.covers("") {
-		topics = append(topics, r.accounts.input)
-	}
-	for _, topic := range topics {
-		_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
-		if errors.As(err, new(*kafka.TopicError)) {
-			r.report.Notes = append(r.report.Notes, "source "+topic+" does not exist, so only its dead letters were read")
-			continue
-		} else if err != nil {
-			return nil, err
-		}
-		for p, retained := range ranges {
-			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
-			if topic == r.accounts.input && r.Topic != topic {
-				skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition)
-				if skipped == nil {
-					continue
-				}
-				span.From, span.To, to = max(span.From, skipped.From), min(span.To, skipped.To), skipped.To
-			}
-			if err := r.skipOlder(ctx, &span, since); err != nil {
-				return nil, err
-			}
-			log := r.accounts.log(topicPartition{topic, span.Partition})
-			log.read, log.from, log.to = true, span.From, to
-			spans = append(spans, span)
-		}
-	}
-	return spans, nil
-}
-
-// skipOlder moves the start of a span to its first record at or after a time.
-func (r *run) skipOlder(ctx context.Context, span *brokers.Span, since time.Time) error {
-	if since.UnixMilli() <= 0 || span.From >= span.To {
-		return nil
-	}
-	log := kafka.Log{Client: r.table.Client, Topic: span.Topic, Partition: span.Partition}
-	first, _, err := log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted)
-	if err != nil {
-		return err
-	}
-	if first < 0 || first > span.To {
-		first = span.To
-	}
-	if first > span.From && r.Since.IsZero() {
-		r.report.topic(span.Topic).Older += first - span.From
-	}
-	span.From = max(span.From, first)
-	return nil
-}
-
-// publishAll publishes in the order of the record timestamps, so that stream time advances as it would have, and
-// waits until all is processed.
+// publishAll reads and publishes, and waits until all is processed. It reads in the order of the record timestamps,
+// so that events which are published at once advance stream time as they would have.
 func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	if err := r.readDeadLetters(ctx); err != nil {
 		return err
@@ -231,6 +197,9 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 		if err == nil {
 			err = r.readRecord(ctx, record)
 		}
+		if err == nil && r.collection != nil {
+			err = r.collection.err
+		}
 		if err != nil {
 			return err
 		}
@@ -239,6 +208,9 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	}
 	if err := r.readRemainingDeadLetters(ctx); err != nil {
 		return err
+	}
+	if r.collection != nil {
+		return r.replaceAll(ctx)
 	}
 	return r.drain(ctx)
 }
@@ -256,7 +228,8 @@ func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
 }
 
 // findRejected records the published events that latest-delivery has rejected, for example because the
-// limits advanced while they were waiting. Their dead letters follow the earlier ones.
+// limits advanced while they were waiting. Their dead letters follow the earlier ones. After a rejected replacement,
+// nothing can be settled.
 func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 	if r.DryRun {
 		return nil
@@ -272,12 +245,18 @@ func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 		if err != nil {
 			return err
 		}
+		if letter := deadletters.FromRecord(record); r.collection != nil && replacement.Is(letter.Value) {
+			return fmt.Errorf("a processor has rejected a replacement (%s), as release 0.4.0 does: finish the upgrade, and run the command again", letter.Reason)
+		}
 		if o, ok := parseOrigin(deadletters.FromRecord(record).Reread); ok && r.accounts.logs[o.topicPartition] != nil {
 			r.accounts.fail(o)
 			r.report.topic(o.topic).RejectedOnArrival++
 		}
 	}
-	return nil
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	return r.checkUnchanged(r.rows)
 }
 
 // reportKey returns a key of a partition, so that a record without a value does not look like the work of
@@ -299,12 +278,18 @@ func (r *run) settle(ctx context.Context) error {
 	if s.reports[0].Activity, err = r.lastEvents(ctx); err != nil {
 		return err
 	}
+	for _, repair := range r.repairedProfiles() {
+		s.reports[repair.Partition].Repairs = append(s.reports[repair.Partition].Repairs, repair)
+	}
 	for p := range s.reports {
 		var headers []kafka.Header
 		if row := r.rows[p]; row != nil {
 			headers = append(r.bookkeeping.headers(int32(p), row.Sources), r.eventTimes(row.Sources)...)
 		}
 		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
+			if r.collection != nil && len(report.Repairs) > 0 { // if the profile has changed again just now, this keeps the warning
+				headers = append(headers, r.readingHeader())
+			}
 			headers = append(headers, reportHeader(report))
 		}
 		for _, h := range headers {

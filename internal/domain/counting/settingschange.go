@@ -17,28 +17,13 @@ type SettingsChange struct {
 	Earlier  int64    // the number under which the table has had the configured settings before, or 0
 	Stop     string   // why all processors must be stopped for it; "" if a rolling restart works
 	Effects  []string // on existing deliveries
-	FollowUp []string // what must be done afterwards
+	Reread   bool     // responses warn of it until deliverystat reread has run
 }
-
-// The follow-ups. adaptFollowUp puts a command before those that begin with repair.
-const (
-	repair          = "to "
-	rereadRejected  = repair + "count the events that were rejected or ignored"
-	rereadOrder     = repair + "order the earlier events anew"
-	rereadEnded     = repair + "restore the deliveries that were evicted too early"
-	rereadAttribute = repair + "give existing deliveries the newly mapped attribute"
-	rereadSchedule  = repair + "give existing deliveries their promised times and start times"
-	rereadIfMapped  = repair + "fill in the new dimension, unless the profiles of the sources have always mapped it"
-	reconcileNames  = "run " + reconcileCommand + ", to correct deliveries that were sent with another spelling of that name"
-	rebuildIfWrong  = "if events were counted with a wrong delivery ID or time, rebuild the tables (docs/how-to/rebuild.md)"
-
-	reconcileCommand = "deliverystat reconcile --apply with an export of your database"
-)
 
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
 // has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics version of s.
 // For a semantics version that it does not know, it returns an error that wraps a *SettingsError.
-func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*SettingsChange, error) {
+func (s *Settings) ChangeOf(rows []*codecs.Progress, accept bool) (*SettingsChange, error) {
 	row, entries, err := NewestRow(rows)
 	if row == nil {
 		return nil, err
@@ -76,25 +61,7 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, hasSources bool) (*
 	if len(change.Differences) == 0 {
 		return nil, nil
 	}
-	change.adaptFollowUp(former, hasSources)
 	return change, nil
-}
-
-// adaptFollowUp names the command with which a deployment reads its events again.
-func (c *SettingsChange) adaptFollowUp(table *Settings, hasSources bool) {
-	command := "deliverystat reread"
-	if !hasSources {
-		command += " " + table.EventsTopic
-		c.FollowUp = slices.DeleteFunc(c.FollowUp, func(f string) bool { return f == rereadIfMapped })
-	}
-	if !table.HasEndings() { // reread would leave out all but the last day
-		command = reconcileCommand
-	}
-	for i, f := range c.FollowUp {
-		if strings.HasPrefix(f, repair) {
-			c.FollowUp[i] = "run " + command + ", " + f
-		}
-	}
 }
 
 // stopped returns a change of which only the differences are known, or nil if there are none.
@@ -102,7 +69,7 @@ func stopped(differ *SettingsError, why string) *SettingsChange {
 	if differ == nil {
 		return nil
 	}
-	return &SettingsChange{SettingsError: differ, Stop: why}
+	return &SettingsChange{SettingsError: differ, Stop: why, Reread: true}
 }
 
 // SameInput reports whether two settings have the same input, partitioned alike. Processors that differ in
@@ -137,53 +104,54 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 			}
 		case "order-by", "terminal-skew":
 			c.addOrder()
-		case "max-future", "events-format":
-			c.addMeaning(onlyNewRecords, rereadRejected)
+		case "max-future":
+			c.add(onlyNewRecords, needsFlag)
+			c.Reread = c.Reread || s.MaxFuture > former.MaxFuture // what was counted under a longer one stays
+		case "events-format":
+			c.add(onlyNewRecords, needsFlag|needsReread)
 		case versionSetting:
-			c.addMeaning("the flag also upgrades the semantics version, which existing deliveries then follow; that cannot be undone, and older releases may not open the table", "")
+			c.add("the flag also upgrades the semantics version, which existing deliveries then follow; that cannot be undone, and older releases may not open the table", needsFlag)
+			c.Reread = c.Reread || s.HasEndings() // earlier versions have dropped the promises
 		default: // see sameInput
-			c.addMeaning("existing deliveries are kept, and stay in their partitions", "")
+			c.add("existing deliveries are kept, and stay in their partitions", needsFlag)
 			c.Stop = "replicas with different values of " + d.Name + " cannot share the input"
 		}
 	}
 	return c
 }
 
+const onlyNewRecords = "only new records are read differently"
+
+// What an effect needs.
 const (
-	onlyNewRecords = "only new records are read differently"
-	onlyExactNames = "deliveries sent with another spelling of a removed or moved alias keep their status"
+	needsFlag   = 1 << iota // --accept-new-meaning
+	needsReread             // the restart alone may leave counts that the new settings would not have given
 )
 
-// add adds an effect and its follow-up, which may be "".
-func (c *SettingsChange) add(effect, followUp string) {
+func (c *SettingsChange) add(effect string, needs int) {
 	if !slices.Contains(c.Effects, effect) {
 		c.Effects = append(c.Effects, effect)
 	}
-	if followUp != "" && !slices.Contains(c.FollowUp, followUp) {
-		c.FollowUp = append(c.FollowUp, followUp)
-	}
-}
-
-// addMeaning is add for a change that is not an addition.
-func (c *SettingsChange) addMeaning(effect, followUp string) {
-	c.add(effect, followUp)
-	c.Addition = false
+	c.Addition, c.Reread = c.Addition && needs&needsFlag == 0, c.Reread || needs&needsReread != 0
 }
 
 func (c *SettingsChange) addPeriod(longer bool, ifLonger, ifShorter string) {
 	if longer {
-		c.add(ifLonger, "")
+		c.add(ifLonger, 0)
 	} else {
-		c.addMeaning(ifShorter, "")
+		c.add(ifShorter, needsFlag)
 	}
 }
 
 func (c *SettingsChange) addOrder() {
-	c.addMeaning("each delivery keeps its latest event, with which new events are compared in the new order", rereadOrder)
+	c.add("each delivery keeps its latest event, with which new events are compared in the new order", needsFlag|needsReread)
 }
 
 // addStatuses adds the effects on the statuses that both lifecycles have.
 func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
+	if is.HasFinal() && is.Name(is.First()) != was.Name(was.First()) {
+		c.add("after a final status, only "+is.Name(is.First())+" starts a new delivery", needsReread)
+	}
 	previous := codecs.Unknown
 	for old := was.First(); old < was.Abandoned(); old++ {
 		name := was.Name(old)
@@ -191,13 +159,13 @@ func (c *SettingsChange) addStatuses(was, is *codecs.Lifecycle) {
 		switch {
 		case !kept:
 			if renamed, ok := is.Parse(name); ok && !is.Terminal(renamed) {
-				c.addMeaning("the thresholds of "+name+" no longer apply", "set the thresholds of "+is.Name(renamed))
+				c.add("the thresholds of "+name+" no longer apply, so set those of "+is.Name(renamed), needsFlag)
 			}
 			continue
 		case is.Terminal(status) && !was.Terminal(old):
-			c.addMeaning("live deliveries in "+name+" close", "")
+			c.add("live deliveries in "+name+" close", needsFlag|needsReread)
 		case was.Terminal(old) && !is.Terminal(status):
-			c.addMeaning("closed deliveries in "+name+" reopen, unless they were evicted", rereadEnded)
+			c.add("closed deliveries in "+name+" reopen, unless they were evicted", needsFlag|needsReread)
 		}
 		if status < previous || was.Final(old) != is.Final(status) {
 			c.addOrder()
@@ -213,19 +181,19 @@ func (c *SettingsChange) addNames(was, is *codecs.Lifecycle, version codecs.Rule
 			for _, name := range append([]string{l.Name(s)}, l.Info(s).Aliases...) {
 				from, to := was.Resolve(name, version), is.Resolve(name, version)
 				_, exact := was.Parse(name)
+				_, existed := was.Lookup(is.Name(to))
 				switch {
 				case was.Name(from) == is.Name(to):
 				case from == codecs.Unknown:
-					c.add("UNKNOWN deliveries whose status is now listed get that status", "")
+					c.add("UNKNOWN deliveries whose status is now listed get that status", 0)
+					// UNKNOWN is live too. Any other name may repeat a status or end a delivery, also in an event that is not the latest.
+					c.Reread = c.Reread || existed || is.Terminal(to)
 				case !exact: // rows have only the name that it was a spelling of
-					c.addMeaning(fmt.Sprintf("new events sent as %q count as %s, and no longer as %s", name, is.Name(to), was.Name(from)), reconcileNames)
+					c.add(fmt.Sprintf("new events sent as %q count as %s, and no longer as %s", name, is.Name(to), was.Name(from)), needsFlag|needsReread)
 				case was.Terminal(from) && !is.Terminal(to):
-					c.addMeaning(fmt.Sprintf("closed deliveries sent as %q reopen as %s, unless they were evicted", name, is.Name(to)), rereadEnded)
+					c.add(fmt.Sprintf("closed deliveries sent as %q reopen as %s, unless they were evicted", name, is.Name(to)), needsFlag|needsReread)
 				default:
-					c.addMeaning(fmt.Sprintf("deliveries sent as %q change from %s to %s", name, was.Name(from), is.Name(to)), "")
-				}
-				if _, stays := is.Lookup(was.Name(from)); exact && stays && was.Name(from) != is.Name(to) { // other spellings were stored as that status
-					c.addMeaning(onlyExactNames, reconcileNames)
+					c.add(fmt.Sprintf("deliveries sent as %q change from %s to %s", name, was.Name(from), is.Name(to)), needsFlag|needsReread)
 				}
 			}
 		}
@@ -251,31 +219,28 @@ func (c *SettingsChange) addMapping(was, is []string) {
 		subject, _, _ := strings.Cut(line, " ")
 		switch _, isAttribute := codecs.ParseAttribute(subject); {
 		case isAttribute && added:
-			c.add("existing deliveries lack a newly mapped attribute until their next event", rereadAttribute)
+			c.add("existing deliveries lack a newly mapped attribute until their next event", needsReread)
 		case (subject == "promised_by" || subject == "starts_at") && added:
-			c.add("existing deliveries lack "+subject+" until their next event that has it", rereadSchedule)
-		case slices.Contains([]string{"delivery_id", "occurred_at", "times", "dates"}, subject):
-			c.addMeaning(onlyNewRecords, rereadRejected)
-			c.addMeaning(onlyNewRecords, rebuildIfWrong)
+			c.add("existing deliveries lack "+subject+" until their next event that has it", needsReread)
 		default:
-			c.addMeaning(onlyNewRecords, rereadRejected)
+			c.add(onlyNewRecords, needsFlag|needsReread)
 		}
 	}
 	if c.changes["mapping"] = strings.Join(changes, ", "); len(changes) == 0 {
 		c.changes["mapping"] = "the order of its filters changed"
-		c.addMeaning(onlyNewRecords, "")
+		c.add(onlyNewRecords, needsFlag|needsReread)
 	}
 }
 
 func (c *SettingsChange) addDimensions(was, is *Settings) {
 	for _, d := range is.Dimensions {
 		if !slices.Contains(was.Dimensions, d) {
-			c.add("existing deliveries are counted by "+d.String(), rereadIfMapped)
+			c.add("existing deliveries are counted by "+d.String(), 0)
 		}
 	}
 	for _, d := range was.Dimensions {
 		if !slices.Contains(is.Dimensions, d) {
-			c.addMeaning("counts, filters and thresholds by "+d.String()+" end", "")
+			c.add("counts, filters and thresholds by "+d.String()+" end", needsFlag)
 		}
 	}
 }

@@ -52,7 +52,11 @@ const (
 	RereadOffsets                 // by reading the offsets of the incident
 	RereadMisplaced               // by republishing the dead letters within those offsets
 	RereadRejected                // by settling the balance of rejected events
+	RereadAll                     // by replacing all that was read of its topic
 )
+
+// CauseProfileChanged is the cause of an incident whose offsets, those of the input, were counted under another profile.
+const CauseProfileChanged codecs.Cause = ProfileChanged
 
 const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
@@ -96,9 +100,12 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge},
 	{Type: EventsRefused, Repair: RereadRejected, Text: "${rejection}"}, // last of its type, because it has any other reason
 
+	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Text: "the profile or the settings with which ${topic} is counted have changed, " +
+		"and earlier events are still counted as they were read then: run ${reread}"},
+
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
-		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile and fill a new input from the sources, under a new --topic-prefix: " +
-		"counted events keep their times, and reread only adds events; or, if the times are right, run " + acknowledge},
+		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
+		"or, if the times are right, run " + acknowledge},
 
 	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
 		"their statuses${names}, and some may have ended: add the statuses to the profile"},

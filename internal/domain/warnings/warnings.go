@@ -24,6 +24,7 @@ const (
 	EventsMisplaced    = "events_misplaced"
 	StreamTimeAhead    = "stream_time_ahead"
 	EventTimeShifted   = "event_time_shifted"
+	ProfileChanged     = "profile_changed"
 	SettingsDiffer     = "settings_differ"
 	UnknownStatuses    = "unknown_statuses"
 	SourceUnavailable  = "source_unavailable"

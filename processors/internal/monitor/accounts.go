@@ -48,7 +48,7 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	switch {
 	case v.Result == counting.Ignored && r.Value != nil:
 		a.meter.Ignored("", at)
-	case v.Result == counting.Ignored:
+	case v.Result == counting.Ignored, v.Reason == "" && in.Decoded.Outcome != codecs.IsEvent: // a replacement is no new traffic
 	case !republished:
 		a.meter.Event("", at, &in.Decoded, in.Zoneless, v.Reason)
 	case v.Reason != "":

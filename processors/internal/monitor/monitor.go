@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
@@ -30,6 +31,7 @@ type Config struct {
 	Assignment  *exactlyonce.Assignment
 	Sources     []string // as configured in this process
 	SourcesHash uint64
+	Readings    replacement.Readings // of the table's input, and of the sources in this process
 	Now         func() time.Time
 }
 
@@ -91,7 +93,8 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	if c != nil {
 		m.readSourceCheckpoint(c, first)
 	}
-	if first && (c != nil || r.Value == nil) {
+	if first && (c != nil || r.Value == nil || replacement.Is(r.Value)) {
+		m.compareReadings(r)
 		m.readReport(r)
 	}
 	ticket := m.account(r, in, v, first)

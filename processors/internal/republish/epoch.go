@@ -55,13 +55,18 @@ func (ep *epoch) recycled() *epoch {
 	return ep
 }
 
-// add encodes an event at once: its strings would keep the whole fetched batch in memory.
+// add encodes an event at once: its strings would keep the whole fetched batch in memory. If l is nil, r is a
+// replacement, which is passed on as it is.
 func (ep *epoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool, replayed *ledger.Ticket) {
 	key := len(ep.bytes)
 	b := append(ep.bytes, e.DeliveryID...)
 	offset := len(b)
 	b = strconv.AppendInt(b, r.Offset, 10)
-	ep.bytes = codecs.AppendNative(b, e, l)
+	if l == nil {
+		ep.bytes = append(b, r.Value...)
+	} else {
+		ep.bytes = codecs.AppendNative(b, e, l)
+	}
 	ep.events = append(ep.events, sourceEvent{
 		key: key, offset: offset, value: len(b), end: len(ep.bytes),
 		sourceOffset: r.Offset, occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate, replayed: replayed,
@@ -89,7 +94,7 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 	if c := ep.checkpoint; c != nil {
 		ep.writeHeaders(w, c.Partition, checkpointHeader(c))
 	}
-	headers := slices.Grow(ep.headers, len(origin)*len(ep.events)+len(ep.links)+1)
+	headers := slices.Grow(ep.headers, len(origin)*len(ep.events)+len(ep.links)+2)
 	links := ep.links
 	for i := range ep.events {
 		e := &ep.events[i]
@@ -106,7 +111,7 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 			headers = append(headers, records.TicketHeader(e.replayed))
 		}
 		if i == len(ep.events)-1 && ep.activity != nil {
-			headers = append(headers, reportHeader(ep.activity))
+			headers = append(headers, ep.cfg.readingHeader(), reportHeader(ep.activity))
 		}
 		if i == links[0].event { // the last event has a link
 			headers, links = append(headers, checkpointHeader(&links[0].checkpoint)), links[1:]
@@ -124,7 +129,7 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 	}
 	for i := range ep.reports {
 		r := &ep.reports[i]
-		headers := []kafka.Header{reportHeader(&r.Report)}
+		headers := []kafka.Header{ep.cfg.readingHeader(), reportHeader(&r.Report)}
 		if r.checkpoint != nil {
 			headers = append(headers, checkpointHeader(r.checkpoint))
 		}

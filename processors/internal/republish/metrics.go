@@ -66,6 +66,8 @@ func (m *Metrics) add(source string, ep *epoch, now time.Time) {
 	m.lost.WithLabelValues(source).Add(float64(ep.lost))
 	delay := m.delay.WithLabelValues(source)
 	for i := range ep.events {
-		delay.Observe(now.Sub(time.Unix(0, ep.events[i].occurredAt)).Seconds())
+		if at := ep.events[i].occurredAt; at != 0 { // a replacement has none
+			delay.Observe(now.Sub(time.Unix(0, at)).Seconds())
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"
@@ -33,6 +34,11 @@ type Config struct {
 	Chains              *Chains
 
 	active atomic.Value // the topic ID from which this process has last republished an event
+}
+
+// readingHeader names the profile with which an epoch was read. The owner of a partition of the input may have another.
+func (c *Config) readingHeader() kafka.Header {
+	return kafka.Header{Key: []byte(replacement.Header), Value: []byte(replacement.Readings{c.Source: c.Decoder.Reading()}.String())}
 }
 
 // State is one partition of a source during one assignment.
@@ -97,6 +103,13 @@ func (n *State) Consume(r *kafka.Record) error {
 	n.accounts.replayed = nil
 	if ticket, ok := records.TicketOf(r); ok && ticket.InSource {
 		n.accounts.replayed = new(ticket)
+	}
+	// The source is a former input, from which the tables are rebuilt. Its earlier records have the events that this one retracts.
+	if replacement.Is(r.Value) && n.cfg.Decoder.Rules() >= codecs.Rules4 {
+		if id := replacement.DeliveryID(r.Value); id != "" {
+			n.running.add(&codecs.Event{DeliveryID: id}, nil, r, -1, false, nil)
+			return nil
+		}
 	}
 	n.record = r
 	n.current.Read(r, n.onEvent)

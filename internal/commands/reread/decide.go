@@ -1,0 +1,209 @@
+package reread
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
+	"deliverystat/processors"
+)
+
+// reading is an event as one profile has read it.
+type reading struct {
+	codecs.Event
+	entry  *entry
+	origin origin // zero if it is unknown
+}
+
+// delivery is what a run has read about one unit.
+type delivery struct {
+	unit
+	key         []byte
+	row, ending []byte
+	old, fresh  []reading // without those that a replacement has retracted
+	retracted   []reading // of the old ones
+	named       []int64   // by earlier replacements, which the table may have rejected
+}
+
+// delivery decodes the entries of a unit.
+func (c *collection) delivery(u unit, entries []entry) *delivery {
+	d := &delivery{unit: u, key: []byte(u.id)}
+	for i := range entries {
+		e, list := &entries[i], &d.fresh
+		if len(e.key) > 0 {
+			d.key = e.key
+		}
+		if e.kind == oldEntry || e.kind == wantedEntry {
+			list = &d.old
+		}
+		switch {
+		case e.kind == rowEntry:
+			d.row = e.value
+		case e.kind == endingEntry:
+			d.ending = e.value
+		case replacement.Is(e.value):
+			if r, err := c.codec.Decode(e.value); err == nil { // else the processors have rejected it too
+				d.apply(list, r, e)
+			}
+		default:
+			if event, err := c.codec.DecodeEvent(e.value); err == nil { // this process has encoded it
+				if *list = append(*list, reading{event, e, e.origin}); e.kind == letterEntry {
+					d.fresh[len(d.fresh)-1].origin = origin{}
+				}
+			}
+		}
+	}
+	return d
+}
+
+// apply applies a replacement to the old or the fresh readings.
+func (d *delivery) apply(list *[]reading, r *replacement.Record, e *entry) {
+	d.named = append(d.named, r.Retract...)
+	*list = slices.DeleteFunc(*list, func(earlier reading) bool {
+		if e.kind != oldEntry {
+			return r.Retracts(earlier.OccurredAt) && earlier.origin.topic == e.origin.topic
+		}
+		if r.Retracts(earlier.OccurredAt) {
+			d.retracted = append(d.retracted, earlier)
+		}
+		return r.Retracts(earlier.OccurredAt)
+	})
+	for i, event := range r.Add {
+		from := e.origin // if it was passed on from a source, whose own origins mean nothing here
+		if e.origin == (origin{}) {
+			from, _ = parseOrigin(r.Origins[i])
+		}
+		*list = append(*list, reading{event, e, from})
+	}
+}
+
+// record returns the replacement that gives d its new reading. It names only the times at which that may differ
+// from the old one, so it cannot take away what a profile that is unchanged has counted.
+func (d *delivery) record(s *scope) *replacement.Record {
+	// By hash: whether an event is among the new readings, and whether its record was read again.
+	fresh, superseded := make(map[uint64]bool, len(d.fresh)), make(map[uint64]bool, len(d.old))
+	for i := range d.fresh {
+		fresh[d.fresh[i].Hash] = true
+	}
+	for i := range d.old {
+		superseded[d.old[i].Hash] = superseded[d.old[i].Hash] || s.supersedes(&d.old[i]) // one of its duplicates is enough
+	}
+	named := slices.Clone(d.named)
+	for i := range d.fresh {
+		if _, counted := superseded[d.fresh[i].Hash]; !counted && d.fresh[i].entry.kind != sameEntry {
+			named = append(named, d.fresh[i].OccurredAt)
+		}
+	}
+	wanted := func(e *reading) bool { return s.whole || e.entry.kind == wantedEntry }
+	for i := range d.old { // under other settings, the same event may have had another status
+		if e := &d.old[i]; superseded[e.Hash] && !fresh[e.Hash] || e.entry.earlier && (wanted(e) || superseded[e.Hash]) {
+			named = append(named, e.OccurredAt)
+		}
+	}
+	slices.Sort(named)
+	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id, Retract: slices.Compact(named)}}
+	events := slices.Clone(d.fresh)
+	for _, e := range d.old {
+		if !superseded[e.Hash] && (wanted(&e) || r.Retracts(e.OccurredAt)) {
+			e.origin = s.origin(&e)
+			events = append(events, e)
+		}
+	}
+	return withEvents(r, events)
+}
+
+// overtaken returns a replacement that adds the events again which arrived after a run had read the input,
+// and which a replacement has retracted because they have the time of another. It returns nil if there are none.
+func (d *delivery) overtaken() *replacement.Record {
+	events := slices.DeleteFunc(d.retracted, func(e reading) bool {
+		return slices.ContainsFunc(d.old, func(kept reading) bool { return kept.Hash == e.Hash })
+	})
+	if len(events) == 0 {
+		return nil
+	}
+	return withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id}}, events)
+}
+
+// withEvents gives r the events in order of time. Of duplicates, it takes the one whose record is retained longest.
+func withEvents(r *replacement.Record, events []reading) *replacement.Record {
+	slices.SortFunc(events, func(a, b reading) int {
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(b.origin.offset, a.origin.offset))
+	})
+	for _, e := range slices.CompactFunc(events, func(a, b reading) bool { return a.Hash == b.Hash }) {
+		r.Add, r.Origins = append(r.Add, e.Event), append(r.Origins, e.origin.String())
+	}
+	return r
+}
+
+// decision is what a run does about a delivery.
+type decision struct {
+	*replacement.Record
+	before, after *codecs.Row // nil if the table has nothing
+	changed       bool
+}
+
+// decide applies the replacement of d to its row and ending as the processor will. table are the settings with which the
+// commands make corrections.
+func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (x decision, err error) {
+	at := counting.StreamTimeOf(c.rows[d.partition])
+	row, ending, err := c.stored(d, c.settings)
+	if err != nil {
+		return x, err
+	}
+	x.Record, x.before = d.record(s), cmp.Or(row, ending)
+	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
+	if x.changed && x.before != nil && x.after != nil {
+		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(table, &e, &x.after.Winner) {
+			e.Hash = c.settings.Lifecycle.HashEvent(&e)
+			i := len(x.Add)
+			for i > 0 && x.Add[i-1].OccurredAt > e.OccurredAt {
+				i--
+			}
+			x.Add, x.Origins = slices.Insert(x.Add, i, e), slices.Insert(x.Origins, i, "")
+			x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
+		}
+	}
+	return x, nil
+}
+
+// stored returns the row and the ending of d under some settings, as they will be once a pending tombstone is written.
+func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *codecs.Row, err error) {
+	checkpoint := c.rows[d.partition]
+	if len(d.row) > 0 {
+		row, err = s.ReadRow(&codecs.RowBuffer{}, d.row)
+	}
+	if len(d.ending) > 0 && err == nil {
+		ending, err = s.NewEndingCodec().Decode(d.ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading delivery %q in the table: %w", d.id, err)
+	}
+	if row != nil {
+		if st := s.RowState(row, counting.StreamTimeOf(checkpoint)); st.Forgotten && s.LeavesEnding(st) {
+			return nil, row, nil
+		} else if st.Forgotten {
+			return nil, ending, nil
+		}
+	}
+	return row, ending, nil
+}
+
+// outrankedCorrection returns the correction that has set the state of a delivery, if an event from before its as_of now
+// undoes it. A correction is stamped just after the latest event that the table had, which a wrong zone has made too early.
+func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, outranked bool) {
+	c, w := before.Correction(), &before.Winner
+	if c == nil || after.Winner == *w || after.Winner.OccurredAt > c.AsOf.UnixNano() || after.Winner.Status == w.Status && c.Kind != codecs.CorrectionRemove {
+		return e, false
+	}
+	e = codecs.Event{DeliveryID: id, Status: w.Status, OccurredAt: w.OccurredAt, Sequence: w.Sequence, Sequenced: w.Sequenced(), Correction: c}
+	for a, value := range before.Attributes {
+		if value.Key == nil {
+			e.Attributes[a] = value.Value
+		}
+	}
+	return e, true
+}

@@ -1,0 +1,113 @@
+package reread
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+)
+
+const maxExamples = 5
+
+// describe adds a delivery to the report if it changes. With a profile on trial, that includes what the restart alone would change.
+func (r *run) describe(d *delivery, x *decision) error {
+	c := r.collection
+	former, before := c.settings, x.before
+	if phases := c.phases[d.partition]; c.trial {
+		former = phases[len(phases)-1].settings
+		row, ending, err := c.stored(d, former)
+		if before = cmp.Or(row, ending); err != nil {
+			return err
+		}
+	}
+	var changes string
+	examples := r.report.Examples
+	rank, _ := slices.BinarySearch(examples, d.id+": ") // the first ones, so that each run shows the same
+	if c.trial || x.changed && rank < maxExamples {
+		at := counting.StreamTimeOf(c.rows[d.partition])
+		changes = differences(facts(former, before, at), facts(c.settings, x.after, at))
+	}
+	if x.changed || changes != "" {
+		r.report.Corrected++
+	}
+	if changes != "" && rank < maxExamples {
+		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, codecs.Printable(d.id+": "+changes))
+	}
+	return nil
+}
+
+// facts returns what users see of a delivery, the status first. It is nil for one that is not counted.
+func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []codecs.Setting {
+	if row == nil {
+		return nil
+	}
+	st, times := s.RowState(row, at), row.Schedule.Times()
+	if st.Removed {
+		return nil
+	}
+	optional := func(t int64) string { return counting.FormatTime(cmp.Or(t, codecs.None)) }
+	all := []codecs.Setting{{Name: "status", Value: s.Lifecycle.Name(st.Status)}, {Name: "closed_at", Value: counting.FormatTime(st.ClosedAt)}}
+	all = append(all, codecs.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
+	if st.Closed {
+		all[2].Value = "" // it is closed_at
+	}
+	for a := range codecs.NumAttributes {
+		value := cmp.Or(row.Attributes[a].Value, "none")
+		if st.Forgotten && !slices.Contains(s.Dimensions, a) {
+			value = "" // an ending lacks it
+		}
+		all = append(all, codecs.Setting{Name: a.String(), Value: value})
+	}
+	return append(all, codecs.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, codecs.Setting{Name: "starts_at", Value: optional(times.StartsAt)})
+}
+
+// differences compares two results of facts, apart from those that either leaves empty.
+func differences(before, after []codecs.Setting) string {
+	switch {
+	case before == nil && after == nil:
+		return ""
+	case before == nil:
+		return "not counted -> " + after[0].Value
+	case after == nil:
+		return before[0].Value + " -> not counted"
+	}
+	var parts []string
+	for i, was := range before {
+		if is := after[i].Value; is != was.Value && is != "" && was.Value != "" {
+			parts = append(parts, fmt.Sprintf("%s %s -> %s", was.Name, was.Value, is))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// inDoubt reports whether a delivery that is counted at the time now may still differ from what the new profile would
+// have given from the start. unaffected says that the old readings of a topic are right.
+func (c *collection) inDoubt(d *delivery, row *codecs.Row, now int64, unaffected func(topic string) bool) bool {
+	if row == nil {
+		return false
+	}
+	counted := func(at counting.StreamTime) codecs.Closing {
+		st := c.settings.RowState(row, at)
+		if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {
+			return codecs.Closing{ClosedAt: codecs.None}
+		}
+		return st.Closing()
+	}
+	at := counting.StreamTimeOf(c.rows[d.partition])
+	shown := counted(at)
+	// Stream time never goes back, although the event that has moved it into the future may be retracted.
+	if at.Clock > counting.AddDuration(now, counting.FutureMargin) {
+		if at.Clock = now; counted(at) != shown {
+			return true
+		}
+	}
+	readAgain := func(t int64) bool {
+		return slices.ContainsFunc(d.fresh, func(e reading) bool { return e.OccurredAt == t }) ||
+			slices.ContainsFunc(d.old, func(e reading) bool { return e.OccurredAt == t && unaffected(e.origin.topic) })
+	}
+	return shown.ClosedAt != codecs.None &&
+		(row.Corrections != "" || slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return !readAgain(t.First) || !readAgain(t.Last) }))
+}

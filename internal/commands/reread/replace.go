@@ -1,0 +1,216 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/commands/brokers"
+	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/kafkaio/endingslog"
+	"deliverystat/processors/kafka"
+)
+
+// dryRunCatchUp is how long a dry run waits for the processors, which need not be running. Events that they have not
+// processed look like differences.
+const dryRunCatchUp = 5 * time.Second
+
+// whyOnlyAdd returns why a table with these checkpoint rows cannot take replacements, and the fix, or "".
+func whyOnlyAdd(rows []*codecs.Progress) string {
+	for _, row := range rows {
+		if len(replacement.RecordedIn(row)) == 0 {
+			return "a processor of release 0.4.0 or earlier still processes the input: finish the upgrade"
+		}
+		if row.Endings.Generation == 0 {
+			return "the table has no endings: enable them (docs/reference/upgrade-notes.md#enable-endings)"
+		}
+	}
+	return ""
+}
+
+// beginReplacing reads the table, unless the run can only add events. The offsets of the sources must be planned
+// before: the table then reflects all of them, and differs only where the reading does.
+func (r *run) beginReplacing(ctx context.Context) error {
+	if r.report.OnlyAdded = whyOnlyAdd(r.rows); r.report.OnlyAdded != "" {
+		return nil
+	}
+	if r.DryRun {
+		limited, cancel := context.WithTimeout(ctx, dryRunCatchUp)
+		_ = r.catchUp(limited) // see dryRunCatchUp
+		cancel()
+	} else if err := r.catchUp(ctx); err != nil {
+		return err
+	}
+	settings, err := counting.ParseSettings(r.table.Settings.Values(), r.table.Settings.Lifecycle)
+	if err != nil {
+		return err
+	}
+	r.collection = newCollection(settings, r.trial)
+	rows, err := r.readTable(ctx, r.collection)
+	if _, unavailable := errors.AsType[*endingslog.UnavailableError](err); unavailable {
+		r.collection.close()
+		r.collection, r.report.OnlyAdded = nil, err.Error()
+		return nil
+	} else if err != nil {
+		return err
+	}
+	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: r.Since.IsZero() && len(r.readers) == len(r.Decoders)}
+	r.accounts.byReport = true
+	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
+}
+
+// readings returns those of the topics that the run reads.
+func (r *run) readings() replacement.Readings {
+	all := replacement.Readings{"": r.input.Reading()}
+	for source := range r.readers {
+		all[source] = r.Decoders[source].Under(r.table.Settings.SourceRules()).Reading()
+	}
+	return all
+}
+
+// checkUnchanged returns an error unless the processors still read and count as the run does.
+func (r *run) checkUnchanged(rows []*codecs.Progress) error {
+	if r.DryRun || r.collection == nil {
+		return nil
+	}
+	if why := whyOnlyAdd(rows); why != "" {
+		return errors.New(why + ", and run the command again")
+	}
+	for _, row := range rows {
+		if !slices.Equal(row.Settings, r.table.Settings.Values()) || len(r.readings().Changed(replacement.RecordedIn(row))) > 0 {
+			return errors.New("the settings or a profile of the processors have changed meanwhile: finish the rollout, and run the command again with its settings")
+		}
+	}
+	return nil
+}
+
+// replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until they are processed.
+func (r *run) replaceAll(ctx context.Context) error {
+	for _, t := range r.report.Topics {
+		t.Published = 0 // so far, it has counted what was collected
+	}
+	c, compared, now := r.collection, 0, time.Now().UnixNano()
+	limits, reading, countDoubts := limitsOf(c.rows), r.readingHeader(), len(r.repairedProfiles()) > 0
+	if err := c.each(func(u unit, entries []entry) error {
+		compared++
+		r.Progress("comparing deliveries: %d, of which %d differ", compared, r.report.Corrected)
+		d := c.delivery(u, entries)
+		x, err := c.decide(d, &r.scope, r.table.Settings)
+		switch {
+		case err != nil:
+			return err
+		case x.before == nil && x.after != nil && c.settings.GreatestOrderTime(x.after) <= limits[u.partition]:
+			for _, e := range d.fresh { // the table may have counted and forgotten it
+				r.report.topic(e.entry.origin.topic).TooOld++
+				r.accounts.fail(e.entry.origin)
+			}
+			return nil
+		}
+		if countDoubts && c.inDoubt(d, x.after, now, func(topic string) bool { return r.Decoders[topic] != nil && r.readers[topic] == nil }) {
+			r.report.InDoubt++
+		}
+		if err := r.describe(d, &x); err != nil || !x.changed {
+			return err
+		}
+		for _, e := range d.fresh {
+			r.report.topic(e.entry.origin.topic).Published++
+		}
+		return r.send(ctx, d, x.Record, reading)
+	}); err != nil {
+		return err
+	}
+	if err := r.drain(ctx); err != nil || r.DryRun {
+		return err
+	}
+	return r.restoreOvertaken(ctx, reading)
+}
+
+func (r *run) readingHeader() kafka.Header {
+	return kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.readings().String())}
+}
+
+// send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
+func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, reading kafka.Header) error {
+	var when timing
+	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
+		when.occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
+	}
+	for _, value := range r.collection.codec.Encode(record) {
+		r.add(&sarama.ProducerMessage{
+			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: []kafka.Header{reading},
+		}, when)
+	}
+	return r.flushIfFull(ctx)
+}
+
+// restoreOvertaken reads what has reached the input between the table's position and the last replacement, and adds the
+// events again that a replacement has retracted without knowing them. If the run is killed before, the next one finds them missing.
+func (r *run) restoreOvertaken(ctx context.Context, reading kafka.Header) error {
+	c := r.collection
+	var spans []brokers.Span
+	for p, row := range c.rows {
+		spans = append(spans, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: row.Position, To: max(row.Position, r.sent[p].End)})
+	}
+	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+		if err != nil {
+			return err
+		}
+		r.Progress("reading the events that have arrived meanwhile")
+		c.addOld(record)
+	}
+	if err := c.each(func(u unit, entries []entry) error {
+		if len(entries) > 1 { // most are a replacement alone
+			d := c.delivery(u, entries)
+			if record := d.overtaken(); record != nil {
+				return r.send(ctx, d, record, reading)
+			}
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	return r.drain(ctx)
+}
+
+// repairedProfiles returns the repairs of the changes of a profile that were recorded before the run, and that it covers.
+func (r *run) repairedProfiles() (repairs []codecs.Repair) {
+	for _, in := range profileChanges(r.accounts.rows) {
+		if r.collection != nil && r.Since.IsZero() && (in.Source == "" && r.scope.whole || r.readers[in.Source] != nil) {
+			repairs = append(repairs, codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To})
+		}
+	}
+	return repairs
+}
+
+func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
+	for _, row := range rows {
+		for i := 0; row != nil && i < len(row.Incidents); i++ {
+			if warnings.CauseOf(&row.Incidents[i]).Repair == warnings.RereadAll {
+				all = append(all, row.Incidents[i])
+			}
+		}
+	}
+	return all
+}
+
+// noteRemainingWarning says so if responses still ask for a run.
+func (r *run) noteRemainingWarning(ctx context.Context) error {
+	if r.DryRun {
+		return nil
+	}
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	if len(profileChanges(r.rows)) > 0 {
+		r.report.Notes = append(r.report.Notes, fmt.Sprintf("the warning %s stays until a run without --since has replaced what was read of its topic", warnings.ProfileChanged))
+	}
+	return nil
+}

@@ -1,0 +1,80 @@
+package audit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// retraction is what a replacement in the input has retracted of its delivery: the events at some times, before its own place.
+type retraction struct {
+	times []int64
+	input place
+	// source is its place in a former input, from which it was passed on. The topic is "" otherwise.
+	source place
+}
+
+// replacementIn returns the replacement in a record of the input, or nil unless it has a valid one.
+func replacementIn(r *kafka.Record, codec replacement.Codec) *replacement.Record {
+	if !replacement.Is(r.Value) {
+		return nil
+	}
+	record, _ := codec.Decode(r.Value) // the replay reports an invalid one
+	return record
+}
+
+// addRetraction records a replacement that the table has processed.
+func (x *effects) addRetraction(r *kafka.Record, record *replacement.Record) {
+	added := retraction{times: record.Retract, input: placeOf(r, ""), source: place{topic: headerOf(r, processors.HeaderSourceTopic)}}
+	_, _ = fmt.Sscan(headerOf(r, processors.HeaderSourceOffset), &added.source.offset) // 0 retracts nothing
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	id := strings.Clone(record.DeliveryID)
+	x.retractions[id] = append(x.retractions[id], added)
+}
+
+// retracted reports whether a later replacement in the same log has retracted e. All must be recorded by then.
+func (x *effects) retracted(e *codecs.Event, at place) bool {
+	return slices.ContainsFunc(x.retractions[e.DeliveryID], func(r retraction) bool {
+		follows := func(its place) bool { return its.topic == at.topic && its.offset > at.offset }
+		return (follows(r.input) || follows(r.source)) && slices.Contains(r.times, e.OccurredAt)
+	})
+}
+
+// addReplacement adds the steps of a replacement of the delivery, which had that row before it.
+func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict processors.Verdict, row *codecs.Row) {
+	was := "not counted"
+	if known := x.settings.Recall(row, x.ending); known != nil {
+		was = x.event(&known.Winner)
+	}
+	x.ending = x.replay.Ending(x.ID)
+	record, err := replacement.NewCodec(x.settings.Lifecycle).Decode(r.Value)
+	if err != nil || verdict.Reason != "" {
+		step.What, step.Why = "refused", verdict.Detail
+		x.Steps = append(x.Steps, step)
+		return
+	}
+	var retracted, added []string
+	for _, at := range record.Retract {
+		retracted = append(retracted, counting.FormatTime(at))
+	}
+	for i := range record.Add {
+		added = append(added, x.event(new(processors.KeyOf(&record.Add[i]))))
+	}
+	is := "not counted"
+	if known := x.settings.Recall(x.replay.Row(x.ID), x.ending); known != nil {
+		is = x.event(&known.Winner)
+	}
+	step.What, step.Why = stepReplaced, fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
+		strings.Join(retracted, ", "), strings.Join(added, ", "), was, is)
+	x.Steps = append(x.Steps, step)
+}
+
+// stepReplaced is the Step.What of a replacement.
+const stepReplaced = "replaced"

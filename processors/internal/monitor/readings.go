@@ -1,0 +1,31 @@
+package monitor
+
+import (
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/domain/warnings"
+	"deliverystat/processors/internal/records"
+	"deliverystat/processors/kafka"
+)
+
+// ProfileChanged records that the input before an offset has events that a topic's profile would now read differently.
+// source is "" for the input itself, and for the settings of the table.
+func (m *Monitor) ProfileChanged(source string, before, at int64) {
+	in := codecs.Incident{Cause: warnings.CauseProfileChanged, Source: source, Partition: m.cfg.Assignment.Partition, To: max(1, before), At: at}
+	if known := m.incidents.find(in.Cause, source, in.Partition); known != nil {
+		in.To = max(in.To, known.To+1) // even in an idle partition, a reread that began earlier must not repair this
+	}
+	m.incidents.add(in)
+}
+
+// compareReadings looks for events that another profile has read. The recovery cannot know of those: another
+// replica may have read the source during a rollout that was then abandoned, or the table is being rebuilt.
+func (m *Monitor) compareReadings(r *kafka.Record) {
+	for _, h := range r.Headers {
+		if string(h.Key) == replacement.Header {
+			for _, source := range m.cfg.Readings.Changed(replacement.ParseReadings(string(h.Value))) {
+				m.ProfileChanged(source, r.Offset+1, records.Time(r.Timestamp))
+			}
+		}
+	}
+}

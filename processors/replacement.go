@@ -1,0 +1,83 @@
+package processors
+
+import (
+	"github.com/lovoo/goka"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+)
+
+// replacementMessage is the message of [latestDelivery.onReplace].
+type replacementMessage struct {
+	*counting.Replacement
+	changed bool // set by the callback
+}
+
+// onReplace retracts the events that an earlier profile has read, and adds what the current one reads. The result is one
+// row or nothing: an ending would bring the retracted events back, so it is deleted, and the row's eviction leaves a new one.
+func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
+	in := msg.(*replacementMessage)
+	old, _ := ctx.Value().(*delivery)
+	ending, _ := ctx.Join(l.endings).(*codecs.Row)
+	var row *codecs.Row
+	if row, in.changed = l.settings.Replace(old.storedRow(), ending, in.Replacement, l.stream); !in.changed {
+		return
+	}
+	if ending != nil {
+		ctx.Emit(goka.Stream(l.endings), ctx.Key(), nil)
+	}
+	if old != nil && old.summaryDue() {
+		l.emitSummary(ctx, old)
+	}
+	known := l.settings.Recall(old.storedRow(), ending)
+	summarized := known != nil && (old == nil || old.Closed && !old.Removed || l.settings.Reused(known))
+	if row == nil { // only the earlier profile has produced this ID
+		if summarized {
+			ctx.Emit(l.summaries, ctx.Key(), &delivery{row: known}) // it is not closed, so this says REOPENED
+		}
+		if old != nil {
+			l.tally.add(old, -1) // retraction
+			ctx.Delete()
+		}
+		return
+	}
+	next := l.deliveryOf(row, old)
+	l.retractAndAdd(old, next)
+	next.row.Summarized = codecs.Closing{}
+	if next.Closed && !next.Removed || summarized && (!l.settings.Reused(row) || l.reopens(old, known, next)) {
+		l.emitSummary(ctx, next)
+	}
+	ctx.SetValue(next)
+}
+
+// replace is [partition.process] for a replacement. Its key is not checked: it goes to the partition of the row.
+func (p *partition) replace(rec *codecs.Record) (counting.Verdict, error) {
+	r, err := p.replacements.Decode(rec.Value)
+	if err != nil {
+		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil
+	}
+	streamTime := p.stream.Clock
+	for i := range r.Add {
+		// An event that stream time has passed moves nothing, and may have been counted under other settings.
+		if e := &r.Add[i]; e.OccurredAt > p.stream.Clock {
+			if v := p.settings.ValidateTime(e, rec.Timestamp); v.Reason != "" {
+				return v, nil
+			}
+			streamTime = max(streamTime, e.OccurredAt)
+		}
+	}
+	p.stream.Clock = streamTime
+	if err := p.expire(); err != nil {
+		return counting.Verdict{}, err
+	}
+	key, e, row, err := p.load(r.DeliveryID)
+	if err != nil {
+		return counting.Verdict{}, err
+	}
+	msg, durations := &replacementMessage{Replacement: &r.Replacement}, len(p.running.stats.durations)
+	if _, err := p.call(p.onReplace, key, e, row, msg); !msg.changed || err != nil {
+		return counting.Verdict{Result: counting.Duplicate}, err
+	}
+	p.running.stats.durations = p.running.stats.durations[:durations] // no status has ended just now
+	return counting.Verdict{}, p.expire()
+}
