@@ -4904,8 +4904,12 @@ spec:
           runbook_url: https://runbooks.example/DeliverystatCountsUnreliable.md
           summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} may be wrong
-        expr: max by (namespace, job, type) (deliverystat_warnings{type!="settings_differ"})
-          > 0
+        expr: |
+          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed"}) > 0
+          or (
+            max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
+            and max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
+          )
         for: 5m
         labels:
           severity: warning

@@ -17,7 +17,13 @@ groups:
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStale.md
       - alert: DeliverystatCountsUnreliable
         # A rollout raises settings_differ, so DeliverystatSettingsDiffer waits longer for it.
-        expr: max by (namespace, job, type) (deliverystat_warnings{type!="settings_differ"}) > 0
+        # It also raises profile_changed, which gets 30 minutes in all for the rollout and reread.
+        expr: |
+          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed"}) > 0
+          or (
+            max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
+            and max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
+          )
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -46,6 +46,18 @@ tests:
       - expr: ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing"}
         eval_time: 10m
         exp_samples: []
+  - name: 'DeliverystatCountsUnreliable fires: nobody has run reread, although the pod has restarted'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="profile_changed"}', values: '1x15'}
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="b",type="profile_changed"}', values: '_x15 1x20'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing"}
+        eval_time: 29m
+        exp_samples: []
+      - expr: ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing"}
+        eval_time: 31m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatCountsUnreliable",alertstate="firing",job="d",namespace="shop",severity="warning",type="profile_changed"}', value: 1}]
   - name: 'DeliverystatLagGrowing fires: behind and falling back'
     interval: 1m
     input_series:
