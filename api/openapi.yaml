@@ -1512,6 +1512,7 @@ components:
           type:
             type: string
             description: >-
+              `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events.
               `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
               and are not counted yet. `events_skipped`: an offset reset skipped records, or a source with unread records was removed.
               `events_lost`: Kafka lost records or rows. `event_time_shifted`: event times are a time zone away from their record timestamps.
@@ -1527,7 +1528,7 @@ components:
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `zone`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}

@@ -106,6 +106,7 @@ export const causes = {
   source_unverified: "권한이 없어 소스 토픽의 최신 여부를 확인할 수 없습니다.", input_repartitioned: "입력 토픽에 파티션이 추가되어 집계가 멈췄습니다.",
   events_ignored: "토픽의 모든 레코드가 무시되고 있습니다. 프로파일의 only와 except를 확인하세요.",
   event_time_shifted: "이벤트 시각이 레코드 시각과 일정한 시차만큼 다릅니다. 프로파일의 zone을 확인하세요.",
+  profile_changed: "프로파일이나 설정이 바뀌었지만 이전 이벤트에는 아직 반영되지 않았습니다. deliverystat reread를 실행하세요.",
   settings_differ: "레플리카마다 설정이 다릅니다. 배포가 끝나면 해소됩니다.",
   closed_inexact: "배포가 끝날 때까지 종료 건수가 실제보다 많을 수 있습니다.",
 };

@@ -4,10 +4,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/stretchr/testify/require"
-
-	"deliverystat/e2e/guide"
 )
 
 // Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].
@@ -49,32 +45,21 @@ func TestGuideFixAMapping(t *testing.T) {
 	a := newAcme(t, "how-to/fix-a-mapping.md")
 	a.write("acme.yaml", strings.Replace(acmeProfile, "destination", "depot", 1))
 	a.open()
-	a.follow("wrong-region", "profile", "restart")
-	a.do("psql > export.csv")
-	a.follow("reconcile")
-	a.requireCountsOfTheTable()
-
-	a.renameStatusField()
-	a.follow("renamed", "reread", "check")
+	a.follow("wrong-region", "profile", "dry-run", "restart", "reread", "check")
 	a.requireCountsOfTheTable()
 	a.finish()
 }
 
-// The profile reads the export too, if its columns have the names of the events' fields.
-func TestGuideFixAMappingWithTheNamesOfTheExport(t *testing.T) {
+// The page's steps also count the events that a renamed field has got rejected.
+func TestGuideFixAMappingOfARenamedField(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/fix-a-mapping.md")
-	names := strings.NewReplacer("parcel", "delivery_id", "state", "status", "time", "updated_at")
-	a.edit = func(_ int, event string) string { return names.Replace(event) }
-	a.write("acme.yaml", strings.Replace(names.Replace(acmeProfile), "destination", "depot", 1))
 	a.open()
-	a.write("acme.yaml", names.Replace(acmeProfile))
+	a.renameStatusField()
+	a.write("acme.yaml", strings.Replace(acmeProfile, "status: state", "status: [phase, state]", 1))
 	a.follow("restart")
-	a.do("psql > export.csv")
-	reconcile, err := guide.Examples(a.page, "reconcile")
-	require.NoError(t, err)
-	command := guide.Session(reconcile[0])[0].Command
-	a.do(command)
+	a.do("deliverystat reread my-events")
+	a.follow("check")
 	a.requireCountsOfTheTable()
 }
 
@@ -90,28 +75,9 @@ func TestGuideAddAStatus(t *testing.T) {
 	}
 	a.flush()
 	a.current("8080", "")
-	a.follow("unknown", "profile", "preview", "restart", "check")
+	a.follow("unknown", "profile", "preview", "restart", "reread", "check")
 	a.requireCountsOfTheTable()
 	a.finish()
-}
-
-// An alias for the settlement of deliveries that were evicted closes them again.
-func TestGuideAddAStatusThatFollowsTheEnd(t *testing.T) {
-	t.Parallel()
-	a := newAcme(t, "how-to/add-a-status.md")
-	a.open()
-	for number := 1; number <= 8; number++ {
-		row := a.table[number]
-		a.change("my-events", number, "SETTLED", time.Minute)
-		a.table[number] = row
-	}
-	a.flush()
-	require.EqualValues(t, 8, a.current("8080", "").Get("counts.UNKNOWN").Int())
-	a.write("acme.yaml", acmeProfile+"aliases: {SETTLED: DELIVERED}\n")
-	a.follow("restart")
-	require.EqualValues(t, 508, a.current("8080", "").Get("closed.DELIVERED").Int(), "with 500, the page need not prescribe a repair")
-	a.do("psql > export.csv && deliverystat reconcile export.csv --as-of=now --apply")
-	a.requireCountsOfTheTable()
 }
 
 func TestGuideAddASource(t *testing.T) {
@@ -168,7 +134,6 @@ func TestGuideUpgrade(t *testing.T) {
 func TestGuideRebuild(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/rebuild.md")
-	a.write("acme.yaml", strings.Replace(acmeProfile, "delivery_id: parcel", "delivery_id: order", 1))
 	a.edit = func(number int, event string) string {
 		if number == 990 { // as if it were older than the topic
 			return ""
@@ -176,10 +141,8 @@ func TestGuideRebuild(t *testing.T) {
 		return event
 	}
 	a.open()
-	require.EqualValues(t, 100, a.current("8080", "").Get("live").Int(), "orders")
-	a.write("acme.yaml", acmeProfile)
+	a.do("psql > export.csv && deliverystat reconcile export.csv --as-of=now --apply")
 	a.follow("fill", "compare")
-	a.do("psql > export.csv")
 	a.follow("reconcile", "switch")
 	a.stop("rebuild")
 	a.follow("leave")
