@@ -57,7 +57,7 @@ func TestGuideFixAMappingOfARenamedField(t *testing.T) {
 	a.open()
 	a.renameStatusField()
 	a.write("acme.yaml", strings.Replace(acmeProfile, "status: state", "status: [phase, state]", 1))
-	a.follow("restart")
+	a.do(acmeServe)
 	a.do("deliverystat reread my-events")
 	a.follow("check")
 	a.requireCountsOfTheTable()

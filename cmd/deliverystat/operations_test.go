@@ -133,8 +133,9 @@ func TestRunbookCommandsExist(t *testing.T) {
 	for name, text := range deployed(t, "runbooks/*.md") {
 		for _, block := range fenced.FindAllStringSubmatch(text, -1) {
 			for line := range strings.Lines(block[2]) {
+				var env []string
 				if _, inPod, ok := strings.Cut(line, " exec deliverystat-0 -- "); ok {
-					line = strings.ReplaceAll(inPod, "/etc/deliverystat/config/deliverystat.yaml", settings)
+					line, env = inPod, []string{"DELIVERYSTAT_CONFIG=" + settings}
 				}
 				args := strings.Fields(strings.NewReplacer("$BROKERS", "a:1", "$DEAD", "one").Replace(line))
 				if block[1] != "sh" || args[0] != "deliverystat" {
@@ -142,7 +143,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 				}
 				seen++
 				var grammar commands
-				_, err := config.Parse(&grammar, config.Invocation{Args: args[1:], Stdout: t.Output(), Stderr: t.Output()})
+				_, err := config.Parse(&grammar, config.Invocation{Args: args[1:], Env: env, Stdout: t.Output(), Stderr: t.Output()})
 				require.NoError(t, err, "%s: %s", name, line)
 			}
 		}
