@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].
@@ -58,7 +60,7 @@ func TestGuideFixAMappingOfARenamedField(t *testing.T) {
 	a.renameStatusField()
 	a.write("acme.yaml", strings.Replace(acmeProfile, "status: state", "status: [phase, state]", 1))
 	a.do(acmeServe)
-	a.do("deliverystat reread my-events")
+	require.Contains(t, a.do("deliverystat reread my-events"), "settled 40 rejected events")
 	a.follow("check")
 	a.requireCountsOfTheTable()
 }

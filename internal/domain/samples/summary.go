@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/plural"
 )
 
 // Summary reports the outcomes of a file's records, with one line per reason. The zero value is
@@ -136,14 +135,21 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 	}
 	for _, what := range byCount(s.repaired) {
 		c := s.repaired[what]
-		fmt.Fprintf(&b, "Note: %s in %s, the first in %s: %s.\n", what, plural.Count(c.n, "event"), c.first, c.detail)
+		fmt.Fprintf(&b, "Note: %s in %s, the first in %s: %s.\n", what, c.events(), c.first, c.detail)
 	}
 	if c := s.shortened; c.n > 0 {
 		fmt.Fprintf(&b, "Warning: the delivery IDs of %s were shortened by a spreadsheet, the first in %s to %q. Different deliveries with the same short ID are counted as one. %s.\n",
-			plural.Count(c.n, "event"), c.first, c.detail, UnshortenAdvice)
+			c.events(), c.first, c.detail, UnshortenAdvice)
 	}
 	n, err := io.WriteString(w, b.String())
 	return int64(n), err
+}
+
+func (c *count) events() string {
+	if c.n == 1 {
+		return "1 event"
+	}
+	return fmt.Sprintf("%d events", c.n)
 }
 
 func byCount[K cmp.Ordered](counts map[K]*count) []K {
