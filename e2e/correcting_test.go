@@ -139,17 +139,31 @@ func (c *correcting) requireView(v view, want string) {
 
 var rereadInDetail = regexp.MustCompile(`deliverystat (reread(?: t\d+-[\w-]+)?(?: --[\w=:-]+)*)`)
 
-// prescribed requires the warning profile_changed, and returns the command that it prints.
-func (c *correcting) prescribed() []string {
-	c.t.Helper()
-	warnings := c.settled().Warnings
-	i := slices.IndexFunc(warnings, func(w replica.Warning) bool { return w.Type == profileChanged })
-	require.GreaterOrEqual(c.t, i, 0, "no %s among %+v", profileChanged, warnings)
-	printed := rereadInDetail.FindStringSubmatch(warnings[i].Detail)
-	require.NotNil(c.t, printed, warnings[i].Detail)
+// printedReread waits for a warning, and returns the reread that it prints. A changed profile of a source is
+// recorded with the first commit, which may follow the readiness of the replica.
+func (d *deployment) printedReread(r *replica.Replica, warning string) []string {
+	d.t.Helper()
+	var found replica.Warning
+	eventually(d.t, "the warning "+warning, func() (string, bool) {
+		warnings := d.countsAtEnd(r).Warnings
+		i := slices.IndexFunc(warnings, func(w replica.Warning) bool { return w.Type == warning })
+		if i >= 0 {
+			found = warnings[i]
+		}
+		return fmt.Sprintf("%+v", warnings), i >= 0
+	})
+	printed := rereadInDetail.FindStringSubmatch(found.Detail)
+	require.NotNil(d.t, printed, found.Detail)
 	command := strings.Fields(printed[1])
-	require.Equal(c.t, warnings[i].Source, strings.Join(command[1:], " "), warnings[i].Detail)
+	require.Equal(d.t, found.Source, strings.Join(command[1:], " "), found.Detail)
 	return command
+}
+
+// prescribed returns the command of the warning profile_changed.
+func (a *aged) prescribed() []string {
+	a.t.Helper()
+	a.awaitSources(a.sources)
+	return a.printedReread(a.replica, profileChanged)
 }
 
 // replacements counts those in the input.
@@ -181,7 +195,8 @@ func (c *correcting) requireCorrected(command []string, v view, want string, inv
 	counts := c.settled()
 	require.Empty(c.t, slices.DeleteFunc(counts.Warnings, func(w replica.Warning) bool { return invalid > 0 && w.Type == "events_refused" }))
 	require.Equal(c.t, invalid, counts.AsOf.RejectedEvents)
-	c.mustRun([]string{"verify"}, "--from=events")
+	verified := c.run([]string{"verify", "--from=events"}) // which reports invalid events as missing
+	require.EqualValues(c.t, min(invalid, 1), verified.ExitCode, "%s%s", verified.Stdout, verified.Stderr)
 
 	before := c.replacements()
 	require.Contains(c.t, c.reread(command, invalid), "corrected 0 deliveries")

@@ -75,6 +75,8 @@ func TestARollingUpgradeAfterALossOfEndingsWarnsUntilItIsRepaired(t *testing.T) 
 	a.mustRun(strings.Fields(strings.Replace(printed[1], "FILE", file, 1)), "--as-of=now")
 	a.mustRun(strings.Fields(printed[2]))
 
+	a.mustRun(a.prescribed())
+
 	restart(binary)
 	awaitWarningTypes(t, a.replica)
 	repaired := a.countsAtEnd(a.replica)

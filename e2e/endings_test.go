@@ -457,6 +457,7 @@ func TestATableWithoutEndingsIsUpgraded(t *testing.T) {
 
 	a.stop()
 	a.start("--accept-new-meaning")
+	a.mustRun(a.prescribed())
 	a.write(a.events(), wholeTrips("after", 50, 4*oneDay, time.Hour)...)
 	a.requireModel(10)
 	require.Equal(t, "4", a.semanticsVersion())

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -70,14 +69,31 @@ func (r *rollout) requireRefused(one *replica.Replica, flags, before []string) s
 	return check.Stdout
 }
 
-var printedReread = regexp.MustCompile(`run deliverystat (reread[^,]*),`)
-
-// followUp runs the reread that topics check has prescribed, if any, with the profile among flags.
-func (r *rollout) followUp(plan string, flags []string) {
+// followUp requires that responses ask for a reread if topics check has announced one, and only then.
+func (r *rollout) followUp(plan string, flags []string, number int64) {
 	r.t.Helper()
-	if printed := printedReread.FindStringSubmatch(plan); printed != nil {
-		r.mustRun(strings.Fields(printed[1]), flags[0])
+	if strings.Contains(plan, "afterwards: run deliverystat reread") {
+		r.reread(flags, number)
 	}
+	require.Subset(r.t, []string{"unknown_statuses"}, typesOf(r.countsAtEnd(r.replicas[0]).Warnings))
+}
+
+// reread runs the command of the warning under load. The reference model knows no replacements, so this
+// comes after requireResponses.
+func (r *rollout) reread(flags []string, number int64) {
+	r.t.Helper()
+	command := r.printedReread(r.replicas[0], profileChanged)
+	r.pause(false)
+	r.mustRun(command, flags[0])
+	require.NotContains(r.t, typesOf(r.requireExact(flags, number).Warnings), profileChanged)
+	r.pause(true)
+}
+
+func typesOf(warnings []replica.Warning) (types []string) {
+	for _, w := range warnings {
+		types = append(types, w.Type)
+	}
+	return types
 }
 
 func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
@@ -98,13 +114,11 @@ func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 	plan := r.run([]string{"topics", "check", "--allow-unsafe"}, added...).Stdout
 	require.Contains(t, plan, "an addition needs no flag")
 	r.rollWithKills(added, first)
-	r.requireExact(added, 2)
-	r.followUp(plan, added)
 	counts = r.requireExact(added, 2)
 	require.NotZero(t, counts.Counts["IN_LOCKER"])
 	require.NotZero(t, counts.Closed["COLLECTED"])
 	require.Zero(t, counts.Counts["UNKNOWN"])
-	require.Empty(t, counts.Warnings)
+	require.Equal(t, []string{profileChanged}, typesOf(counts.Warnings), "an alias and a terminal status are new")
 	byService, err := r.replicas[0].Counts(t.Context(), "service=bike")
 	require.NoError(t, err)
 	require.NotZero(t, byService.Live)
@@ -112,9 +126,9 @@ func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 	plan = r.requireRefused(r.replicas[2], first, added)
 	require.Contains(t, plan, "this undoes a change")
 	r.roll(accepting(first))
-	r.followUp(plan, first)
 	r.requireExact(first, 3)
 	r.requireResponses()
+	r.followUp(plan, first, 3)
 }
 
 func TestAChangeOfMeaningNeedsARollingRestartWithTheFlag(t *testing.T) {
@@ -141,16 +155,15 @@ func TestAChangeOfMeaningNeedsARollingRestartWithTheFlag(t *testing.T) {
 			plan := r.requireRefused(r.replicas[2], changed, first)
 			require.Contains(t, plan, c.effect)
 			r.rollWithKills(accepting(changed), first)
-			r.followUp(plan, changed)
 			r.requireExact(changed, 2)
 
 			r.restart(r.replicas[0], accepting(first)) // one replica cannot undo it, even with the flag
 			r.requireNumber(2)
 			plan = r.run([]string{"topics", "check", "--allow-unsafe"}, first...).Stdout
 			r.roll(accepting(first))
-			r.followUp(plan, first)
 			r.requireExact(first, 3)
 			r.requireResponses()
+			r.followUp(plan, first, 3)
 		})
 	}
 }
@@ -171,6 +184,7 @@ func TestTheSemanticsVersionIsUpgradedByARollingRestart(t *testing.T) {
 	r.roll(flags) // a table keeps its version
 	r.requireExact(flags, 2)
 	r.requireResponses()
+	r.reread(flags, 2)
 }
 
 func TestASourceIsAddedByARollingRestart(t *testing.T) {

@@ -304,18 +304,19 @@ func (r *rollout) recorded() (all [][]codecs.NumberedSettings) {
 	return all
 }
 
+func (r *rollout) pause(paused bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.paused = paused
+}
+
 // requireExact pauses the load, and requires that verify and explain agree with the table. It returns the counts,
 // which requireResponses compares with the model.
 func (r *rollout) requireExact(flags []string, number int64) (counts replica.Counts) {
 	r.t.Helper()
 	r.requireNumber(number)
-	pause := func(paused bool) {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.paused = paused
-	}
-	pause(true)
-	defer pause(false)
+	r.pause(true)
+	defer r.pause(false)
 	for _, one := range r.replicas {
 		counts = r.countsAtEnd(one)
 	}
@@ -363,7 +364,7 @@ func (r *rollout) requireResponses() {
 		}
 		require.Contains(r.t, expected, fmt.Sprint(nonZero(response.Counts.Counts), nonZero(response.Closed)), "%+v", response)
 		for _, w := range response.Warnings {
-			require.Contains(r.t, []string{"settings_differ", "unknown_statuses"}, w.Type, w.Detail)
+			require.Contains(r.t, []string{"settings_differ", "unknown_statuses", profileChanged}, w.Type, w.Detail)
 			if w.Type == "settings_differ" {
 				warned++
 			}
