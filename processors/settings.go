@@ -246,7 +246,7 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept, _ bool) (*SettingsC
 	differ, _ := errors.AsType[*SettingsError](releasedError(c.SettingsError))
 	change := &SettingsChange{differ, c.Addition, c.Earlier, c.Stop, c.Effects, nil}
 	if c.Reread {
-		change.FollowUp = []string{"run deliverystat reread; responses have the warning profile_changed until then"}
+		change.FollowUp = []string{"run deliverystat reread, which ends the warning profile_changed"}
 	}
 	return change, nil
 }

@@ -1,6 +1,7 @@
 package processors_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,15 +136,20 @@ func TestWhatAChangeNeeds(t *testing.T) {
 	)
 	edit := func(old, to string) string { return strings.Replace(base+paths+"}", old, to, 1) }
 	for _, c := range []struct {
-		name, profile string
-		flags         func(*processors.Settings)
-		addition      bool
-		effect, then  string
+		name, profile    string
+		flags            func(*processors.Settings)
+		addition, reread bool
+		effect           string
 	}{
 		{name: "a status", profile: edit("{name: OUT}", "{name: HELD}, {name: OUT}"), addition: true, effect: "UNKNOWN deliveries"},
-		{name: "an alias", profile: edit("sent: OUT", "sent: OUT, gone: DONE"), addition: true, effect: "UNKNOWN deliveries"},
-		{name: "a promise", profile: edit("at: at", "at: at, promised_by: due"), addition: true, effect: "lack promised_by", then: "reread"},
-		{name: "an attribute", profile: edit("at: at", "at: at, region: area"), addition: true, effect: "newly mapped", then: "reread"},
+		{name: "a status with an alias", profile: strings.Replace(edit("{name: OUT}", "{name: HELD}, {name: OUT}"), "sent: OUT", "sent: OUT, wait: HELD", 1), addition: true, effect: "UNKNOWN deliveries"},
+		{name: "a terminal status", profile: edit("terminal: true}", "terminal: true}, {name: LOST, terminal: true}"), addition: true, effect: "UNKNOWN deliveries", reread: true},
+		{name: "an alias of a live status", profile: edit("sent: OUT", "sent: OUT, gone: OUT"), addition: true, effect: "UNKNOWN deliveries", reread: true},
+		{name: "a longer future", flags: func(s *processors.Settings) { s.MaxFuture *= 2 }, effect: "only new records", reread: true},
+		{name: "a shorter future", flags: func(s *processors.Settings) { s.MaxFuture /= 2 }, effect: "only new records"},
+		{name: "an alias", profile: edit("sent: OUT", "sent: OUT, gone: DONE"), addition: true, effect: "UNKNOWN deliveries", reread: true},
+		{name: "a promise", profile: edit("at: at", "at: at, promised_by: due"), addition: true, effect: "lack promised_by", reread: true},
+		{name: "an attribute", profile: edit("at: at", "at: at, region: area"), addition: true, effect: "newly mapped", reread: true},
 		{name: "a dimension", flags: func(s *processors.Settings) { s.Dimensions = append(s.Dimensions, codecs.Service) }, addition: true, effect: "counted by service"},
 		{name: "longer abandonment", flags: func(s *processors.Settings) { s.AbandonAfter *= 2 }, addition: true, effect: "stay so"},
 		{name: "no abandonment", flags: func(s *processors.Settings) { s.AbandonAfter = 0 }, addition: true, effect: "stay so"},
@@ -152,17 +158,17 @@ func TestWhatAChangeNeeds(t *testing.T) {
 		{name: "shorter abandonment", flags: func(s *processors.Settings) { s.AbandonAfter = time.Hour }, effect: "for 1h0m0s are abandoned"},
 		{name: "shorter lateness", flags: func(s *processors.Settings) { s.Lateness = 2 * time.Hour }, effect: "are evicted"},
 		{name: "no dimension", flags: func(s *processors.Settings) { s.Dimensions = nil }, effect: "by region end"},
-		{name: "by sequence", flags: func(s *processors.Settings) { s.OrderBy = processors.BySequence }, effect: "keeps its latest event", then: "reread"},
-		{name: "terminal", profile: edit("{name: OUT}", "{name: OUT, terminal: true}"), effect: "in OUT close"},
-		{name: "no longer terminal", profile: edit(", terminal: true", ""), effect: "in DONE reopen", then: "run deliverystat reread events, to restore"},
-		{name: "final", profile: edit("terminal: true", "terminal: true, final: true"), effect: "keeps its latest event", then: "reread"},
-		{name: "the order", profile: edit("{name: NEW}, {name: OUT}", "{name: OUT}, {name: NEW}"), effect: "keeps its latest event", then: "reread"},
-		{name: "a removed status", profile: edit("{name: NEW}, ", ""), effect: `"NEW" change from NEW to UNKNOWN`},
-		{name: "a new name", profile: strings.Replace(edit("{name: NEW}", "{name: OPEN}"), "sent: OUT", "sent: OUT, NEW: OPEN", 1), effect: "from NEW to OPEN", then: "thresholds of OPEN"},
-		{name: "a moved alias", profile: edit("sent: OUT", "sent: NEW"), effect: `"sent" change from OUT to NEW`, then: "reconcile --apply"},
-		{name: "an alias that was a spelling", profile: edit("sent: OUT", "sent: OUT, done: OUT"), effect: `"done" count as OUT`, then: "reconcile --apply"},
-		{name: "a path", profile: edit("state", "phase"), effect: "only new records", then: "reread"},
-		{name: "the zone", profile: edit("at: at", "at: at, zone: Asia/Seoul"), effect: "only new records", then: "rebuild"},
+		{name: "by sequence", flags: func(s *processors.Settings) { s.OrderBy = processors.BySequence }, effect: "keeps its latest event", reread: true},
+		{name: "terminal", profile: edit("{name: OUT}", "{name: OUT, terminal: true}"), effect: "in OUT close", reread: true},
+		{name: "no longer terminal", profile: edit(", terminal: true", ""), effect: "in DONE reopen", reread: true},
+		{name: "final", profile: edit("terminal: true", "terminal: true, final: true"), effect: "keeps its latest event", reread: true},
+		{name: "the order", profile: edit("{name: NEW}, {name: OUT}", "{name: OUT}, {name: NEW}"), effect: "keeps its latest event", reread: true},
+		{name: "a removed status", profile: edit("{name: NEW}, ", ""), effect: `"NEW" change from NEW to UNKNOWN`, reread: true},
+		{name: "a new name", profile: strings.Replace(edit("{name: NEW}", "{name: OPEN}"), "sent: OUT", "sent: OUT, NEW: OPEN", 1), effect: "set those of OPEN", reread: true},
+		{name: "a moved alias", profile: edit("sent: OUT", "sent: NEW"), effect: `"sent" change from OUT to NEW`, reread: true},
+		{name: "an alias that was a spelling", profile: edit("sent: OUT", "sent: OUT, done: OUT"), effect: `"done" count as OUT`, reread: true},
+		{name: "a path", profile: edit("state", "phase"), effect: "only new records", reread: true},
+		{name: "the zone", profile: edit("at: at", "at: at, zone: Asia/Seoul"), effect: "only new records", reread: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			configured := func(profile string) (*processors.Settings, *codecs.Decoder) {
@@ -179,12 +185,13 @@ func TestWhatAChangeNeeds(t *testing.T) {
 			f := newFirstStage(t, processors.DefaultSettings())
 			f.cfg.Settings, f.cfg.Decoder = configured(edit("", ""))
 			f.assign()
+			f.produce(wire("a", "NEW", 1))
 			f.drain()
-			s, _ := configured(edit("", ""))
+			s, decoder := configured(edit("", ""))
 			if c.flags != nil {
 				c.flags(s)
 			} else {
-				s, _ = configured(c.profile)
+				s, decoder = configured(c.profile)
 			}
 
 			change, err := s.ChangeOf([]*codecs.Progress{nil, f.checkpointRow()}, false, false)
@@ -193,10 +200,13 @@ func TestWhatAChangeNeeds(t *testing.T) {
 			require.Equal(t, c.addition, change.Addition)
 			require.Empty(t, change.Stop)
 			require.Contains(t, strings.Join(change.Effects, "; "), c.effect)
-			then := strings.Join(change.FollowUp, "; ")
-			require.Contains(t, then, c.then)
-			require.Equal(t, c.then == "", then == "", then)
-			require.Equal(t, c.then == "rebuild", strings.Contains(then, "rebuild"))
+			require.Equal(t, c.reread, strings.Contains(strings.Join(change.FollowUp, "; "), "run deliverystat reread"))
+
+			f.cfg.Settings, f.cfg.Decoder, f.cfg.AcceptNewMeaning = s, decoder, true
+			f.crash()
+			f.drain()
+
+			require.Equal(t, c.reread, slices.Contains(f.incidents(), "profile_changed"), "responses ask for what topics check has announced")
 		})
 	}
 }

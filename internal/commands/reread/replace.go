@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -94,12 +95,30 @@ func (r *run) checkUnchanged(rows []*codecs.Progress) error {
 
 // replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until they are processed.
 func (r *run) replaceAll(ctx context.Context) error {
+	if err := r.compareAll(ctx); err != nil {
+		return err
+	}
+	if err := r.drain(ctx); err != nil || r.DryRun {
+		return err
+	}
+	var meanwhile []brokers.Span
+	for p, row := range r.collection.rows {
+		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: row.Position, To: max(row.Position, r.sent[p].End)})
+	}
+	if err := r.restoreOvertaken(ctx, brokers.Merge(ctx, r.table.Client, meanwhile)); err != nil {
+		return err
+	}
+	return r.drain(ctx)
+}
+
+// compareAll empties the collection, and publishes a replacement for each delivery that differs.
+func (r *run) compareAll(ctx context.Context) error {
 	for _, t := range r.report.Topics {
 		t.Published = 0 // so far, it has counted what was collected
 	}
 	c, compared, now := r.collection, 0, time.Now().UnixNano()
 	limits, reading, countDoubts := limitsOf(c.rows), r.readingHeader(), len(r.repairedProfiles()) > 0
-	if err := c.each(func(u unit, entries []entry) error {
+	return c.each(func(u unit, entries []entry) error {
 		compared++
 		r.Progress("comparing deliveries: %d, of which %d differ", compared, r.report.Corrected)
 		d := c.delivery(u, entries)
@@ -124,13 +143,7 @@ func (r *run) replaceAll(ctx context.Context) error {
 			r.report.topic(e.entry.origin.topic).Published++
 		}
 		return r.send(ctx, d, x.Record, reading)
-	}); err != nil {
-		return err
-	}
-	if err := r.drain(ctx); err != nil || r.DryRun {
-		return err
-	}
-	return r.restoreOvertaken(ctx, reading)
+	})
 }
 
 func (r *run) readingHeader() kafka.Header {
@@ -151,33 +164,27 @@ func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record,
 	return r.flushIfFull(ctx)
 }
 
-// restoreOvertaken reads what has reached the input between the table's position and the last replacement, and adds the
+// restoreOvertaken takes the records of the input between the table's position and the last replacement, and adds the
 // events again that a replacement has retracted without knowing them. If the run is killed before, the next one finds them missing.
-func (r *run) restoreOvertaken(ctx context.Context, reading kafka.Header) error {
-	c := r.collection
-	var spans []brokers.Span
-	for p, row := range c.rows {
-		spans = append(spans, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: row.Position, To: max(row.Position, r.sent[p].End)})
-	}
-	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Record, error]) error {
+	c, reading := r.collection, r.readingHeader()
+	for record, err := range records {
 		if err != nil {
 			return err
 		}
 		r.Progress("reading the events that have arrived meanwhile")
 		c.addOld(record)
 	}
-	if err := c.each(func(u unit, entries []entry) error {
-		if len(entries) > 1 { // most are a replacement alone
-			d := c.delivery(u, entries)
-			if record := d.overtaken(); record != nil {
-				return r.send(ctx, d, record, reading)
-			}
+	return c.each(func(u unit, entries []entry) error {
+		if len(entries) == 1 { // most are a replacement alone
+			return nil
+		}
+		d := c.delivery(u, entries)
+		if record := d.overtaken(); record != nil {
+			return r.send(ctx, d, record, reading)
 		}
 		return nil
-	}); err != nil {
-		return err
-	}
-	return r.drain(ctx)
+	})
 }
 
 // repairedProfiles returns the repairs of the changes of a profile that were recorded before the run, and that it covers.

@@ -58,13 +58,16 @@ type run struct {
 // Run publishes the events, and settles those that were missing. Its error is a *TooEarlyError or a
 // *ProfileError if it refuses to begin.
 func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, error) {
-	r, err := newRun(table, o)
-	if err != nil {
+	if input := table.Topics.Events; o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input))
+	}
+	r := newRun(table, o, len(table.StreamTimes()))
+	if err := r.chooseProfile(); err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	defer r.close()
+	r.addReaders()
 	defer func() {
-		if r.collection != nil {
+		if r.close(); r.collection != nil {
 			r.collection.close()
 		}
 	}()
@@ -108,32 +111,30 @@ func (r *run) execute(ctx context.Context) error {
 	return r.noteRemainingWarning(ctx)
 }
 
-func newRun(table *corrections.Table, o Options) (*run, error) {
-	input, partitions := table.Topics.Events, len(table.StreamTimes())
-	if o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
-		return nil, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input)
-	}
+func newRun(table *corrections.Table, o Options, partitions int) *run {
 	r := &run{
 		Options: o, readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
 		publisher: publisher{table: table, dryRun: o.DryRun, sent: make([]sourceprogress.Range, partitions), mark: make([]sourceprogress.Range, partitions)},
-		report:    &Report{DryRun: o.DryRun, Input: input},
+		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
 	}
-	r.accounts, r.check = accounts{input: input, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged
-	if err := r.chooseProfile(); err != nil {
-		return nil, err
-	}
-	for _, source := range slices.Sorted(maps.Keys(o.Decoders)) {
-		if o.Topic == "" || o.Topic == source {
+	r.accounts, r.check = accounts{input: table.Topics.Events, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged
+	return r
+}
+
+// addReaders prepares the sources that the run reads, once its profile is chosen.
+func (r *run) addReaders() {
+	settings := r.table.Settings
+	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
+		if r.Topic == "" || r.Topic == source {
 			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{
-				Source: source, Settings: table.Settings, Decoder: o.Decoders[source].Under(table.Settings.SourceRules()), Schemas: o.Schemas,
+				Source: source, Settings: settings, Decoder: r.Decoders[source].Under(settings.SourceRules()), Schemas: r.Schemas,
 			})
 			r.report.topic(source)
 		}
 	}
 	if len(r.readers) == 0 {
-		r.report.topic(input)
+		r.report.topic(r.accounts.input)
 	}
-	return r, nil
 }
 
 // covers reports whether the run repairs a source, or the input if that is "".
