@@ -45,6 +45,7 @@ type Activity struct {
 	LastIgnored  int64
 	Zoneless     int64 // events whose time has no zone of its own
 	Shift        Shift // of those
+	Unshifted    int64 // reread has found that the corrected profile reads the records up to then without their shift
 }
 
 // Shift is a time zone offset by which event times differ from their record timestamps.

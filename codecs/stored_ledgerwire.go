@@ -45,6 +45,7 @@ func (a *Activity) fields(c *wire.Coder) {
 	c.Int(10, &a.Zoneless)
 	wire.Optional(c, 11, &a.Shift, (*Shift).fields)
 	c.Int(12, &a.Replayed)
+	c.Int(13, &a.Unshifted)
 }
 
 func (s *Shift) fields(c *wire.Coder) {

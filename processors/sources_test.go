@@ -39,6 +39,21 @@ func TestAWrongZoneIsRecordedAfterAnHour(t *testing.T) {
 	require.Empty(t, p.count(zoneless("f", 20, 14*day, 60)...).Shifts)
 }
 
+func TestRereadEndsAWrongZone(t *testing.T) {
+	p := newDeployment(t, 1, 1)
+	p.useProfile("{zone: Asia/Seoul}")
+	require.Len(t, p.count(zoneless("a", 130, 0, 60)...).Shifts, 1)
+	p.useProfile(`{zone: "Z"}`)
+	readUpTo := func(second float64) *codecs.Counts {
+		p.inputs[0].produce(report(&codecs.Report{Activity: []codecs.Activity{{Source: "orders", Unshifted: sec(second) / 1e6}}}))
+		return p.run()
+	}
+
+	require.Len(t, readUpTo(100*60).Shifts, 1)
+	require.Empty(t, readUpTo(129*60).Shifts)
+	require.Empty(t, p.count(zoneless("b", 1, 130*60, 60)...).Shifts, "the hours before do not raise it again")
+}
+
 func TestDelaysAreNoWrongZone(t *testing.T) {
 	arriving := func(records []fakeRecord, at func(i float64) float64) []fakeRecord {
 		for i := range records {

@@ -28,7 +28,7 @@ func (m *Meter) Event(source string, at int64, d *codecs.Decoded, zoneless bool,
 	}
 	if zoneless && d.Outcome == codecs.IsEvent {
 		a.Zoneless++
-		a.Shift = vote(a.Shift, shiftOf(Millis(d.Event.OccurredAt), at))
+		a.Shift = vote(a.Shift, ShiftOf(Millis(d.Event.OccurredAt), at))
 	}
 }
 
@@ -85,6 +85,7 @@ func addActivity(a, other *codecs.Activity) {
 	a.LastRejected, a.Replayed = max(a.LastRejected, other.LastRejected), a.Replayed+other.Replayed
 	a.Ignored, a.LastIgnored = a.Ignored+other.Ignored, max(a.LastIgnored, other.LastIgnored)
 	a.Zoneless, a.Shift = a.Zoneless+other.Zoneless, vote(a.Shift, other.Shift)
+	a.Unshifted = max(a.Unshifted, other.Unshifted)
 }
 
 func addReason(counts []codecs.ReasonCount, reason codecs.Reason, n int64) []codecs.ReasonCount {

@@ -56,6 +56,9 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 		}
 		t.LastEvent = max(t.LastEvent, a.Last) // reread reports it without any Events
 		t.Ignored, t.LastIgnored = t.Ignored+a.Ignored, max(t.LastIgnored, a.LastIgnored)
+		if a.Unshifted > 0 && a.Unshifted >= t.Shift.Last {
+			endShift(t)
+		}
 		if a.Events == 0 && len(a.Rejected) == 0 {
 			continue
 		}

@@ -15,8 +15,8 @@ const (
 	shiftAccuracy = 2 * minute // covers the producer's delay and its clock
 )
 
-// shiftOf returns the shift of one event, which is zero unless it is a difference between two zones.
-func shiftOf(eventTime, at int64) codecs.Shift {
+// ShiftOf returns the shift of one event, which is zero unless it is a difference between two zones.
+func ShiftOf(eventTime, at int64) codecs.Shift {
 	distance, sign := eventTime-at, int64(1)
 	if distance < 0 {
 		distance, sign = -distance, -1
@@ -78,5 +78,13 @@ func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
 		t.Shift.Last = shift.Last
 	default:
 		t.Shift, t.ShiftEnded = shift, false
+	}
+}
+
+// endShift forgets the shift of a topic, and the hours that would raise it again.
+func endShift(t *codecs.TopicLedger) {
+	t.Shift, t.ShiftEnded = codecs.Shift{}, false
+	for i := range t.Hours {
+		t.Hours[i].Zoneless, t.Hours[i].Shift = 0, codecs.Shift{}
 	}
 }

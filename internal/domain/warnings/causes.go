@@ -52,6 +52,7 @@ const (
 	RereadOffsets                 // by reading the offsets of the incident
 	RereadMisplaced               // by republishing the dead letters within those offsets
 	RereadRejected                // by settling the balance of rejected events
+	RereadShift                   // by reading its events with a corrected zone
 	RereadAll                     // by replacing all that was read of its topic
 )
 
@@ -103,7 +104,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Text: "the profile or the settings with which ${topic} is counted have changed, " +
 		"and earlier events are still counted as they were read then: run ${reread}"},
 
-	{Type: EventTimeShifted, Reason: codecs.CauseZone, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
+	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
 		"or, if the times are right, run " + acknowledge},
 
