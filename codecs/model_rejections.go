@@ -2,8 +2,6 @@ package codecs
 
 import (
 	"fmt"
-	"strings"
-	"time"
 )
 
 // Rejected is the number of rejected events of a topic that have not been counted since.
@@ -36,14 +34,14 @@ func (r Refusal) Incident() Incident {
 
 // String returns the cause and the fix.
 func (r Refusal) String() string {
-	topic := "the input"
+	topic, reread := "the input", "deliverystat reread" // without --since, which would leave the warning profile_changed
 	if r.Source != "" {
-		topic = "source " + r.Source
+		topic, reread = "source "+r.Source, reread+" "+r.Source
 	}
 	if r.Reason == AllIgnored {
 		return "all records of " + topic + " were ignored in the last 24 hours, or since it was first read, so it adds nothing to the counts: " +
 			"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, " +
-			strings.TrimSpace("and run deliverystat reread "+r.Source)
+			"and run " + reread
 	}
 	events := fmt.Sprintf("%d events of %s were rejected (%s) and are", r.Count, topic, r.Reason)
 	if r.Count == 1 {
@@ -53,11 +51,6 @@ func (r Refusal) String() string {
 	if r.Reason == TooLate {
 		return fmt.Sprintf("%s not counted: %s. Then, or at once for a backfill or a source's history of deliveries that ended long ago, run %s",
 			events, r.Reason.Remedy(), acknowledge)
-	}
-	// The command has no --since, which is refused if the table cannot take all events since then.
-	reread := "deliverystat reread"
-	if r.Source != "" {
-		reread += fmt.Sprintf(" %s, which reads less with --since=%s", r.Source, time.Unix(0, r.Since).UTC().Format(time.RFC3339))
 	}
 	return fmt.Sprintf("%s not counted: %s; then run %s. If that cannot count them, run deliverystat reconcile FILE --apply with a current export, then %s",
 		events, r.Reason.Remedy(), reread, acknowledge)

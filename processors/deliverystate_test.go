@@ -27,6 +27,9 @@ func firstSettings() codecs.SettingsLog {
 	return codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Profile: []byte(`{"lifecycle":"built-in"}`)}})
 }
 
+// nativeReading must never change: a table would take another hash for a changed profile.
+func nativeReading() []codecs.Setting { return []codecs.Setting{{Name: "reading", Value: "=1c36061e"}} }
+
 func TestFirstEpochHasAFullTally(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
 	f.assign()
@@ -40,7 +43,7 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
-		Settings: shortSettings().Values(), SettingsLog: firstSettings(),
+		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: nativeReading(),
 	}, f.checkpointRow()))
 	require.False(t, f.endEpoch(), "nothing more to say")
 }
@@ -109,7 +112,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
-		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(),
+		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: nativeReading(),
 	}, f.checkpointRow()))
 }
 

@@ -146,14 +146,17 @@ func TestATableThatComesBackWithoutItsEndingsIsReportedOnce(t *testing.T) {
 		f.drain()
 
 		want := []codecs.Incident{{Cause: codecs.CauseEndingsMissing, At: f.now.UnixNano()}}
-		require.Equal(t, want, f.checkpointRow().Incidents, "enables them again: %v", enablesThemAgain)
+		losses := func() []codecs.Incident { // enabling them also asks for reread
+			return slices.DeleteFunc(f.checkpointRow().Incidents, func(in codecs.Incident) bool { return in.Cause == "profile_changed" })
+		}
+		require.Equal(t, want, losses(), "enables them again: %v", enablesThemAgain)
 		require.Equal(t, enablesThemAgain, f.cfg.Settings.At(f.checkpointRow()).HasEndings())
 
 		for _, f.cfg.AcceptNewMeaning = range []bool{false, true} {
 			f.now = f.now.Add(time.Hour)
 			f.crash()
 			f.drain()
-			require.Equal(t, want, f.checkpointRow().Incidents, "a later incident would undo the acknowledgment")
+			require.Equal(t, want, losses(), "a later incident would undo the acknowledgment")
 		}
 	}
 }
@@ -224,7 +227,7 @@ func TestTheEndingsOfAnUpgradedTableBeginAtItsEvictionWatermark(t *testing.T) {
 
 	require.Equal(t, map[string]string{"B": "ASSIGNED", "D": "CREATED"}, f.statuses())
 	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons(), "of A")
-	require.Empty(t, f.causes())
+	require.Equal(t, []codecs.Cause{"profile_changed"}, f.causes(), "the earlier version has dropped the promises")
 }
 
 func TestWithoutTheEndingsTopicANewTableHasVersion3(t *testing.T) {

@@ -80,10 +80,15 @@ func (d *deliveryState) recordReadings(row *codecs.Progress, readings replacemen
 	if former := d.table.former; d.table.changed && (former == nil || d.settings.ChangeFrom(former).Reread) {
 		changed = append(changed, "")
 	}
+	own := ownedSettings{d.table.Settings, d.settingsState, -1}
 	for _, source := range changed {
 		if row.Position > 0 || row.Rows > 0 {
 			d.monitor.ProfileChanged(source, d.position, d.cfg.Now().UnixNano())
+			own.changed = d.position
 		}
+	}
+	if r := d.cfg.Rollout; r != nil {
+		r.recovered(d.assignment.Partition, own)
 	}
 	maps.Copy(recorded, readings) // a source that was removed may come back with another profile
 	d.described = append(d.described, codecs.Setting{Name: replacement.Recorded, Value: recorded.String()})
@@ -154,9 +159,6 @@ func (d *deliveryState) recordSettings(row *codecs.Progress, start inputStart) {
 		d.settingsLog = codecs.NewSettingsLog(d.table.Entries)
 	}
 	d.settingsState = d.cfg.stateOf(&d.table.SettingsLog)
-	if r := d.cfg.Rollout; r != nil {
-		r.recovered(d.assignment.Partition, d.table.Settings, d.settingsState)
-	}
 }
 
 // readCheckpointRow returns the committed checkpoint row, or nil if there is none.

@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/warnings"
 )
 
 // Rollout changes the settings of a table while its processors restart one by one.
@@ -30,6 +31,14 @@ type Rollout struct {
 type ownedSettings struct {
 	settings *counting.Settings
 	state    codecs.PartitionSettings
+	changed  int64 // the position at which the recovery has found another profile; -1 if it has not
+}
+
+// warns reports whether the counts of a partition have the warning about a changed profile, if they need it. A later
+// position has it too, unless reread has ended it since.
+func (o *ownedSettings) warns(counted *codecs.PartitionCounts) bool {
+	return o.changed < 0 || counted.Position > o.changed ||
+		slices.ContainsFunc(counted.Incidents, func(in codecs.Incident) bool { return in.Cause == warnings.CauseProfileChanged })
 }
 
 // agreement is a proposal that the owners of all partitions have made.
@@ -94,7 +103,7 @@ func (r *Rollout) reflected(all []codecs.PartitionCounts, running []int32) map[i
 	found := map[int32]ownedSettings{}
 	for _, p := range running {
 		if own := r.owned[p]; int(p) < len(all) {
-			if own.state.Deferred = all[p].Settings.Deferred; own.state == all[p].Settings {
+			if own.state.Deferred = all[p].Settings.Deferred; own.state == all[p].Settings && own.warns(&all[p]) {
 				found[p] = own
 			}
 		}
@@ -149,10 +158,10 @@ func follows(s *counting.Settings, number int64, first *codecs.NumberedSettings)
 }
 
 // recovered notes the settings with which a partition of this process runs.
-func (r *Rollout) recovered(partition int32, settings *counting.Settings, state codecs.PartitionSettings) {
+func (r *Rollout) recovered(partition int32, own ownedSettings) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.owned[partition] = ownedSettings{settings, state}
+	r.owned[partition] = own
 }
 
 // planned returns what the last call of Plan has found.

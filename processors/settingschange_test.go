@@ -206,7 +206,7 @@ func TestWhatAChangeNeeds(t *testing.T) {
 			f.crash()
 			f.drain()
 
-			require.Equal(t, c.reread, slices.Contains(f.incidents(), "profile_changed"), "responses ask for what topics check has announced")
+			require.Equal(t, c.reread, slices.Contains(f.causes(), "profile_changed"), "responses ask for what topics check has announced")
 		})
 	}
 }

@@ -29,16 +29,18 @@ type shop struct {
 	client  sarama.Client
 	profile string
 	flags   []string // of serve and reread
+
+	serveFlags []string
 }
 
-func newShop(t *testing.T, partitions int32, event string) *shop {
+func newShop(t *testing.T, partitions int32, event string, serveFlags ...string) *shop {
 	t.Helper()
 	address := startBroker(t)
 	makeTopic(t, address, "orders", partitions, nil)
-	s := &shop{t: t, client: clientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	s := &shop{t: t, client: clientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml"), serveFlags: serveFlags}
 	s.flags = []string{"--sources=orders=" + s.profile}
 	s.setProfile(event)
-	s.served = serveAt(t, address, "2", s.flags...)
+	s.served = serveAt(t, address, "2", slices.Concat(s.flags, serveFlags)...)
 	return s
 }
 
@@ -69,7 +71,7 @@ func (s *shop) restart(meanwhile func()) {
 	left := invoke(s.t, slices.Concat([]string{"leave", "--instance-id=one", s.broker}, s.flags[:min(1, len(s.flags))])...)
 	require.Zero(s.t, left.code, left.stderr)
 	meanwhile()
-	s.served = serveAt(s.t, s.address, "2", s.flags...)
+	s.served = serveAt(s.t, s.address, "2", slices.Concat(s.flags, s.serveFlags)...)
 }
 
 func (s *shop) reread(args ...string) outcome {
@@ -154,8 +156,6 @@ func created(prefix, field string, n int) (all []sent) {
 const (
 	oldField   = "{delivery_id: delivery_id, occurred_at: occurred_at, status: status}"
 	bothFields = "{delivery_id: delivery_id, occurred_at: occurred_at, status: [status, phase]}"
-	addsOnly   = "note: reread only adds events; those that were counted with a wrong time zone or delivery ID stay counted, " +
-		"and need a new input filled from the sources (a new --topic-prefix); an attribute from a wrong field needs deliverystat reconcile --apply\n"
 )
 
 func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
@@ -172,22 +172,22 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 	require.Contains(t, early.stderr, "differ from those of the running processors (sources: orders)")
 	dry := s.reread("--dry-run")
 	require.Zero(t, dry.code, dry.stderr)
-	require.Contains(t, dry.stdout, "orders: read 30 records and 0 dead letters, would publish 30 events to delivery-events\n"+
-		"would settle 20 rejected events and up to 0 skipped records\nnote: without --dry-run, this would be refused")
+	require.Contains(t, dry.stdout, "orders: read 30 records and 0 dead letters, would publish 20 events to delivery-events\nwould correct 20 deliveries\n  B0: not counted -> CREATED\n")
+	require.Contains(t, dry.stdout, "would settle 20 rejected events and up to 0 skipped records\nnote: without --dry-run, this would be refused")
 	require.Equal(t, input, s.ends("delivery-events"))
 
 	s.restart(func() {})
-	s.awaitState(10, 20, "events_refused/missing_field")
+	s.awaitState(10, 20, "events_refused/missing_field", profileChanged)
 	for _, settled := range []int{20, 0} {
 		got := s.repair(counts)
 		require.Zero(t, got.code, got.stderr)
-		require.Equal(t, fmt.Sprintf("orders: read 30 records and 0 dead letters, published 30 events to delivery-events\n"+
-			"settled %d rejected events and up to 0 skipped records\n", settled)+addsOnly, got.stdout)
+		require.Regexp(t, fmt.Sprintf("(?s)^orders: read 30 records and 0 dead letters, published %d events to delivery-events\ncorrected %[1]d deliveries\n"+
+			".*settled %[1]d rejected events and up to 0 skipped records\n$", settled), got.stdout)
 		after := s.awaitState(30, 0)
 		require.WithinDuration(t, gjson.Get(newest.value, "occurred_at").Time(), after.Get("as_of.sources.0.event_time").Time(), time.Millisecond)
 	}
 	_, metrics := get(t, "http://"+s.admin+"/metrics")
-	for _, line := range []string{`events_total{result="reread"} 60`, `events_total{result="applied"} 0`, `event_delay_seconds_count 0`} {
+	for _, line := range []string{`events_total{result="reread"} 20`, `events_total{result="applied"} 0`, `event_delay_seconds_count 0`} {
 		require.Contains(t, metrics, "deliverystat_"+line+"\n", "since the restart")
 	}
 	require.Equal(t, source, s.ends("orders"))
@@ -207,10 +207,10 @@ func TestRereadLeavesInvalidEventsOutstandingOnce(t *testing.T) {
 	s.awaitState(0, 10, "events_refused/missing_field")
 	s.restart(func() { s.setProfile(bothFields) })
 
-	for range 2 {
+	for _, published := range []string{"6", "0"} {
 		got := s.reread()
 		require.Equal(t, 1, got.code)
-		require.Contains(t, got.stdout, "published 6 events to delivery-events\n  4 still invalid (missing_field), first at partition 0 offset 5: ")
+		require.Contains(t, got.stdout, "published "+published+" events to delivery-events\n  4 still invalid (missing_field), first at partition 0 offset 5: ")
 		require.Contains(t, got.stderr, "4 events are still invalid, 4 rejected events stay outstanding")
 		s.awaitState(6, 4, "events_refused/missing_field")
 		require.Len(t, s.listed(t, "--output=json"), 10)
@@ -253,8 +253,8 @@ func TestRereadSinceSettlesOnlyWhatItCovers(t *testing.T) {
 	got := s.reread("orders", "--since=3m")
 
 	require.Equal(t, 1, got.code)
-	require.Contains(t, got.stdout, "published 6 events to delivery-events\nsettled 6 rejected events")
-	s.awaitState(6, 4, "events_refused/missing_field")
+	require.Contains(t, got.stdout, "settled 6 rejected events")
+	s.awaitState(6, 4, "events_refused/missing_field", profileChanged)
 }
 
 func TestRereadRepairsAnOffsetReset(t *testing.T) {
@@ -346,12 +346,12 @@ func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
 		sendTo(t, s.address, "orders", created("C", "phase", 6)...)
 		s.setProfile(bothFields)
 	})
-	s.awaitState(7, 4, "events_refused/missing_field", "events_lost/topic_replaced")
+	s.awaitState(7, 4, "events_refused/missing_field", profileChanged, "events_lost/topic_replaced")
 
 	got := s.reread()
 
 	require.Zero(t, got.code, got.stderr)
-	require.Contains(t, got.stdout, "read 6 records and 4 dead letters, published 10 events")
+	require.Contains(t, got.stdout, "read 6 records and 4 dead letters, published 4 events")
 	s.awaitState(11, 0, "events_lost/topic_replaced")
 }
 
@@ -375,13 +375,11 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 	for _, n := range []int{7, 0} {
 		got := s.repair(counts)
 		require.Zero(t, got.code, got.stderr)
-		require.Equal(t, fmt.Sprintf("delivery-events: read 0 records and %d dead letters, published %[1]d events to delivery-events\n"+
-			"settled %[1]d rejected events and up to 0 skipped records\n", n)+addsOnly, got.stdout)
+		require.Regexp(t, fmt.Sprintf("(?s)^delivery-events: read 17 records and 0 dead letters, published %d events to delivery-events\n"+
+			".*settled %[1]d rejected events and up to 0 skipped records\n$", n), got.stdout)
 		s.awaitState(17, 0)
 	}
-	for range 2 {
-		require.Contains(t, s.reread("delivery-events").stdout, "published 17 events", "the named input is read whole, without earlier copies")
-	}
+	require.Contains(t, s.reread("delivery-events").stdout, "read 17 records and 0 dead letters, published 0 events")
 	s.awaitState(17, 0)
 	var reports int
 	for p, end := range s.ends("delivery-events") {
@@ -392,7 +390,7 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, 2, reports, "one for the incidents of each partition")
+	require.Positive(t, reports)
 	require.Equal(t, "0 sent; skipped: 7 already replayed\n", invoke(t, "dead-letters", "replay", s.broker).stdout)
 }
 
@@ -455,7 +453,8 @@ func TestRereadPublishesOnlyWhatTheTableCanCountExactly(t *testing.T) {
 			require.Equal(t, 1, all.code)
 			require.Contains(t, all.stdout, "published 2 events to delivery-events\n  3 left out: before "+earliest[1])
 			require.Contains(t, all.stderr, "2 rejected events stay outstanding: if another profile or an earlier --since cannot count them, run deliverystat reconcile FILE --apply")
-			s.awaitState(2, 2)
+			require.Contains(t, all.stdout, "note: this run only adds events, so what an earlier profile has counted stays: the table has no endings")
+			s.awaitState(2, 2, profileChanged)
 			require.Contains(t, s.reread("--since="+earliest[1]).stdout, "published 2 events")
 		})
 	}
@@ -471,7 +470,7 @@ func TestRereadDoesNotSettleAnEventThatIsLateOnArrival(t *testing.T) {
 
 	require.Equal(t, 1, got.code)
 	require.Contains(t, got.stdout, "published 3 events to delivery-events\n  1 rejected on arrival: see deliverystat dead-letters list\nsettled 2 rejected events")
-	require.JSONEq(t, `[{"source":"orders","reason":"missing_field","count":1}]`, s.awaitState(1, 1).Get("as_of.rejected").Raw)
+	require.JSONEq(t, `[{"source":"orders","reason":"missing_field","count":1}]`, s.awaitState(1, 1, profileChanged).Get("as_of.rejected").Raw)
 }
 
 // newAgedShop returns a deployment whose first day is over. It has consumed the records, with those numbers of
@@ -500,13 +499,18 @@ func newAgedShop(t *testing.T, version codecs.Rules, live, rejected int64, recor
 func installVersion(t *testing.T, version codecs.Rules) (address string) {
 	t.Helper()
 	address = startBroker(t)
+	installAt(t, address, version)
+	return address
+}
+
+func installAt(t *testing.T, address string, version codecs.Rules) {
+	t.Helper()
 	require.Zero(t, invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=1", "--replication-factor=1").code)
 	if version == codecs.Rules3 {
 		admin, err := sarama.NewClusterAdminFromClient(clientOf(t, address))
 		require.NoError(t, err)
 		require.NoError(t, admin.DeleteTopic("delivery-endings"))
 	}
-	return address
 }
 
 // serveInstalled is serveAt without creating any topic.

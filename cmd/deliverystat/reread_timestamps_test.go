@@ -11,11 +11,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/codecs"
 )
 
 // newUndatedShop returns a deployment whose events take their time from the record. The first event of A has
 // a wrong key, and A was delivered three days ago. B is live, and its event has a time of its own and a wrong key.
-func newUndatedShop(t *testing.T) (*shop, *kfake.Cluster) {
+func newUndatedShop(t *testing.T, version codecs.Rules) (*shop, *kfake.Cluster) {
 	t.Helper()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)
@@ -23,7 +25,8 @@ func newUndatedShop(t *testing.T) (*shop, *kfake.Cluster) {
 	s := &shop{t: t, profile: filepath.Join(t.TempDir(), "orders.yaml"), client: clientOf(t, cluster.ListenAddrs()[0])}
 	s.setProfile("{delivery_id: delivery_id, status: status, occurred_at: [occurred_at, $record]}")
 	s.flags = []string{"--profile=" + s.profile}
-	s.served = serveAt(t, cluster.ListenAddrs()[0], "1", s.flags...)
+	installAt(t, cluster.ListenAddrs()[0], version)
+	s.served = serveInstalled(t, cluster.ListenAddrs()[0], s.flags...)
 	dated := event("B", "CREATED", time.Minute)
 	dated.key = "order-2"
 	send(t, s.address, sent{key: "order-1", value: `{"delivery_id":"A","status":"CREATED"}`, ago: 73 * time.Hour},
@@ -42,16 +45,19 @@ func (s *shop) configureInput(name, value string) {
 
 func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
 	t.Parallel()
-	s, _ := newUndatedShop(t)
-	for _, args := range [][]string{nil, {"delivery-events"}} {
-		got := s.reread(args...)
-		require.Zero(t, got.code, got.stderr)
-		_, body := get(t, "http://"+s.http+"/v1/counts")
-		require.Contains(t, body, `"live":1,`)
-		require.Zero(t, s.awaitState(1, 0).Get("closed.DELIVERED").Int())
+	for _, version := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
+		s, _ := newUndatedShop(t, version)
+		for _, args := range [][]string{nil, {"delivery-events"}} {
+			got := s.reread(args...)
+			require.Zero(t, got.code, got.stderr)
+			_, body := get(t, "http://"+s.http+"/v1/counts")
+			require.Contains(t, body, `"live":1,`)
+			require.Zero(t, s.awaitState(1, 0).Get("closed.DELIVERED").Int())
+		}
 	}
 }
 
+// A replacement holds the event time itself, so this concerns only tables that cannot take one.
 func TestRereadLeavesOutAnEventWhoseTimestampCannotBeKept(t *testing.T) {
 	t.Parallel()
 	for cause, prepare := range map[string]func(*shop, *kfake.Cluster){
@@ -61,7 +67,7 @@ func TestRereadLeavesOutAnEventWhoseTimestampCannotBeKept(t *testing.T) {
 	} {
 		t.Run(cause, func(t *testing.T) {
 			t.Parallel()
-			s, cluster := newUndatedShop(t)
+			s, cluster := newUndatedShop(t, codecs.Rules3)
 			prepare(s, cluster)
 
 			got := s.reread()
@@ -91,7 +97,7 @@ func rejectOldTimestamps(cluster *kfake.Cluster) {
 
 func TestReplayKeepsATimestampThatIsTheEventTime(t *testing.T) {
 	t.Parallel()
-	s, _ := newUndatedShop(t)
+	s, _ := newUndatedShop(t, codecs.Rules4)
 	fixed := filepath.Join(t.TempDir(), "fixed.jsonl")
 	letters := invoke(t, "dead-letters", "list", s.broker, "--output=json").stdout
 	write(t, fixed, strings.NewReplacer(`"key":"order-1"`, `"key":"A"`, `"key":"order-2"`, `"key":"B"`).Replace(letters))

@@ -242,10 +242,14 @@ func (c *topicsCheckCommand) describeChange(ctx context.Context, cluster *cluste
 		return nil, err
 	}
 	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, false)
-	if change == nil {
+	if err != nil {
 		return nil, err
 	}
-	return config.DescribeChange(change), nil
+	notes, err := config.DescribeSourceChanges(&config.Serve{Format: c.Format, Sourcing: c.Sourcing}, rows)
+	if change != nil {
+		notes = append(config.DescribeChange(change), notes...)
+	}
+	return notes, err
 }
 
 // notes returns what does not affect the exit code.

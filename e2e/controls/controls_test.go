@@ -72,6 +72,16 @@ var controls = []control{
 		[]edit{{rules + "expiry.go", "if row.Summarized.Status == s.Lifecycle.Abandoned() {", "if false {"}},
 		"TestAbandonedDeliveriesStaySoUnderALongerPeriod", `"silent":"ASSIGNED"`,
 	},
+	{
+		"a replacement only adds",
+		[]edit{{rules + "replace.go", "h.retract(r.Retract)", "h.retract(nil)"}},
+		"TestAReplacement", "the status after the replacement",
+	},
+	{
+		"a delivery that a replacement deletes stays in the counts",
+		[]edit{{counts + "replacement.go", "\t\t\tl.tally.add(old, -1) // retraction\n", ""}},
+		"TestAReplacementChangesTheCountsInItsEpoch", `"live ASSIGNED":1`,
+	},
 	{"an eviction writes no ending", noEnding, unbounded, "counts differ from the unbounded model"},
 	{"endings are not looked up", noLookup, unbounded, "counts differ from the unbounded model"},
 	{

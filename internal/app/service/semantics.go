@@ -14,6 +14,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
@@ -41,7 +42,11 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if s.table = newest.Under(version); s.o.AcceptNewMeaning && version < newest.Rules {
 		s.table = newest
 	}
-	if err := s.checkProfiles(); err != nil {
+	sources, err := s.sourceDecoders()
+	if err == nil {
+		err = s.checkProfiles(sources)
+	}
+	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
 	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, false)
@@ -56,13 +61,24 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if s.rollout, err = processors.NewRollout(rows); err != nil {
 		return err
 	}
-	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || s.table.Rules > version))
+	readings := replacement.ReadingsOf(s.decoder.Under(s.table.Rules), sources)
+	otherProfile := slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return len(readings.Changed(replacement.RecordedIn(row))) > 0 })
+	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || s.table.Rules > version || otherProfile))
 	s.logOlderSemantics(len(versions) == 0)
 	return nil
 }
 
+// sourceDecoders returns the decoder of each source, in the semantics version that the table will have.
+func (s *Service) sourceDecoders() (map[string]*codecs.Decoder, error) {
+	sources, err := s.o.SourceDecoders()
+	for topic, decoder := range sources {
+		sources[topic] = decoder.Under(s.table.SourceRules())
+	}
+	return sources, err
+}
+
 // checkProfiles refuses a processor whose profiles need a newer semantics version than the table will have.
-func (s *Service) checkProfiles() error {
+func (s *Service) checkProfiles(sources map[string]*codecs.Decoder) error {
 	if !s.o.Has(config.RoleProcessors) {
 		return nil
 	}
@@ -73,12 +89,8 @@ func (s *Service) checkProfiles() error {
 		}
 	}
 	add(s.topics.Events, s.decoder)
-	for _, source := range s.o.SourceList() {
-		d, err := s.o.SourceDecoder(source)
-		if err != nil {
-			return err
-		}
-		add(source.Topic, d)
+	for _, topic := range s.o.Names() {
+		add(topic, sources[topic])
 	}
 	if len(needs) == 0 {
 		return nil

@@ -210,12 +210,9 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	if len(s.o.SourceList()) == 1 { // else the backlog of one would delay the events of the others
 		rows.UpstreamBehind = s.sourcesBehind
 	}
-	sources, err := s.o.SourceDecoders()
+	sources, err := s.sourceDecoders()
 	if err != nil {
 		return err
-	}
-	for topic, decoder := range sources {
-		sources[topic] = decoder.Under(s.table.SourceRules())
 	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,

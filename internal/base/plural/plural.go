@@ -1,11 +1,16 @@
 // Package plural formats a number with its English noun.
 package plural
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
-// Count returns "1 record" or "2 records". The noun must form its plural with an s.
+// Count returns "1 record" or "2 records". The noun must form its plural with an s, or with ies in place of a final y.
 func Count[N ~int | ~int64](n N, noun string) string {
-	if n != 1 {
+	if stem, found := strings.CutSuffix(noun, "y"); found && n != 1 {
+		noun = stem + "ies"
+	} else if n != 1 {
 		noun += "s"
 	}
 	return fmt.Sprintf("%d %s", n, noun)

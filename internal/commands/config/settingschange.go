@@ -2,8 +2,13 @@ package config
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 )
 
@@ -43,4 +48,22 @@ func DescribeChange(c *processors.SettingsChange) []string {
 		lines = append(lines, "afterwards: nothing")
 	}
 	return lines
+}
+
+// DescribeSourceChanges returns a line for each source that s reads differently than the processors that have written the checkpoint rows.
+func DescribeSourceChanges(s *Serve, rows []*codecs.Progress) (lines []string, err error) {
+	sources, err := s.SourceDecoders()
+	for _, topic := range slices.Sorted(maps.Keys(sources)) {
+		if slices.ContainsFunc(rows, func(row *codecs.Progress) bool {
+			recorded, known := replacement.RecordedIn(row)[topic]
+			if !known {
+				return false
+			}
+			version, _ := counting.RulesOf(row.Settings)
+			return recorded != sources[topic].Under((&processors.Settings{Rules: version}).SourceRules()).Reading()
+		}) {
+			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread %[1]s", topic))
+		}
+	}
+	return lines, err
 }

@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )
@@ -43,7 +44,7 @@ func (r *run) checkProfile(ctx context.Context) error {
 		i := slices.IndexFunc(counted, func(c codecs.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
 		switch {
 		case i < 0 && len(counted) > 0:
-			return nil
+			return r.checkReadings(ctx, counted[0].Sources)
 		case time.Now().Before(deadline):
 			if err := kafka.Pause(ctx, tallyInterval); err != nil {
 				return err
@@ -56,6 +57,32 @@ func (r *run) checkProfile(ctx context.Context) error {
 			return exit.With(exit.Usage, &ProfileError{counted[i].Sources})
 		}
 	}
+}
+
+// checkReadings compares what the hash of the sources leaves out, such as promised_by.
+func (r *run) checkReadings(ctx context.Context, sources string) error {
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	// A table without endings reads fewer fields than processors that are about to enable them.
+	if !r.trial && whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently) {
+		return exit.With(exit.Usage, &ProfileError{sources})
+	}
+	return nil
+}
+
+// readings returns those of the topics that the run reads.
+func (r *run) readings() replacement.Readings {
+	all := replacement.Readings{"": r.input.Reading()}
+	for source := range r.readers {
+		all[source] = r.Decoders[source].Under(r.table.Settings.SourceRules()).Reading()
+	}
+	return all
+}
+
+// readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
+func (r *run) readsDifferently(row *codecs.Progress) bool {
+	return len(r.readings().Changed(replacement.RecordedIn(row))) > 0
 }
 
 // chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.

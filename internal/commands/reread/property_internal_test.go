@@ -206,17 +206,15 @@ func (w *world) expire() {
 	if w.IntN(3) > 0 {
 		return
 	}
+	codec := replacement.NewCodec(w.settings.Lifecycle)
 	// Events at one time are retracted together, so they must not lie on both sides of the input's start.
 	for w.inputStart = w.IntN(len(w.input)); w.inputStart > 0; w.inputStart-- {
 		times := map[string]bool{}
 		if !slices.ContainsFunc(w.input, func(r *kafka.Record) bool {
-			e, _ := replacement.NewCodec(w.settings.Lifecycle).DecodeEvent(r.Value)
-			if key := fmt.Sprint(e.DeliveryID, e.OccurredAt); r.Offset >= int64(w.inputStart) {
-				return times[key]
-			} else { //nolint:revive // key is needed in both branches
-				times[key] = true
-			}
-			return false
+			e, _ := codec.DecodeEvent(r.Value)
+			key, retained := fmt.Sprint(e.DeliveryID, e.OccurredAt), r.Offset >= int64(w.inputStart)
+			times[key] = times[key] || !retained
+			return retained && times[key]
 		}) {
 			break
 		}
@@ -398,6 +396,10 @@ func (w *world) shown(table *processors.Replay, id string) string {
 	if !st.Closed && table.Row(id) == nil {
 		return "a live ending"
 	}
+	region := row.Attributes[codecs.Region].Value
+	if slices.ContainsFunc(w.input[:w.inputStart], func(r *kafka.Record) bool { return string(r.Key) == id }) {
+		region = "in doubt" // a retracted event may have overwritten that of an event which no topic has any more
+	}
 	return fmt.Sprintf("%s since %s, closed at %s, region %q, %+v", w.settings.Lifecycle.Name(st.Status), counting.FormatTime(row.StatusSince()),
-		counting.FormatTime(st.ClosedAt), row.Attributes[codecs.Region].Value, row.Schedule.Times())
+		counting.FormatTime(st.ClosedAt), region, row.Schedule.Times())
 }

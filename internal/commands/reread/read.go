@@ -178,8 +178,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 		if !r.admit(in, o, key, &d.Event, v) {
 			return
 		}
-		t := r.report.topic(o.topic)
-		if t.eventTime = max(t.eventTime, d.Event.OccurredAt); r.collection != nil {
+		if r.collection != nil {
 			r.collect(in, o, key, &d.Event)
 			return
 		}
@@ -285,7 +284,8 @@ func (r *run) admit(in *rereadRecord, o origin, key []byte, e *codecs.Event, v p
 	case v.Result == processors.Ignored:
 		t.Ignored++
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
-		t.Published, t.newest = t.Published+1, max(t.newest, in.Timestamp.UnixMilli())
+		t.Published++
+		t.add(e, in.Timestamp.UnixMilli())
 		return true
 	case in.settled, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
 	case v.Reason != "":

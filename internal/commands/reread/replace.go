@@ -68,15 +68,6 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
 }
 
-// readings returns those of the topics that the run reads.
-func (r *run) readings() replacement.Readings {
-	all := replacement.Readings{"": r.input.Reading()}
-	for source := range r.readers {
-		all[source] = r.Decoders[source].Under(r.table.Settings.SourceRules()).Reading()
-	}
-	return all
-}
-
 // checkUnchanged returns an error unless the processors still read and count as the run does.
 func (r *run) checkUnchanged(rows []*codecs.Progress) error {
 	if r.DryRun || r.collection == nil {
@@ -86,7 +77,7 @@ func (r *run) checkUnchanged(rows []*codecs.Progress) error {
 		return errors.New(why + ", and run the command again")
 	}
 	for _, row := range rows {
-		if !slices.Equal(row.Settings, r.table.Settings.Values()) || len(r.readings().Changed(replacement.RecordedIn(row))) > 0 {
+		if !slices.Equal(row.Settings, r.table.Settings.Values()) || r.readsDifferently(row) {
 			return errors.New("the settings or a profile of the processors have changed meanwhile: finish the rollout, and run the command again with its settings")
 		}
 	}
@@ -105,7 +96,7 @@ func (r *run) replaceAll(ctx context.Context) error {
 	for p, row := range r.collection.rows {
 		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: row.Position, To: max(row.Position, r.sent[p].End)})
 	}
-	if err := r.restoreOvertaken(ctx, brokers.Merge(ctx, r.table.Client, meanwhile)); err != nil {
+	if err := r.restoreOvertaken(ctx, r.records(ctx, meanwhile)); err != nil {
 		return err
 	}
 	return r.drain(ctx)

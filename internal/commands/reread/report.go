@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 )
 
 // Report is the outcome of a run, or the expected outcome of a dry run.
@@ -42,8 +43,7 @@ type Topic struct {
 	Older     int64 // offsets that were not read, because all their events are too old
 	Truncated int64 // dead letters that do not hold their whole record
 
-	newest    int64 // the record timestamp of the last published event, in milliseconds
-	eventTime int64 // the newest of the published events of a source
+	activity
 }
 
 // Invalid counts the events that the current profile rejects for one reason.
@@ -95,7 +95,10 @@ func (r *Report) Write(w io.Writer) error {
 		line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
 	}
 	if r.OnlyAdded == "" {
-		fmt.Fprintf(&b, "%s %d deliveries\n", corrected, r.Corrected)
+		fmt.Fprintf(&b, "%s %s\n", corrected, plural.Count(r.Corrected, "delivery"))
+	}
+	if r.Corrected > 0 && len(r.Examples) == 0 {
+		b.WriteString("  only in their timelines, so no count changes\n")
 	}
 	for _, example := range r.Examples {
 		b.WriteString("  " + example + "\n")
@@ -104,8 +107,10 @@ func (r *Report) Write(w io.Writer) error {
 	for _, note := range r.Notes {
 		b.WriteString("note: " + note + "\n")
 	}
-	line(r.InDoubt, "note: %d counted deliveries may still be wrong, because they have corrections or events that could not be read again, "+
-		"or because stream time is ahead: run deliverystat reconcile FILE --apply with a current export")
+	if r.InDoubt > 0 {
+		b.WriteString("note: " + plural.Count(r.InDoubt, "delivery") + " may still be counted wrongly, because of corrections, events that could not be read again, " +
+			"or a stream time in the future: run deliverystat reconcile FILE --apply with a current export\n")
+	}
 	if r.OnlyAdded != "" {
 		b.WriteString("note: this run only adds events, so what an earlier profile has counted stays: " + r.OnlyAdded + "; then run it again\n")
 	}

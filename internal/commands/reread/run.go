@@ -1,10 +1,10 @@
 package reread
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -19,7 +19,6 @@ import (
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors"
-	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )
 
@@ -167,6 +166,9 @@ func (r *run) prepare(ctx context.Context) error {
 	if err := r.refresh(ctx); err != nil {
 		return err
 	}
+	if err := r.readActivity(ctx); err != nil {
+		return err
+	}
 	r.accounts.rows = r.rows
 	return exit.With(exit.Usage, r.limits.check(r.Since, r.table.Settings))
 }
@@ -184,8 +186,27 @@ func (r *run) catchUp(ctx context.Context) error {
 	return r.table.AwaitProcessed(ctx, ranges)
 }
 
-// publishAll reads and publishes, and waits until all is processed. It reads in the order of the record timestamps,
-// so that events which are published at once advance stream time as they would have.
+// records yields those of the spans. Events that are published at once need the order of their timestamps, to advance stream
+// time as they would have. For a collection, it reads one span at a time, because each takes the memory of a fetch.
+func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
+	if r.collection == nil {
+		return brokers.Merge(ctx, r.table.Client, spans)
+	}
+	return func(yield func(*kafka.Record, error) bool) {
+		for _, s := range spans {
+			for record, err := range kafka.Records(ctx, r.table.Client, s.Topic, s.Partition, s.From, s.To) {
+				if err != nil {
+					err = fmt.Errorf("reading %s/%d: %w", s.Topic, s.Partition, err)
+				}
+				if !yield(record, err) || err != nil {
+					return
+				}
+			}
+		}
+	}
+}
+
+// publishAll reads and publishes, and waits until all is processed.
 func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	if err := r.readDeadLetters(ctx); err != nil {
 		return err
@@ -194,7 +215,7 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	for _, span := range spans {
 		total += max(0, span.To-span.From)
 	}
-	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+	for record, err := range r.records(ctx, spans) {
 		if err == nil {
 			err = r.readRecord(ctx, record)
 		}
@@ -275,10 +296,7 @@ func (r *run) settle(ctx context.Context) error {
 	r.bookkeeping.addRejected(r.accounts.rows)
 	s := r.accounts.settle()
 	r.report.Settled, r.report.Left, r.report.Earliest = s.settled, s.left, r.limits.earliest()
-	var err error
-	if s.reports[0].Activity, err = r.lastEvents(ctx); err != nil {
-		return err
-	}
+	s.reports[0].Activity = r.activities()
 	for _, repair := range r.repairedProfiles() {
 		s.reports[repair.Partition].Repairs = append(s.reports[repair.Partition].Repairs, repair)
 	}
@@ -298,37 +316,4 @@ func (r *run) settle(ctx context.Context) error {
 		}
 	}
 	return r.drain(ctx)
-}
-
-// eventTimes returns checkpoints that advance the newest event time of the sources of a partition, and repeat
-// an offset that it knows.
-func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
-	for _, s := range known {
-		for _, t := range r.report.Topics {
-			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
-				all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
-					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
-					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
-				})})
-			}
-		}
-	}
-	return all
-}
-
-// lastEvents returns the original time of the last published event of each topic that seems to have had only
-// ignored records since an earlier one. It ends events_ignored, and counts as no event.
-func (r *run) lastEvents(ctx context.Context) (all []codecs.Activity, err error) {
-	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
-	if counted == nil {
-		return nil, err
-	}
-	for _, known := range counted.Topics {
-		for _, t := range r.report.Topics {
-			if last := min(t.newest, known.LastIgnored); t.Name == cmp.Or(known.Source, r.accounts.input) && known.Ignored > 0 && last > known.LastEvent {
-				all = append(all, codecs.Activity{Source: known.Source, Start: last / time.Hour.Milliseconds(), Last: last})
-			}
-		}
-	}
-	return all, nil
 }

@@ -22,7 +22,16 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		added = s.Merge(added, &r.Add[i], at).Row
 	}
 	known := s.Recall(row, ending)
-	if s.standsFor(row, ending, known, added) { // the usual case needs no history
+	standsFor := func(other *codecs.Row) bool {
+		switch {
+		case known == nil || other == nil:
+			return known == other
+		case row == nil:
+			return s.sameOutcome(ending, other)
+		}
+		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
+	}
+	if standsFor(added) { // the usual case needs no history
 		return known, false
 	}
 	h := &history{settings: s}
@@ -39,7 +48,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 			next = merged
 		}
 	}
-	if s.standsFor(row, ending, known, next) {
+	if standsFor(next) {
 		return known, false
 	}
 	if next != nil {
@@ -49,22 +58,25 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 	return next, true
 }
 
-// standsFor reports whether a row and an ending, which together are known, say the same as other. Each may be nil.
-func (s *Settings) standsFor(row, ending, known, other *codecs.Row) bool {
-	switch {
-	case known == nil || other == nil:
-		return known == other
-	case row == nil:
-		return s.sameOutcome(ending, other)
-	}
-	return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
-}
-
 // sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
 func (s *Settings) sameRow(a, b *codecs.Row) bool {
-	var first, second [8]codecs.StatusStart
-	return a.Winner == b.Winner && sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() &&
-		slices.Equal(s.Lifecycle.Stays(first[:0], a, codecs.Closing{}), s.Lifecycle.Stays(second[:0], b, codecs.Closing{}))
+	// A latest event that was recalled from an ending has lost its hash.
+	sameEvent := a.Winner.Hash == b.Winner.Hash || a.Winner.Hash == 0 && a.Winner.Sequence == b.Winner.Sequence
+	return sameEvent && sameDelivery(a, b) && a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times() &&
+		(a.History == "" && b.History == "" || slices.Equal(s.statusChanges(a), s.statusChanges(b)))
+}
+
+// statusChanges returns the events of the current delivery that change its status. Unlike its stays, they do not depend on
+// the sequences that a row happens to have kept.
+func (s *Settings) statusChanges(row *codecs.Row) (changes []codecs.StatusStart) {
+	h := &history{settings: s}
+	h.addRow(row)
+	for _, e := range h.byEventTime() {
+		if n := len(changes); e.OccurredAt >= row.OpenedAt() && (n == 0 || changes[n-1].Status != e.Status) {
+			changes = append(changes, codecs.StatusStart{Status: e.Status, Since: e.OccurredAt})
+		}
+	}
+	return changes
 }
 
 // sameOutcome is sameRow for what an ending keeps. One whose status is no longer terminal has to become a row again.

@@ -1,0 +1,79 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// activity is what a run learns about the traffic of a topic. Its events are no new traffic, but they end the warnings
+// that came from reading them wrongly.
+type activity struct {
+	known     codecs.TopicLedger // before the run
+	newest    int64              // the record timestamp of the last valid event, in milliseconds
+	eventTime int64              // the newest of a source
+
+	// The events during the shift of known, and those that still have it.
+	duringShift, shifted int64
+}
+
+// add records a valid event, whose record has a timestamp in milliseconds.
+func (a *activity) add(e *codecs.Event, timestamp int64) {
+	a.newest, a.eventTime = max(a.newest, timestamp), max(a.eventTime, e.OccurredAt)
+	if shift := &a.known.Shift; shift.First <= timestamp && timestamp <= shift.Last {
+		if a.duringShift++; ledger.ShiftOf(ledger.Millis(e.OccurredAt), timestamp).Minutes == shift.Minutes {
+			a.shifted++
+		}
+	}
+}
+
+// readActivity reads what count-per-status knows about the topics.
+func (r *run) readActivity(ctx context.Context) error {
+	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
+	for i := 0; counted != nil && i < len(counted.Topics); i++ {
+		if known := counted.Topics[i]; r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0) {
+			r.report.topic(cmp.Or(known.Source, r.accounts.input)).known = known
+		}
+	}
+	return err
+}
+
+// activities returns what ends events_ignored and event_time_shifted. It counts as no event.
+func (r *run) activities() (all []codecs.Activity) {
+	for _, t := range r.report.Topics {
+		a := codecs.Activity{Source: t.known.Source}
+		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
+			a.Last = last // the topic seems to have had only ignored records since an earlier event
+		}
+		if 4*t.shifted < t.duringShift && slices.ContainsFunc(r.repairedProfiles(), func(p codecs.Repair) bool { return p.Source == a.Source }) {
+			a.Unshifted = t.known.Shift.Last
+		}
+		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// eventTimes returns checkpoints that advance the newest event time of the sources of a partition, and repeat
+// an offset that it knows.
+func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
+	for _, s := range known {
+		for _, t := range r.report.Topics {
+			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
+				all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
+					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
+				})})
+			}
+		}
+	}
+	return all
+}
