@@ -211,18 +211,16 @@ func wrongZone(s *shop) {
 	s.sendZoneless(events)
 	w := s.expectWarning("event_time_shifted/zone")
 	require.Contains(s.t, w.Detail, "9:00 hours behind")
-	require.Contains(s.t, w.Detail, "correct zone in the profile and fill a new input from the sources")
+	require.Contains(s.t, w.Detail, "correct zone in the profile, restart, and run deliverystat reread "+s.topic)
 
 	s.repair(&replica.Warning{Detail: w.Detail[strings.LastIndex(w.Detail, "deliverystat "):]}, 1)
 	s.await("the warning is acknowledged", "event_time_shifted/zone", func(j *checkedResponse) bool { return len(j.Warnings) == 0 })
-	for _, one := range s.replicas {
-		require.NoError(s.t, one.Kill())
-	}
-	s.prefix += "v2-"
+
+	const changed = "profile_changed/profile_changed"
 	s.useProfile(`{zone: "Z"}`)
-	s.command("topics", "create", "--partitions=4", "--replication-factor=1")
-	s.start()
-	s.expectExact()
+	s.roll(s.workers, s.flags...)
+	s.repair(s.await("responses ask for a reread", changed, func(j *checkedResponse) bool { return j.warning != nil }).warning, 1)
+	s.expectRepaired(changed)
 }
 
 func quietNight(s *shop) {
