@@ -40,7 +40,7 @@ func (s *stage) rereads(ctx context.Context, o options, r *results) error {
 
 func (s *stage) rereadSource(ctx context.Context, events int, repeats float64) (m rereads, err error) {
 	topic := s.newPrefix() + "reread"
-	in, err := s.load(ctx, topic, flatShape, events, events/eventsEach, repeats)
+	in, err := s.loadMarkets(ctx, topic, events, repeats)
 	if err != nil {
 		return m, err
 	}
@@ -77,6 +77,19 @@ func (s *stage) rereadSource(ctx context.Context, events int, repeats float64) (
 	}
 	m.changed, err = sut.reread(ctx, want, m.deliveries)
 	return m, err
+}
+
+// loadMarkets simulates a million events at a time, because one market of ten million takes 5 GB.
+func (s *stage) loadMarkets(ctx context.Context, topic string, events int, repeats float64) (*input, error) {
+	const each = 1_000_000
+	first := (events-1)%each + 1
+	in, err := s.load(ctx, topic, flatShape, first, max(1, first/eventsEach), repeats)
+	for left := events - first; left > 0 && err == nil; left -= each {
+		if err = in.open(each, each/eventsEach, repeats); err == nil {
+			err = s.produce(ctx, topic, in, each)
+		}
+	}
+	return in, err
 }
 
 // settledCPU returns the CPU time of the replica once its counts are exact and its background work is done.
