@@ -64,6 +64,9 @@ func TestRereadCorrectsWhatAWrongProfileHasCounted(t *testing.T) {
 			}
 
 			c.restartWith(tt.right, acceptingChange)
+			first, err := c.replica.Counts(t.Context(), "")
+			require.NoError(t, err)
+			require.Contains(t, typesOf(first.Warnings), profileChanged, "the first response of the ready replica")
 			if tt.afterRestart != nil {
 				tt.afterRestart(c)
 			}

@@ -139,19 +139,13 @@ func (c *correcting) requireView(v view, want string) {
 
 var rereadInDetail = regexp.MustCompile(`deliverystat (reread(?: t\d+-[\w-]+)?(?: --[\w=:-]+)*)`)
 
-// printedReread waits for a warning, and returns the reread that it prints. A changed profile of a source is
-// recorded with the first commit, which may follow the readiness of the replica.
+// printedReread requires a warning, and returns the reread that it prints.
 func (d *deployment) printedReread(r *replica.Replica, warning string) []string {
 	d.t.Helper()
-	var found replica.Warning
-	eventually(d.t, "the warning "+warning, func() (string, bool) {
-		warnings := d.countsAtEnd(r).Warnings
-		i := slices.IndexFunc(warnings, func(w replica.Warning) bool { return w.Type == warning })
-		if i >= 0 {
-			found = warnings[i]
-		}
-		return fmt.Sprintf("%+v", warnings), i >= 0
-	})
+	warnings := d.countsAtEnd(r).Warnings
+	i := slices.IndexFunc(warnings, func(w replica.Warning) bool { return w.Type == warning })
+	require.GreaterOrEqual(d.t, i, 0, "no %s among %+v", warning, warnings)
+	found := warnings[i]
 	printed := rereadInDetail.FindStringSubmatch(found.Detail)
 	require.NotNil(d.t, printed, found.Detail)
 	command := strings.Fields(printed[1])

@@ -117,7 +117,7 @@ func TestRereadSurvivesKillsLiveEventsAndASecondRun(t *testing.T) {
 	require.NoError(t, c.launchUntilItPublishes(command, withMarkers).Kill())
 	counts, err := two.Counts(t.Context(), "")
 	require.NoError(t, err)
-	require.True(t, slices.ContainsFunc(counts.Warnings, func(w replica.Warning) bool { return w.Type == profileChanged }), "%+v", counts.Warnings)
+	require.Contains(t, typesOf(counts.Warnings), profileChanged)
 
 	second := c.launch(command)
 	first := c.launchUntilItPublishes(command, withMarkers)
@@ -166,7 +166,7 @@ func TestARollingUpgradeRepairsARereadThatARollbackInterrupted(t *testing.T) {
 	counts := c.settled()
 	require.Positive(t, counts.AsOf.RejectedEvents)
 	require.Equal(t, map[string]int64{"missing_field": counts.AsOf.RejectedEvents}, c.deadLetters())
-	require.True(t, slices.ContainsFunc(counts.Warnings, func(w replica.Warning) bool { return w.Type == "events_refused" }), "%+v", counts.Warnings)
+	require.Contains(t, typesOf(counts.Warnings), "events_refused")
 
 	before := c.replacements()
 	beside := c.run(command)
