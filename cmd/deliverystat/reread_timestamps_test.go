@@ -8,9 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
 )
@@ -55,44 +53,6 @@ func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
 			require.Zero(t, s.awaitState(1, 0).Get("closed.DELIVERED").Int())
 		}
 	}
-}
-
-// A replacement holds the event time itself, so this concerns only tables that cannot take one.
-func TestRereadLeavesOutAnEventWhoseTimestampCannotBeKept(t *testing.T) {
-	t.Parallel()
-	for cause, prepare := range map[string]func(*shop, *kfake.Cluster){
-		"has message.timestamp.type=LogAppendTime": func(s *shop, _ *kfake.Cluster) { s.configureInput("message.timestamp.type", "LogAppendTime") },
-		"does not show its message.timestamp.type": func(_ *shop, c *kfake.Cluster) { silent(c, "cleanup.policy") },
-		"rejects that timestamp":                   func(_ *shop, c *kfake.Cluster) { rejectOldTimestamps(c) },
-	} {
-		t.Run(cause, func(t *testing.T) {
-			t.Parallel()
-			s, cluster := newUndatedShop(t, codecs.Rules3)
-			prepare(s, cluster)
-
-			got := s.reread()
-
-			require.Contains(t, got.stdout, "published 1 events to delivery-events\n  1 left out: the event time is the record timestamp, and delivery-events "+cause, got.stderr)
-			require.Equal(t, 1, got.code)
-			s.awaitState(1, 1, "events_misplaced/key_mismatch")
-		})
-	}
-}
-
-// rejectOldTimestamps makes a cluster reject the batches that begin with a record from over two days ago.
-func rejectOldTimestamps(cluster *kfake.Cluster) {
-	cluster.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		cluster.KeepControl()
-		request := r.(*kmsg.ProduceRequest)
-		var batch kmsg.RecordBatch
-		if topic := request.Topics[0]; topic.Topic != "delivery-events" || batch.ReadFrom(topic.Partitions[0].Records) != nil ||
-			time.Since(time.UnixMilli(batch.FirstTimestamp)) < 48*time.Hour {
-			return nil, nil, false //nolint:nilerr // the broker handles the request
-		}
-		response := request.ResponseKind().(*kmsg.ProduceResponse)
-		response.Topics = []kmsg.ProduceResponseTopic{{Topic: "delivery-events", Partitions: []kmsg.ProduceResponseTopicPartition{{ErrorCode: kerr.InvalidTimestamp.Code}}}}
-		return response, nil, true
-	})
 }
 
 func TestReplayKeepsATimestampThatIsTheEventTime(t *testing.T) {

@@ -60,12 +60,7 @@ func (p *TimestampPolicy) Obstacle(at time.Time) string {
 	// The second name is that of Kafka before 3.6. The minute is for the time until the record is sent.
 	limit, err := strconv.ParseInt(cmp.Or(p.settings["message.timestamp.before.max.ms"], p.settings["message.timestamp.difference.max.ms"]), 10, 64)
 	if err == nil && time.Since(at.Add(-time.Minute)).Milliseconds() > limit {
-		return p.Rejection()
+		return p.topic + " rejects that timestamp: raise its message.timestamp.before.max.ms for the repair"
 	}
 	return ""
-}
-
-// Rejection is the obstacle for a timestamp that the broker rejects.
-func (p *TimestampPolicy) Rejection() string {
-	return p.topic + " rejects that timestamp: raise its message.timestamp.before.max.ms for the repair"
 }

@@ -16,8 +16,6 @@ type accounts struct {
 	rows  []*codecs.Progress       // the checkpoint rows before the run; nil where there is none
 	scope func(source string) bool // "" is the input
 	logs  map[topicPartition]*logAccount
-
-	byReport bool // no published record carries a ticket, as a replacement has several events
 }
 
 // logAccount is what a run has found in one partition of a source or of the input.
@@ -40,7 +38,6 @@ type claim struct {
 	outstanding bool // in the ledger
 	settled     bool // by an earlier replay or run
 	reread      bool // by this run
-	ignored     bool // by the current profile
 }
 
 func (a *accounts) log(at topicPartition) *logAccount {
@@ -139,10 +136,9 @@ func (a *accounts) settle() settlement {
 			continue
 		}
 		after, report := ledger.Book(ledger.Book(row.Rejected).Clone()), ledger.Book{}
-		a.settleSeries(row.Rejected, func(series *codecs.Series, byReport bool) {
-			if after.Merge(series); byReport {
-				report.Merge(series)
-			}
+		a.settleSeries(row.Rejected, func(series *codecs.Series) {
+			after.Merge(series)
+			report.Merge(series)
 		})
 		left := a.outstanding(after)
 		s.reports[p].Series = report
@@ -164,9 +160,8 @@ func (a *accounts) outstanding(book ledger.Book) (n int64) {
 	return n
 }
 
-// settleSeries calls settle with the settlements for the book of one partition. byReport is false for those that
-// an event has carried: like a replay, it may have settled its ticket in another partition.
-func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Series, byReport bool)) {
+// settleSeries calls settle with the settlements for the book of one partition.
+func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Series)) {
 	rejectedHere := map[uint64]bool{}
 	for _, series := range book {
 		rejectedHere[series.ID] = series.Count > 0
@@ -175,13 +170,13 @@ func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Ser
 			len(between(l.failure, series.First, series.Last+1)) == 0 && !a.replaced(series.Source, series.Partition) {
 			all := ledger.Last(&series, series.Partition).Settlement(0)
 			all.Settled[0].From = 0
-			settle(&all, true)
+			settle(&all)
 		}
 	}
 	for _, l := range a.logs {
 		for i := range l.claims {
 			if c := &l.claims[i]; c.outstanding && rejectedHere[c.ticket.Series] && l.repaired(c) {
-				settle(new(c.ticket.Settlement(0)), c.ticket.InSource || c.ignored || a.byReport)
+				settle(new(c.ticket.Settlement(0)))
 			}
 		}
 	}

@@ -25,7 +25,6 @@ type delivery struct {
 	key         []byte
 	row, ending []byte
 	old, fresh  []reading // without those that a replacement has retracted
-	retracted   []reading // of the old ones
 	named       []int64   // by earlier replacements, which the table may have rejected
 }
 
@@ -64,13 +63,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 func (d *delivery) apply(list *[]reading, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
 	*list = slices.DeleteFunc(*list, func(earlier reading) bool {
-		if e.kind != oldEntry {
-			return r.Retracts(earlier.OccurredAt) && earlier.origin.topic == e.origin.topic
-		}
-		if r.Retracts(earlier.OccurredAt) {
-			d.retracted = append(d.retracted, earlier)
-		}
-		return r.Retracts(earlier.OccurredAt)
+		return r.Retracts(earlier.OccurredAt) && (e.kind == oldEntry || earlier.origin.topic == e.origin.topic)
 	})
 	for i, event := range r.Add {
 		from := e.origin // if it was passed on from a source, whose own origins mean nothing here
@@ -116,16 +109,14 @@ func (d *delivery) record(s *scope) *replacement.Record {
 	return withEvents(r, events)
 }
 
-// overtaken returns a replacement that adds the events again which arrived after a run had read the input,
-// and which a replacement has retracted because they have the time of another. It returns nil if there are none.
-func (d *delivery) overtaken() *replacement.Record {
-	events := slices.DeleteFunc(d.retracted, func(e reading) bool {
-		return slices.ContainsFunc(d.old, func(kept reading) bool { return kept.Hash == e.Hash })
-	})
-	if len(events) == 0 {
-		return nil
+// overtaken takes the entries that have reached the input during a run, and returns the events that precede a replacement.
+// That did not know them, and may have retracted one for its time, or the event that had overwritten its attribute.
+func overtaken(entries []entry) []entry {
+	isReplacement := func(e entry) bool { return replacement.Is(e.value) }
+	for len(entries) > 0 && !isReplacement(entries[len(entries)-1]) {
+		entries = entries[:len(entries)-1]
 	}
-	return withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id}}, events)
+	return slices.DeleteFunc(entries, isReplacement)
 }
 
 // withEvents gives r the events in order of time. Of duplicates, it takes the one whose record is retained longest.

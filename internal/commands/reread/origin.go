@@ -42,14 +42,11 @@ func originOf(r *kafka.Record, index int) origin {
 // firstOrigin returns where the event in a record of the input was first read: in that record, unless it is a copy.
 // It is zero for a replacement that was written there, whose events have their own.
 func firstOrigin(r *kafka.Record) origin {
-	if o, ok := parseOrigin(string(header(r, processors.HeaderReread))); ok {
-		return o
-	}
 	source := header(r, processors.HeaderSourceTopic)
-	switch {
-	case source == nil && replacement.Is(r.Value):
-		return origin{}
-	case source == nil:
+	if source == nil {
+		if o, isCopy := parseOrigin(string(header(r, processors.HeaderReread))); isCopy || replacement.Is(r.Value) {
+			return o
+		}
 		return originOf(r, wholeRecord)
 	}
 	number := func(name string) int {

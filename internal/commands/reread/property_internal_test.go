@@ -46,12 +46,16 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 			}
 		}
 
+		position := len(w.input)
 		w.finish(w.begin(), completed)
 
 		w.requireFresh()
 		for _, m := range w.begin().batch {
 			id := fmt.Sprintf("%s", m.Key)
-			w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
+			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
+			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
+				w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
+			}
 		}
 		w.arrive(len(w.pending))
 		w.requireFresh()
@@ -108,7 +112,7 @@ func newWorld(t *testing.T, rt *rapid.T, seed uint64) *world {
 	w.direct = w.IntN(4) == 0
 	start := time.Now().Add(-20 * 24 * time.Hour).Truncate(time.Hour)
 	for i := range 30 {
-		w.story(fmt.Sprint("P", i), fmt.Sprint("O", i/2), start.Add(time.Duration(w.IntN(12*24))*time.Hour))
+		w.story(fmt.Sprint("P", i), fmt.Sprint("O", i/2), start.Add(time.Duration(w.IntN(12*24))*time.Hour+time.Duration(i)*time.Minute))
 	}
 	slices.SortStableFunc(w.pending, func(a, b sourceRecord) int { return a.Timestamp.Compare(b.Timestamp) })
 	w.choices = choices{id: "parcel", region: "to", zone: "UTC", order: processors.ByEventTime}
@@ -124,6 +128,8 @@ func (w *world) story(parcel, order string, at time.Time) {
 	for n, state := range states {
 		if at = at.Add(oneOf(w, 0, time.Hour, 5*time.Hour)); n > 0 && states[n-1] == "DELIVERED" {
 			at = at.Add(oneOf(w, time.Hour, 72*time.Hour))
+		} else if n > 0 && states[n-1] == "AT_HUB" { // at a tie with a higher status, since depends on the order of arrival
+			at = at.Add(time.Hour)
 		}
 		r := sourceRecord{event: len(w.pending), Record: kafka.Record{Key: []byte(parcel), Timestamp: at.Add(time.Duration(w.IntN(300)) * time.Minute)}}
 		r.Value = fmt.Appendf(nil, `{"parcel":%q,"order":%q,"state":%q,"at":%q,"n":%d,"kind":%q,"depot":%q,"to":%q,"due":%q}`, parcel, order, state, at.UTC().Format(time.DateTime),
@@ -134,7 +140,7 @@ func (w *world) story(parcel, order string, at time.Time) {
 		}
 	}
 	if w.IntN(5) == 0 {
-		at = at.Add(time.Duration(1+w.IntN(600))*time.Minute + time.Second)
+		at = at.Add(time.Duration(360+w.IntN(600))*time.Minute + time.Second) // after all its records have arrived
 		w.pending = append(w.pending, sourceRecord{event: len(w.pending), correction: true, Record: kafka.Record{Key: []byte(parcel), Timestamp: at, Value: fmt.Appendf(nil,
 			`{"deliverystat_correction":{"kind":%q,"by":"desk","reason":"test","as_of":%[2]q},"delivery_id":%q,"status":"CANCELLED","occurred_at":%[2]q,"sequence":%[4]d}`,
 			oneOf(w, "close", "import", "remove"), at.UTC().Format(time.RFC3339), parcel, at.Unix())}})
@@ -164,6 +170,10 @@ func (w *world) changed() choices {
 	}
 	for range 4 {
 		oneOf(w, edits...)()
+	}
+	// Times in two zones contradict the sequences, and then even the oracle depends on when it has evicted a row.
+	if w.sourceStart > 0 && w.inputStart == 0 {
+		c.order = processors.ByEventTime
 	}
 	return c
 }

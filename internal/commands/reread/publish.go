@@ -55,15 +55,8 @@ func (p *publisher) partitionOf(key []byte) int32 {
 	return p.table.Hasher().Partition(key, int32(len(p.sent)))
 }
 
-// timing decides the timestamp of a record. It is zero for one without a value.
-type timing struct {
-	occurredAt int64
-	original   time.Time // must be kept, because the event time comes from it; else zero
-	rejected   func()    // called if the broker may have rejected original
-}
-
-// add buffers a record.
-func (p *publisher) add(m *sarama.ProducerMessage, when timing) {
+// add buffers a record, whose latest event time is 0 if it has none.
+func (p *publisher) add(m *sarama.ProducerMessage, occurredAt int64) {
 	if p.dryRun {
 		return
 	}
@@ -71,22 +64,18 @@ func (p *publisher) add(m *sarama.ProducerMessage, when timing) {
 	if row := p.rows[m.Partition]; row != nil {
 		at = processors.StreamTimeOf(row)
 	}
-	m.Topic, m.Metadata = p.table.Topics.Events, when
-	p.stamp(m, corrections.RecordTime(p.table.Settings, at, when.occurredAt, time.Now()))
+	m.Topic, m.Metadata = p.table.Topics.Events, occurredAt
+	p.stamp(m, corrections.RecordTime(p.table.Settings, at, occurredAt, time.Now()))
 	p.batch, p.bytes = append(p.batch, m), p.bytes+m.ByteSize(2)
 }
 
 // stamp sets the timestamp of m. It is later than at if the event would otherwise be rejected as future,
 // although its original record was not.
 func (p *publisher) stamp(m *sarama.ProducerMessage, at time.Time) {
-	when := m.Metadata.(timing)
-	if m.Timestamp = when.original; !m.Timestamp.IsZero() {
-		return
-	}
 	if p.currentTime {
 		at = time.Now()
 	}
-	if first := time.Unix(0, when.occurredAt).Add(time.Millisecond - 1 - p.table.Settings.MaxFuture).Truncate(time.Millisecond); at.Before(first) {
+	if first := time.Unix(0, m.Metadata.(int64)).Add(time.Millisecond - 1 - p.table.Settings.MaxFuture).Truncate(time.Millisecond); at.Before(first) {
 		at = first
 	}
 	m.Timestamp = at
@@ -127,17 +116,6 @@ func (p *publisher) flush(ctx context.Context) error {
 		p.currentTime = true
 		err = p.resend(ctx)
 	}
-	if errors.Is(err, sarama.ErrInvalidTimestamp) {
-		// The broker does not name the record, so all that must keep their timestamps stay outstanding.
-		p.batch = slices.DeleteFunc(p.batch, func(m *sarama.ProducerMessage) bool {
-			rejected := m.Metadata.(timing).rejected
-			if rejected != nil {
-				rejected()
-			}
-			return rejected != nil
-		})
-		err = p.resend(ctx)
-	}
 	if err != nil {
 		return fmt.Errorf("producing to %s: %w", p.table.Topics.Events, err)
 	}
@@ -149,7 +127,7 @@ func (p *publisher) flush(ctx context.Context) error {
 	return nil
 }
 
-// resend sends the buffered records again with a new producer, and with the current time where that is possible.
+// resend sends the buffered records again with a new producer, and with the current time.
 func (p *publisher) resend(ctx context.Context) error {
 	p.close()
 	for i, m := range p.batch { // Sarama has left its state in them

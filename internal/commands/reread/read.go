@@ -4,15 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/commands/deadletters"
 	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/ledger"
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -20,81 +17,6 @@ import (
 
 // schemaTimeout is how long a record waits for the schema registry.
 const schemaTimeout = time.Minute
-
-// readDeadLetters records a claim for each dead letter, and publishes those whose records will not be read.
-func (r *run) readDeadLetters(ctx context.Context) error {
-	defer r.accounts.sortClaims()
-	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
-		c := r.accounts.addClaim(o.topicPartition, claim{place: o.place, timestamp: record.Timestamp.UnixMilli(), reason: l.Reason}, l.Rejection)
-		if r.accounts.log(o.topicPartition).reads(o.offset) {
-			return nil
-		}
-		return r.readDeadLetter(ctx, record, l, c)
-	})
-}
-
-// readRemainingDeadLetters publishes the dead letters whose records were removed by compaction, or with a former topic.
-func (r *run) readRemainingDeadLetters(ctx context.Context) error {
-	if !r.accounts.unread() {
-		return nil
-	}
-	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
-		log := r.accounts.log(o.topicPartition)
-		for _, c := range log.claimsOf(o.offset, record.Timestamp.UnixMilli()) {
-			if log.reads(o.offset) && !c.reread && c.index == o.index {
-				if err := r.readDeadLetter(ctx, record, l, c); err != nil {
-					return err
-				}
-			}
-		}
-		return nil
-	})
-}
-
-// eachDeadLetter calls visit with the dead letters that the run covers, and the records that they hold.
-func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *deadletters.Letter, origin) error) error {
-	seen := 0
-	for l, err := range deadletters.Read(ctx, r.table.Client, r.table.Topics.DeadLetters, time.Time{}) {
-		if err != nil {
-			return err
-		}
-		seen++
-		r.Progress("reading dead letters: %d", seen)
-		record := &kafka.Record{Topic: l.Source.Topic, Partition: l.Source.Partition, Offset: l.Source.Offset, Timestamp: l.Source.Time, Key: l.Key, Value: l.Value}
-		for _, h := range l.Headers {
-			record.Headers = append(record.Headers, &kafka.Header{Key: []byte(h.Key), Value: h.Value})
-		}
-		source, index := record.Topic, wholeRecord
-		if record.Topic == r.accounts.input {
-			source = string(header(record, processors.HeaderSourceTopic))
-		} else if i, err := strconv.Atoi(string(header(record, processors.HeaderSourceIndex))); err == nil {
-			index = i
-		}
-		covered := record.Topic == r.accounts.input && r.covers("") || source != "" && r.covers(source)
-		if replacement.Is(l.Value) && !r.scope.whole { // only a run that compares all deliveries makes up for it
-			continue
-		}
-		if covered && l.Reread == "" { // else the original has a dead letter of its own, or needs none
-			if err := visit(record, l, originOf(record, index)); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadletters.Letter, c *claim) error {
-	switch {
-	case c.settled || record.Timestamp.Before(r.Since):
-		return nil
-	case l.Incomplete != "":
-		r.report.topic(record.Topic).Truncated++
-		r.accounts.fail(originOf(record, c.index))
-		return nil
-	}
-	r.report.topic(record.Topic).DeadLetters++
-	return r.read(ctx, &rereadRecord{Record: record, index: c.index, claims: []*claim{c}, letter: true})
-}
 
 // readRecord publishes the events of a record that its topic still has.
 func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
@@ -143,16 +65,13 @@ type rereadRecord struct {
 }
 
 // read publishes the events of a record.
-func (r *run) read(ctx context.Context, in *rereadRecord) (err error) {
+func (r *run) read(ctx context.Context, in *rereadRecord) error {
 	for _, c := range in.claims {
 		c.reread = true
 	}
 	if in.Topic == r.accounts.input {
-		err = r.readInput(in)
-	} else {
-		err = r.readSource(ctx, in)
-	}
-	if err != nil {
+		r.readInput(in)
+	} else if err := r.readSource(ctx, in); err != nil {
 		return err
 	}
 	return r.flushIfFull(ctx)
@@ -174,23 +93,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 		if in.index != wholeRecord {
 			o.index = in.index
 		}
-		key := []byte(d.Event.DeliveryID)
-		if !r.admit(in, o, key, &d.Event, v) {
-			return
-		}
-		if r.collection != nil {
-			r.collect(in, o, key, &d.Event)
-			return
-		}
-		headers := []kafka.Header{
-			{Key: []byte(processors.HeaderSourceTopic), Value: []byte(o.topic)},
-			{Key: []byte(processors.HeaderSourcePartition), Value: strconv.AppendInt(nil, int64(o.partition), 10)},
-			{Key: []byte(processors.HeaderSourceOffset), Value: strconv.AppendInt(nil, o.offset, 10)},
-		}
-		if o.index != wholeRecord {
-			headers = append(headers, kafka.Header{Key: []byte(processors.HeaderSourceIndex), Value: strconv.AppendInt(nil, int64(o.index), 10)})
-		}
-		r.publish(o, key, codecs.EncodeNative(&d.Event, r.table.Settings.Lifecycle), headers, timing{occurredAt: d.Event.OccurredAt})
+		r.readEvent(in, o, []byte(d.Event.DeliveryID), &d.Event, v)
 	})
 	return nil
 }
@@ -209,74 +112,47 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 	return nil
 }
 
-// readInput publishes a record of the input again, in its own format. It corrects the key and the partition.
-func (r *run) readInput(read *rereadRecord) (err error) {
-	record, claims, in := read.Record, read.claims, inputRecord(read.Record)
+// readInput reads a record of the input. It corrects the key and the partition.
+func (r *run) readInput(in *rereadRecord) {
+	record := inputRecord(in.Record)
 	var d codecs.Decoded
-	if r.input.Decode(in, &d); d.Reason == codecs.KeyMismatch {
-		if r.input.AnyKey().Decode(in, &d); d.Outcome == codecs.IsEvent {
-			in.Key = string(r.table.Key(d.Event.DeliveryID))
-			r.input.Decode(in, &d)
+	if r.input.Decode(record, &d); d.Reason == codecs.KeyMismatch {
+		if r.input.AnyKey().Decode(record, &d); d.Outcome == codecs.IsEvent {
+			record.Key = string(r.table.Key(d.Event.DeliveryID))
+			r.input.Decode(record, &d)
 		}
 	}
-	o, key, v := originOf(record, wholeRecord), []byte(in.Key), r.table.Settings.ValidateEvent(&d, in.Timestamp, false)
-	for _, c := range claims {
-		c.ignored = v.Result == processors.Ignored
-	}
-	if !r.admit(read, o, key, &d.Event, v) {
-		return nil
-	}
-	if r.collection != nil {
-		r.collect(read, o, key, &d.Event)
-		return nil
-	}
-	when := timing{occurredAt: d.Event.OccurredAt}
-	if dated, _ := deadletters.DatedByRecord(r.input, in); dated {
-		if r.timestamps == nil {
-			if r.timestamps, err = deadletters.DescribeTimestamps(r.table.Client, r.accounts.input); err != nil {
-				return err
-			}
-		}
-		if obstacle := r.timestamps.Obstacle(record.Timestamp); obstacle != "" {
-			r.withdraw(o, obstacle)
-			return nil
-		}
-		when.original, when.rejected = record.Timestamp, func() { r.withdraw(o, r.timestamps.Rejection()) }
-	}
-	var headers []kafka.Header
-	ticket := header(record, ledger.Header) // of a replay that was skipped
-	for _, h := range record.Headers {
-		switch string(h.Key) {
-		case ledger.Header, processors.HeaderReread, processors.HeaderAcceptLate, processors.HeaderSourceCheckpoint, processors.HeaderSourceReport:
-		default:
-			headers = append(headers, *h)
-		}
-	}
-	if i := slices.IndexFunc(claims, func(c *claim) bool { return c.outstanding }); i >= 0 {
-		ticket = []byte(claims[i].ticket.String())
-	}
-	if ticket != nil {
-		headers = append(headers, kafka.Header{Key: []byte(ledger.Header), Value: ticket})
-	}
-	r.publish(o, key, record.Value, headers, when)
-	return nil
+	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d.Event, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
 }
 
-// withdraw leaves an admitted event outstanding, because a copy cannot have the timestamp that is its event time.
-func (r *run) withdraw(o origin, obstacle string) {
-	t := r.report.topic(o.topic)
-	t.Published, t.Dated, t.Obstacle = t.Published-1, t.Dated+1, obstacle
-	r.accounts.fail(o)
+// readEvent collects or publishes a valid event with that key.
+func (r *run) readEvent(in *rereadRecord, o origin, key []byte, event *codecs.Event, v processors.Verdict) {
+	e := entry{kind: newEntry, origin: o, key: key}
+	switch {
+	case in.Topic == r.accounts.input && firstOrigin(in.Record) != o: // a copy, which the current profile has not read
+		e.kind, e.origin, e.timestamp = wantedEntry, firstOrigin(in.Record), in.Timestamp.UnixMilli()
+	case in.letter:
+		e.kind = letterEntry
+	case in.unchanged:
+		e.kind = sameEntry
+	}
+	switch {
+	case !r.admit(in, o, &e, event, v):
+	case r.collection != nil:
+		r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
+	default:
+		r.publish(o, &e, *event)
+	}
 }
 
-// admit records the verdict on an event, and reports whether it is to be published with that key.
-func (r *run) admit(in *rereadRecord, o origin, key []byte, e *codecs.Event, v processors.Verdict) bool {
-	t, partition := r.report.topic(o.topic), r.partitionOf(key)
+// admit records the verdict on an event, and reports whether it is to be counted.
+func (r *run) admit(in *rereadRecord, o origin, as *entry, e *codecs.Event, v processors.Verdict) bool {
+	t, partition := r.report.topic(o.topic), r.partitionOf(as.key)
 	if v.Result == processors.Applied && r.isFuture(e, partition) {
 		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(e.OccurredAt) + " is in the future"}
 	}
 	// Whether the table may have forgotten a delivery is decided later for a replacement, which knows all its events.
-	decidedLater := r.collection != nil && !r.isCopy(in)
+	decidedLater := r.collection != nil && as.kind != wantedEntry
 	if decidedLater && !in.letter {
 		r.scope.add(o, v.Reason == "")
 	}
@@ -305,31 +181,25 @@ func (r *run) isFuture(e *codecs.Event, partition int32) bool {
 	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
 }
 
-// isCopy reports whether a record is in the input, and has an event that was read elsewhere.
-func (r *run) isCopy(in *rereadRecord) bool {
-	return in.Topic == r.accounts.input && firstOrigin(in.Record) != originOf(in.Record, wholeRecord)
-}
-
-// collect adds an admitted event to the collection.
-func (r *run) collect(in *rereadRecord, o origin, key []byte, event *codecs.Event) {
-	e := entry{kind: newEntry, origin: o, key: key}
-	switch {
-	case r.isCopy(in): // the current profile has not read it
-		e.kind, e.origin, e.timestamp = wantedEntry, firstOrigin(in.Record), in.Timestamp.UnixMilli()
-	case in.letter:
-		e.kind = letterEntry
-	case in.unchanged:
-		e.kind = sameEntry
+// publish buffers an event that was read at o, for a table that cannot take replacements.
+func (r *run) publish(o origin, e *entry, event codecs.Event) {
+	var headers []kafka.Header
+	add := func(name string, value any) {
+		headers = append(headers, kafka.Header{Key: []byte(name), Value: fmt.Append(nil, value)})
 	}
-	r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
-}
-
-// publish buffers an event.
-func (r *run) publish(o origin, key, value []byte, headers []kafka.Header, when timing) {
+	if first := e.origin; first.topic != r.accounts.input {
+		add(processors.HeaderSourceTopic, first.topic)
+		add(processors.HeaderSourcePartition, first.partition)
+		if add(processors.HeaderSourceOffset, first.offset); first.index != wholeRecord {
+			add(processors.HeaderSourceIndex, first.index)
+		}
+	} else if event.Correction == nil { // the mark makes a native event readable under any profile, and changes nothing else
+		event.Correction = &codecs.Correction{Kind: codecs.CorrectionImport, By: "deliverystat", Reason: "reread", AsOf: time.Now()}
+	}
+	add(processors.HeaderReread, o)
 	r.add(&sarama.ProducerMessage{
-		Partition: r.partitionOf(key), Key: sarama.ByteEncoder(key), Value: sarama.ByteEncoder(value),
-		Headers: append(headers, kafka.Header{Key: []byte(processors.HeaderReread), Value: []byte(o.String())}),
-	}, when)
+		Partition: r.partitionOf(e.key), Key: sarama.ByteEncoder(e.key), Value: sarama.ByteEncoder(codecs.EncodeNative(&event, r.table.Settings.Lifecycle)), Headers: headers,
+	}, event.OccurredAt)
 }
 
 // header returns the value of the first header with a name, or nil.

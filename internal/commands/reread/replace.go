@@ -64,7 +64,6 @@ func (r *run) beginReplacing(ctx context.Context) error {
 		return err
 	}
 	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: r.Since.IsZero() && len(r.readers) == len(r.Decoders)}
-	r.accounts.byReport = true
 	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
 }
 
@@ -143,20 +142,20 @@ func (r *run) readingHeader() kafka.Header {
 
 // send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
 func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, reading kafka.Header) error {
-	var when timing
+	var occurredAt int64
 	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
-		when.occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
+		occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
 	}
 	for _, value := range r.collection.codec.Encode(record) {
 		r.add(&sarama.ProducerMessage{
 			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: []kafka.Header{reading},
-		}, when)
+		}, occurredAt)
 	}
 	return r.flushIfFull(ctx)
 }
 
 // restoreOvertaken takes the records of the input between the table's position and the last replacement, and adds the
-// events again that a replacement has retracted without knowing them. If the run is killed before, the next one finds them missing.
+// events again that a replacement has overtaken. If the run is killed before, the next one finds them missing.
 func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Record, error]) error {
 	c, reading := r.collection, r.readingHeader()
 	for record, err := range records {
@@ -167,14 +166,11 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 		c.addOld(record)
 	}
 	return c.each(func(u unit, entries []entry) error {
-		if len(entries) == 1 { // most are a replacement alone
+		d := c.delivery(u, overtaken(entries))
+		if len(d.old) == 0 {
 			return nil
 		}
-		d := c.delivery(u, entries)
-		if record := d.overtaken(); record != nil {
-			return r.send(ctx, d, record, reading)
-		}
-		return nil
+		return r.send(ctx, d, withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id}}, d.old), reading)
 	})
 }
 

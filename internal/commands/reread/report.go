@@ -36,9 +36,7 @@ type Topic struct {
 	Published, Ignored int64
 	Invalid            []Invalid
 	TooOld             int64
-	RejectedOnArrival  int64  // of the published ones
-	Dated              int64  // their event time is a record timestamp that a copy cannot keep
-	Obstacle           string // why not, and the fix
+	RejectedOnArrival  int64 // of the published ones
 
 	Older     int64 // offsets that were not read, because all their events are too old
 	Truncated int64 // dead letters that do not hold their whole record
@@ -89,7 +87,6 @@ func (r *Report) Write(w io.Writer) error {
 			line(in.Count, "  %d still invalid (%s), first at %s", in.Reason, in.First)
 		}
 		line(t.TooOld, "  %d left out: before %s, the table may have forgotten their deliveries", earliest)
-		line(t.Dated, "  %d left out: the event time is the record timestamp, and %s", t.Obstacle)
 		line(t.Older, "  up to %d older records left out: they are from before %s", earliest)
 		line(t.Truncated, "  %d left out: their dead letters are truncated, and the topic no longer has them")
 		line(t.RejectedOnArrival, "  %d rejected on arrival: see deliverystat dead-letters list")
@@ -122,9 +119,8 @@ func (r *Report) Write(w io.Writer) error {
 
 // Err returns an error if events are known to be missing after the run.
 func (r *Report) Err() error {
-	var invalid, dated int64
+	var invalid int64
 	for _, t := range r.Topics {
-		dated += t.Dated
 		for _, in := range t.Invalid {
 			invalid += in.Count
 		}
@@ -136,7 +132,6 @@ func (r *Report) Err() error {
 		}
 	}
 	add(invalid, "%d events are still invalid")
-	add(dated, "%d events cannot keep their record timestamps")
 	add(r.Left.Rejected, "%d rejected events stay outstanding")
 	add(r.Left.Skipped, "up to %d skipped records stay uncounted")
 	if parts == nil {

@@ -15,8 +15,6 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/corrections"
-	"deliverystat/internal/commands/deadletters"
-	"deliverystat/internal/domain/replacement"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -48,7 +46,6 @@ type run struct {
 	trial       bool        // a dry run with another lifecycle or mapping than the table's
 	collection  *collection // nil if the run only adds events
 	scope       scope
-	timestamps  *deadletters.TimestampPolicy // of the input; nil until an event depends on it
 	accounts    accounts
 	bookkeeping bookkeeping
 	report      *Report
@@ -237,50 +234,6 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	return r.drain(ctx)
 }
 
-// deadLetterSpans returns all offsets of the dead letter topic. A transaction's dead letters may become visible
-// after its other records, so it waits for those that are open.
-func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
-	topic := r.table.Topics.DeadLetters
-	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
-	spans := make([]brokers.Span, len(ranges))
-	for p, retained := range ranges {
-		spans[p] = brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}
-	}
-	return spans, err
-}
-
-// findRejected records the published events that latest-delivery has rejected, for example because the
-// limits advanced while they were waiting. Their dead letters follow the earlier ones. After a rejected replacement,
-// nothing can be settled.
-func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
-	if r.DryRun {
-		return nil
-	}
-	spans, err := r.deadLetterSpans(ctx)
-	if err != nil {
-		return err
-	}
-	for p := range min(len(spans), len(earlier)) {
-		spans[p].From = max(spans[p].From, earlier[p].To)
-	}
-	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
-		if err != nil {
-			return err
-		}
-		if letter := deadletters.FromRecord(record); r.collection != nil && replacement.Is(letter.Value) {
-			return fmt.Errorf("a processor has rejected a replacement (%s), as release 0.4.0 does: finish the upgrade, and run the command again", letter.Reason)
-		}
-		if o, ok := parseOrigin(deadletters.FromRecord(record).Reread); ok && r.accounts.logs[o.topicPartition] != nil {
-			r.accounts.fail(o)
-			r.report.topic(o.topic).RejectedOnArrival++
-		}
-	}
-	if err := r.refresh(ctx); err != nil {
-		return err
-	}
-	return r.checkUnchanged(r.rows)
-}
-
 // reportKey returns a key of a partition, so that a record without a value does not look like the work of
 // another partitioner.
 func (r *run) reportKey(partition int32) []byte {
@@ -312,7 +265,7 @@ func (r *run) settle(ctx context.Context) error {
 			headers = append(headers, reportHeader(report))
 		}
 		for _, h := range headers {
-			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, timing{})
+			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, 0)
 		}
 	}
 	return r.drain(ctx)

@@ -31,13 +31,15 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		}
 		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}
-	if standsFor(added) { // the usual case needs no history
+	if standsFor(added) && (known == nil || !s.Reused(known) && (row == nil || row.History == "")) { // the usual case needs no history
 		return known, false
 	}
-	h := &history{settings: s}
+	h, lost := &history{settings: s}, false // lost: an event is gone, be it of an earlier delivery of the ID
 	if known != nil {
 		h.addRow(known)
-		h.retract(r.Retract)
+		lost = slices.ContainsFunc(h.retract(r.Retract), func(e codecs.OrderKey) bool {
+			return !slices.ContainsFunc(r.Add, func(again codecs.Event) bool { return again.OccurredAt == e.OccurredAt && again.Status == e.Status })
+		})
 	}
 	if next = added; len(h.events) > 0 {
 		for i := range r.Add {
@@ -48,7 +50,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 			next = merged
 		}
 	}
-	if standsFor(next) {
+	if !lost && standsFor(next) {
 		return known, false
 	}
 	if next != nil {
@@ -98,8 +100,8 @@ func (s *Settings) Reused(row *codecs.Row) bool {
 	return start > 0
 }
 
-// retract removes the events at the given times, with all that they carried. Corrections stay: no profile has read them.
-func (h *history) retract(times []int64) {
+// retract removes and returns the events at the given times, with all that they carried. Corrections stay: no profile has read them.
+func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
 	corrections := h.corrections.All()
 	retracted := func(e codecs.OrderKey) bool {
 		_, named := slices.BinarySearch(times, e.OccurredAt)
@@ -108,8 +110,10 @@ func (h *history) retract(times []int64) {
 			return c.OccurredAt == e.OccurredAt && status == e.Status && (e.Hash == 0 || e.Hash == c.Hash) // a timeline has no hashes
 		})
 	}
+	removed = slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool { return !retracted(e) })
 	h.events = slices.DeleteFunc(h.events, retracted)
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return retracted(a.by) })
 	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return retracted(a.by) })
 	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return retracted(e.Key()) })
+	return removed
 }
