@@ -40,6 +40,7 @@ func (s *stage) rereads(ctx context.Context, o options, r *results) error {
 
 func (s *stage) rereadSource(ctx context.Context, events int, repeats float64) (m rereads, err error) {
 	topic := s.newPrefix() + "reread"
+	fmt.Printf("a source of %d events\n", events)
 	in, err := s.loadMarkets(ctx, topic, events, repeats)
 	if err != nil {
 		return m, err
@@ -94,7 +95,13 @@ func (s *stage) loadMarkets(ctx context.Context, topic string, events int, repea
 
 // settledCPU returns the CPU time of the replica once its counts are exact and its background work is done.
 func (r *sourced) settledCPU(ctx context.Context, want map[string]int64) (time.Duration, error) {
-	if err := await(ctx, r.Process(), "exact counts", 20*pollInterval, func() (bool, error) { return exact(ctx, r, want) }); err != nil {
+	err := await(ctx, r.Process(), "exact counts", 20*pollInterval, func() (bool, error) {
+		if ready, _ := r.Ready(ctx); !ready { // after a restart, the counts are served before the processors have recovered
+			return false, nil
+		}
+		return exact(ctx, r, want)
+	})
+	if err != nil {
 		return 0, err
 	}
 	if err := awaitIdle(ctx, r.Replica); err != nil {
