@@ -406,10 +406,11 @@ func (w *world) shown(table *processors.Replay, id string) string {
 	if !st.Closed && table.Row(id) == nil {
 		return "a live ending"
 	}
-	region := row.Attributes[codecs.Region].Value
+	region, times := row.Attributes[codecs.Region].Value, row.Schedule.Times()
 	if slices.ContainsFunc(w.input[:w.inputStart], func(r *kafka.Record) bool { return string(r.Key) == id }) {
-		region = "in doubt" // a retracted event may have overwritten that of an event which no topic has any more
+		// What no topic has any more may be the region that a retracted event has overwritten, or the closing of an earlier delivery of the ID.
+		region, times.FirstPromisedBy = "in doubt", 0
 	}
 	return fmt.Sprintf("%s since %s, closed at %s, region %q, %+v", w.settings.Lifecycle.Name(st.Status), counting.FormatTime(row.StatusSince()),
-		counting.FormatTime(st.ClosedAt), region, row.Schedule.Times())
+		counting.FormatTime(st.ClosedAt), region, times)
 }
