@@ -3,12 +3,17 @@ package main
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs"
 )
 
 const (
@@ -162,4 +167,164 @@ func TestADryRunTriesAnyProfileOnTheInput(t *testing.T) {
 	require.Contains(t, got.stdout, "note: the processors have another profile")
 	require.Equal(t, 2, s.reread().code)
 	require.Equal(t, written, s.ends("delivery-events"))
+}
+
+// newTwoSourceShop has the sources orders, which is read by depot, and other.
+func newTwoSourceShop(t *testing.T, otherEvent string) *shop {
+	t.Helper()
+	address, directory := startBroker(t), t.TempDir()
+	makeTopic(t, address, "orders", 1, nil)
+	makeTopic(t, address, "other", 1, nil)
+	s := &shop{t: t, client: clientOf(t, address), profile: filepath.Join(directory, "orders.yaml"), serveFlags: []string{"--dimensions=region"}}
+	write(t, filepath.Join(directory, "other.yaml"), "name: other\nevent: "+otherEvent+"\n")
+	s.flags = []string{"--sources=orders=" + s.profile + ",other=" + filepath.Join(directory, "other.yaml")}
+	s.setProfile(byDepot)
+	s.served = serveAt(t, address, "2", slices.Concat(s.flags, s.serveFlags)...)
+	return s
+}
+
+// awaitInput waits until the input has that many events. A duplicate does not show in the counts.
+func (s *shop) awaitInput(n int) {
+	s.t.Helper()
+	eventually(s.t, "the input has the events", func() (string, bool) {
+		_, metrics := get(s.t, "http://"+s.admin+"/metrics")
+		var sum float64
+		for _, m := range regexp.MustCompile(`(?m)^deliverystat_events_total\{result="(?:applied|duplicate|stale)"\} (\S+)`).FindAllStringSubmatch(metrics, -1) {
+			sum += gjson.Parse(m[1]).Num
+		}
+		return fmt.Sprint(sum), sum == float64(n)
+	})
+}
+
+func TestRereadOfOneSourceKeepsTheSameEventOfAnother(t *testing.T) {
+	t.Parallel()
+	s, both := newTwoSourceShop(t, byDepot), scan("both", "CREATED", time.Minute)
+	sendTo(t, s.address, "orders", both, scan("one", "CREATED", time.Minute))
+	sendTo(t, s.address, "other", both)
+	s.awaitInput(3)
+	s.restart(func() { s.setProfile(byDepot[:len(byDepot)-1] + ", except: {depot: [north]}}") })
+
+	require.Contains(t, s.reread("orders").stdout, "note: the warning profile_changed stays")
+	counts := s.awaitState(1, 0, profileChanged)
+
+	require.Zero(t, s.repair(counts).code)
+	s.awaitState(1, 0)
+}
+
+func TestRereadEndsTheWarningOfASourceThatWasRemovedSince(t *testing.T) {
+	t.Parallel()
+	s := newTwoSourceShop(t, byDepot)
+	sendTo(t, s.address, "orders", scan("A", "CREATED", time.Minute))
+	s.awaitState(1, 0)
+	s.restart(func() { s.setProfile(byDestination) })
+	s.restart(func() { s.flags[0] = regexp.MustCompile("orders=[^,]*,").ReplaceAllString(s.flags[0], "") })
+
+	got := s.repair(s.awaitState(1, 0, profileChanged))
+
+	require.Zero(t, got.code, got.stderr)
+	require.Contains(t, got.stdout, "note: 1 delivery may still be counted wrongly")
+	s.awaitState(1, 0)
+}
+
+// After a rebuild, the source other is the former input, and has what an earlier profile has read of orders.
+func TestRereadPrefersASourceToItsCopyInAFormerInput(t *testing.T) {
+	t.Parallel()
+	s := newTwoSourceShop(t, "{}")
+	for offset := range 20 {
+		original := scan(fmt.Sprint("P", offset), "CREATED", time.Minute)
+		sendTo(t, s.address, "orders", original)
+		sendTo(t, s.address, "other", sent{
+			key:     original.key,
+			headers: map[string]string{"deliverystat.source.topic": "orders", "deliverystat.source.partition": "0", "deliverystat.source.offset": strconv.Itoa(offset)},
+			value:   fmt.Sprintf(`{"delivery_id":%q,"status":"CREATED","occurred_at":"%sZ","region":"north"}`, original.key, strings.Replace(gjson.Get(original.value, "at").Str, " ", "T", 1)),
+		})
+	}
+	s.awaitInput(40)
+	s.restart(func() { s.setProfile(byDestination) })
+
+	require.Zero(t, s.repair(s.awaitState(20, 0, profileChanged)).code)
+
+	s.awaitState(20, 0)
+	require.Equal(t, map[string]int64{"south": 20}, s.regions())
+	require.Contains(t, s.reread().stdout, "corrected 0 deliveries\n")
+}
+
+func TestRereadRetractsNothingAtATimeThatTheInputHasLost(t *testing.T) {
+	t.Parallel()
+	s, pickup := newTwoSourceShop(t, byDepot), scan("A", "PICKED_UP", time.Minute)
+	sendTo(t, s.address, "orders", pickup, scan("B", "CREATED", time.Minute))
+	sendTo(t, s.address, "other", sent{key: "A", value: strings.Replace(pickup.value, "PICKED_UP", "DELIVERED", 1)})
+	s.awaitInput(3)
+	s.awaitState(1, 0)
+	s.deleteAll("other")
+	s.deleteAll("delivery-events")
+
+	got := s.reread()
+
+	require.Zero(t, got.code, got.stderr)
+	require.EqualValues(t, 1, s.awaitState(1, 0).Get("closed.DELIVERED").Int())
+}
+
+func TestRereadDoubtsARemovalThatStaysWithTheWrongID(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, 1, byDepot)
+	sendTo(t, s.address, "orders", scan("A", "CREATED", time.Minute))
+	s.awaitState(1, 0)
+	require.Zero(t, invoke(t, "remove", "A", "--reason=test", s.broker, s.flags[0]).code)
+	s.restart(func() { s.setProfile(strings.Replace(byDepot, "parcel", "depot", 1)) })
+
+	require.Contains(t, s.reread().stdout, "note: 1 delivery may still be counted wrongly")
+}
+
+// The reach of a table that has just got its endings is only a day ago.
+func TestRereadMovesALiveDeliveryThatIsOlderThanTheReach(t *testing.T) {
+	t.Parallel()
+	address := installVersion(t, codecs.Rules3)
+	makeTopic(t, address, "orders", 1, nil)
+	s := &shop{t: t, client: clientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml")}
+	s.flags = []string{"--sources=orders=" + s.profile}
+	s.setProfile(byDepot)
+	send(t, address, aged("first", "status", "CANCELLED", 100*time.Hour))
+	records := []sent{scan("old", "CREATED", 50*time.Hour), scan("evicted", "DELIVERED", 40*time.Hour), scan("new", "CREATED", time.Minute)}
+	for i := range records {
+		records[i].value = strings.Replace(records[i].value, "}", fmt.Sprintf(`,"number":"N%d"}`, i), 1)
+	}
+	sendTo(t, address, "orders", records...)
+	s.served = serveInstalled(t, address, s.flags[0])
+	s.awaitInput(4)
+
+	for id, field := range [...]string{"number", "parcel"} {
+		require.Zero(t, s.stop().code)
+		require.Zero(t, invoke(t, "topics", "create", s.broker, "--partitions=1", "--replication-factor=1").code)
+		s.setProfile(strings.Replace(byDepot, "parcel", field, 1))
+		s.served = serveInstalled(t, address, s.flags[0], "--accept-new-meaning")
+
+		got := s.reread()
+
+		require.Zero(t, got.code, got.stderr)
+		s.awaitState(2, 0)
+		require.Equal(t, "CREATED", s.deliveryField(t, [...]string{"N0", "old"}[id], "status"))
+	}
+}
+
+func TestRereadMovesDeliveriesToThePartitionsOfAnotherPartitioner(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, 1, byDepot)
+	send := func(status string, ago time.Duration) {
+		for i := range 20 {
+			sendTo(t, s.address, "orders", scan(fmt.Sprint("P", i), status, ago))
+		}
+	}
+	send("CREATED", time.Hour)
+	s.awaitState(20, 0)
+	s.restart(func() { s.flags, s.serveFlags = append(s.flags, "--key-partitioner=crc32"), []string{"--accept-new-meaning"} })
+	send("PICKED_UP", time.Minute)
+	s.awaitInput(20)
+
+	got := s.repair(s.awaitState(28, 0, profileChanged)) // eight have two rows
+
+	require.Zero(t, got.code, got.stderr)
+	s.restart(func() {})
+	require.EqualValues(t, 20, s.awaitState(20, 0).Get("counts.PICKED_UP").Int())
+	s.requireVerified(t, s.flags...)
 }

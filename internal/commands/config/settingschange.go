@@ -62,7 +62,7 @@ func DescribeSourceChanges(s *Serve, rows []*codecs.Progress) (lines []string, e
 			version, _ := counting.RulesOf(row.Settings)
 			return recorded != sources[topic].Under((&processors.Settings{Rules: version}).SourceRules()).Reading()
 		}) {
-			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread %[1]s", topic))
+			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread", topic))
 		}
 	}
 	return lines, err

@@ -48,7 +48,7 @@ type Replay struct {
 	Dated        int // skipped because the event time is a record timestamp that cannot be kept
 
 	obstacle string // for the first of Dated
-	policies map[string]*TimestampPolicy
+	policies map[string]*timestampPolicy
 	written  []string // topics of the selected dead letters
 	producer *syncproducer.Producer
 	pending  []*sarama.ProducerMessage
@@ -141,19 +141,19 @@ func (r *Replay) timestamp(l *Letter, topic string) (at time.Time, possible bool
 	if l.Source.Time.UnixMilli() <= 0 || decoder == nil {
 		return at, true, nil
 	}
-	dated, readable := DatedByRecord(decoder, l.Record())
+	dated, readable := datedByRecord(decoder, l.Record())
 	if !dated && (readable || l.Reason == codecs.Future) { // only a later timestamp makes a future event valid
 		return at, true, nil
 	}
 	if r.policies == nil {
-		r.policies = map[string]*TimestampPolicy{}
+		r.policies = map[string]*timestampPolicy{}
 	}
 	if r.policies[topic] == nil {
-		if r.policies[topic], err = DescribeTimestamps(r.Client, topic); err != nil {
+		if r.policies[topic], err = describeTimestamps(r.Client, topic); err != nil {
 			return at, false, err
 		}
 	}
-	obstacle := r.policies[topic].Obstacle(l.Source.Time)
+	obstacle := r.policies[topic].obstacle(l.Source.Time)
 	if obstacle == "" {
 		return l.Source.Time, true, nil
 	}

@@ -13,9 +13,9 @@ import (
 	"deliverystat/processors/topics"
 )
 
-// DatedByRecord reports whether a copy of r with a later timestamp would be decoded to other events, as with
+// datedByRecord reports whether a copy of r with a later timestamp would be decoded to other events, as with
 // occurred_at: $record, or a delete without a commit time. readable is false if d rejects any part of r.
-func DatedByRecord(d *codecs.Decoder, r *codecs.Record) (dated, readable bool) {
+func datedByRecord(d *codecs.Decoder, r *codecs.Record) (dated, readable bool) {
 	readable = true
 	times := func(r *codecs.Record) (all []int64) {
 		var decoded codecs.Decoded
@@ -32,24 +32,24 @@ func DatedByRecord(d *codecs.Decoder, r *codecs.Record) (dated, readable bool) {
 	return dated, readable
 }
 
-// TimestampPolicy is what a topic does with the timestamps of its producers.
-type TimestampPolicy struct {
+// timestampPolicy is what a topic does with the timestamps of its producers.
+type timestampPolicy struct {
 	topic    string
 	settings map[string]string
 }
 
-// DescribeTimestamps returns the policy of a topic.
-func DescribeTimestamps(client sarama.Client, topic string) (*TimestampPolicy, error) {
+// describeTimestamps returns the policy of a topic.
+func describeTimestamps(client sarama.Client, topic string) (*timestampPolicy, error) {
 	admin, err := sarama.NewClusterAdminFromClient(client) // closing it would close the client
 	if err != nil {
 		return nil, fmt.Errorf("describing topic %s: %w", topic, err)
 	}
 	described, err := topics.Describe(admin, []topics.Spec{{Name: topic}})
-	return &TimestampPolicy{topic, described[topic].Settings}, err
+	return &timestampPolicy{topic, described[topic].Settings}, err
 }
 
-// Obstacle returns why a record may not keep that timestamp, and the fix. It returns "" if it does keep it.
-func (p *TimestampPolicy) Obstacle(at time.Time) string {
+// obstacle returns why a record may not keep that timestamp, and the fix. It returns "" if it does keep it.
+func (p *timestampPolicy) obstacle(at time.Time) string {
 	switch kind := p.settings["message.timestamp.type"]; kind {
 	case "CreateTime":
 	case "":

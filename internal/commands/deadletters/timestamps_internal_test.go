@@ -9,8 +9,8 @@ import (
 
 func TestATimestampBeyondTheLimitOfTheTopicCannotBeKept(t *testing.T) {
 	for _, limit := range []string{"message.timestamp.before.max.ms", "message.timestamp.difference.max.ms"} {
-		p := &TimestampPolicy{"events", map[string]string{"message.timestamp.type": "CreateTime", limit: "7200000"}}
-		require.Empty(t, p.Obstacle(time.Now().Add(-time.Hour)), limit)
-		require.Contains(t, p.Obstacle(time.Now().Add(-3*time.Hour)), "events rejects that timestamp", limit)
+		p := &timestampPolicy{"events", map[string]string{"message.timestamp.type": "CreateTime", limit: "7200000"}}
+		require.Empty(t, p.obstacle(time.Now().Add(-time.Hour)), limit)
+		require.Contains(t, p.obstacle(time.Now().Add(-3*time.Hour)), "events rejects that timestamp", limit)
 	}
 }

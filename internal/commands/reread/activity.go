@@ -3,7 +3,6 @@ package reread
 import (
 	"cmp"
 	"context"
-	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -52,7 +51,7 @@ func (r *run) activities() (all []codecs.Activity) {
 		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
 			a.Last = last // the topic seems to have had only ignored records since an earlier event
 		}
-		if 4*t.shifted < t.duringShift && slices.ContainsFunc(r.repairedProfiles(), func(p codecs.Repair) bool { return p.Source == a.Source }) {
+		if 4*t.shifted < t.duringShift && len(r.repairedProfiles()) > 0 {
 			a.Unshifted = t.known.Shift.Last
 		}
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {

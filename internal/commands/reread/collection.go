@@ -41,7 +41,7 @@ const (
 	oldEntry                     // an event or a replacement of the input
 	wantedEntry                  // an old event that was rejected or skipped, or whose topic was named
 	newEntry                     // an event as it is read now, or a replacement in a source
-	sameEntry                    // an event of the input that is read now as it was then
+	copyEntry                    // an event of a source that is a former input, with its origin in another source
 	letterEntry                  // an event of a dead letter; its offset may be that of another record by now
 )
 
@@ -49,7 +49,7 @@ const (
 type entry struct {
 	kind      entryKind
 	origin    origin
-	timestamp int64  // of an old one, in milliseconds
+	timestamp int64  // of its record, in milliseconds
 	earlier   bool   // an old one was counted under earlier settings
 	key       []byte // of the record; empty if it is the ID
 	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone

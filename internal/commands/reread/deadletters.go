@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/deadletters"
 	"deliverystat/internal/domain/replacement"
@@ -121,7 +122,8 @@ func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 		}
 		letter := deadletters.FromRecord(record)
 		if r.collection != nil && replacement.Is(letter.Value) {
-			return fmt.Errorf("a processor has rejected a replacement (%s), as release 0.4.0 does: finish the upgrade, and run the command again", letter.Reason)
+			return fmt.Errorf("a processor has rejected a replacement as %s (release 0.4.0 rejects all as %s): "+
+				"see deliverystat dead-letters list, finish any upgrade, and run the command again", letter.Reason, codecs.MissingField)
 		}
 		if o, ok := parseOrigin(letter.Reread); ok && r.accounts.logs[o.topicPartition] != nil {
 			r.accounts.fail(o)

@@ -12,11 +12,12 @@ import (
 	"deliverystat/processors"
 )
 
-// reading is an event as one profile has read it.
-type reading struct {
+// tracedEvent is an event as one profile has read it, and where.
+type tracedEvent struct {
 	codecs.Event
 	entry  *entry
 	origin origin // zero if it is unknown
+	copied bool   // a former input has it, and origin is in the source that this was filled from
 }
 
 // delivery is what a run has read about one unit.
@@ -24,8 +25,8 @@ type delivery struct {
 	unit
 	key         []byte
 	row, ending []byte
-	old, fresh  []reading // without those that a replacement has retracted
-	named       []int64   // by earlier replacements, which the table may have rejected
+	old, fresh  []tracedEvent // without those that a replacement has retracted
+	named       []int64       // by earlier replacements, which the table may have rejected
 }
 
 // delivery decodes the entries of a unit.
@@ -50,7 +51,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 			}
 		default:
 			if event, err := c.codec.DecodeEvent(e.value); err == nil { // this process has encoded it
-				if *list = append(*list, reading{event, e, e.origin}); e.kind == letterEntry {
+				if *list = append(*list, tracedEvent{event, e, e.origin, e.kind == copyEntry}); e.kind == letterEntry {
 					d.fresh[len(d.fresh)-1].origin = origin{}
 				}
 			}
@@ -60,48 +61,55 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 }
 
 // apply applies a replacement to the old or the fresh readings.
-func (d *delivery) apply(list *[]reading, r *replacement.Record, e *entry) {
+func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
-	*list = slices.DeleteFunc(*list, func(earlier reading) bool {
-		return r.Retracts(earlier.OccurredAt) && (e.kind == oldEntry || earlier.origin.topic == e.origin.topic)
+	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
+		return r.Retracts(earlier.OccurredAt) && (e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic)
 	})
 	for i, event := range r.Add {
-		from := e.origin // if it was passed on from a source, whose own origins mean nothing here
-		if e.origin == (origin{}) {
-			from, _ = parseOrigin(r.Origins[i])
+		added := tracedEvent{event, e, e.origin, false} // one that a source has passed on has the origin of its record there
+		switch first, known := parseOrigin(r.Origins[i]); {
+		case e.origin == origin{}:
+			added.origin = first
+		case e.kind == newEntry && known && first.topic != e.origin.topic:
+			added.origin, added.copied = first, true
 		}
-		*list = append(*list, reading{event, e, from})
+		*list = append(*list, added)
 	}
 }
 
-// record returns the replacement that gives d its new reading. It names only the times at which that may differ
-// from the old one, so it cannot take away what a profile that is unchanged has counted.
-func (d *delivery) record(s *scope) *replacement.Record {
-	// By hash: whether an event is among the new readings, and whether its record was read again.
-	fresh, superseded := make(map[uint64]bool, len(d.fresh)), make(map[uint64]bool, len(d.old))
-	for i := range d.fresh {
-		fresh[d.fresh[i].Hash] = true
+// record returns the replacement that gives d its new reading. It names only the times of old events that may be wrong. Others may be
+// those of events that no topic has any more, and a profile that is unchanged takes nothing away.
+//
+// Old events without a new reading are added again. Unless all is true, that is limited to those which would be lost otherwise:
+// another run may be replacing them.
+func (d *delivery) record(s *scope, all bool) *replacement.Record {
+	type key struct {
+		hash  uint64
+		topic string
+	}
+	events := slices.DeleteFunc(slices.Clone(d.fresh), func(e tracedEvent) bool { return e.copied && s.supersedes(&e) })
+	fresh, superseded := make(map[uint64]bool, len(events)), make(map[key]bool, len(d.old))
+	for i := range events {
+		fresh[events[i].Hash] = true
 	}
 	for i := range d.old {
-		superseded[d.old[i].Hash] = superseded[d.old[i].Hash] || s.supersedes(&d.old[i]) // one of its duplicates is enough
-	}
-	named := slices.Clone(d.named)
-	for i := range d.fresh {
-		if _, counted := superseded[d.fresh[i].Hash]; !counted && d.fresh[i].entry.kind != sameEntry {
-			named = append(named, d.fresh[i].OccurredAt)
+		if e := &d.old[i]; s.supersedes(e) { // and so are its duplicates in that topic, although they may have expired
+			superseded[key{e.Hash, e.origin.topic}] = true
 		}
 	}
-	wanted := func(e *reading) bool { return s.whole || e.entry.kind == wantedEntry }
+	named := slices.Clone(d.named)
+	wanted := func(e *tracedEvent) bool { return all || e.entry.kind == wantedEntry }
 	for i := range d.old { // under other settings, the same event may have had another status
-		if e := &d.old[i]; superseded[e.Hash] && !fresh[e.Hash] || e.entry.earlier && (wanted(e) || superseded[e.Hash]) {
+		e := &d.old[i]
+		if gone := superseded[key{e.Hash, e.origin.topic}]; gone && !fresh[e.Hash] || e.entry.earlier && (gone || wanted(e)) {
 			named = append(named, e.OccurredAt)
 		}
 	}
 	slices.Sort(named)
 	r := &replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id, Retract: slices.Compact(named)}}
-	events := slices.Clone(d.fresh)
 	for _, e := range d.old {
-		if !superseded[e.Hash] && (wanted(&e) || r.Retracts(e.OccurredAt)) {
+		if !superseded[key{e.Hash, e.origin.topic}] && (wanted(&e) || r.Retracts(e.OccurredAt)) {
 			e.origin = s.origin(&e)
 			events = append(events, e)
 		}
@@ -119,12 +127,12 @@ func overtaken(entries []entry) []entry {
 	return slices.DeleteFunc(entries, isReplacement)
 }
 
-// withEvents gives r the events in order of time. Of duplicates, it takes the one whose record is retained longest.
-func withEvents(r *replacement.Record, events []reading) *replacement.Record {
-	slices.SortFunc(events, func(a, b reading) int {
-		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(b.origin.offset, a.origin.offset))
+// withEvents gives r the events in order of time. Of the duplicates in a topic, it takes the one whose record is retained longest.
+func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record {
+	slices.SortFunc(events, func(a, b tracedEvent) int {
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(b.origin.offset, a.origin.offset))
 	})
-	for _, e := range slices.CompactFunc(events, func(a, b reading) bool { return a.Hash == b.Hash }) {
+	for _, e := range slices.CompactFunc(events, func(a, b tracedEvent) bool { return a.Hash == b.Hash && a.origin.topic == b.origin.topic }) {
 		r.Add, r.Origins = append(r.Add, e.Event), append(r.Origins, e.origin.String())
 	}
 	return r
@@ -145,7 +153,8 @@ func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (
 	if err != nil {
 		return x, err
 	}
-	x.Record, x.before = d.record(s), cmp.Or(row, ending)
+	x.before = cmp.Or(row, ending)
+	x.Record = d.record(s, s.whole || x.before == nil && len(d.fresh) > 0) // what the table has forgotten may have closed it
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if x.changed && x.before != nil && x.after != nil {
 		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(table, &e, &x.after.Winner) {

@@ -83,31 +83,38 @@ func differences(before, after []codecs.Setting) string {
 	return strings.Join(parts, ", ")
 }
 
-// inDoubt reports whether a delivery that is counted at the time now may still differ from what the new profile would
-// have given from the start. unaffected says that the old readings of a topic are right.
-func (c *collection) inDoubt(d *delivery, row *codecs.Row, now int64, unaffected func(topic string) bool) bool {
-	if row == nil {
+// counted reports whether a row is live or in the window of closed deliveries at a stream time, and how it has closed.
+func (c *collection) counted(row *codecs.Row, at counting.StreamTime) (codecs.Closing, bool) {
+	st := c.settings.RowState(row, at)
+	if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {
+		return codecs.Closing{}, false
+	}
+	return st.Closing(), true
+}
+
+// inDoubt reports whether the counts at the time now may still have a delivery otherwise than the new profile would have from the start.
+func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
+	if x.after == nil {
 		return false
 	}
-	counted := func(at counting.StreamTime) codecs.Closing {
-		st := c.settings.RowState(row, at)
-		if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {
-			return codecs.Closing{ClosedAt: codecs.None}
-		}
-		return st.Closing()
-	}
 	at := counting.StreamTimeOf(c.rows[d.partition])
-	shown := counted(at)
+	closing, counted := c.counted(x.after, at)
 	// Stream time never goes back, although the event that has moved it into the future may be retracted.
 	if at.Clock > counting.AddDuration(now, counting.FutureMargin) {
-		if at.Clock = now; counted(at) != shown {
+		at.Clock = now
+		if closingNow, countedNow := c.counted(x.after, at); closingNow != closing || countedNow != counted {
 			return true
 		}
 	}
-	readAgain := func(t int64) bool {
-		return slices.ContainsFunc(d.fresh, func(e reading) bool { return e.OccurredAt == t }) ||
-			slices.ContainsFunc(d.old, func(e reading) bool { return e.OccurredAt == t && unaffected(e.origin.topic) })
+	if x.after.Corrections != "" { // if its events have gone to another ID, that lacks the correction
+		return counted || len(x.Retract) > 0 && !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil })
 	}
-	return shown.ClosedAt != codecs.None &&
-		(row.Corrections != "" || slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return !readAgain(t.First) || !readAgain(t.Last) }))
+	// An event that the input has lost keeps its old reading, also beside a new one.
+	replaced := func(t int64) bool {
+		occurs := func(e tracedEvent) bool { return e.OccurredAt == t }
+		i := slices.IndexFunc(d.fresh, occurs)
+		return i >= 0 && (x.before == nil || d.fresh[i].origin.topic == c.settings.EventsTopic || slices.ContainsFunc(d.old, occurs) ||
+			!slices.ContainsFunc(x.before.Timeline, func(had codecs.StatusTimes) bool { return had.First == t || had.Last == t }))
+	}
+	return counted && slices.ContainsFunc(x.after.Timeline, func(t codecs.StatusTimes) bool { return !replaced(t.First) || !replaced(t.Last) })
 }

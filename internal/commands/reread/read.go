@@ -48,9 +48,8 @@ func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
 	}
 	own := firstOrigin(in.Record) == originOf(in.Record, wholeRecord)
 	_, earlier := r.collection.phaseOf(in.Record)
-	in.unchanged = covered && own && !earlier
-	wasInvalid := in.unchanged || r.collection.addOld(in.Record) == codecs.IsRefused
-	in.settled = wasInvalid && !missed && r.Topic == ""
+	unchanged := covered && own && !earlier // so the new reading is the old one
+	in.tolerated = (unchanged || r.collection.addOld(in.Record) == codecs.IsRefused) && !missed && r.Topic == ""
 	return covered && (own || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
 }
 
@@ -60,8 +59,7 @@ type rereadRecord struct {
 	index     int      // of the event, if the record is the dead letter of one among several
 	claims    []*claim // the dead letters of the record
 	letter    bool     // the record is taken from its dead letter
-	unchanged bool     // it is in the input, and was read with the current settings
-	settled   bool     // if it is invalid, it has always been, and its dead letter has expired
+	tolerated bool     // if it is invalid, it has always been, and its dead letter has expired
 }
 
 // read publishes the events of a record.
@@ -82,7 +80,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 	if r.collection != nil && replacement.Is(record.Value) { // the source is a former input
 		id, o := replacement.DeliveryID(record.Value), originOf(record, wholeRecord)
 		r.scope.add(o, true)
-		r.collection.add(unit{r.partitionOf([]byte(id)), id}, &entry{kind: newEntry, origin: o, value: record.Value})
+		r.collection.add(unit{r.partitionOf([]byte(id)), id}, &entry{kind: newEntry, origin: o, timestamp: record.Timestamp.UnixMilli(), value: record.Value})
 		return nil
 	}
 	if err := r.awaitSchemas(ctx, record); err != nil {
@@ -127,14 +125,14 @@ func (r *run) readInput(in *rereadRecord) {
 
 // readEvent collects or publishes a valid event with that key.
 func (r *run) readEvent(in *rereadRecord, o origin, key []byte, event *codecs.Event, v processors.Verdict) {
-	e := entry{kind: newEntry, origin: o, key: key}
-	switch {
-	case in.Topic == r.accounts.input && firstOrigin(in.Record) != o: // a copy, which the current profile has not read
-		e.kind, e.origin, e.timestamp = wantedEntry, firstOrigin(in.Record), in.Timestamp.UnixMilli()
+	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), key: key}
+	switch first := firstOrigin(in.Record); { // the current profile has not read a copy
+	case in.Topic == r.accounts.input && first != o:
+		e.kind, e.origin = wantedEntry, first
 	case in.letter:
 		e.kind = letterEntry
-	case in.unchanged:
-		e.kind = sameEntry
+	case r.collection != nil && first.topic != o.topic && r.readers[first.topic] != nil:
+		e.kind, e.origin = copyEntry, first
 	}
 	switch {
 	case !r.admit(in, o, &e, event, v):
@@ -160,10 +158,9 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, e *codecs.Event, v pr
 	case v.Result == processors.Ignored:
 		t.Ignored++
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
-		t.Published++
 		t.add(e, in.Timestamp.UnixMilli())
 		return true
-	case in.settled, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
+	case in.tolerated, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
 	case v.Reason != "":
 		t.addInvalid(v.Reason, v.Detail, o)
 		r.accounts.fail(o)
@@ -197,6 +194,7 @@ func (r *run) publish(o origin, e *entry, event codecs.Event) {
 		event.Correction = &codecs.Correction{Kind: codecs.CorrectionImport, By: "deliverystat", Reason: "reread", AsOf: time.Now()}
 	}
 	add(processors.HeaderReread, o)
+	r.report.topic(o.topic).Published++
 	r.add(&sarama.ProducerMessage{
 		Partition: r.partitionOf(e.key), Key: sarama.ByteEncoder(e.key), Value: sarama.ByteEncoder(codecs.EncodeNative(&event, r.table.Settings.Lifecycle)), Headers: headers,
 	}, event.OccurredAt)

@@ -12,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/replacement"
@@ -88,24 +89,30 @@ func (r *run) replaceAll(ctx context.Context) error {
 	if err := r.compareAll(ctx); err != nil {
 		return err
 	}
+	var incomplete error
+	if ids := r.collection.oversized; len(ids) > 0 {
+		incomplete = fmt.Errorf("left out %s with over %d records, such as %q, so nothing was settled: if the table should not have them, "+
+			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", plural.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))
+	}
 	if err := r.drain(ctx); err != nil || r.DryRun {
-		return err
+		return cmp.Or(err, incomplete)
 	}
 	var meanwhile []brokers.Span
 	for p, row := range r.collection.rows {
-		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: row.Position, To: max(row.Position, r.sent[p].End)})
+		start, err := (&kafka.Log{Client: r.table.Client, Topic: r.accounts.input, Partition: int32(p)}).Start() // retention may have emptied it
+		if err != nil {
+			return err
+		}
+		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: max(start, row.Position), To: r.sent[p].End})
 	}
 	if err := r.restoreOvertaken(ctx, r.records(ctx, meanwhile)); err != nil {
 		return err
 	}
-	return r.drain(ctx)
+	return cmp.Or(r.drain(ctx), incomplete)
 }
 
 // compareAll empties the collection, and publishes a replacement for each delivery that differs.
 func (r *run) compareAll(ctx context.Context) error {
-	for _, t := range r.report.Topics {
-		t.Published = 0 // so far, it has counted what was collected
-	}
 	c, compared, now := r.collection, 0, time.Now().UnixNano()
 	limits, reading, countDoubts := limitsOf(c.rows), r.readingHeader(), len(r.repairedProfiles()) > 0
 	return c.each(func(u unit, entries []entry) error {
@@ -116,14 +123,14 @@ func (r *run) compareAll(ctx context.Context) error {
 		switch {
 		case err != nil:
 			return err
-		case x.before == nil && x.after != nil && c.settings.GreatestOrderTime(x.after) <= limits[u.partition]:
-			for _, e := range d.fresh { // the table may have counted and forgotten it
+		case x.before == nil && x.after != nil && c.mayBeForgotten(x.after, u.partition, limits):
+			for _, e := range d.fresh {
 				r.report.topic(e.entry.origin.topic).TooOld++
 				r.accounts.fail(e.entry.origin)
 			}
 			return nil
 		}
-		if countDoubts && c.inDoubt(d, x.after, now, func(topic string) bool { return r.Decoders[topic] != nil && r.readers[topic] == nil }) {
+		if countDoubts && c.inDoubt(d, &x, now) {
 			r.report.InDoubt++
 		}
 		if err := r.describe(d, &x); err != nil || !x.changed {
@@ -174,10 +181,10 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 	})
 }
 
-// repairedProfiles returns the repairs of the changes of a profile that were recorded before the run, and that it covers.
+// repairedProfiles returns the repairs of the changes of a profile that were recorded before the run, if that has replaced everything.
 func (r *run) repairedProfiles() (repairs []codecs.Repair) {
 	for _, in := range profileChanges(r.accounts.rows) {
-		if r.collection != nil && r.Since.IsZero() && (in.Source == "" && r.scope.whole || r.readers[in.Source] != nil) {
+		if r.scope.whole {
 			repairs = append(repairs, codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To})
 		}
 	}
@@ -204,7 +211,7 @@ func (r *run) noteRemainingWarning(ctx context.Context) error {
 		return err
 	}
 	if len(profileChanges(r.rows)) > 0 {
-		r.report.Notes = append(r.report.Notes, fmt.Sprintf("the warning %s stays until a run without --since has replaced what was read of its topic", warnings.ProfileChanged))
+		r.report.Notes = append(r.report.Notes, "the warning profile_changed stays until deliverystat reread, without a topic and without --since, has replaced what was read")
 	}
 	return nil
 }

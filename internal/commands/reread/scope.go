@@ -10,10 +10,8 @@ import (
 
 // scope is what a run has read again.
 type scope struct {
-	logs map[topicPartition]*readLog
-	// whole is true if all records of all sources are read. Only then does the run send events that it has not read
-	// itself, apart from those that it would otherwise retract: another run may be replacing them.
-	whole bool
+	logs  map[topicPartition]*readLog
+	whole bool // all records of all sources are read
 }
 
 // readLog is the records of one partition that have a new reading, which may be that they are no event.
@@ -51,7 +49,7 @@ func (s *scope) addCheckpoint(r *kafka.Record) {
 }
 
 // origin returns that of an old reading, or zero if its offset is one of a former topic.
-func (s *scope) origin(old *reading) origin {
+func (s *scope) origin(old *tracedEvent) origin {
 	if l := s.logs[old.origin.topicPartition]; l != nil && old.entry.timestamp < l.replacedAt {
 		return origin{}
 	}
@@ -59,7 +57,7 @@ func (s *scope) origin(old *reading) origin {
 }
 
 // supersedes reports whether the record of an old reading has a new one.
-func (s *scope) supersedes(old *reading) bool {
+func (s *scope) supersedes(old *tracedEvent) bool {
 	o := s.origin(old)
 	l := s.logs[o.topicPartition]
 	return l != nil && o.offset >= 0 && l.offsets[o.offset/64]>>(o.offset%64)&1 == 1 && !l.invalid[o.place]

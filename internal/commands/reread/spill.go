@@ -1,10 +1,12 @@
 package reread
 
 import (
+	"bytes"
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
 	"os"
+	"slices"
 
 	"github.com/klauspost/compress/s2"
 )
@@ -13,6 +15,8 @@ import (
 const (
 	spillBuckets = 1024
 	chunkBytes   = 32 << 10
+	// A delivery is compared in memory, where this many of its values take about 150 MB.
+	maxValues = 100_000
 )
 
 // unit is the part of the table that one replacement concerns. An ID can have rows in several partitions,
@@ -29,7 +33,8 @@ type spill struct {
 	file       *os.File // nil until a bucket is full
 	size       int64
 	compressed []byte
-	err        error // the first; values are dropped after it
+	oversized  []string // the IDs that each has left out
+	err        error    // the first; values are dropped after it
 }
 
 type bucket struct {
@@ -75,22 +80,18 @@ func spillError(err error) error {
 	return fmt.Errorf("using a temporary file: %w; set TMPDIR to a writable directory with about 200 MB free per million events", err)
 }
 
-// each calls visit once for each unit, with its values in the order in which they were added. It empties s.
+// each calls visit once for each unit, with its values in the order in which they were added. It leaves out
+// the units with more than maxValues, and empties s.
 func (s *spill) each(visit func(u unit, values [][]byte) error) error {
 	for i := 0; i < spillBuckets && s.err == nil; i++ {
-		var units []unit
-		values := map[unit][][]byte{}
-		for _, rest := range s.take(&s.buckets[i]) {
-			for r := (fieldReader{rest}); len(r.rest) > 0; {
-				u := unit{int32(r.number()), string(r.field())}
-				if values[u] == nil {
-					units = append(units, u)
-				}
-				values[u] = append(values[u], r.field())
-			}
+		values, err := s.take(&s.buckets[i])
+		if err != nil {
+			return spillError(err)
 		}
-		for _, u := range units {
-			if err := visit(u, values[u]); err != nil {
+		for u, its := range values {
+			if len(its) > maxValues {
+				s.oversized = append(s.oversized, u.id)
+			} else if err := visit(u, its); err != nil {
 				return err
 			}
 		}
@@ -98,23 +99,30 @@ func (s *spill) each(visit func(u unit, values [][]byte) error) error {
 	return s.err
 }
 
-// take returns the chunks and the buffer of a bucket, or nothing after an error.
-func (s *spill) take(b *bucket) (parts [][]byte) {
+// take empties a bucket, and returns its values.
+func (s *spill) take(b *bucket) (values map[unit][][]byte, err error) {
+	values = map[unit][][]byte{}
+	add := func(part []byte) {
+		for r := (fieldReader{part}); len(r.rest) > 0; {
+			if u, value := (unit{int32(r.number()), string(r.field())}), r.field(); len(values[u]) <= maxValues {
+				values[u] = append(values[u], bytes.Clone(value))
+			}
+		}
+	}
+	var part []byte
 	for _, c := range b.chunks {
-		compressed := make([]byte, c.size)
-		_, err := s.file.ReadAt(compressed, c.offset)
-		var part []byte
-		if err == nil {
-			part, err = s2.Decode(nil, compressed)
+		s.compressed = slices.Grow(s.compressed[:0], c.size)[:c.size]
+		if _, err = s.file.ReadAt(s.compressed, c.offset); err == nil {
+			part, err = s2.Decode(part[:cap(part)], s.compressed)
 		}
 		if err != nil {
-			s.err = spillError(err)
-			return nil
+			return nil, err //nolint:wrapcheck // the caller does
 		}
-		parts = append(parts, part)
+		add(part)
 	}
-	parts, *b = append(parts, b.buffer), bucket{}
-	return parts
+	add(b.buffer)
+	*b = bucket{}
+	return values, nil
 }
 
 func (s *spill) close() {

@@ -58,3 +58,20 @@ func TestASpillThatHasLostValuesGivesNone(t *testing.T) {
 	require.ErrorIs(t, err, os.ErrNotExist)
 	require.ErrorContains(t, err, "set TMPDIR")
 }
+
+func TestASpillLeavesOutOnlyTheDeliveryThatIsTooLarge(t *testing.T) {
+	s := newSpill()
+	defer s.close()
+	for range 2 * maxValues {
+		s.add(unit{0, "heartbeat"}, []byte("event"))
+	}
+	want, visited := fill(s), 0
+
+	require.NoError(t, s.each(func(unit, [][]byte) error {
+		visited++
+		return nil
+	}))
+
+	require.Len(t, want, visited)
+	require.Equal(t, []string{"heartbeat"}, s.oversized)
+}

@@ -17,11 +17,13 @@ type Replacement struct {
 // Replace returns the row that takes the place of a row and an ending after r, or nil if no event remains. Either may be nil.
 // changed is false if they can stay as they are. No event of r is late: its sender has compared it with the table.
 func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
-	var added *codecs.Row
-	for i := range r.Add {
-		added = s.Merge(added, &r.Add[i], at).Row
+	withEvents := func(to *codecs.Row) *codecs.Row {
+		for i := range r.Add {
+			to = s.Merge(to, &r.Add[i], at).Row
+		}
+		return to
 	}
-	known := s.Recall(row, ending)
+	known, added := s.Recall(row, ending), withEvents(nil)
 	standsFor := func(other *codecs.Row) bool {
 		switch {
 		case known == nil || other == nil:
@@ -42,11 +44,8 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		})
 	}
 	if next = added; len(h.events) > 0 {
-		for i := range r.Add {
-			h.addEvent(&r.Add[i])
-		}
 		// A simple row is smaller, and is not partial as an ending is.
-		if merged := h.row(); added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
+		if merged := withEvents(h.row()); added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
 			next = merged
 		}
 	}

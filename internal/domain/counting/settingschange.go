@@ -114,6 +114,7 @@ func (s *Settings) ChangeFrom(former *Settings) *SettingsChange {
 			c.Reread = c.Reread || s.HasEndings() // earlier versions have dropped the promises
 		default: // see sameInput
 			c.add("existing deliveries are kept, and stay in their partitions", needsFlag)
+			c.Reread = c.Reread || d.Name == "key-partitioner" // their next events would count them again in another
 			c.Stop = "replicas with different values of " + d.Name + " cannot share the input"
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"time"
-	"unsafe"
 
 	"github.com/tidwall/gjson"
 
@@ -60,9 +59,9 @@ func (c Codec) DecodeEvent(value []byte) (codecs.Event, error) {
 	return d.Event, nil
 }
 
-// Decode decodes a value for which [Is] is true. The result points into it.
+// Decode decodes a value for which [Is] is true.
 func (c Codec) Decode(value []byte) (*Record, error) {
-	text := unsafe.String(unsafe.SliceData(value), len(value)) //nolint:gosec // values never change
+	text := string(value)
 	r := &Record{Replacement: counting.Replacement{DeliveryID: DeliveryID(value)}}
 	retract, add := gjson.Get(text, "retract"), gjson.Get(text, "add")
 	if !gjson.Valid(text) || r.DeliveryID == "" || !retract.IsArray() || !add.IsArray() {

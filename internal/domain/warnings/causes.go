@@ -102,7 +102,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: EventsRefused, Repair: RereadRejected, Text: "${rejection}"}, // last of its type, because it has any other reason
 
 	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Text: "the profile or the settings with which ${topic} is counted have changed, " +
-		"and earlier events are still counted as they were read then: run ${reread}"},
+		"and earlier events are still counted as they were read then: run deliverystat reread"},
 
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
