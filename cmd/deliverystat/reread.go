@@ -42,7 +42,7 @@ func (c *rereadCommand) run(ctx context.Context, p *process) error {
 		return exit.With(exit.Usage, err)
 	}
 	connection := correctionOptions{Deployment: c.Deployment, Timeout: c.Timeout, anyProfile: c.DryRun}
-	return connection.withTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
+	err = connection.withTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
 		o.Progress = p.rereadProgress(table.Progress)
 		report, err := reread.Run(ctx, table, o)
 		if table.Progress.Clear(); err != nil {
@@ -56,6 +56,10 @@ func (c *rereadCommand) run(ctx context.Context, p *process) error {
 		}
 		return report.Err()
 	})
+	if errors.Is(err, audit.ErrProfile) {
+		return fmt.Errorf("%w; a new one applies once all processors have restarted with it", err)
+	}
+	return err
 }
 
 // options reads the profiles as serve does.

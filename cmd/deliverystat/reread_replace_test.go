@@ -14,6 +14,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/processors/kafka"
 )
 
 const (
@@ -110,7 +111,8 @@ func TestRereadKeepsWhatItCannotReadAgainAndSaysSo(t *testing.T) {
 
 	require.Equal(t, 1, got.code)
 	require.Contains(t, got.stdout, "  1 still invalid (wrong_type)")
-	require.Regexp(t, `note: 2 deliveries may still be counted wrongly, .*: run deliverystat reconcile FILE --apply`, got.stdout)
+	require.Regexp(t, `note: 2 deliveries may still be counted wrongly \("expired"\), .*: run deliverystat reconcile FILE --apply`, got.stdout)
+	require.Contains(t, got.stdout, "note: orders has lost records of deliveries that may still be live")
 	s.awaitState(3, 0)
 	require.Equal(t, map[string]int64{"north": 2, "south": 1}, s.regions())
 }
@@ -317,7 +319,9 @@ func TestRereadMovesDeliveriesToThePartitionsOfAnotherPartitioner(t *testing.T) 
 	}
 	send("CREATED", time.Hour)
 	s.awaitState(20, 0)
-	s.restart(func() { s.flags, s.serveFlags = append(s.flags, "--key-partitioner=crc32"), []string{"--accept-new-meaning"} })
+	s.restart(func() {
+		s.flags, s.serveFlags = append(s.flags, "--key-partitioner=crc32"), []string{"--accept-new-meaning"}
+	})
 	send("PICKED_UP", time.Minute)
 	s.awaitInput(20)
 
@@ -327,4 +331,33 @@ func TestRereadMovesDeliveriesToThePartitionsOfAnotherPartitioner(t *testing.T) 
 	s.restart(func() {})
 	require.EqualValues(t, 20, s.awaitState(20, 0).Get("counts.PICKED_UP").Int())
 	s.requireVerified(t, s.flags...)
+}
+
+// The ending has all three events, so the restart alone changes its outcome.
+func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *testing.T) {
+	t.Parallel()
+	const lifecycle = "\nlifecycle: [{name: DELIVERING}, {name: DELIVERED, terminal: true}, {name: FAILED, terminal: true%s}]"
+	address := startBroker(t)
+	s := &shop{t: t, client: clientOf(t, address), profile: filepath.Join(t.TempDir(), "orders.yaml"), serveFlags: []string{"--accept-new-meaning"}}
+	s.flags = []string{"--profile=" + s.profile}
+	s.setProfile(byDepot + fmt.Sprintf(lifecycle, ", final: true"))
+	s.served = serveAt(t, address, "2", s.flags...)
+	for _, id := range []string{"A", "B"} {
+		send(t, address, scan(id, "FAILED", 72*time.Hour), scan(id, "DELIVERING", 71*time.Hour), scan(id, "DELIVERED", 70*time.Hour))
+	}
+	send(t, address, scan("C", "DELIVERING", 0), scan("D", "DELIVERING", 0), scan("E", "DELIVERING", 0), scan("F", "DELIVERING", 0))
+	s.awaitState(4, 0)
+	s.restart(func() { s.setProfile(byDepot + fmt.Sprintf(lifecycle, "")) })
+
+	require.Contains(t, s.reread().stdout, "corrected 2 deliveries\n  A: status FAILED -> DELIVERED")
+
+	last := map[string]string{}
+	for p, end := range s.ends("delivery-summaries") {
+		for r, err := range kafka.Records(t.Context(), s.client, "delivery-summaries", int32(p), 0, end) {
+			require.NoError(t, err)
+			last[string(r.Key)] = gjson.GetBytes(r.Value, "outcome").Str
+		}
+	}
+	require.Equal(t, map[string]string{"A": "DELIVERED", "B": "DELIVERED"}, last)
+	require.Contains(t, s.reread().stdout, "corrected 0 deliveries\n")
 }

@@ -40,6 +40,7 @@ func TestThePrescribedRereadRestoresDeliveriesThatWereEvictedTooEarly(t *testing
 	got := invoke(t, append(strings.Fields(printed[1]), s.broker, profile)...)
 
 	require.Zero(t, got.code, got.stderr)
+	require.Contains(t, got.stdout, "  failed: not counted -> FAILED\n")
 	s.awaitCounts(t, map[string]int{"CREATED": 1, "FAILED": 1})
 	s.requireVerified(t, profile)
 }

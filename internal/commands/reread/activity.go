@@ -51,7 +51,7 @@ func (r *run) activities() (all []codecs.Activity) {
 		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
 			a.Last = last // the topic seems to have had only ignored records since an earlier event
 		}
-		if 4*t.shifted < t.duringShift && len(r.repairedProfiles()) > 0 {
+		if r.scope.whole && 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events {
 			a.Unshifted = t.known.Shift.Last
 		}
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {

@@ -80,6 +80,13 @@ func (c *collection) setRows(rows []*codecs.Progress) error {
 	return nil
 }
 
+// dropPhasesBefore forgets the settings that have ended before the first offset that is read of a partition.
+func (c *collection) dropPhasesBefore(partition int32, offset int64) {
+	for len(c.phases[partition]) > 1 && c.phases[partition][1].from < offset {
+		c.phases[partition] = c.phases[partition][1:]
+	}
+}
+
 // phaseOf returns the settings with which a record of the input was read, or the oldest that are known.
 func (c *collection) phaseOf(r *kafka.Record) (_ *phase, earlier bool) {
 	phases := c.phases[r.Partition]

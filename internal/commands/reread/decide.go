@@ -143,6 +143,7 @@ type decision struct {
 	*replacement.Record
 	before, after *codecs.Row // nil if the table has nothing
 	changed       bool
+	former        *counting.Settings // under which users have last seen the delivery
 }
 
 // decide applies the replacement of d to its row and ending as the processor will. table are the settings with which the
@@ -155,6 +156,15 @@ func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (
 	}
 	x.before = cmp.Or(row, ending)
 	x.Record = d.record(s, s.whole || x.before == nil && len(d.fresh) > 0) // what the table has forgotten may have closed it
+	x.former = c.phases[d.partition][len(c.phases[d.partition])-1].settings
+	if row == nil && ending != nil && s.changed {
+		for _, then := range c.phases[d.partition] { // its last summary may be from any of them
+			_, was, err := c.stored(d, then.settings)
+			if err == nil && was != nil && outcome(then.settings, was) != outcome(c.settings, ending) {
+				x.former, x.Summarize = then.settings, true
+			}
+		}
+	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if x.changed && x.before != nil && x.after != nil {
 		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(table, &e, &x.after.Winner) {
@@ -168,6 +178,11 @@ func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (
 		}
 	}
 	return x, nil
+}
+
+// outcome returns the status and the closing time of an ending.
+func outcome(s *counting.Settings, ending *codecs.Row) string {
+	return fmt.Sprint(s.Lifecycle.Name(ending.Winner.Status), s.ClosedAt(ending))
 }
 
 // stored returns the row and the ending of d under some settings, as they will be once a pending tombstone is written.

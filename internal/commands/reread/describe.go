@@ -8,27 +8,26 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/ledger"
 )
 
 const maxExamples = 5
 
 // describe adds a delivery to the report if it changes. With a profile on trial, that includes what the restart alone would change.
 func (r *run) describe(d *delivery, x *decision) error {
-	c := r.collection
-	former, before := c.settings, x.before
-	if phases := c.phases[d.partition]; c.trial {
-		former = phases[len(phases)-1].settings
-		row, ending, err := c.stored(d, former)
-		if before = cmp.Or(row, ending); err != nil {
-			return err
-		}
-	}
 	var changes string
-	examples := r.report.Examples
+	c, examples := r.collection, r.report.Examples
 	rank, _ := slices.BinarySearch(examples, d.id+": ") // the first ones, so that each run shows the same
 	if c.trial || x.changed && rank < maxExamples {
+		before, ending, err := c.stored(d, x.former)
+		if err != nil {
+			return err
+		}
+		if before == nil && ending != nil && x.former.Lifecycle.Terminal(ending.Winner.Status) { // else it was evicted too early
+			before = ending
+		}
 		at := counting.StreamTimeOf(c.rows[d.partition])
-		changes = differences(facts(former, before, at), facts(c.settings, x.after, at))
+		changes = differences(facts(x.former, before, at), facts(c.settings, x.after, at))
 	}
 	if x.changed || changes != "" {
 		r.report.Corrected++
@@ -92,7 +91,8 @@ func (c *collection) counted(row *codecs.Row, at counting.StreamTime) (codecs.Cl
 	return st.Closing(), true
 }
 
-// inDoubt reports whether the counts at the time now may still have a delivery otherwise than the new profile would have from the start.
+// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the start.
+// now is when the run began.
 func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
 	if x.after == nil {
 		return false
@@ -106,12 +106,15 @@ func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
 			return true
 		}
 	}
-	if x.after.Corrections != "" { // if its events have gone to another ID, that lacks the correction
-		return counted || len(x.Retract) > 0 && !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil })
+	if x.after.Corrections != "" && len(x.Retract) > 0 { // if its events have gone to another ID, that lacks the correction
+		return counted || !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil })
 	}
 	// An event that the input has lost keeps its old reading, also beside a new one.
 	replaced := func(t int64) bool {
 		occurs := func(e tracedEvent) bool { return e.OccurredAt == t }
+		if slices.ContainsFunc(d.old, func(e tracedEvent) bool { return occurs(e) && e.entry.timestamp >= ledger.Millis(now) }) {
+			return true // it has arrived during the run
+		}
 		i := slices.IndexFunc(d.fresh, occurs)
 		return i >= 0 && (x.before == nil || d.fresh[i].origin.topic == c.settings.EventsTopic || slices.ContainsFunc(d.old, occurs) ||
 			!slices.ContainsFunc(x.before.Timeline, func(had codecs.StatusTimes) bool { return had.First == t || had.Last == t }))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -61,7 +62,16 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 			return err
 		}
 	}
-	isInput := span.Topic == r.accounts.input
+	isInput, s := span.Topic == r.accounts.input, r.table.Settings
+	if span.From > 0 && r.Since.IsZero() && len(profileChanges(r.rows)) > 0 && (!isInput || len(r.Decoders) == 0) && !slices.Contains(r.report.Incomplete, span.Topic) {
+		counted, err := r.offsetAt(ctx, span, r.began.Add(-s.AbandonAfter))
+		if err != nil {
+			return err
+		}
+		if counted == span.From || s.AbandonAfter == 0 {
+			r.report.Incomplete = append(r.report.Incomplete, span.Topic)
+		}
+	}
 	if useful > span.From && r.Since.IsZero() && (!isInput || r.collection == nil || len(r.readers) == 0) {
 		r.report.topic(span.Topic).Older += useful - span.From
 	}
@@ -69,6 +79,7 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 	log.read, log.from, log.to = !isInput || r.covers(""), from, to
 	if span.From = from; isInput && r.collection != nil { // earlier events are added again if they have the time of a retracted one
 		span.From = min(from, useful)
+		r.collection.dropPhasesBefore(span.Partition, span.From)
 	}
 	return nil
 }

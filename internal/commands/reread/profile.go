@@ -101,7 +101,7 @@ func (r *run) chooseProfile() (err error) {
 		tried.Lifecycle = own.Lifecycle()
 		tried.SetDecoder(own)
 		r.table.Settings, r.input, r.trial, err = &tried, own, true, nil
-		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one before you run the command without --dry-run")
+		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
 	case differs && err == nil:
 		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")
 	}

@@ -65,6 +65,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 		return err
 	}
 	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: r.Since.IsZero() && len(r.readers) == len(r.Decoders)}
+	r.scope.changed = len(r.repairedProfiles()) > 0
 	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
 }
 
@@ -113,8 +114,8 @@ func (r *run) replaceAll(ctx context.Context) error {
 
 // compareAll empties the collection, and publishes a replacement for each delivery that differs.
 func (r *run) compareAll(ctx context.Context) error {
-	c, compared, now := r.collection, 0, time.Now().UnixNano()
-	limits, reading, countDoubts := limitsOf(c.rows), r.readingHeader(), len(r.repairedProfiles()) > 0
+	c, compared := r.collection, 0
+	limits, reading := limitsOf(c.rows), r.readingHeader()
 	return c.each(func(u unit, entries []entry) error {
 		compared++
 		r.Progress("comparing deliveries: %d, of which %d differ", compared, r.report.Corrected)
@@ -130,8 +131,8 @@ func (r *run) compareAll(ctx context.Context) error {
 			}
 			return nil
 		}
-		if countDoubts && c.inDoubt(d, &x, now) {
-			r.report.InDoubt++
+		if r.scope.changed && c.inDoubt(d, &x, r.began.UnixNano()) {
+			r.report.InDoubt, r.report.FirstInDoubt = r.report.InDoubt+1, min(d.id, cmp.Or(r.report.FirstInDoubt, d.id))
 		}
 		if err := r.describe(d, &x); err != nil || !x.changed {
 			return err

@@ -20,10 +20,12 @@ type Report struct {
 	Earliest      time.Time // events from then on were not left out; zero if none can have been
 	Notes         []string
 
-	Corrected int64    // deliveries
-	Examples  []string // of those
-	InDoubt   int64    // counted deliveries that may still differ from what the profile would have given from the start
-	OnlyAdded string   // why the run could not replace, and the fix; "" if it could
+	Corrected    int64    // deliveries
+	Examples     []string // of those
+	InDoubt      int64    // counted deliveries that may still differ from what the profile would have given from the start
+	FirstInDoubt string
+	Incomplete   []string // topics that have lost records which could still be counted
+	OnlyAdded    string   // why the run could not replace, and the fix; "" if it could
 }
 
 // Topic counts what was read of a source or of the input.
@@ -104,9 +106,13 @@ func (r *Report) Write(w io.Writer) error {
 	for _, note := range r.Notes {
 		b.WriteString("note: " + note + "\n")
 	}
+	const reconcile = "run deliverystat reconcile FILE --apply with a current export"
 	if r.InDoubt > 0 {
-		b.WriteString("note: " + plural.Count(r.InDoubt, "delivery") + " may still be counted wrongly, because of corrections, events that could not be read again, " +
-			"or a stream time in the future: run deliverystat reconcile FILE --apply with a current export\n")
+		fmt.Fprintf(&b, "note: %s may still be counted wrongly (%q), because of corrections, events that could not be read again, or a stream time in the future: "+
+			"%s, after a wrong ID with --remove-missing\n", plural.Count(r.InDoubt, "delivery"), r.FirstInDoubt, reconcile)
+	}
+	for _, topic := range r.Incomplete {
+		fmt.Fprintf(&b, "note: %s has lost records of deliveries that may still be live, so those that the earlier profile ignored are missing: %s\n", topic, reconcile)
 	}
 	if r.OnlyAdded != "" {
 		b.WriteString("note: this run only adds events, so what an earlier profile has counted stays: " + r.OnlyAdded + "; then run it again\n")

@@ -43,6 +43,7 @@ type run struct {
 
 	readers     map[string]*processors.SourceReader // of the sources that are read
 	input       *codecs.Decoder
+	began       time.Time
 	trial       bool        // a dry run with another lifecycle or mapping than the table's
 	collection  *collection // nil if the run only adds events
 	scope       scope
@@ -109,7 +110,7 @@ func (r *run) execute(ctx context.Context) error {
 
 func newRun(table *corrections.Table, o Options, partitions int) *run {
 	r := &run{
-		Options: o, readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
+		Options: o, began: time.Now(), readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
 		publisher: publisher{table: table, dryRun: o.DryRun, sent: make([]sourceprogress.Range, partitions), mark: make([]sourceprogress.Range, partitions)},
 		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
 	}

@@ -10,8 +10,9 @@ import (
 
 // scope is what a run has read again.
 type scope struct {
-	logs  map[topicPartition]*readLog
-	whole bool // all records of all sources are read
+	logs    map[topicPartition]*readLog
+	whole   bool // all records of all sources are read
+	changed bool // and that ends the warning profile_changed
 }
 
 // readLog is the records of one partition that have a new reading, which may be that they are no event.

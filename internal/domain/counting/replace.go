@@ -12,6 +12,8 @@ type Replacement struct {
 	DeliveryID string
 	Retract    []int64 // event times, in ascending order
 	Add        []codecs.Event
+	// Summarize asks for a new summary even if nothing changes: an ending takes the outcome that new settings give it, and sends none.
+	Summarize bool
 }
 
 // Replace returns the row that takes the place of a row and an ending after r, or nil if no event remains. Either may be nil.
@@ -29,7 +31,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		case known == nil || other == nil:
 			return known == other
 		case row == nil:
-			return s.sameOutcome(ending, other)
+			return !r.Summarize && s.sameOutcome(ending, other)
 		}
 		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}

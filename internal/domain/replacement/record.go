@@ -62,7 +62,7 @@ func (c Codec) DecodeEvent(value []byte) (codecs.Event, error) {
 // Decode decodes a value for which [Is] is true.
 func (c Codec) Decode(value []byte) (*Record, error) {
 	text := string(value)
-	r := &Record{Replacement: counting.Replacement{DeliveryID: DeliveryID(value)}}
+	r := &Record{Replacement: counting.Replacement{DeliveryID: DeliveryID(value), Summarize: gjson.Get(text, "summarize").Bool()}}
 	retract, add := gjson.Get(text, "retract"), gjson.Get(text, "add")
 	if !gjson.Valid(text) || r.DeliveryID == "" || !retract.IsArray() || !add.IsArray() {
 		return nil, errors.New("a replacement must be JSON with a valid delivery_id and the lists retract and add")
@@ -109,7 +109,11 @@ func (c Codec) Encode(r *Record) (values [][]byte) {
 				events = append(codecs.AppendNative(append(events, `,"event":`...), &r.Add[i], c.native.Lifecycle()), '}')
 			}
 		}
-		values = append(values, fmt.Appendf(nil, `%s"delivery_id":%s,"retract":[%s],"add":[%s]}`, prefix, gjson.AppendJSONString(nil, r.DeliveryID), times, events))
+		value := fmt.Appendf(nil, `%s"delivery_id":%s,"retract":[%s],"add":[%s]`, prefix, gjson.AppendJSONString(nil, r.DeliveryID), times, events)
+		if r.Summarize {
+			value = append(value, `,"summarize":true`...)
+		}
+		values = append(values, append(value, '}'))
 	}
 	return values
 }
