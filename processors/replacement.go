@@ -54,7 +54,7 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 func (p *partition) replace(rec *codecs.Record) (counting.Verdict, error) {
 	r, err := p.replacements.Decode(rec.Value)
 	if err != nil {
-		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil
+		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
 	}
 	streamTime := p.stream.Clock
 	for i := range r.Add {

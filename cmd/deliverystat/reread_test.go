@@ -499,18 +499,13 @@ func newAgedShop(t *testing.T, version codecs.Rules, live, rejected int64, recor
 func installVersion(t *testing.T, version codecs.Rules) (address string) {
 	t.Helper()
 	address = startBroker(t)
-	installAt(t, address, version)
-	return address
-}
-
-func installAt(t *testing.T, address string, version codecs.Rules) {
-	t.Helper()
 	require.Zero(t, invoke(t, "topics", "create", "--kafka-brokers="+address, "--partitions=1", "--replication-factor=1").code)
 	if version == codecs.Rules3 {
 		admin, err := sarama.NewClusterAdminFromClient(clientOf(t, address))
 		require.NoError(t, err)
 		require.NoError(t, admin.DeleteTopic("delivery-endings"))
 	}
+	return address
 }
 
 // serveInstalled is serveAt without creating any topic.

@@ -8,29 +8,25 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
-	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/codecs"
 )
 
 // newUndatedShop returns a deployment whose events take their time from the record. The first event of A has
 // a wrong key, and A was delivered three days ago. B is live, and its event has a time of its own and a wrong key.
-func newUndatedShop(t *testing.T, version codecs.Rules) (*shop, *kfake.Cluster) {
+func newUndatedShop(t *testing.T, version codecs.Rules) *shop {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
-	require.NoError(t, err)
-	t.Cleanup(cluster.Close)
-	s := &shop{t: t, profile: filepath.Join(t.TempDir(), "orders.yaml"), client: clientOf(t, cluster.ListenAddrs()[0])}
+	address := installVersion(t, version)
+	s := &shop{t: t, profile: filepath.Join(t.TempDir(), "orders.yaml"), client: clientOf(t, address)}
 	s.setProfile("{delivery_id: delivery_id, status: status, occurred_at: [occurred_at, $record]}")
 	s.flags = []string{"--profile=" + s.profile}
-	installAt(t, cluster.ListenAddrs()[0], version)
-	s.served = serveInstalled(t, cluster.ListenAddrs()[0], s.flags...)
+	s.served = serveInstalled(t, address, s.flags...)
 	dated := event("B", "CREATED", time.Minute)
 	dated.key = "order-2"
 	send(t, s.address, sent{key: "order-1", value: `{"delivery_id":"A","status":"CREATED"}`, ago: 73 * time.Hour},
 		sent{key: "A", value: `{"delivery_id":"A","status":"DELIVERED"}`, ago: 72 * time.Hour}, dated)
 	s.awaitState(0, 2, "events_misplaced/key_mismatch")
-	return s, cluster
+	return s
 }
 
 func (s *shop) configureInput(name, value string) {
@@ -44,7 +40,7 @@ func (s *shop) configureInput(name, value string) {
 func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
 	t.Parallel()
 	for _, version := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
-		s, _ := newUndatedShop(t, version)
+		s := newUndatedShop(t, version)
 		for _, args := range [][]string{nil, {"delivery-events"}} {
 			got := s.reread(args...)
 			require.Zero(t, got.code, got.stderr)
@@ -57,7 +53,7 @@ func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
 
 func TestReplayKeepsATimestampThatIsTheEventTime(t *testing.T) {
 	t.Parallel()
-	s, _ := newUndatedShop(t, codecs.Rules4)
+	s := newUndatedShop(t, codecs.Rules4)
 	fixed := filepath.Join(t.TempDir(), "fixed.jsonl")
 	letters := invoke(t, "dead-letters", "list", s.broker, "--output=json").stdout
 	write(t, fixed, strings.NewReplacer(`"key":"order-1"`, `"key":"A"`, `"key":"order-2"`, `"key":"B"`).Replace(letters))
