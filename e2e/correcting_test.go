@@ -145,12 +145,9 @@ func (d *deployment) printedReread(r *replica.Replica, warning string) []string 
 	warnings := d.countsAtEnd(r).Warnings
 	i := slices.IndexFunc(warnings, func(w replica.Warning) bool { return w.Type == warning })
 	require.GreaterOrEqual(d.t, i, 0, "no %s among %+v", warning, warnings)
-	found := warnings[i]
-	printed := rereadInDetail.FindStringSubmatch(found.Detail)
-	require.NotNil(d.t, printed, found.Detail)
-	command := strings.Fields(printed[1])
-	require.Equal(d.t, found.Source, strings.Join(command[1:], " "), found.Detail)
-	return command
+	printed := rereadInDetail.FindStringSubmatch(warnings[i].Detail)
+	require.NotNil(d.t, printed, warnings[i].Detail)
+	return strings.Fields(printed[1])
 }
 
 // prescribed returns the command of the warning profile_changed.

@@ -118,9 +118,8 @@ func TestARenamedFieldIsExactAfterARestartAndReread(t *testing.T) {
 	require.Error(t, <-ended)
 	require.NoError(t, d.one.Resume())
 	require.EqualValues(t, 30_000, d.countsAtEnd(d.one).AsOf.RejectedEvents)
-	for _, warning := range []string{"events_refused", profileChanged} {
-		require.Equal(t, reread, d.printedReread(d.one, warning))
-	}
+	require.Equal(t, reread, d.printedReread(d.one, "events_refused"))
+	require.Equal(t, []string{"reread"}, d.printedReread(d.one, profileChanged))
 
 	want := truth{Counts: map[string]int64{"CREATED": 5000, "ASSIGNED": 10_000}, Live: 15_000, Closed: map[string]int64{"DELIVERED": 20_000}}
 	for range 2 {
@@ -152,6 +151,6 @@ func TestRereadTakesTheDeletedHeadOfASourceFromTheDeadLetters(t *testing.T) {
 	require.Zero(t, result.ExitCode, result.Stderr)
 	require.Contains(t, result.Stdout, "read 60 records and 120 dead letters, published 180 events to "+d.events()+"\ncorrected 180 deliveries\n")
 	require.Contains(t, result.Stdout, "\nsettled 180 rejected events")
-	require.Contains(t, result.Stdout, "note: 300 counted deliveries may still be wrong", "their first events are no longer in the source")
+	require.Contains(t, result.Stdout, "note: 300 deliveries may still be counted wrongly", "their first events are no longer in the source")
 	d.requireRepaired(truth{Counts: map[string]int64{"CREATED": 150, "ASSIGNED": 60}, Live: 210, Closed: map[string]int64{"DELIVERED": 120}})
 }

@@ -176,8 +176,7 @@ func TestARollingUpgradeRepairsARereadThatARollbackInterrupted(t *testing.T) {
 
 	switchTo(binary)
 	require.Equal(t, command, c.prescribed())
-	// The rejections are those of the input, whose warning names no source.
-	command = c.printedReread(c.replica, "events_refused")
+	require.Equal(t, command, c.printedReread(c.replica, "events_refused"))
 	require.Contains(t, c.reread(command, 0), fmt.Sprintf("settled %d rejected events", counts.AsOf.RejectedEvents))
 	c.requireCorrected(command, statusesByRegion, `[["south",60000,8]]`, 0)
 }
