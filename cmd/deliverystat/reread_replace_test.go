@@ -257,7 +257,10 @@ func TestRereadRetractsNothingAtATimeThatTheInputHasLost(t *testing.T) {
 	sendTo(t, s.address, "orders", pickup, scan("B", "CREATED", time.Minute))
 	sendTo(t, s.address, "other", sent{key: "A", value: strings.Replace(pickup.value, "PICKED_UP", "DELIVERED", 1)})
 	s.awaitInput(3)
-	s.awaitState(1, 0)
+	eventually(t, "the replica has seen the transaction markers, which retention deletes only after days", func() (string, bool) {
+		counts := s.awaitState(1, 0)
+		return counts.Raw, counts.Get("as_of.sources.#.position").Raw == `["0:2","0:1"]`
+	})
 	s.deleteAll("other")
 	s.deleteAll("delivery-events")
 
