@@ -194,6 +194,7 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			one, two = d.serve("one", "--dimensions=region"), d.serve("two", "--dimensions=region")
 			waitReady(t, one, two)
 			d.diagnose("verify --from=events", 0, "^no difference: 1 live and 2 closed")
+			d.diagnose("reread", 0, "corrected 3 deliveries") // as the new terminal status asks
 			d.requireExact(truth{Counts: map[string]int64{"HELD": 1}, Live: 1, Closed: map[string]int64{"LOST": 1, "DONE": 1}}, one, two)
 			counts, err := two.Counts(t.Context(), "region=seoul")
 			require.NoError(t, err)

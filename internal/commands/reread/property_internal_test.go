@@ -110,7 +110,7 @@ func newWorld(t *testing.T, rt *rapid.T, seed uint64) *world {
 	t.Helper()
 	w := &world{Rand: rand.New(rand.NewPCG(seed, 65)), t: t, rt: rt, ids: map[string]bool{}}
 	w.direct = w.IntN(4) == 0
-	start := time.Now().Add(-20 * 24 * time.Hour).Truncate(time.Hour)
+	start := time.Date(2025, 11, 1, 0, 0, 0, 0, time.UTC) // hashes break ties, so a seed needs fixed times
 	for i := range 30 {
 		w.story(fmt.Sprint("P", i), fmt.Sprint("O", i/2), start.Add(time.Duration(w.IntN(12*24))*time.Hour+time.Duration(i)*time.Minute))
 	}
