@@ -193,7 +193,10 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 
 			one, two = d.serve("one", "--dimensions=region"), d.serve("two", "--dimensions=region")
 			waitReady(t, one, two)
-			d.diagnose("verify --from=events", 0, "^no difference: 1 live and 2 closed")
+			// Of two replicas that start at once, each can be ready before it has seen the other's settings.
+			awaitWarningTypes(t, one, "profile_changed")
+			awaitWarningTypes(t, two, "profile_changed")
+			d.diagnose("verify --from=events", 0, "^note: warning profile_changed", "(?m)^no difference: 1 live and 2 closed")
 			d.diagnose("reread", 0, "corrected 3 deliveries") // as the new terminal status asks
 			d.requireExact(truth{Counts: map[string]int64{"HELD": 1}, Live: 1, Closed: map[string]int64{"LOST": 1, "DONE": 1}}, one, two)
 			counts, err := two.Counts(t.Context(), "region=seoul")
