@@ -24,7 +24,8 @@ type activity struct {
 }
 
 // add records a valid event, whose record has a timestamp in milliseconds.
-func (a *activity) add(e *codecs.Event, timestamp int64) {
+func (a *activity) add(d *codecs.Decoded, timestamp int64) {
+	e := &d.Event
 	a.newest, a.eventTime = max(a.newest, timestamp), max(a.eventTime, e.OccurredAt)
 	if shift := &a.known.Shift; shift.First <= timestamp && timestamp <= shift.Last {
 		if a.duringShift++; ledger.ShiftOf(ledger.Millis(e.OccurredAt), timestamp).Minutes == shift.Minutes {

@@ -91,7 +91,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 		if in.index != wholeRecord {
 			o.index = in.index
 		}
-		r.readEvent(in, o, []byte(d.Event.DeliveryID), &d.Event, v)
+		r.readEvent(in, o, []byte(d.Event.DeliveryID), d, v)
 	})
 	return nil
 }
@@ -120,11 +120,12 @@ func (r *run) readInput(in *rereadRecord) {
 			r.input.Decode(record, &d)
 		}
 	}
-	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d.Event, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
+	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
 }
 
 // readEvent collects or publishes a valid event with that key.
-func (r *run) readEvent(in *rereadRecord, o origin, key []byte, event *codecs.Event, v processors.Verdict) {
+func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v processors.Verdict) {
+	event := &d.Event
 	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), key: key}
 	switch first := firstOrigin(in.Record); { // the current profile has not read a copy
 	case in.Topic == r.accounts.input && first != o:
@@ -135,7 +136,7 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, event *codecs.Ev
 		e.kind, e.origin = copyEntry, first
 	}
 	switch {
-	case !r.admit(in, o, &e, event, v):
+	case !r.admit(in, o, &e, d, v):
 	case r.collection != nil:
 		r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
 	default:
@@ -144,8 +145,8 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, event *codecs.Ev
 }
 
 // admit records the verdict on an event, and reports whether it is to be counted.
-func (r *run) admit(in *rereadRecord, o origin, as *entry, e *codecs.Event, v processors.Verdict) bool {
-	t, partition := r.report.topic(o.topic), r.partitionOf(as.key)
+func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v processors.Verdict) bool {
+	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
 	if v.Result == processors.Applied && r.isFuture(e, partition) {
 		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(e.OccurredAt) + " is in the future"}
 	}
@@ -158,7 +159,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, e *codecs.Event, v pr
 	case v.Result == processors.Ignored:
 		t.Ignored++
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
-		t.add(e, in.Timestamp.UnixMilli())
+		t.add(d, in.Timestamp.UnixMilli())
 		return true
 	case in.tolerated, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
 	case v.Reason != "":
