@@ -23,8 +23,8 @@ type Progress struct {
 	Incidents   []Incident
 	Sources     []SourceOffsets
 	Partitions  int32 // of the input; 0 in the rows of older releases
-	// Described is for diagnostics and affects no count: [FormerInput], the [Decoder.Reading] of each topic, and in the rows of
-	// release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
+	// Described is not part of the settings: [FormerInput], the [Decoder.Reading] of each topic, without which reread only adds
+	// events, and in the rows of release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
 	Described []Setting
 	Rejected  []Series
 	// Rows is the number of other rows in the table partition, so that a restore can prove that it

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -159,7 +160,7 @@ func (x *effects) report(r *Report) {
 		if x.rows.Settings[0].HasEndings() {
 			where = "older than the endings reach"
 		}
-		x.note("not compared: %s %s", plural(x.tooOld, "event"), where)
+		x.note("not compared: %s %s", plural.Count(x.tooOld, "event"), where)
 	}
 	faults, notes := x.spans.lines()
 	r.Faults = slices.Sorted(slices.Values(append(faults, x.faults...)))

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -192,7 +193,7 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	}
 	if in.incomplete != "" {
 		x.note("partly compared: %s/%d %s, and has the latest event of %d of %s",
-			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural(len(x.rows.tables[in.id].rows), "row"))
+			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural.Count(len(x.rows.tables[in.id].rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
 	phases.advance(math.MaxInt64, enter)

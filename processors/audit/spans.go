@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 	"deliverystat/processors/kafka"
 )
 
@@ -62,7 +63,7 @@ func (all spans) add(what outcome, at place, id string) {
 // lines describes each span, in no particular order.
 func (all spans) lines() (faults, notes []string) {
 	for key, s := range all {
-		where := fmt.Sprintf("%s of %s/%d in offsets %d to %d", plural(s.n, "event"), key.topic, key.partition, s.first, s.last)
+		where := fmt.Sprintf("%s of %s/%d in offsets %d to %d", plural.Count(s.n, "event"), key.topic, key.partition, s.first, s.last)
 		if s.id != "" {
 			where += fmt.Sprintf(" (first: delivery %q)", s.id)
 		}
@@ -84,11 +85,4 @@ func (all spans) lines() (faults, notes []string) {
 		}
 	}
 	return faults, notes
-}
-
-func plural(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
 }

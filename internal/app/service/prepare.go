@@ -12,6 +12,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/processors/audit"
@@ -183,15 +184,8 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 
 // hasForeignKey reports whether the key of a record differs from its delivery ID.
 func (s *Service) hasForeignKey(m *kafka.Record) bool {
-	record := codecs.Record{Key: string(m.Key), Value: m.Value, Topic: s.topics.Events, Timestamp: m.Timestamp.UnixNano(), Headers: func() []codecs.Header {
-		headers := make([]codecs.Header, len(m.Headers))
-		for i, h := range m.Headers {
-			headers[i] = codecs.Header{Key: string(h.Key), Value: h.Value}
-		}
-		return headers
-	}}
 	var decoded codecs.Decoded
-	s.decoder.Decode(&record, &decoded)
+	s.decoder.Decode(corrections.InputRecord(m), &decoded)
 	return decoded.Reason == codecs.KeyMismatch
 }
 

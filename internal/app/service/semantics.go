@@ -42,9 +42,11 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if s.table = newest.Under(version); s.o.AcceptNewMeaning && version < newest.Rules {
 		s.table = newest
 	}
-	sources, err := s.sourceDecoders()
-	if err == nil {
-		err = s.checkProfiles(sources)
+	if s.sourceDecoders, err = s.o.SourceDecoders(); err == nil {
+		for topic, decoder := range s.sourceDecoders {
+			s.sourceDecoders[topic] = decoder.Under(s.table.SourceRules())
+		}
+		err = s.checkProfiles()
 	}
 	if err != nil {
 		return exit.With(exit.Usage, err)
@@ -61,24 +63,15 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if s.rollout, err = processors.NewRollout(rows); err != nil {
 		return err
 	}
-	readings := replacement.ReadingsOf(s.decoder.Under(s.table.Rules), sources)
+	readings := replacement.ReadingsOf(s.decoder.Under(s.table.Rules), s.sourceDecoders)
 	otherProfile := slices.ContainsFunc(rows, func(row *codecs.Progress) bool { return len(readings.Changed(replacement.RecordedIn(row))) > 0 })
 	s.completing.Store(s.o.Has(config.RoleProcessors) && (change != nil || s.table.Rules > version || otherProfile))
 	s.logOlderSemantics(len(versions) == 0)
 	return nil
 }
 
-// sourceDecoders returns the decoder of each source, in the semantics version that the table will have.
-func (s *Service) sourceDecoders() (map[string]*codecs.Decoder, error) {
-	sources, err := s.o.SourceDecoders()
-	for topic, decoder := range sources {
-		sources[topic] = decoder.Under(s.table.SourceRules())
-	}
-	return sources, err
-}
-
 // checkProfiles refuses a processor whose profiles need a newer semantics version than the table will have.
-func (s *Service) checkProfiles(sources map[string]*codecs.Decoder) error {
+func (s *Service) checkProfiles() error {
 	if !s.o.Has(config.RoleProcessors) {
 		return nil
 	}
@@ -90,7 +83,7 @@ func (s *Service) checkProfiles(sources map[string]*codecs.Decoder) error {
 	}
 	add(s.topics.Events, s.decoder)
 	for _, topic := range s.o.Names() {
-		add(topic, sources[topic])
+		add(topic, s.sourceDecoders[topic])
 	}
 	if len(needs) == 0 {
 		return nil

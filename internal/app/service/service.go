@@ -56,6 +56,8 @@ type Service struct {
 	api    *api.API           // nil without the role counts
 	signIn *signin.Verifier   // nil without --api-jwt-issuer
 
+	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
+
 	history *history.History // nil without the role counts
 	unknown unknownNames
 
@@ -210,14 +212,10 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	if len(s.o.SourceList()) == 1 { // else the backlog of one would delay the events of the others
 		rows.UpstreamBehind = s.sourcesBehind
 	}
-	sources, err := s.sourceDecoders()
-	if err != nil {
-		return err
-	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
-		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: sources, Endings: s.noEndings == nil, Rollout: s.rollout,
+		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: s.sourceDecoders, Endings: s.noEndings == nil, Rollout: s.rollout,
 	})
 	if err != nil {
 		return err
@@ -233,12 +231,12 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runtimes[s.topics.DeliveryGroup], s.runtimes[s.topics.CountsGroup] = deliveries, counts
-	return s.prepareSources(base, sources, partitions)
+	return s.prepareSources(base, partitions)
 }
 
 // prepareSources wires the processors that republish the sources.
-func (s *Service) prepareSources(base exactlyonce.Config, sources map[string]*codecs.Decoder, inputPartitions int32) error {
-	for topic, decoder := range sources {
+func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32) error {
+	for topic, decoder := range s.sourceDecoders {
 		cfg := processors.NormalizeConfig{
 			Runtime: base, Topics: s.topics, Source: topic, Settings: s.settings,
 			Decoder: decoder, Metrics: s.republished, Checkpoints: s.checkpoints(),

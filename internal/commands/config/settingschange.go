@@ -53,14 +53,12 @@ func DescribeChange(c *processors.SettingsChange) []string {
 // DescribeSourceChanges returns a line for each source that s reads differently than the processors that have written the checkpoint rows.
 func DescribeSourceChanges(s *Serve, rows []*codecs.Progress) (lines []string, err error) {
 	sources, err := s.SourceDecoders()
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *codecs.Progress) bool { return row == nil })
 	for _, topic := range slices.Sorted(maps.Keys(sources)) {
 		if slices.ContainsFunc(rows, func(row *codecs.Progress) bool {
-			recorded, known := replacement.RecordedIn(row)[topic]
-			if !known {
-				return false
-			}
 			version, _ := counting.RulesOf(row.Settings)
-			return recorded != sources[topic].Under((&processors.Settings{Rules: version}).SourceRules()).Reading()
+			reading := sources[topic].Under((&processors.Settings{Rules: version}).SourceRules()).Reading()
+			return len(replacement.Readings{topic: reading}.Changed(replacement.RecordedIn(row))) > 0
 		}) {
 			lines = append(lines, fmt.Sprintf("the profile of source %s has changed: restart every replica with it, one at a time, and run deliverystat reread", topic))
 		}

@@ -134,15 +134,21 @@ func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 
 func (t *Table) advance(ctx context.Context, p int32, visit Visitor) (err error) {
 	var buffer codecs.RowBuffer
+	t.next[p], err = t.ReadPartition(ctx, p, t.next[p], &t.checkpoints[p], func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
+	return err
+}
+
+// ReadPartition passes the records of a partition of the table to visit, from offset next up to a checkpoint row, which it
+// stores in checkpoint. It returns the offset to continue at.
+func (t *Table) ReadPartition(ctx context.Context, p int32, next int64, checkpoint **codecs.Progress, visit func(*kafka.Record) error) (int64, error) {
 	log, atCheckpoint := &kafka.Log{Client: t.Client, Topic: t.Topics.DeliveryTable, Partition: p}, true
-	t.next[p], err = tablelog.Read(ctx, log, t.next[p], func(r *kafka.Record) (err error) {
+	return tablelog.Read(ctx, log, next, func(r *kafka.Record) (err error) {
 		if atCheckpoint = string(r.Key) == codecs.ProgressKey; !atCheckpoint {
-			return t.visit(r, &buffer, visit)
+			return visit(r)
 		}
-		t.checkpoints[p], err = codecs.ReadProgress(r.Value)
+		*checkpoint, err = codecs.ReadProgress(r.Value)
 		return err
 	}, func() bool { return atCheckpoint })
-	return err
 }
 
 func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {
@@ -251,4 +257,17 @@ func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress
 		return codecs.Position{}, err
 	}
 	return t.input.publish(ctx, records, progress)
+}
+
+// InputRecord returns a record of the input for a decoder.
+func InputRecord(r *kafka.Record) *codecs.Record {
+	return &codecs.Record{
+		Key: string(r.Key), Value: r.Value, Topic: r.Topic, Timestamp: processors.RecordTime(r.Timestamp),
+		Headers: func() (all []codecs.Header) {
+			for _, h := range r.Headers {
+				all = append(all, codecs.Header{Key: string(h.Key), Value: h.Value})
+			}
+			return all
+		},
+	}
 }

@@ -204,7 +204,7 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 		return
 	}
 	l := a.log(topicPartition{a.topic(in.Source), in.Partition})
-	r := codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To}
+	r := wholeRepair(in)
 	switch warnings.CauseOf(in).Repair {
 	case warnings.RereadOffsets:
 		// A replacement ends the resets before it, but not the lost transactions.
@@ -221,6 +221,11 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 	if r.Left < in.Count {
 		report.Repairs = append(report.Repairs, r)
 	}
+}
+
+// wholeRepair returns the repair that leaves nothing of an incident.
+func wholeRepair(in *codecs.Incident) codecs.Repair {
+	return codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To}
 }
 
 func leave(r *codecs.Repair, offset, n int64) {

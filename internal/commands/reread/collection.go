@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/replacement"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
@@ -98,15 +98,15 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *phase, earlier bool) {
 }
 
 // addOld adds a record of the input as it was read at its time, and returns the outcome then.
-func (c *collection) addOld(r *kafka.Record) codecs.Outcome {
+func (c *collection) addOld(r *kafka.Record, first origin) codecs.Outcome {
 	then, earlier := c.phaseOf(r)
-	e := entry{kind: oldEntry, origin: firstOrigin(r), timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
+	e := entry{kind: oldEntry, origin: first, timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
 	if replacement.Is(r.Value) {
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &e)
 		return codecs.IsIgnored
 	}
 	var d codecs.Decoded
-	in := inputRecord(r)
+	in := corrections.InputRecord(r)
 	then.decoder.Decode(in, &d)
 	misplaced := kafka.Hasher(then.settings.KeyPartitioner).Partition(r.Key, int32(len(c.rows))) != r.Partition
 	if then.settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
@@ -160,17 +160,4 @@ func (c *collection) each(visit func(u unit, entries []entry) error) error {
 		}
 		return visit(u, entries)
 	})
-}
-
-// inputRecord returns a record of the input for a decoder.
-func inputRecord(r *kafka.Record) *codecs.Record {
-	return &codecs.Record{
-		Key: string(r.Key), Value: r.Value, Topic: r.Topic, Timestamp: processors.RecordTime(r.Timestamp),
-		Headers: func() (all []codecs.Header) {
-			for _, h := range r.Headers {
-				all = append(all, codecs.Header{Key: string(h.Key), Value: h.Value})
-			}
-			return all
-		},
-	}
 }

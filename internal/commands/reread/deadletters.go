@@ -87,7 +87,7 @@ func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadl
 		return nil
 	}
 	r.report.topic(record.Topic).DeadLetters++
-	return r.read(ctx, &rereadRecord{Record: record, index: c.index, claims: []*claim{c}, letter: true})
+	return r.read(ctx, &rereadRecord{Record: record, first: firstOrigin(record), index: c.index, claims: []*claim{c}, letter: true})
 }
 
 // deadLetterSpans returns all offsets of the dead letter topic. A transaction's dead letters may become visible

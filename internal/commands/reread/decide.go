@@ -157,7 +157,7 @@ func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (
 	x.before = cmp.Or(row, ending)
 	x.Record = d.record(s, s.whole || x.before == nil && len(d.fresh) > 0) // what the table has forgotten may have closed it
 	x.former = c.phases[d.partition][len(c.phases[d.partition])-1].settings
-	if row == nil && ending != nil && s.changed {
+	if row == nil && ending != nil && s.changed() {
 		for _, then := range c.phases[d.partition] { // its last summary may be from any of them
 			_, was, err := c.stored(d, then.settings)
 			if err == nil && was != nil && outcome(then.settings, was) != outcome(c.settings, ending) {

@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/ledger"
 )
 
 const maxExamples = 5
@@ -38,7 +37,7 @@ func (r *run) describe(d *delivery, x *decision) error {
 	return nil
 }
 
-// facts returns what users see of a delivery, the status first. It is nil for one that is not counted.
+// facts returns what users see of a delivery. It is nil for one that is not counted.
 func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []codecs.Setting {
 	if row == nil {
 		return nil
@@ -49,75 +48,32 @@ func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []code
 	}
 	optional := func(t int64) string { return counting.FormatTime(cmp.Or(t, codecs.None)) }
 	all := []codecs.Setting{{Name: "status", Value: s.Lifecycle.Name(st.Status)}, {Name: "closed_at", Value: counting.FormatTime(st.ClosedAt)}}
-	all = append(all, codecs.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
-	if st.Closed {
-		all[2].Value = "" // it is closed_at
+	if !st.Closed { // else it is closed_at
+		all = append(all, codecs.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
 	}
 	for a := range codecs.NumAttributes {
-		value := cmp.Or(row.Attributes[a].Value, "none")
-		if st.Forgotten && !slices.Contains(s.Dimensions, a) {
-			value = "" // an ending lacks it
+		if !st.Forgotten || slices.Contains(s.Dimensions, a) { // an ending lacks the others
+			all = append(all, codecs.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
 		}
-		all = append(all, codecs.Setting{Name: a.String(), Value: value})
 	}
 	return append(all, codecs.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, codecs.Setting{Name: "starts_at", Value: optional(times.StartsAt)})
 }
 
-// differences compares two results of facts, apart from those that either leaves empty.
+// differences compares two results of facts, apart from those that either lacks.
 func differences(before, after []codecs.Setting) string {
 	switch {
 	case before == nil && after == nil:
 		return ""
 	case before == nil:
-		return "not counted -> " + after[0].Value
+		return "not counted -> " + counting.ValueOf(after, "status")
 	case after == nil:
-		return before[0].Value + " -> not counted"
+		return counting.ValueOf(before, "status") + " -> not counted"
 	}
 	var parts []string
-	for i, was := range before {
-		if is := after[i].Value; is != was.Value && is != "" && was.Value != "" {
+	for _, was := range before {
+		if is := counting.ValueOf(after, was.Name); is != was.Value && is != "" {
 			parts = append(parts, fmt.Sprintf("%s %s -> %s", was.Name, was.Value, is))
 		}
 	}
 	return strings.Join(parts, ", ")
-}
-
-// counted reports whether a row is live or in the window of closed deliveries at a stream time, and how it has closed.
-func (c *collection) counted(row *codecs.Row, at counting.StreamTime) (codecs.Closing, bool) {
-	st := c.settings.RowState(row, at)
-	if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {
-		return codecs.Closing{}, false
-	}
-	return st.Closing(), true
-}
-
-// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the start.
-// now is when the run began.
-func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
-	if x.after == nil {
-		return false
-	}
-	at := counting.StreamTimeOf(c.rows[d.partition])
-	closing, counted := c.counted(x.after, at)
-	// Stream time never goes back, although the event that has moved it into the future may be retracted.
-	if at.Clock > counting.AddDuration(now, counting.FutureMargin) {
-		at.Clock = now
-		if closingNow, countedNow := c.counted(x.after, at); closingNow != closing || countedNow != counted {
-			return true
-		}
-	}
-	if x.after.Corrections != "" && len(x.Retract) > 0 { // if its events have gone to another ID, that lacks the correction
-		return counted || !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil })
-	}
-	// An event that the input has lost keeps its old reading, also beside a new one.
-	replaced := func(t int64) bool {
-		occurs := func(e tracedEvent) bool { return e.OccurredAt == t }
-		if slices.ContainsFunc(d.old, func(e tracedEvent) bool { return occurs(e) && e.entry.timestamp >= ledger.Millis(now) }) {
-			return true // it has arrived during the run
-		}
-		i := slices.IndexFunc(d.fresh, occurs)
-		return i >= 0 && (x.before == nil || d.fresh[i].origin.topic == c.settings.EventsTopic || slices.ContainsFunc(d.old, occurs) ||
-			!slices.ContainsFunc(x.before.Timeline, func(had codecs.StatusTimes) bool { return had.First == t || had.Last == t }))
-	}
-	return counted && slices.ContainsFunc(x.after.Timeline, func(t codecs.StatusTimes) bool { return !replaced(t.First) || !replaced(t.Last) })
 }

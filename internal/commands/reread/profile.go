@@ -33,56 +33,36 @@ func (e *ProfileError) Error() string {
 		"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(e.Sources, "none"))
 }
 
-// checkProfile returns a *ProfileError unless the owners of all partitions read the sources as the command does.
-func (r *run) checkProfile(ctx context.Context) error {
+// compareSources returns the sources of a processor, and whether their hash differs from the command's. It does
+// if that of any owner of a partition does.
+func (r *run) compareSources(ctx context.Context) (sources string, differ bool, err error) {
 	tables := audit.Source{Client: r.table.Client, Topics: r.table.Topics}
 	for deadline := time.Now().Add(tallyTimeout); ; {
 		counted, err := tables.CountedPartitions(ctx)
 		if err != nil {
-			return err
+			return "", false, err
 		}
 		i := slices.IndexFunc(counted, func(c codecs.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
 		switch {
 		case i < 0 && len(counted) > 0:
-			return r.checkReadings(ctx, counted[0].Sources)
+			return counted[0].Sources, false, nil
 		case time.Now().Before(deadline):
 			if err := kafka.Pause(ctx, tallyInterval); err != nil {
-				return err
+				return "", false, err
 			}
 		case i < 0:
-			return exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.CountsTable))
+			return "", false, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.CountsTable))
 		case counted[i].SourcesHash == 0:
-			return exit.With(exit.Usage, corrections.ErrUpgrading)
+			return "", false, exit.With(exit.Usage, corrections.ErrUpgrading)
 		default:
-			return exit.With(exit.Usage, &ProfileError{counted[i].Sources})
+			return counted[i].Sources, true, nil
 		}
 	}
 }
 
-// checkReadings compares what the hash of the sources leaves out, such as promised_by.
-func (r *run) checkReadings(ctx context.Context, sources string) error {
-	if err := r.refresh(ctx); err != nil {
-		return err
-	}
-	// A table without endings reads fewer fields than processors that are about to enable them.
-	if !r.trial && whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently) {
-		return exit.With(exit.Usage, &ProfileError{sources})
-	}
-	return nil
-}
-
-// readings returns those of the topics that the run reads.
-func (r *run) readings() replacement.Readings {
-	all := replacement.Readings{"": r.input.Reading()}
-	for source := range r.readers {
-		all[source] = r.Decoders[source].Under(r.table.Settings.SourceRules()).Reading()
-	}
-	return all
-}
-
 // readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
 func (r *run) readsDifferently(row *codecs.Progress) bool {
-	return len(r.readings().Changed(replacement.RecordedIn(row))) > 0
+	return len(r.readings.Changed(replacement.RecordedIn(row))) > 0
 }
 
 // chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.

@@ -242,7 +242,7 @@ func (w *world) republished(r *sourceRecord, source *codecs.Decoder) *kafka.Reco
 		return &kafka.Record{Key: r.Key, Value: r.Value, Timestamp: r.Timestamp}
 	}
 	var d codecs.Decoded
-	if source.Decode(inputRecord(&r.Record), &d); d.Outcome != codecs.IsEvent {
+	if source.Decode(corrections.InputRecord(&r.Record), &d); d.Outcome != codecs.IsEvent {
 		return nil
 	}
 	return &kafka.Record{Key: []byte(d.Event.DeliveryID), Value: codecs.EncodeNative(&d.Event, source.Lifecycle()), Timestamp: r.Timestamp, Headers: []*kafka.Header{
@@ -274,8 +274,8 @@ func (w *world) produce(r *kafka.Record, accepted bool) {
 
 func (w *world) process(table *processors.Replay, r *kafka.Record) {
 	var d codecs.Decoded
-	w.decoder.Decode(inputRecord(r), &d)
-	require.Empty(w.rt, table.Apply(inputRecord(r), &d, false).Reason, "%s", r.Value)
+	w.decoder.Decode(corrections.InputRecord(r), &d)
+	require.Empty(w.rt, table.Apply(corrections.InputRecord(r), &d, false).Reason, "%s", r.Value)
 }
 
 // begin returns a run that has read everything, and has its replacements in its batch.

@@ -9,6 +9,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors"
@@ -21,14 +22,18 @@ const schemaTimeout = time.Minute
 // readRecord publishes the events of a record that its topic still has.
 func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
-	in := &rereadRecord{Record: record, index: wholeRecord, claims: log.claimsOf(record.Offset, record.Timestamp.UnixMilli())}
+	in := &rereadRecord{Record: record, first: firstOrigin(record), index: wholeRecord, claims: log.claimsOf(record.Offset, record.Timestamp.UnixMilli())}
 	if record.Topic == r.accounts.input {
 		reset := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
 		skipped := reset != nil && reset.From <= record.Offset && record.Offset < reset.To
 		if skipped && log.reads(record.Offset) {
 			r.bookkeeping.keep(record)
 		}
-		if !r.rereads(in, log.reads(record.Offset), skipped || len(in.claims) > 0) {
+		covered, missed := log.reads(record.Offset), skipped || len(in.claims) > 0
+		if r.collection != nil {
+			in.tolerated = r.collectOld(in, covered) && !missed && r.Topic == ""
+		}
+		if !r.rereads(in, covered, missed) {
 			return nil
 		}
 	}
@@ -36,31 +41,37 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 	return r.read(ctx, in)
 }
 
-// rereads collects the old reading of a record of the input, and reports whether it is to be read again. covered means
-// that the run may do so, and missed that the record was rejected or skipped.
+// collectOld collects the old reading of a record of the input, and reports whether the record, if it is invalid now, has always been.
+func (r *run) collectOld(in *rereadRecord, covered bool) bool {
+	if r.scope.addCheckpoint(in.Record); in.Value == nil {
+		return false
+	}
+	_, earlier := r.collection.phaseOf(in.Record)
+	unchanged := covered && in.isOriginal() && !earlier // so the new reading is the old one
+	return unchanged || r.collection.addOld(in.Record, in.first) == codecs.IsRefused
+}
+
+// rereads reports whether a record of the input is read again. covered means that the run may do so, and missed that
+// the record was rejected or skipped.
 func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
 	isCopy := header(in.Record, processors.HeaderReread) != nil
 	if r.collection == nil {
 		return missed || !isCopy // or each run would double the last one
 	}
-	if r.scope.addCheckpoint(in.Record); in.Value == nil {
-		return false
-	}
-	own := firstOrigin(in.Record) == originOf(in.Record, wholeRecord)
-	_, earlier := r.collection.phaseOf(in.Record)
-	unchanged := covered && own && !earlier // so the new reading is the old one
-	in.tolerated = (unchanged || r.collection.addOld(in.Record) == codecs.IsRefused) && !missed && r.Topic == ""
-	return covered && (own || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
+	return covered && in.Value != nil && (in.isOriginal() || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
 }
 
 // rereadRecord is a record that a run reads again.
 type rereadRecord struct {
 	*kafka.Record
+	first     origin   // see firstOrigin
 	index     int      // of the event, if the record is the dead letter of one among several
 	claims    []*claim // the dead letters of the record
 	letter    bool     // the record is taken from its dead letter
 	tolerated bool     // if it is invalid, it has always been, and its dead letter has expired
 }
+
+func (in *rereadRecord) isOriginal() bool { return in.first == originOf(in.Record, wholeRecord) }
 
 // read publishes the events of a record.
 func (r *run) read(ctx context.Context, in *rereadRecord) error {
@@ -112,7 +123,7 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 
 // readInput reads a record of the input. It corrects the key and the partition.
 func (r *run) readInput(in *rereadRecord) {
-	record := inputRecord(in.Record)
+	record := corrections.InputRecord(in.Record)
 	var d codecs.Decoded
 	if r.input.Decode(record, &d); d.Reason == codecs.KeyMismatch {
 		if r.input.AnyKey().Decode(record, &d); d.Outcome == codecs.IsEvent {
@@ -127,7 +138,7 @@ func (r *run) readInput(in *rereadRecord) {
 func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v processors.Verdict) {
 	event := &d.Event
 	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), key: key}
-	switch first := firstOrigin(in.Record); { // the current profile has not read a copy
+	switch first := in.first; { // the current profile has not read a copy
 	case in.Topic == r.accounts.input && first != o:
 		e.kind, e.origin = wantedEntry, first
 	case in.letter:

@@ -12,7 +12,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/plural"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/replacement"
@@ -64,8 +63,13 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
+	if slices.Contains(rows, nil) {
+		return fmt.Errorf("%s was emptied meanwhile: run the command again", r.table.Topics.DeliveryTable)
+	}
 	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: r.Since.IsZero() && len(r.readers) == len(r.Decoders)}
-	r.scope.changed = len(r.repairedProfiles()) > 0
+	if r.scope.whole {
+		r.scope.repaired = profileChanges(r.accounts.rows)
+	}
 	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
 }
 
@@ -90,13 +94,9 @@ func (r *run) replaceAll(ctx context.Context) error {
 	if err := r.compareAll(ctx); err != nil {
 		return err
 	}
-	var incomplete error
-	if ids := r.collection.oversized; len(ids) > 0 {
-		incomplete = fmt.Errorf("left out %s with over %d records, such as %q, so nothing was settled: if the table should not have them, "+
-			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", plural.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))
-	}
+	r.report.Oversized = r.collection.oversized
 	if err := r.drain(ctx); err != nil || r.DryRun {
-		return cmp.Or(err, incomplete)
+		return err
 	}
 	var meanwhile []brokers.Span
 	for p, row := range r.collection.rows {
@@ -109,13 +109,13 @@ func (r *run) replaceAll(ctx context.Context) error {
 	if err := r.restoreOvertaken(ctx, r.records(ctx, meanwhile)); err != nil {
 		return err
 	}
-	return cmp.Or(r.drain(ctx), incomplete)
+	return r.drain(ctx)
 }
 
 // compareAll empties the collection, and publishes a replacement for each delivery that differs.
 func (r *run) compareAll(ctx context.Context) error {
 	c, compared := r.collection, 0
-	limits, reading := limitsOf(c.rows), r.readingHeader()
+	limits := limitsOf(c.rows)
 	return c.each(func(u unit, entries []entry) error {
 		compared++
 		r.Progress("comparing deliveries: %d, of which %d differ", compared, r.report.Corrected)
@@ -131,7 +131,7 @@ func (r *run) compareAll(ctx context.Context) error {
 			}
 			return nil
 		}
-		if r.scope.changed && c.inDoubt(d, &x, r.began.UnixNano()) {
+		if r.scope.changed() && c.inDoubt(d, &x, r.began.UnixNano()) {
 			r.report.InDoubt, r.report.FirstInDoubt = r.report.InDoubt+1, min(d.id, cmp.Or(r.report.FirstInDoubt, d.id))
 		}
 		if err := r.describe(d, &x); err != nil || !x.changed {
@@ -140,23 +140,19 @@ func (r *run) compareAll(ctx context.Context) error {
 		for _, e := range d.fresh {
 			r.report.topic(e.entry.origin.topic).Published++
 		}
-		return r.send(ctx, d, x.Record, reading)
+		return r.send(ctx, d, x.Record)
 	})
 }
 
-func (r *run) readingHeader() kafka.Header {
-	return kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.readings().String())}
-}
-
 // send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
-func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, reading kafka.Header) error {
+func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record) error {
 	var occurredAt int64
 	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
 		occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
 	}
 	for _, value := range r.collection.codec.Encode(record) {
 		r.add(&sarama.ProducerMessage{
-			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: []kafka.Header{reading},
+			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: []kafka.Header{r.readingHeader},
 		}, occurredAt)
 	}
 	return r.flushIfFull(ctx)
@@ -165,31 +161,21 @@ func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record,
 // restoreOvertaken takes the records of the input between the table's position and the last replacement, and adds the
 // events again that a replacement has overtaken. If the run is killed before, the next one finds them missing.
 func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Record, error]) error {
-	c, reading := r.collection, r.readingHeader()
+	c := r.collection
 	for record, err := range records {
 		if err != nil {
 			return err
 		}
 		r.Progress("reading the events that have arrived meanwhile")
-		c.addOld(record)
+		c.addOld(record, firstOrigin(record))
 	}
 	return c.each(func(u unit, entries []entry) error {
 		d := c.delivery(u, overtaken(entries))
 		if len(d.old) == 0 {
 			return nil
 		}
-		return r.send(ctx, d, withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id}}, d.old), reading)
+		return r.send(ctx, d, withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id}}, d.old))
 	})
-}
-
-// repairedProfiles returns the repairs of the changes of a profile that were recorded before the run, if that has replaced everything.
-func (r *run) repairedProfiles() (repairs []codecs.Repair) {
-	for _, in := range profileChanges(r.accounts.rows) {
-		if r.scope.whole {
-			repairs = append(repairs, codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To})
-		}
-	}
-	return repairs
 }
 
 func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {

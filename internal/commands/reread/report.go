@@ -25,6 +25,7 @@ type Report struct {
 	InDoubt      int64    // counted deliveries that may still differ from what the profile would have given from the start
 	FirstInDoubt string
 	Incomplete   []string // topics that have lost records which could still be counted
+	Oversized    []string // IDs with too many records to compare; then nothing is settled
 	OnlyAdded    string   // why the run could not replace, and the fix; "" if it could
 }
 
@@ -125,6 +126,10 @@ func (r *Report) Write(w io.Writer) error {
 
 // Err returns an error if events are known to be missing after the run.
 func (r *Report) Err() error {
+	if ids := r.Oversized; len(ids) > 0 {
+		return fmt.Errorf("left out %s with over %d records, such as %q, so nothing was settled: if the table should not have them, "+
+			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", plural.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))
+	}
 	var invalid int64
 	for _, t := range r.Topics {
 		for _, in := range t.Invalid {

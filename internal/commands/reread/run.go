@@ -15,6 +15,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/replacement"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -41,15 +42,17 @@ type run struct {
 	Options
 	publisher
 
-	readers     map[string]*processors.SourceReader // of the sources that are read
-	input       *codecs.Decoder
-	began       time.Time
-	trial       bool        // a dry run with another lifecycle or mapping than the table's
-	collection  *collection // nil if the run only adds events
-	scope       scope
-	accounts    accounts
-	bookkeeping bookkeeping
-	report      *Report
+	readers       map[string]*processors.SourceReader // of the sources that are read
+	input         *codecs.Decoder
+	readings      replacement.Readings // of the topics that are read
+	readingHeader kafka.Header         // has them
+	began         time.Time
+	trial         bool        // a dry run with another lifecycle or mapping than the table's
+	collection    *collection // nil if the run only adds events
+	scope         scope
+	accounts      accounts
+	bookkeeping   bookkeeping
+	report        *Report
 }
 
 // Run publishes the events, and settles those that were missing. Its error is a *TooEarlyError or a
@@ -99,7 +102,8 @@ func (r *run) execute(ctx context.Context) error {
 	if err := r.publishAll(ctx, append(spans, input...)); err != nil {
 		return err
 	}
-	if err := r.findRejected(ctx, earlier); err != nil {
+	err = r.findRejected(ctx, earlier)
+	if r.report.Earliest = r.limits.earliest(); err != nil || len(r.report.Oversized) > 0 {
 		return err
 	}
 	if err := r.settle(ctx); err != nil {
@@ -120,18 +124,19 @@ func newRun(table *corrections.Table, o Options, partitions int) *run {
 
 // addReaders prepares the sources that the run reads, once its profile is chosen.
 func (r *run) addReaders() {
-	settings := r.table.Settings
+	settings, decoders := r.table.Settings, map[string]*codecs.Decoder{}
 	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
 		if r.Topic == "" || r.Topic == source {
-			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{
-				Source: source, Settings: settings, Decoder: r.Decoders[source].Under(settings.SourceRules()), Schemas: r.Schemas,
-			})
+			decoders[source] = r.Decoders[source].Under(settings.SourceRules())
+			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{Source: source, Settings: settings, Decoder: decoders[source], Schemas: r.Schemas})
 			r.report.topic(source)
 		}
 	}
 	if len(r.readers) == 0 {
 		r.report.topic(r.accounts.input)
 	}
+	r.readings = replacement.ReadingsOf(r.input, decoders)
+	r.readingHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.readings.String())}
 }
 
 // covers reports whether the run repairs a source, or the input if that is "".
@@ -149,20 +154,24 @@ func (r *run) prepare(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := r.checkProfile(ctx); r.DryRun && errors.As(err, new(*ProfileError)) { // a way to try a profile
-		if !r.trial { // else chooseProfile has said so
-			r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+err.Error())
-		}
-	} else if err != nil {
+	sources, differ, err := r.compareSources(ctx)
+	if err == nil && !differ && !r.DryRun {
+		err = r.catchUp(ctx)
+	}
+	if err == nil {
+		err = r.refresh(ctx)
+	}
+	if err != nil {
 		return err
 	}
-	if !r.DryRun {
-		if err := r.catchUp(ctx); err != nil {
-			return err
+	// The readings have what the hash leaves out, such as promised_by. A table without endings reads fewer fields than
+	// processors that are about to enable them. Of a trial, chooseProfile has said so.
+	if !r.trial && (differ || whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)) {
+		refusal := &ProfileError{sources}
+		if !r.DryRun { // else it is a way to try a profile
+			return exit.With(exit.Usage, refusal)
 		}
-	}
-	if err := r.refresh(ctx); err != nil {
-		return err
+		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+refusal.Error())
 	}
 	if err := r.readActivity(ctx); err != nil {
 		return err
@@ -249,10 +258,10 @@ func (r *run) reportKey(partition int32) []byte {
 func (r *run) settle(ctx context.Context) error {
 	r.bookkeeping.addRejected(r.accounts.rows)
 	s := r.accounts.settle()
-	r.report.Settled, r.report.Left, r.report.Earliest = s.settled, s.left, r.limits.earliest()
+	r.report.Settled, r.report.Left = s.settled, s.left
 	s.reports[0].Activity = r.activities()
-	for _, repair := range r.repairedProfiles() {
-		s.reports[repair.Partition].Repairs = append(s.reports[repair.Partition].Repairs, repair)
+	for _, in := range r.scope.repaired {
+		s.reports[in.Partition].Repairs = append(s.reports[in.Partition].Repairs, wholeRepair(&in))
 	}
 	for p := range s.reports {
 		var headers []kafka.Header
@@ -261,7 +270,7 @@ func (r *run) settle(ctx context.Context) error {
 		}
 		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
 			if r.collection != nil && len(report.Repairs) > 0 { // if the profile has changed again just now, this keeps the warning
-				headers = append(headers, r.readingHeader())
+				headers = append(headers, r.readingHeader)
 			}
 			headers = append(headers, reportHeader(report))
 		}

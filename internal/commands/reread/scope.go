@@ -10,10 +10,13 @@ import (
 
 // scope is what a run has read again.
 type scope struct {
-	logs    map[topicPartition]*readLog
-	whole   bool // all records of all sources are read
-	changed bool // and that ends the warning profile_changed
+	logs     map[topicPartition]*readLog
+	whole    bool              // all records of all sources are read
+	repaired []codecs.Incident // the changes of a profile that were recorded before the run, if it is whole
 }
+
+// changed reports whether the run ends the warning profile_changed.
+func (s *scope) changed() bool { return len(s.repaired) > 0 }
 
 // readLog is the records of one partition that have a new reading, which may be that they are no event.
 type readLog struct {

@@ -6,7 +6,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/endingslog"
-	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors/kafka"
 )
 
@@ -15,16 +14,11 @@ func (r *run) readTable(ctx context.Context, c *collection) ([]*codecs.Progress,
 	rows := make([]*codecs.Progress, len(r.sent))
 	for p := range int32(len(rows)) {
 		r.Progress("reading the table: partition %d of %d", p+1, len(rows))
-		log, atCheckpoint := &kafka.Log{Client: r.table.Client, Topic: r.table.Topics.DeliveryTable, Partition: p}, false
-		if _, err := tablelog.Read(ctx, log, 0, func(record *kafka.Record) (err error) {
-			if atCheckpoint = string(record.Key) == codecs.ProgressKey; atCheckpoint {
-				rows[p], err = codecs.ReadProgress(record.Value)
-				return err
-			}
+		if _, err := r.table.ReadPartition(ctx, p, 0, &rows[p], func(record *kafka.Record) error {
 			c.add(unit{p, string(record.Key)}, &entry{kind: rowEntry, value: record.Value})
 			return c.err
-		}, func() bool { return atCheckpoint }); err != nil {
-			return nil, fmt.Errorf("reading %s/%d: %w", log.Topic, p, err)
+		}); err != nil {
+			return nil, fmt.Errorf("reading %s/%d: %w", r.table.Topics.DeliveryTable, p, err)
 		}
 		if err := endingslog.NewReader(r.table.Client, r.table.Topics.Endings, p).Advance(ctx, rows[p], func(id string, value []byte) error {
 			c.add(unit{p, id}, &entry{kind: endingEntry, value: value})

@@ -55,22 +55,14 @@ func (ep *epoch) recycled() *epoch {
 	return ep
 }
 
-// add encodes an event at once: its strings would keep the whole fetched batch in memory. If l is nil, r is a
-// replacement, which is passed on as it is.
-func (ep *epoch) add(e *codecs.Event, l *codecs.Lifecycle, r *kafka.Record, index int, acceptLate bool, replayed *ledger.Ticket) {
-	key := len(ep.bytes)
-	b := append(ep.bytes, e.DeliveryID...)
-	offset := len(b)
-	b = strconv.AppendInt(b, r.Offset, 10)
-	if l == nil {
-		ep.bytes = append(b, r.Value...)
-	} else {
-		ep.bytes = codecs.AppendNative(b, e, l)
-	}
-	ep.events = append(ep.events, sourceEvent{
-		key: key, offset: offset, value: len(b), end: len(ep.bytes),
-		sourceOffset: r.Offset, occurredAt: e.OccurredAt, index: index, timestamp: r.Timestamp, acceptLate: acceptLate, replayed: replayed,
-	})
+// add completes e, which was read from r, and encodes it at once: its strings would keep the whole fetched batch in memory.
+func (ep *epoch) add(id string, r *kafka.Record, e sourceEvent, appendValue func([]byte) []byte) {
+	e.sourceOffset, e.timestamp = r.Offset, r.Timestamp
+	e.key, e.offset = len(ep.bytes), len(ep.bytes)+len(id)
+	b := strconv.AppendInt(append(ep.bytes, id...), r.Offset, 10)
+	ep.bytes = appendValue(b)
+	e.value, e.end = len(b), len(ep.bytes)
+	ep.events = append(ep.events, e)
 }
 
 // epochWriter writes an epoch of a source.
@@ -78,6 +70,7 @@ type epochWriter struct {
 	*epoch
 	cfg       *Config
 	partition int32
+	reading   kafka.Header
 }
 
 // Write implements exactlyonce.Epoch.
@@ -111,7 +104,7 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 			headers = append(headers, records.TicketHeader(e.replayed))
 		}
 		if i == len(ep.events)-1 && ep.activity != nil {
-			headers = append(headers, ep.cfg.readingHeader(), reportHeader(ep.activity))
+			headers = append(headers, ep.reading, reportHeader(ep.activity))
 		}
 		if i == links[0].event { // the last event has a link
 			headers, links = append(headers, checkpointHeader(&links[0].checkpoint)), links[1:]
@@ -129,7 +122,7 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 	}
 	for i := range ep.reports {
 		r := &ep.reports[i]
-		headers := []kafka.Header{ep.cfg.readingHeader(), reportHeader(&r.Report)}
+		headers := []kafka.Header{ep.reading, reportHeader(&r.Report)}
 		if r.checkpoint != nil {
 			headers = append(headers, checkpointHeader(r.checkpoint))
 		}

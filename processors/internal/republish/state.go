@@ -36,15 +36,11 @@ type Config struct {
 	active atomic.Value // the topic ID from which this process has last republished an event
 }
 
-// readingHeader names the profile with which an epoch was read. The owner of a partition of the input may have another.
-func (c *Config) readingHeader() kafka.Header {
-	return kafka.Header{Key: []byte(replacement.Header), Value: []byte(replacement.Readings{c.Source: c.Decoder.Reading()}.String())}
-}
-
 // State is one partition of a source during one assignment.
 type State struct {
 	cfg        *Config
 	partition  int32
+	reading    kafka.Header // names the profile: the owner of a partition of the input may have another
 	running    *epoch
 	committing *epoch // being committed, or nil
 	spare      *epoch // the last committed one, or nil; a shared pool would mix the sizes of partitions
@@ -67,6 +63,7 @@ func NewState(cfg *Config) *State {
 	n := &State{
 		cfg: cfg, running: &epoch{}, current: NewReader(&cfg.ReaderConfig),
 		checkpointed: -1, checkpointedAt: cfg.Now(),
+		reading: kafka.Header{Key: []byte(replacement.Header), Value: []byte(replacement.Readings{cfg.Source: cfg.Decoder.Reading()}.String())},
 	}
 	n.current.selectFields()
 	n.current.in.Record.SkipHash = true
@@ -107,7 +104,7 @@ func (n *State) Consume(r *kafka.Record) error {
 	// The source is a former input, from which the tables are rebuilt. Its earlier records have the events that this one retracts.
 	if replacement.Is(r.Value) && n.cfg.Decoder.Rules() >= codecs.Rules4 {
 		if id := replacement.DeliveryID(r.Value); id != "" {
-			n.running.add(&codecs.Event{DeliveryID: id}, nil, r, -1, false, nil)
+			n.running.add(id, r, sourceEvent{index: -1}, func(b []byte) []byte { return append(b, r.Value...) })
 			return nil
 		}
 	}
@@ -132,7 +129,9 @@ func (n *State) add(r *kafka.Record, e *codecs.Element, verdict counting.Verdict
 	case verdict.Result == counting.Ignored:
 		n.running.ignored++
 	default:
-		n.running.add(&n.current.in.Decoded.Event, n.cfg.Settings.Lifecycle, r, e.Index, records.HasAcceptLate(r), replayed)
+		event := &n.current.in.Decoded.Event
+		n.running.add(event.DeliveryID, r, sourceEvent{occurredAt: event.OccurredAt, index: e.Index, acceptLate: records.HasAcceptLate(r), replayed: replayed},
+			func(b []byte) []byte { return codecs.AppendNative(b, event, n.cfg.Settings.Lifecycle) })
 	}
 }
 
@@ -153,7 +152,7 @@ func (n *State) Cut() exactlyonce.Epoch {
 	}
 	n.addReports()
 	n.committing, n.running, n.spare = n.running, n.spare.recycled(), nil
-	return epochWriter{n.committing, n.cfg, n.partition}
+	return epochWriter{n.committing, n.cfg, n.partition, n.reading}
 }
 
 // Committed implements exactlyonce.State.

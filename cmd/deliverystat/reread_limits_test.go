@@ -1,0 +1,140 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// listOf returns one record with the events of several.
+func listOf(records ...sent) sent {
+	values := make([]string, len(records))
+	for i, r := range records {
+		values[i] = r.value
+	}
+	return sent{key: "list", value: "[" + strings.Join(values, ",") + "]"}
+}
+
+// Each event counts twice towards the limit: as it was read, and as it is read now.
+func TestRereadLeavesOutAnIDWithTooManyRecords(t *testing.T) {
+	t.Parallel()
+	heartbeats := listOf(slices.Repeat([]sent{scan("ping", "CREATED", time.Hour)}, 8400)...)
+	s := correctedShop(t, byDestination, 2, append(slices.Repeat([]sent{heartbeats}, 6), scan("A", "CREATED", time.Minute))...)
+	const advice = `left out 1 delivery ID with over 100000 records, such as "ping", so nothing was settled: if the table should not have them, ` +
+		"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed"
+
+	dry, got := s.reread("--dry-run"), s.reread()
+
+	require.Equal(t, []int{1, 1}, []int{dry.code, got.code})
+	require.Contains(t, dry.stdout, "would correct 1 delivery\n  A: region north -> south\n")
+	require.Contains(t, dry.stderr, advice)
+	require.Contains(t, got.stderr, advice)
+	s.awaitState(2, 0, profileChanged)
+	require.Equal(t, map[string]int64{"north": 1, "south": 1}, s.regions())
+
+	for _, repair := range [][]string{
+		{"remove", "ping", "--reason=heartbeat", s.broker, s.flags[0]},
+		{"warnings", "acknowledge", "profile_changed", "--note=removed", s.broker},
+	} {
+		done := invoke(t, repair...)
+		require.Zero(t, done.code, done.stderr)
+	}
+	s.awaitState(1, 0)
+	require.Equal(t, map[string]int64{"south": 1}, s.regions())
+}
+
+func TestRereadKeepsOnlyTheEventsOfAListThatHaveBecomeInvalid(t *testing.T) {
+	t.Parallel()
+	invalid := scan("invalid", "CREATED", time.Minute)
+	invalid.value = strings.Replace(invalid.value, "}", `,"phase":{}}`, 1)
+	s := correctedShop(t, "{delivery_id: parcel, status: [phase, state], occurred_at: at, zone: UTC, region: to}", 3,
+		listOf(scan("A", "CREATED", time.Minute), invalid, scan("B", "CREATED", time.Minute)))
+
+	got := s.reread()
+
+	require.Equal(t, 1, got.code)
+	require.Contains(t, got.stdout, "  1 still invalid (wrong_type)")
+	s.awaitState(3, 0)
+	require.Equal(t, map[string]int64{"north": 1, "south": 2}, s.regions())
+}
+
+// Times of Seoul were read as UTC. Stream time stays nine hours ahead, so the window has lost a closing of 20 hours ago.
+func TestRereadDoubtsWhatAStreamTimeInTheFutureHasExpired(t *testing.T) {
+	t.Parallel()
+	inSeoul := func(id, status string, ago time.Duration) sent {
+		r := scan(id, status, ago-9*time.Hour)
+		r.ago = ago
+		return r
+	}
+	address := installVersion(t, codecs.Rules4)
+	makeTopic(t, address, "orders", 1, nil)
+	s := &shop{t: t, profile: t.TempDir() + "/orders.yaml"}
+	s.flags = []string{"--sources=orders=" + s.profile}
+	sendTo(t, address, "orders", inSeoul("closed", "DELIVERED", 20*time.Hour), inSeoul("live", "CREATED", time.Minute))
+	s.setProfile(byDepot)
+	s.served = serveInstalled(t, address, s.flags[0], "--max-future=10h")
+	s.await(t, `"live":1`)
+	require.Zero(t, s.stop().code)
+	s.setProfile(strings.Replace(byDepot, "UTC", "Asia/Seoul", 1))
+	s.served = serveInstalled(t, address, s.flags[0], "--max-future=10h")
+
+	got := s.reread()
+
+	require.Zero(t, got.code, got.stderr)
+	require.Contains(t, got.stdout, `note: 1 delivery may still be counted wrongly ("closed")`)
+}
+
+// The import is no old reading of the source's event, so it does not show that the event was replaced.
+func TestRereadDoubtsALostEventDespiteAnImportAtItsTime(t *testing.T) {
+	t.Parallel()
+	s, pickup := newShop(t, 1, byDepot, "--dimensions=region"), scan("A", "PICKED_UP", time.Minute)
+	sendTo(t, s.address, "orders", pickup)
+	s.awaitState(1, 0)
+	s.restart(func() {
+		s.deleteAll("delivery-events")
+		s.setProfile(byDestination)
+	})
+	at := strings.Replace(strings.Split(pickup.value, `"`)[11], " ", "T", 1) + "Z"
+	send(t, s.address, sent{key: "A", value: fmt.Sprintf(`{"deliverystat_correction":{"kind":"import","by":"desk","reason":"test","as_of":%[1]q},`+
+		`"delivery_id":"A","status":"PICKED_UP","occurred_at":%[1]q}`, at)})
+
+	got := s.reread()
+
+	require.Zero(t, got.code, got.stderr)
+	require.Contains(t, got.stdout, `note: 1 delivery may still be counted wrongly ("A")`)
+}
+
+func TestRereadOnlyAddsIfTheEndingsAreUnreadable(t *testing.T) {
+	t.Parallel()
+	s := newAgedShop(t, codecs.Rules4, 1, 1, aged("A", "phase", "CREATED", time.Hour), aged("B", "status", "CREATED", time.Minute))
+	s.client = clientOf(t, s.address)
+	eventually(t, "the first delivery has left an ending", func() (string, bool) {
+		ends := s.ends("delivery-endings")
+		return fmt.Sprint(ends), ends[0] > 0
+	})
+	s.deleteAll("delivery-endings")
+
+	got := s.reread()
+
+	require.Zero(t, got.code, got.stderr)
+	require.Contains(t, got.stdout, "note: this run only adds events, so what an earlier profile has counted stays: the endings of evicted deliveries cannot be read")
+	require.Contains(t, got.stdout, "settled 1 rejected events")
+	s.await(t, `"live":2`)
+}
+
+func TestARejectedReplacementIsNotReplayed(t *testing.T) {
+	t.Parallel()
+	s := serveFor(t, "1")
+	send(t, s.address, sent{key: "a", value: `{"deliverystat_correction":{"kind":"replace"},"delivery_id":"a"}`})
+	s.awaitDeadLetters(t, 1)
+
+	got := invoke(t, "dead-letters", "replay", s.broker)
+
+	require.Equal(t, "0 sent; skipped: 1 replacements (deliverystat reread sends those that are still needed)\n", got.stdout)
+}
