@@ -72,8 +72,12 @@ func (op *ownedPartition) skip(from, next int64) bool {
 		return false
 	}
 	defer op.mu.Unlock()
+	return !op.ended && op.skipLocked(from, next)
+}
+
+func (op *ownedPartition) skipLocked(from, next int64) bool {
 	in := &op.inputs[0]
-	if op.ended || in.Start != from {
+	if in.Start != from || next <= from {
 		return false
 	}
 	in.Start = next

@@ -107,6 +107,9 @@ func (s *session) begin(recoverTables func() error) error {
 func (s *session) end() (err error) {
 	// The group does not wait for a quota: the next owner repeats the epoch.
 	if s.a.failure() == nil && s.running && s.a.cfg.pacer.pause(time.Now()) <= tolerableDelay {
+		if s.a.ctx.Err() != nil { // after a rebalance, the next owner's watchdog does it
+			s.skipMarkers()
+		}
 		if err = s.commit(s.endEpoch()); err == nil && s.a.cfg.hasTable {
 			s.a.former.keep(s.owned())
 		}

@@ -1,9 +1,11 @@
 package exactlyonce
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"deliverystat/processors/kafka"
@@ -79,6 +81,32 @@ func (s *session) watch() {
 			return
 		}
 	}
+}
+
+// skipMarkers advances all partitions past their trailing markers before the last commit of a stopping processor, which
+// may stay away until retention has removed them. That commit needs most of the second for which connections stay open.
+func (s *session) skipMarkers() {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.a.ctx), 250*time.Millisecond)
+	defer cancel()
+	var lookups sync.WaitGroup
+	for _, op := range s.owned() {
+		lookups.Go(func() {
+			op.mu.Lock()
+			at := kafka.ReadPosition{Topic: op.inputs[0].Topic, Offset: op.inputs[0].Start}
+			op.mu.Unlock()
+			next, _ := s.a.cluster.Readable(ctx, op.id, at)
+			op.mu.Lock()
+			defer op.mu.Unlock()
+			if ctx.Err() == nil { // else the last epoch may have ended
+				op.skipLocked(at.Offset, next)
+			}
+		})
+	}
+	s.a.background.Go(func() { // Sarama cannot cancel a request
+		lookups.Wait()
+		cancel()
+	})
+	<-ctx.Done()
 }
 
 // topicsChanged returns an error if an input or a table is known to have changed during the session.

@@ -260,6 +260,28 @@ func TestIdlePartitionIsNotReportedAsStalled(t *testing.T) {
 	w.requireExact(t, r.Dir)
 }
 
+// No watchdog runs while all replicas are stopped, and retention may remove the markers meanwhile.
+func TestAStoppedProcessorHasPassedTheTrailingMarkers(t *testing.T) {
+	w := newWorld(t, fakeBroker(t))
+	r := w.replica(t, "a")
+	stop := r.inProcess(t, func(c *Config) { c.StallAfter = time.Hour })
+	w.produce(t, 400)
+	w.waitConsumed(t)
+	aborted := w.open(t, "aborted-in-"+w.Input)
+	aborted.add(t, w.Input, 1)
+	aborted.abort(t)
+
+	stop()
+
+	admin := kadm.NewClient(w.client)
+	ends, err := admin.ListEndOffsets(t.Context(), w.Input)
+	require.NoError(t, err)
+	committed, err := admin.FetchOffsets(t.Context(), w.Group)
+	require.NoError(t, err)
+	require.Equal(t, ends[w.Input][1].Offset, committed[w.Input][1].At)
+	w.requireExact(t, r.Dir)
+}
+
 // When partitions are added to the input, its producers immediately map keys differently. Nothing more
 // is consumed until an operator has repaired that.
 func TestAnInputWithAddedPartitionsIsNotConsumed(t *testing.T) {
