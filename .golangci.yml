@@ -148,6 +148,7 @@ linters:
             - deliverystat/internal/base/intern
             - deliverystat/internal/domain/closings
             - deliverystat/internal/domain/counting
+            - deliverystat/internal/domain/feed
             - deliverystat/internal/domain/ledger
             - deliverystat/internal/domain/packed
             - deliverystat/internal/domain/replacement
@@ -275,6 +276,7 @@ linters:
             - deliverystat/internal/base/intern
             - deliverystat/internal/base/kafkaapi
             - deliverystat/internal/base/topk
+            - deliverystat/internal/domain/feed
             - deliverystat/internal/domain/ledger
             - deliverystat/internal/domain/packed
             - deliverystat/internal/kafkaio/sourceprogress

@@ -38,7 +38,7 @@ func (f *fields) rejectList(out *Decoded) {
 	case 1:
 		out.reject(WrongType, "delivery_id is an array, not a string")
 	default:
-		out.reject(Unreadable, fmt.Sprintf("value holds %d delivery IDs, %s", n, needsSource))
+		out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d delivery IDs, %s", n, needsSource))
 	}
 }
 
@@ -48,7 +48,7 @@ func (x *expansion) addDeliveries(ids string, e Element) {
 	n, _ := elements(ids)
 	place, found := locate(value, ids, maxWraps)
 	if !found {
-		x.out.reject(WrongType, "delivery_id is an array outside the JSON of the value, where it must be a string")
+		x.out.rejectAll(n, WrongType, "delivery_id is an array outside the JSON of the value, where it must be a string")
 	}
 	if n == 1 || !found || !x.admits(n, len(place.before)+len(place.after)) {
 		x.report(e)

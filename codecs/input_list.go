@@ -97,11 +97,11 @@ func (x *expansion) admits(n, more int) bool {
 	case n == 0:
 		*x.out = Decoded{Outcome: IsIgnored}
 	case total > maxEvents:
-		x.out.reject(Unreadable, fmt.Sprintf("value holds %d events, more than %d", total, maxEvents))
+		x.out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d events, more than %d", total, maxEvents))
 	case total*x.repeated > maxRepeated:
-		x.out.reject(Unreadable, fmt.Sprintf("value holds %d events, too many for a key and headers of %d bytes", total, x.repeated))
+		x.out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d events, too many for a key and headers of %d bytes", total, x.repeated))
 	case total*more > maxRepeated:
-		x.out.reject(Unreadable, fmt.Sprintf("value holds %d delivery IDs, too many for an event of %d bytes", total, more))
+		x.out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d delivery IDs, too many for an event of %d bytes", total, more))
 	default:
 		return true
 	}
@@ -191,7 +191,7 @@ func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) {
 			d.decodeElement(r, f, lists[0].element, c, out)
 		}
 	default:
-		out.reject(Unreadable, fmt.Sprintf("value holds %d events, %s", n, needsSource))
+		out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d events, %s", n, needsSource))
 	}
 }
 

@@ -71,8 +71,16 @@ type Decoded struct {
 	Detail  string // one sentence for the dead letter, if IsRefused; if IsEvent, why promised_by or starts_at was dropped
 	// Repairs lists the optional fields that were trimmed or dropped, if IsEvent.
 	Repairs Repairs
+	// More is the number of events beyond the first, if a list is rejected as a whole.
+	More int
 }
 
 func (d *Decoded) reject(reason Reason, detail string) {
 	*d = Decoded{Outcome: IsRefused, Reason: reason, Detail: detail}
+}
+
+// rejectAll rejects n events as one record.
+func (d *Decoded) rejectAll(n int, reason Reason, detail string) {
+	d.reject(reason, detail)
+	d.More = max(0, n-1)
 }

@@ -2,6 +2,7 @@ package codecs
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -45,6 +46,12 @@ func (s *schedule) named(key string) *jsonvalue.Value {
 }
 
 func (s *schedule) absent() bool { return s.promisedBy.Absent() && s.startsAt.Absent() }
+
+// MayHaveStart reports whether the event of a rejected record may have a start time, which d could not read.
+func (d *Decoder) MayHaveStart(value []byte) bool {
+	text := strings.ToLower(textOf(value))
+	return d.mapping.has(fieldStartsAt) || strings.Contains(text, fieldStartsAt) || strings.Contains(text, "startsat")
+}
 
 // isUnset reports whether v stands for no time.
 func isUnset(v jsonvalue.Value) bool { return isUnavailable(v) || timeparse.IsZero(v) }

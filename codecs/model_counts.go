@@ -25,11 +25,13 @@ type Counts struct {
 	Shifts     []Incident       // with CauseZone; unlike Incidents, they concern all partitions
 	EventTimes map[string]int64 // the newest of each source, if known; Unix nanoseconds
 	Removed    []SourceOffsets  // sources that are no longer among Sources, and how far they were read
+	Topics     []TopicLedger    // with their pasts
+	Unknown    []UnknownStatus    // the most frequent first
 	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
 
-	Dimensions []string // by which all partitions count, unless they are Uniform; see CountsBy
+	Dimensions []string // by which all partitions count, if they say so; see CountsBy
 
 	// Window selects the closed deliveries that All and Groups count. It is nil if ClosedInexact.
 	Window *ClosedWindow

@@ -42,6 +42,8 @@ type Incident struct {
 	Clock     int64  // the stream time when an incident of a source was recorded
 	Delivery  string // of the record, with CauseFutureEvent
 	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
+	Field     string // that is absent or unreadable
+	Problem   string // why it is unreadable
 }
 
 func (i *Incident) fields(c *wire.Coder) {
@@ -55,4 +57,6 @@ func (i *Incident) fields(c *wire.Coder) {
 	c.Text(8, &i.Delivery)
 	c.Bool(9, &i.Rewound)
 	c.Int(10, &i.Clock)
+	c.Name(11, &i.Field)
+	c.Text(12, &i.Problem)
 }

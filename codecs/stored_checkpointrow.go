@@ -35,6 +35,8 @@ type Progress struct {
 
 	SettingsLog SettingsLog // see NumberedSettings
 	Deferred    bool        // some tombstones or summaries that are due are left to later epochs
+
+	Scheduled string // the topics that have had start times, each followed by a comma; the name of the input is ""
 }
 
 // Endings is what the checkpoint row of a partition records about its endings. Times are order times.
@@ -82,6 +84,7 @@ type PartitionCounts struct {
 	SourcesHash  uint64 // as in Tally
 	OtherHash    uint64 // as in Tally
 	Settings     PartitionSettings
+	Unknown      []UnknownStatus
 }
 
 // CountsProgress is the checkpoint row of the table count-per-status.

@@ -24,6 +24,7 @@ func (p *Progress) fields(c *wire.Coder) {
 	wire.Optional(c, 17, &p.Endings, (*Endings).fields)
 	c.Text(18, (*string)(&p.SettingsLog))
 	c.Bool(19, &p.Deferred)
+	c.Text(20, &p.Scheduled)
 }
 
 func (s *PartitionSettings) fields(c *wire.Coder) {
@@ -79,6 +80,7 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	c.Hash(16, &p.OtherHash)
 	c.Int(17, &p.Audit.DriftAt)
 	wire.Optional(c, 18, &p.Settings, (*PartitionSettings).fields)
+	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 }
 
 // AppendProgress appends the bytes of p.

@@ -43,9 +43,10 @@ type Activity struct {
 	Replayed     int64 // rejected events that a replay had just settled in their source
 	Ignored      int64
 	LastIgnored  int64
-	Zoneless     int64 // events whose time has no zone of its own
-	Shift        Shift // of those
-	Unshifted    int64 // reread has found that the corrected profile reads the records up to then without their shift
+	Zoneless     int64    // events whose time has no zone of its own
+	Shift        Shift    // of those
+	Unshifted    int64    // reread has found that the corrected profile reads the records up to then without their shift
+	Arrivals     Arrivals // not in a Window
 }
 
 // Shift is a time zone offset by which event times differ from their record timestamps.
@@ -70,7 +71,7 @@ type Alarm struct {
 	Seen     int64 // events of the window itself then
 }
 
-// TopicLedger is the rejection state that count-per-status keeps for the input or a source.
+// TopicLedger is the state for warnings that count-per-status keeps for the input or a source.
 type TopicLedger struct {
 	Source      string
 	Hours, Days []Window // ordered
@@ -84,6 +85,7 @@ type TopicLedger struct {
 	Consumed []PartitionOffset
 	TopicID  string // of Consumed
 	Raised   int64  // when an alarm was last raised, by the wall clock; Unix nanoseconds
+	Feed     Feed
 }
 
 // Report is what the processor of a source sends to latest-delivery about one epoch, or reread about

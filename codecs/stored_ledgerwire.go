@@ -46,6 +46,7 @@ func (a *Activity) fields(c *wire.Coder) {
 	wire.Optional(c, 11, &a.Shift, (*Shift).fields)
 	c.Int(12, &a.Replayed)
 	c.Int(13, &a.Unshifted)
+	wire.Optional(c, 14, &a.Arrivals, (*Arrivals).fields)
 }
 
 func (s *Shift) fields(c *wire.Coder) {
@@ -80,6 +81,11 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	wire.Repeated(c, 10, &t.Consumed, PartitionOffset{}, (*PartitionOffset).fields)
 	c.Text(11, &t.TopicID)
 	c.Int(12, &t.Raised)
+	c.Int(13, &t.Feed.Last)
+	c.Int(14, &t.Feed.Newest)
+	c.Int(15, &t.Feed.Current)
+	wire.Repeated(c, 16, &t.Feed.Recent, Arrivals{}, (*Arrivals).fields)
+	wire.Repeated(c, 17, &t.Feed.Fields, Incident{}, (*Incident).fields)
 }
 
 // Field 2 holds the estimates of older releases, which use the same header.

@@ -35,6 +35,8 @@ func incidentObject(in codecs.Incident) object {
 	put(o, "delivery", in.Delivery)
 	put(o, "rewound", in.Rewound)
 	put(o, "clock", in.Clock)
+	put(o, "field", in.Field)
+	put(o, "problem", in.Problem)
 	return o
 }
 

@@ -34,6 +34,7 @@ type Tally struct {
 	SourcesHash  uint64 // of the owner's sources and their profiles; 0 if unknown
 	OtherHash    uint64 // a different one that a processor of a source has reported recently, or 0
 	Rejected     []Balance
+	Unknown      []UnknownStatus
 	// Consumed has every source that the partition has seen; offsets only for those that the owner
 	// does not consume.
 	Consumed []SourceOffsets

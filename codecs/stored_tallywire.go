@@ -28,6 +28,7 @@ func (t *Tally) fields(c *wire.Coder) {
 	wire.Repeated(c, 21, &t.Consumed, SourceOffsets{}, (*SourceOffsets).fields)
 	wire.Repeated(c, 22, &t.Activity, Activity{}, (*Activity).fields)
 	wire.Optional(c, 23, &t.Settings, (*PartitionSettings).fields)
+	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 }
 
 func (s *ScopeCounts) fields(c *wire.Coder) {

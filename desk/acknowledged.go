@@ -27,7 +27,7 @@ type Acknowledgment struct {
 // fingerprint changes when an incident occurs again, so that an acknowledgment never covers what
 // its author has not seen.
 func fingerprint(in *codecs.Incident) string {
-	return strconv.FormatUint(xxhash.Sum64(fmt.Appendf(nil, "%s %s %d %d %d", in.Cause, in.Source, in.Partition, in.To, in.At)), 36)
+	return strconv.FormatUint(xxhash.Sum64(fmt.Appendf(nil, "%s%s %s %d %d %d", in.Cause, in.Field, in.Source, in.Partition, in.To, in.At)), 36)
 }
 
 // Acknowledgment returns the acknowledgment of an incident, or nil.

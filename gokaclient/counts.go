@@ -35,8 +35,8 @@ type Counts struct {
 	Position  string    `json:"position"`
 	EventTime time.Time `json:"event_time,omitzero"` // the newest event time reflected
 	// Warnings are the reasons why the counts may be wrong, as far as the table records them.
-	// Unlike in the API, they include acknowledged ones, and omit the state of sources and
-	// input_repartitioned.
+	// Unlike in the API, they include acknowledged ones, know no working days, and omit the state of sources and
+	// input_repartitioned. So source_silent also appears if the processors have stopped.
 	Warnings []codecs.Warning `json:"warnings,omitempty"`
 }
 
@@ -99,7 +99,7 @@ func (v *CountsView) Counts() (*Counts, error) {
 	counts := &Counts{
 		Live: map[string]int64{}, Closed: map[string]int64{},
 		Position: snapshot.Position.String(), EventTime: timeOf(snapshot.EventTime),
-		Warnings: warnings.Of(&warnings.Facts{Counts: snapshot}),
+		Warnings: warnings.Of(&warnings.Facts{Counts: snapshot, Now: time.Now()}),
 	}
 	if snapshot.Window != nil {
 		counts.ClosedSince = timeOf(snapshot.Window.Since)

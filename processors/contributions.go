@@ -90,6 +90,7 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		Rejected:     t.Rejected,
 		SourcesHash:  t.SourcesHash,
 		OtherHash:    t.OtherHash,
+		Unknown:      t.Unknown,
 	}
 	return drift
 }

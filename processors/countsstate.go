@@ -12,6 +12,8 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/domain/feed"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -146,6 +148,11 @@ func (c *countsState) Cut() exactlyonce.Epoch {
 		Partitions: slices.Clone(c.partitions),
 		Rows:       c.rows.total(),
 	}}
+	// The row exists once a partition has sent a full tally.
+	if counts, exists := c.rows.get(totalRow, closings.Marker); (c.monitor.PastsDue() || c.changed[feed.PastKey()] != nil) && exists {
+		delete(ep.rows, feed.PastKey())
+		ep.pastRow = c.monitor.AppendPasts(codecs.AppendCounts(nil, counts))
+	}
 	c.monitor.Checkpoint(&ep.checkpointRow, c.cfg.Now())
 	c.changed, c.dirty = map[string][]codecs.StatusCount{}, false
 	for key, counts := range ep.rows {
@@ -162,6 +169,7 @@ func (c *countsState) Committed() {}
 // countsEpoch writes an epoch of count-per-status.
 type countsEpoch struct {
 	rows          map[string][]codecs.StatusCount // nil is a tombstone
+	pastRow       []byte                          // nil if it is not written
 	checkpointRow codecs.CountsProgress
 }
 
@@ -174,6 +182,9 @@ func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 			w.Row(key, nil)
 		}
 	}
+	if ep.pastRow != nil {
+		w.Row(feed.PastKey(), ep.pastRow)
+	}
 	w.Row(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &ep.checkpointRow))
 	return nil
 }
@@ -182,6 +193,7 @@ func (ep countsEpoch) Write(w *exactlyonce.Writer) error {
 func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 	c.ctx.group, c.ctx.assignment, c.ctx.record = goka.Group(c.cfg.Topics.CountsGroup), a, &kafka.Record{}
 	var checkpointRow *codecs.CountsProgress
+	var pasts []codecs.TopicLedger
 	_, rows, failed := a.Rows()
 	known := false
 	for key, value := range rows {
@@ -193,7 +205,11 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 			continue
 		}
 		known = true
-		if err := c.recoverRow(key, value); err != nil {
+		err := c.recoverRow(key, value)
+		if key == feed.PastKey() && err == nil {
+			pasts, err = codecs.ReadPasts(value)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -204,6 +220,7 @@ func (c *countsState) Recover(a *exactlyonce.Assignment) error {
 		return exactlyonce.Permanent(errNoCheckpointRow)
 	}
 	if checkpointRow != nil {
+		feed.Attach(checkpointRow, pasts)
 		c.monitor.Restore(checkpointRow)
 		for _, p := range checkpointRow.Partitions {
 			if p.Partition < c.cfg.InputPartitions {

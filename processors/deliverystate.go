@@ -61,7 +61,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	} else {
 		d.running.stats.repairs.Count(&in.Decoded, verdict)
 	}
-	ticket := d.monitor.Observe(r, in, verdict, streamTime, position)
+	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.gained, streamTime, position)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
 		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}

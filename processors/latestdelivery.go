@@ -5,6 +5,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/feed"
 )
 
 // latestDelivery is the first Goka processor. It folds events into a table with one row per delivery
@@ -54,6 +55,7 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	if !l.admit(known, in) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
 	}
+	in.gained = feed.Gained(known, in.event)
 	order := l.settings.CompareToLatest(known, in.event)
 	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
 	in.verdict.Result = merged.Result

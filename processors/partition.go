@@ -12,6 +12,7 @@ import (
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/kafka"
 )
 
@@ -32,6 +33,7 @@ type partition struct {
 	readCommitted func(key string) ([]byte, error)
 	replacements  replacement.Codec
 	scratch       scratch
+	unknown       monitor.Unknown
 	coalesced     int // events that only replaced a row of the running epoch
 }
 
@@ -59,6 +61,7 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
+	msg.gained = 0
 	if d.Outcome == codecs.IsIgnored && p.settings.HasEndings() && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)
@@ -175,6 +178,7 @@ func (p *partition) insert(key string, d *delivery) {
 	}
 	e := newEntry(key, d)
 	p.index.add(e)
+	p.unknown.Set(key, d.RowState, d.row, p.settings.Lifecycle)
 	p.running.stats.transition(noStatus, counted(d.RowState))
 	p.save(e, d.row)
 }
@@ -182,6 +186,8 @@ func (p *partition) insert(key string, d *delivery) {
 // update replaces the value of e. oldRow is nil if it was not loaded.
 func (p *partition) update(e *entry, oldRow *codecs.Row, d *delivery) {
 	p.running.stats.transition(counted(e.state()), counted(d.RowState))
+	p.unknown.Remove(e.key, e.status)
+	p.unknown.Set(e.key, d.RowState, d.row, p.settings.Lifecycle)
 	e.scopes, e.orderTime, e.held = d.scopes, d.orderTime, d.held
 	p.index.update(e, d.Status, d.Closed, d.Due)
 	if d.row == nil {
@@ -213,6 +219,7 @@ func (p *partition) remove(e *entry) error {
 		p.deferred.addTombstone(e)
 	}
 	p.running.stats.transition(counted(e.state()), noStatus)
+	p.unknown.Remove(e.key, e.status)
 	p.index.remove(e)
 	return nil
 }
@@ -256,6 +263,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	d.scopes = p.tally.setOf(&d, 0)
 	e := newEntry(key, &d)
 	p.index.load(e)
+	p.unknown.Set(key, d.RowState, row, p.settings.Lifecycle)
 	p.tally.add(&d, +1)
 	if backlog {
 		p.prepareEnding(e, row)

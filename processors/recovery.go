@@ -67,7 +67,8 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	}
 	readings := replacement.ReadingsOf(d.table.Decoder, d.cfg.SourceDecoders)
 	d.monitor.Recover(monitor.Config{
-		Settings: d.settings, Stream: &d.stream, Assignment: a, Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Readings: readings, Now: d.cfg.Now,
+		Settings: d.settings, Stream: &d.stream, Unknown: &d.unknown, Decoder: d.table.Decoder, Assignment: a,
+		Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Readings: readings, Now: d.cfg.Now,
 	}, checkpointRow, start.reason == startResumed, missingRows)
 	d.recordReadings(checkpointRow, readings)
 	return d.recoverEndings(checkpointRow)

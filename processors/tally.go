@@ -152,7 +152,7 @@ func SplitTally(t *codecs.Tally, limit int) []*codecs.Tally {
 		slices.SortFunc(sc.Counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 	}
 	rest := 256 // the size of a tally without its scopes; limit leaves room for a few more entries
-	if len(t.Activity)+len(t.Rejected)+len(t.Incidents)+len(t.Consumed) > 8 {
+	if len(t.Activity)+len(t.Rejected)+len(t.Incidents)+len(t.Consumed) > 8 || len(t.Unknown) > 0 {
 		head := *t
 		head.Scopes = nil
 		rest += len(codecs.AppendTally(nil, &head))
@@ -161,7 +161,9 @@ func SplitTally(t *codecs.Tally, limit int) []*codecs.Tally {
 	size, from := rest, 0
 	end := func(to int) {
 		part := *t
-		part.Scopes = t.Scopes[from:to:to]
+		if part.Scopes = t.Scopes[from:to:to]; from > 0 {
+			part.Activity = nil // it may be large, and only that of the first part is read
+		}
 		parts = append(parts, &part)
 		size, from = rest, to
 	}

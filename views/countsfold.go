@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/domain/feed"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
@@ -26,6 +27,7 @@ type CountsFold struct {
 	newest   *codecs.Counts
 	// partitions are those of the last checkpoint row.
 	partitions []codecs.PartitionCounts
+	pasts      []codecs.TopicLedger
 	// restored has the hashes of the keys that were read, until a checkpoint row has confirmed their number.
 	restored map[uint64]struct{}
 	missing  int64 // rows, at the last checkpoint row
@@ -72,7 +74,12 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
 			}
 		}
-		t.totals.set(partition, scope, counts)
+		if t.totals.set(partition, scope, counts); scope == closings.Marker && row.Value != nil {
+			var err error
+			if t.pasts, err = codecs.ReadPasts(row.Value); err != nil {
+				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
+			}
+		}
 	}
 	if checkpoint == nil {
 		return t.newest, nil
@@ -121,22 +128,8 @@ func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts 
 		// While the input is being recreated, no single position describes the counts.
 		c.Complete = c.Complete && p.TopicID == first.TopicID
 	}
-	if !c.Uniform {
-		c.Dimensions = commonDimensions(checkpoint.Partitions)
-	}
+	feed.Attach(checkpoint, t.pasts)
 	ledger.Summarize(checkpoint, c)
 	t.totals.fill(c, watermark, t.OmitGroups)
 	return c
-}
-
-// commonDimensions returns the dimensions by which all partitions count. Older releases name none.
-func commonDimensions(partitions []codecs.PartitionCounts) (common []string) {
-	for name := range strings.SplitSeq(partitions[0].Settings.Dimensions, ",") {
-		if name != "" && !slices.ContainsFunc(partitions, func(p codecs.PartitionCounts) bool {
-			return !slices.Contains(strings.Split(p.Settings.Dimensions, ","), name)
-		}) {
-			common = append(common, name)
-		}
-	}
-	return common
 }

@@ -16,6 +16,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/verification"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors"
@@ -50,6 +51,7 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
+	facts.Calendars = calendarsOf(state)
 	incidents := warnings.Incidents(facts)
 	if len(incidents) == 0 {
 		_, err = fmt.Fprintln(p.stdout, "no recorded warnings")
@@ -80,7 +82,7 @@ func printRewind(w io.Writer, incidents []codecs.Incident, input string) error {
 type warningsAcknowledgeCommand struct {
 	rulesOptions
 
-	Type string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted or stream_time_ahead."`
+	Type string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
 	Note string `help:"What was done about it." placeholder:"TEXT"`
 	By   string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
 }
@@ -112,9 +114,10 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	if err != nil {
 		return err
 	}
-	incidents := warnings.Incidents(facts)
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
+		facts.Calendars = calendarsOf(state)
+		incidents := warnings.Incidents(facts)
 		chosen = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
 			return warnings.CauseOf(&in).Type != c.Type || state.Acknowledgment(&in) != nil
 		})
@@ -172,9 +175,17 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil || counted == nil {
 		return facts, err
 	}
+	if err := verification.AttachPasts(ctx, cluster.Client, topics.CountsTable, counted, facts.Now); err != nil {
+		return nil, fmt.Errorf("reading %s: %w", topics.CountsTable, err)
+	}
 	ledger.Summarize(counted, facts.Counts)
 	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)
 	return facts, nil
+}
+
+// calendarsOf returns the working days, which do not depend on the lifecycle.
+func calendarsOf(state *desk.State) []codecs.ValueCalendar {
+	return state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits.Calendars
 }
 
 // activeWarnings returns the recorded warnings that are not acknowledged.
@@ -185,6 +196,7 @@ func activeWarnings(ctx context.Context, cluster *brokers.Cluster, d *config.Dep
 	}
 	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
 	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
+		facts.Calendars = calendarsOf(state)
 		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
 	}
 	return warnings.Of(facts), nil

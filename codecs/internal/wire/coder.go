@@ -70,6 +70,29 @@ func (c *Coder) Int(number protowire.Number, v *int64) {
 	}
 }
 
+// Ints reads or writes a packed repeated sint64 of a fixed length, without its trailing zeros. Further elements are skipped.
+func (c *Coder) Ints(number protowire.Number, v []int64) {
+	if reading, here := c.reads(number); here {
+		for i, b := 0, c.in.Bytes(); i < len(v) && len(b) > 0; i++ {
+			value, n := protowire.ConsumeVarint(b)
+			if n < 0 {
+				c.in.fail(protowire.ParseError(n))
+				return
+			}
+			v[i], b = protowire.DecodeZigZag(value), b[n:]
+		}
+	} else if !reading {
+		for len(v) > 0 && v[len(v)-1] == 0 {
+			v = v[:len(v)-1]
+		}
+		var packed []byte
+		for _, value := range v {
+			packed = protowire.AppendVarint(packed, protowire.EncodeZigZag(value))
+		}
+		c.out = AppendText(c.out, number, string(packed))
+	}
+}
+
 // Int32 reads or writes a sint32.
 func (c *Coder) Int32(number protowire.Number, v *int32) {
 	if reading, here := c.reads(number); here {

@@ -69,7 +69,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	o.AllowUnsafe = true // one broker, in memory
 	s, err := service.New(ctx, service.Options{
 		Serve: o.Serve, Instance: config.Instance{InstanceID: instance, StateDir: dir}, Listen: o.Listen,
-		Client: client, Effective: o.Effective, OpenToAll: true, Build: o.Build, Logger: o.Logger,
+		Client: client, Effective: o.Effective, OpenToAll: true, FromFile: o.Events != nil, Build: o.Build, Logger: o.Logger,
 	})
 	if err != nil {
 		return err

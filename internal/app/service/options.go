@@ -21,6 +21,7 @@ type Options struct {
 	Effective    map[string]string // the effective settings, for the log and /config
 	CreateTopics string            // the command line that makes the topics
 	OpenToAll    bool              // without tokens, allow writes by everybody
+	FromFile     bool              // the events are those of a file, whose end is no silence
 	Build        Build
 	Logger       *slog.Logger
 }

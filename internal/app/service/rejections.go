@@ -19,12 +19,17 @@ const unacknowledgedFor = 15 * time.Minute
 
 // rejectionWarnings returns the warnings about topics whose records are rejected or ignored.
 func (s *Service) rejectionWarnings() []codecs.Warning {
-	all := s.warnings()
-	if s.desk == nil && len(all) > 0 {
-		old := func(in *codecs.Incident) bool { return time.Since(time.Unix(0, in.At)) > unacknowledgedFor }
-		all = warnings.Of(&warnings.Facts{Counts: s.views.Counts.Snapshot(), Acknowledged: old})
+	counts := s.views.Counts.Snapshot()
+	if counts == nil {
+		return nil
 	}
-	return slices.DeleteFunc(all, func(w codecs.Warning) bool {
+	f := s.factsOf(counts)
+	if s.desk == nil {
+		f.Acknowledged = func(in *codecs.Incident) bool {
+			return in.Cause == codecs.CauseRejected && time.Since(time.Unix(0, in.At)) > unacknowledgedFor
+		}
+	}
+	return slices.DeleteFunc(warnings.Of(f), func(w codecs.Warning) bool {
 		return w.Type != warnings.EventsRefused && w.Type != warnings.EventsIgnored
 	})
 }

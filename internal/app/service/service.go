@@ -59,7 +59,6 @@ type Service struct {
 	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
 
 	history *history.History // nil without the role counts
-	unknown unknownNames
 
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server

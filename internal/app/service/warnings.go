@@ -3,10 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
-	"maps"
-	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -16,27 +13,44 @@ import (
 	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
-	"deliverystat/views"
 )
 
 // warningsOf returns the warnings of a response with these counts.
-func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
+func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning { return warnings.Of(s.factsOf(counts)) }
+
+func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 	f := &warnings.Facts{
 		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now(), Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
+		ReadUntil: func(source string) time.Time { return s.readUntil(counts.Position, source) },
 	}
-	if s.desk == nil { // processors alone may not read the acknowledgments
-		return warnings.Of(f)
+	if s.desk == nil { // processors alone may not read the acknowledgments or the working days
+		return f
 	}
 	if is, was := s.views.Freshness.Partitions(), len(counts.Position.Next); was > 0 && is > was {
 		f.Repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
 	}
-	f.Acknowledged = func(in *codecs.Incident) bool { return s.desk.InForce().State.Acknowledgment(in) != nil }
+	rules := s.desk.InForce()
+	f.Calendars, f.Acknowledged = rules.Limits.Calendars, func(in *codecs.Incident) bool { return rules.State.Acknowledgment(in) != nil }
 	if d := s.views.Deliveries; d != nil {
 		// The rows may be ahead of the counts, and are served before the first counts, which have no position.
 		f.OtherSettings = f.OtherSettings && len(counts.Position.Next) > 0 || d.SettingsDiffer()
-		f.UnknownNames = func() []string { return s.unknown.get(d) }
 	}
-	return warnings.Of(f)
+	return f
+}
+
+// readUntil implements warnings.Facts.ReadUntil for a position of the input.
+func (s *Service) readUntil(p codecs.Position, source string) time.Time {
+	var age codecs.Age
+	age.Lag, age.Staleness, age.Known = s.views.Freshness.Of(p)
+	for _, other := range s.views.Sources.Of(p).Sources {
+		if other.Topic == source && other.State != codecs.SourceUnauthorized {
+			age = other.Age
+		}
+	}
+	if !age.Known || s.o.FromFile {
+		return time.Time{}
+	}
+	return time.Now().Add(-age.Staleness)
 }
 
 // warnings returns the warnings of the newest counts.
@@ -64,7 +78,7 @@ const warningsPollInterval = 2 * time.Second
 // logWarnings logs once when a warning begins and once when it ends, until ctx ends. A replica with only
 // the role processors logs only rejected and ignored records, and dimensions with too many values.
 func (s *Service) logWarnings(ctx context.Context) error {
-	type identity struct{ kind, topic, reason string }
+	type identity struct{ kind, topic, reason, field string }
 	var logged map[identity]bool
 	current := s.warnings
 	if s.desk == nil {
@@ -73,7 +87,7 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	for kafka.Pause(ctx, warningsPollInterval) == nil {
 		active := map[identity]bool{}
 		for _, w := range append(current(), s.dimensionWarnings()...) {
-			id := identity{w.Type, cmp.Or(w.Source, s.topics.Events), w.Reason}
+			id := identity{w.Type, cmp.Or(w.Source, s.topics.Events), w.Reason, w.Field}
 			if active[id] = true; !logged[id] {
 				s.logWarning(&w, id.topic)
 			}
@@ -96,61 +110,28 @@ func (s *Service) logWarning(w *codecs.Warning, topic string) {
 	s.log.Warn("counts may be wrong", "type", w.Type, "topic", topic, "reason", w.Reason, "detail", warnings.ForLog(w))
 }
 
-// warningMetrics registers the gauge of the warnings.
+// warningMetrics registers the gauges of the warnings.
 func (s *Service) warningMetrics() {
 	desc := prometheus.NewDesc("deliverystat_warnings",
 		"Warnings of this type in this replica's responses. Each is a reason why the counts may be wrong.", []string{"type"}, nil)
+	silentDesc := prometheus.NewDesc("deliverystat_source_silent",
+		"1 while responses have the warning source_silent about this source, which is empty for the input. Absent until its past is known.", []string{"source"}, nil)
 	s.registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
-		active := map[string]float64{}
+		active, silent := map[string]float64{}, map[string]float64{}
 		for _, w := range s.warnings() {
-			active[w.Type]++
+			if active[w.Type]++; w.Type == warnings.SourceSilent {
+				silent[w.Source] = 1
+			}
+		}
+		if counts := s.views.Counts.Snapshot(); counts != nil {
+			for i := range counts.Topics {
+				if t := &counts.Topics[i]; warnings.Watched(counts, t) {
+					ch <- prometheus.MustNewConstMetric(silentDesc, prometheus.GaugeValue, silent[t.Source], t.Source)
+				}
+			}
 		}
 		for _, kind := range warnings.Types() {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, active[kind], kind)
 		}
 	}))
-}
-
-// The names of unknown statuses come from a sample of the live deliveries in UNKNOWN.
-const (
-	unknownSample   = 500
-	unknownMaxNames = 20
-	unknownMaxAge   = 2 * time.Second
-	unknownTimeout  = 250 * time.Millisecond
-)
-
-// unknownNames caches these names. The zero value is ready to use.
-type unknownNames struct {
-	mu      sync.Mutex
-	names   []string
-	sampled time.Time
-}
-
-// get returns the names, the most frequent first. One caller at a time takes a new sample, and the
-// others do not wait for it.
-func (u *unknownNames) get(deliveries *views.Deliveries) []string {
-	u.mu.Lock()
-	names, due := u.names, time.Since(u.sampled) >= unknownMaxAge
-	if due {
-		u.sampled = time.Now()
-	}
-	u.mu.Unlock()
-	if !due || !deliveries.Indexed() { // a list would build the index in the middle of a backlog
-		return names
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), unknownTimeout)
-	defer cancel()
-	page, ready := deliveries.List(ctx, &codecs.LiveQuery{Status: new(codecs.Unknown), Limit: unknownSample})
-	if !ready {
-		return names
-	}
-	seen := map[string]int{}
-	for i := range page.Deliveries {
-		seen[cmp.Or(page.Deliveries[i].RawStatus, "UNKNOWN")]++
-	}
-	names = slices.SortedFunc(maps.Keys(seen), func(a, b string) int { return cmp.Or(cmp.Compare(seen[b], seen[a]), cmp.Compare(a, b)) })
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	u.names = names[:min(len(names), unknownMaxNames)]
-	return u.names
 }

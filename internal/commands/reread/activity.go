@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
@@ -21,12 +22,20 @@ type activity struct {
 
 	// The events during the shift of known, and those that still have it.
 	duringShift, shifted int64
+
+	fields []feed.Review // of the incidents of known
 }
 
 // add records a valid event, whose record has a timestamp in milliseconds.
 func (a *activity) add(d *codecs.Decoded, timestamp int64) {
 	e := &d.Event
-	a.newest, a.eventTime = max(a.newest, timestamp), max(a.eventTime, e.OccurredAt)
+	if a.eventTime = max(a.eventTime, e.OccurredAt); e.Correction != nil {
+		return
+	}
+	a.newest = max(a.newest, timestamp)
+	for i := range a.fields {
+		a.fields[i].Add(d, timestamp)
+	}
 	if shift := &a.known.Shift; shift.First <= timestamp && timestamp <= shift.Last {
 		if a.duringShift++; ledger.ShiftOf(ledger.Millis(e.OccurredAt), timestamp).Minutes == shift.Minutes {
 			a.shifted++
@@ -38,14 +47,18 @@ func (a *activity) add(d *codecs.Decoded, timestamp int64) {
 func (r *run) readActivity(ctx context.Context) error {
 	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
 	for i := 0; counted != nil && i < len(counted.Topics); i++ {
-		if known := counted.Topics[i]; r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0) {
-			r.report.topic(cmp.Or(known.Source, r.accounts.input)).known = known
+		if known := counted.Topics[i]; r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0) {
+			t := r.report.topic(cmp.Or(known.Source, r.accounts.input))
+			t.known = known
+			for _, in := range known.Feed.Fields {
+				t.fields = append(t.fields, feed.Review{Incident: in})
+			}
 		}
 	}
 	return err
 }
 
-// activities returns what ends events_ignored and event_time_shifted. It counts as no event.
+// activities returns what ends events_ignored, event_time_shifted and field_missing. It counts as no event.
 func (r *run) activities() (all []codecs.Activity) {
 	for _, t := range r.report.Topics {
 		a := codecs.Activity{Source: t.known.Source}
@@ -57,6 +70,12 @@ func (r *run) activities() (all []codecs.Activity) {
 		}
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
 			all = append(all, a)
+		}
+		// With the same profile, the table has all that the events have.
+		for i := 0; r.scope.changed && i < len(t.fields); i++ {
+			if repair, ok := t.fields[i].Repair(ledger.Reached); ok {
+				all = append(all, repair)
+			}
 		}
 	}
 	return all

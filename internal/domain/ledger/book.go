@@ -22,8 +22,8 @@ const (
 // the processor of a source may continue them.
 type Book []codecs.Series
 
-// Reject records the event at offset event.First in the series with the same source, reason, day
-// and partition. It starts a missing series with an ID derived from log, which must uniquely
+// Reject records the event at offset event.First, or a list of event.Count, in the series with the same source,
+// reason, day and partition. It starts a missing series with an ID derived from log, which must uniquely
 // identify this pass over the topic and partition. The result is valid until b changes again.
 func (b *Book) Reject(event *codecs.Series, log string) *codecs.Series {
 	i := slices.IndexFunc(*b, func(s codecs.Series) bool {
@@ -35,13 +35,13 @@ func (b *Book) Reject(event *codecs.Series, log string) *codecs.Series {
 		(*b)[i].ID = xxhash.Sum64(fmt.Appendln(nil, log, event.First, event.Reason))
 	}
 	s := &(*b)[i]
-	s.Count, s.Last, s.At = s.Count+1, event.First, max(s.At, event.At)
+	s.Count, s.Last, s.At = s.Count+max(1, event.Count), event.First, max(s.At, event.At)
 	return s
 }
 
 // Last returns the ticket of the last event of s, which was rejected in the given partition.
 func Last(s *codecs.Series, partition int32) Ticket {
-	return Ticket{s.InSource, partition, s.Reason, s.Day, s.ID, s.Count - 1}
+	return Ticket{InSource: s.InSource, Partition: partition, Reason: s.Reason, Day: s.Day, Series: s.ID, Number: s.Count - 1}
 }
 
 // Has reports whether b has the series with an ID.
@@ -169,9 +169,9 @@ func (b *Book) Checkpoint(c *codecs.Checkpoint) {
 	}
 }
 
-// Expire removes the series whose last event is before a time.
-func (b *Book) Expire(before int64) {
-	*b = slices.DeleteFunc(*b, func(s codecs.Series) bool { return s.At < before })
+// Expire removes the series whose last event is before the time that is given for it.
+func (b *Book) Expire(before func(*codecs.Series) int64) {
+	*b = slices.DeleteFunc(*b, func(s codecs.Series) bool { return s.At < before(&s) })
 }
 
 // Clone returns a copy that shares nothing with b, nil if it is empty.

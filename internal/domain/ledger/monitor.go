@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 )
 
 const (
@@ -16,6 +17,8 @@ const (
 	// storedWindows is how many of the newest hours and days are in the checkpoint row, which every
 	// commit writes. Older ones matter only while the partitions of a backlog are hours apart.
 	storedWindows = 2
+	// maxPastHours keeps the pasts of all topics within one record. Up to 30 topics have all that is compared.
+	maxPastHours = 16_000
 )
 
 // Monitor adds up the activity of all partitions, and decides on the warnings that need those sums.
@@ -23,24 +26,33 @@ type Monitor struct {
 	threshold   threshold
 	retention   time.Duration
 	topics      []codecs.TopicLedger
+	feeds       map[string]*feed.Recorder // of the topics
 	differSince int64
 }
 
 // NewMonitor returns a monitor with the threshold of events_refused in percent. A shift of the event
-// times expires after retention of stream time, or never if that is 0.
+// times or a missing field expires after retention of stream time, or never if that is 0.
 func NewMonitor(percent float64, retention time.Duration) *Monitor {
-	return &Monitor{threshold: threshold(percent), retention: retention}
+	return &Monitor{threshold: threshold(percent), retention: retention, feeds: map[string]*feed.Recorder{}}
 }
 
-// Restore continues from a checkpoint row.
+// Restore continues from a checkpoint row, whose topics have their pasts.
 func (m *Monitor) Restore(p *codecs.CountsProgress) {
 	m.topics, m.differSince = p.Topics, p.DifferSince
+	for i := range m.topics {
+		t := &m.topics[i]
+		m.feeds[t.Source], t.Feed = feed.NewRecorder(t.Feed), codecs.Feed{}
+	}
 }
 
 func (m *Monitor) topic(source string) *codecs.TopicLedger {
 	i := slices.IndexFunc(m.topics, func(t codecs.TopicLedger) bool { return t.Source == source })
 	if i < 0 {
-		m.topics = append(m.topics[max(0, len(m.topics)+1-maxTopics):], codecs.TopicLedger{Source: source})
+		if len(m.topics) >= maxTopics {
+			delete(m.feeds, m.topics[0].Source)
+			m.topics = m.topics[1:]
+		}
+		m.topics, m.feeds[source] = append(m.topics, codecs.TopicLedger{Source: source}), feed.NewRecorder(codecs.Feed{})
 		i = len(m.topics) - 1
 	}
 	return &m.topics[i]
@@ -50,11 +62,11 @@ func (m *Monitor) topic(source string) *codecs.TopicLedger {
 func (m *Monitor) Add(tally *codecs.Tally) {
 	for i := range tally.Activity {
 		a := &tally.Activity[i]
-		t := m.topic(a.Source)
-		if a.Events > 0 {
+		t, arrivals := m.topic(a.Source), feed.Of(a)
+		if m.feeds[a.Source].Add(&arrivals); arrivals.Events > 0 {
 			t.Ignored = 0
 		}
-		t.LastEvent = max(t.LastEvent, a.Last) // reread reports it without any Events
+		t.LastEvent = max(t.LastEvent, arrivals.Last)
 		t.Ignored, t.LastIgnored = t.Ignored+a.Ignored, max(t.LastIgnored, a.LastIgnored)
 		if a.Unshifted > 0 && a.Unshifted >= t.Shift.Last {
 			endShift(t)
@@ -103,13 +115,33 @@ func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
 	}
 }
 
+// PastsDue is called once before each [Monitor.Checkpoint], and reports whether the pasts of the topics should be written.
+func (m *Monitor) PastsDue() (due bool) {
+	for _, f := range m.feeds {
+		due = f.PastDue() || due
+	}
+	return due
+}
+
+// AppendPasts adds the pasts to their row, which must be written together with the next checkpoint row.
+func (m *Monitor) AppendPasts(row []byte) []byte {
+	var pasts []codecs.TopicLedger
+	for i := range m.topics {
+		source := m.topics[i].Source
+		if past := m.feeds[source].TakePast(maxPastHours / len(m.topics)); len(past) > 0 {
+			pasts = append(pasts, codecs.TopicLedger{Source: source, Feed: codecs.Feed{Past: past}})
+		}
+	}
+	return codecs.AppendPasts(row, pasts)
+}
+
 // Checkpoint decides on the warnings, given the partitions of p, and adds the result to p.
 func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 	outstanding := Outstanding(p.Partitions)
 	m.adopt(outstanding)
-	streamTime := int64(0)
-	for i := range p.Partitions {
-		streamTime = max(streamTime, Millis(min(p.Partitions[i].Clock, now.UnixNano())))
+	expired := int64(0)
+	for i := 0; m.retention > 0 && i < len(p.Partitions); i++ {
+		expired = max(expired, Millis(min(p.Partitions[i].Clock, now.UnixNano()))-m.retention.Milliseconds())
 	}
 	for i := range m.topics {
 		t := &m.topics[i]
@@ -118,10 +150,11 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 			t.Raised = max(now.UnixNano(), t.Raised+1)
 		}
 		t.Hours, t.Days = trim(t.Hours), trim(t.Days)
-		if m.retention > 0 && t.Shift.Last < streamTime-m.retention.Milliseconds() {
+		if t.Shift.Last < expired {
 			t.Shift, t.ShiftEnded = codecs.Shift{}, false
 		}
 		stored := *t
+		stored.Feed = m.feeds[t.Source].Checkpoint(t.Source, m.threshold.reached, expired)
 		stored.Hours = oneAlarmPerDay(keep(t.Hours, func(w *codecs.Window) bool { return w.Alarm.Rejected > 0 }))
 		stored.Days = keep(t.Days, func(w *codecs.Window) bool { return len(w.Rejected) > 0 })
 		stored.Consumed = slices.Clone(t.Consumed)

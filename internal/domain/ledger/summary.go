@@ -3,6 +3,7 @@ package ledger
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -10,8 +11,8 @@ import (
 
 // Summarize fills the topic and rejection fields of c from a checkpoint row of count-per-status.
 func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
-	c.Sources, c.DifferSince = sources(p.Partitions), p.DifferSince
-	c.Refusals = ignoredTopics(p.Topics)
+	c.Sources, c.DifferSince, c.Dimensions = sources(p.Partitions), p.DifferSince, commonDimensions(p.Partitions)
+	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
 		total := codecs.Rejected{Source: first.Source, Reason: first.Reason}
@@ -40,6 +41,27 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 			c.Removed = append(c.Removed, codecs.SourceOffsets{Source: t.Source, TopicID: t.TopicID, Partitions: t.Consumed})
 		}
 	}
+}
+
+// unknownNames returns the sums of all partitions, the most frequent first.
+func unknownNames(partitions []codecs.PartitionCounts) (all []codecs.UnknownStatus) {
+	places := map[string]int{}
+	for i := range partitions {
+		for _, n := range partitions[i].Unknown {
+			if at, known := places[n.Name]; known {
+				all[at].Live, all[at].Lasting = all[at].Live+n.Live, all[at].Lasting+n.Lasting
+			} else {
+				places[n.Name], all = len(all), append(all, n)
+			}
+		}
+	}
+	slices.SortFunc(all, CompareNames)
+	return all
+}
+
+// CompareNames orders unknown names, the most frequent first.
+func CompareNames(a, b codecs.UnknownStatus) int {
+	return cmp.Or(cmp.Compare(b.Live, a.Live), cmp.Compare(a.Name, b.Name))
 }
 
 func nanos(at int64) int64 { return at * int64(time.Millisecond) }
@@ -73,15 +95,20 @@ func withoutMinorReasons(all []codecs.Refusal) []codecs.Refusal {
 // A filter that matches nothing leaves the counts empty or frozen, without any dead letter. One
 // partition does not show that, because a producer may partition by table or type.
 const (
-	// maxIgnoring is how long a topic may have only ignored records. Other tables keep changing
+	// MaxIgnoring is how long a topic without a known past may have only ignored records. Other tables keep changing
 	// through a night without deliveries.
-	maxIgnoring = day
+	MaxIgnoring = 24 * time.Hour
 	// maxSilence is how long a silent topic is still reported while others have records, for
 	// example after its removal from the sources.
 	maxSilence = hour
 )
 
-// ignoredTopics returns a warning for each topic that has had only ignored records for maxIgnoring,
+// Ignores reports whether ignored records have followed the last event of a topic.
+func Ignores(t *codecs.TopicLedger) bool {
+	return t.Ignored >= minEvents && t.LastIgnored > t.LastEvent
+}
+
+// ignoredTopics returns a warning for each topic that has had only ignored records for MaxIgnoring,
 // or since it was first read.
 func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
 	newest := int64(0)
@@ -89,9 +116,24 @@ func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
 		newest = max(newest, topics[i].LastEvent, topics[i].LastIgnored)
 	}
 	for i := range topics {
-		if t := &topics[i]; t.Ignored >= minEvents && t.LastIgnored-t.LastEvent > maxIgnoring && t.LastIgnored > newest-maxSilence {
+		if t := &topics[i]; Ignores(t) && t.LastIgnored-t.LastEvent > MaxIgnoring.Milliseconds() && t.LastIgnored > newest-maxSilence {
 			found = append(found, codecs.Refusal{Source: t.Source, Reason: codecs.AllIgnored, Share: 1})
 		}
 	}
 	return found
+}
+
+// commonDimensions returns the dimensions by which all partitions count. Older releases name none.
+func commonDimensions(partitions []codecs.PartitionCounts) (common []string) {
+	if len(partitions) == 0 {
+		return nil
+	}
+	for name := range strings.SplitSeq(partitions[0].Settings.Dimensions, ",") {
+		if name != "" && !slices.ContainsFunc(partitions, func(p codecs.PartitionCounts) bool {
+			return !slices.Contains(strings.Split(p.Settings.Dimensions, ","), name)
+		}) {
+			common = append(common, name)
+		}
+	}
+	return common
 }

@@ -21,6 +21,11 @@ func (t threshold) reached(rejected, events int64) bool {
 	return rejected >= minEvents && 100*float64(rejected) >= float64(t)*float64(events)
 }
 
+// Reached reports whether so many of the events reach the default threshold.
+func Reached(rejected, events int64) bool {
+	return threshold(DefaultThreshold).reached(rejected, events)
+}
+
 // window returns the index of the window that begins at an hour, which is added if it is missing.
 func window(all *[]codecs.Window, start int64) int {
 	i, found := findWindow(*all, start)

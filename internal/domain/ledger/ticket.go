@@ -12,7 +12,7 @@ import (
 // Header is the record header that holds a [Ticket].
 const Header = "deliverystat.rejection"
 
-// Ticket identifies one rejected event.
+// Ticket identifies one rejected event, or those of a list that was rejected as a whole.
 type Ticket struct {
 	InSource  bool  // as in codecs.Series
 	Partition int32 // in which it was rejected
@@ -20,6 +20,7 @@ type Ticket struct {
 	Day       int64
 	Series    uint64
 	Number    int64
+	More      int64 // how many of the preceding numbers it also stands for
 }
 
 // The stages of a ticket in text.
@@ -28,13 +29,17 @@ const (
 	stageInput  = "input"
 )
 
-// String returns the header value, such as source/3/invalid_time/20813/9f86d081884c7d65/41.
+// String returns the header value, such as source/3/invalid_time/20813/9f86d081884c7d65/41. More follows a minus sign.
 func (t Ticket) String() string {
 	stage := stageInput
 	if t.InSource {
 		stage = stageSource
 	}
-	return fmt.Sprintf("%s/%d/%s/%d/%x/%d", stage, t.Partition, t.Reason, t.Day, t.Series, t.Number)
+	text := fmt.Sprintf("%s/%d/%s/%d/%x/%d", stage, t.Partition, t.Reason, t.Day, t.Series, t.Number)
+	if t.More > 0 {
+		text += "-" + strconv.FormatInt(t.More, 10)
+	}
+	return text
 }
 
 // ParseTicket reads what String returns.
@@ -47,15 +52,17 @@ func ParseTicket(text string) (t Ticket, ok bool) {
 	partition, _ := strconv.ParseUint(parts[1], 10, 31)
 	day, _ := strconv.ParseUint(parts[3], 10, 31)
 	series, _ := strconv.ParseUint(parts[4], 16, 64)
-	number, _ := strconv.ParseUint(parts[5], 10, 62)
-	t = Ticket{parts[0] == stageSource, int32(partition), codecs.Reason(parts[2]), int64(day), series, int64(number)}
+	last, before, _ := strings.Cut(parts[5], "-")
+	number, _ := strconv.ParseUint(last, 10, 62)
+	more, _ := strconv.ParseUint(before, 10, 62)
+	t = Ticket{parts[0] == stageSource, int32(partition), codecs.Reason(parts[2]), int64(day), series, int64(number), int64(min(more, number))}
 	return t, t.String() == text
 }
 
-// Settlement returns the series in which the event of t is settled at a time, for [Book.Merge].
+// Settlement returns the series in which the events of t are settled at a time, for [Book.Merge].
 func (t Ticket) Settlement(at int64) codecs.Series {
 	return codecs.Series{
 		ID: t.Series, Reason: t.Reason, Day: t.Day, InSource: t.InSource, Partition: t.Partition, At: at,
-		Settled: []codecs.Range{{From: t.Number, To: t.Number + 1}},
+		Settled: []codecs.Range{{From: t.Number - t.More, To: t.Number + 1}},
 	}
 }

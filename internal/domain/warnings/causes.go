@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 )
 
 // Cause describes one cause of a warning. Code that detects it only has to name its row of [causes].
@@ -38,6 +39,7 @@ type Expiry uint8
 const (
 	WithEvents    Expiry = iota // when no affected delivery is counted any more
 	WithEndings                 // --remember-endings after that, because a lost ending matters for so long
+	WithSilence                 // when the topic has recent events again
 	Never                       // unless the cause is undone
 	WithCondition               // as soon as its condition does
 	WithRequest                 // it concerns one request, and has no metric
@@ -53,6 +55,7 @@ const (
 	RereadMisplaced               // by republishing the dead letters within those offsets
 	RereadRejected                // by settling the balance of rejected events
 	RereadShift                   // by reading its events with a corrected zone
+	RereadField                   // by reading its events with a profile that finds the field
 	RereadAll                     // by replacing all that was read of its topic
 )
 
@@ -63,6 +66,7 @@ const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
+	fixField          = "correct the profile, restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then " + acknowledge
 	fixKeys           = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
 )
 
@@ -108,6 +112,16 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
 		"or, if the times are right, run " + acknowledge},
 
+	{Type: FieldMissing, Reason: feed.Absent, Repair: RereadField, Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, so ${effect}: " +
+		"if the producer has renamed it, " + fixField},
+	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; " + fixField},
+
+	{Type: SourceSilent, Expiry: WithSilence, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high: " +
+		"check its connector or producer, and let it catch up; or, if the silence is expected, run " + acknowledge},
+	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
+		"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, and run ${reread}; " +
+		"or, if none of them is a delivery event, run " + acknowledge},
+
 	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
 		"their statuses${names}, and some may have ended: add the statuses to the profile"},
 	{Type: SourceUnavailable, Reason: "not_found", Expiry: WithCondition, Text: "${topic} does not exist: create it, or remove it from --sources"},
@@ -120,7 +134,6 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: InputRepartitioned, Expiry: WithCondition, Text: "${error}"},
 	{Type: ClosedInexact, Expiry: WithCondition, Text: "closed counts may include deliveries from before the window, " +
 		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},
-	{Type: EventsIgnored, Expiry: WithCondition, Text: "${rejection}"},
 	{Type: SettingsDiffer, Reason: "sources", Expiry: WithCondition, Text: "the processors have had different --sources or source profiles since ${since}, " +
 		"so whether an event is counted depends on who reads it: restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run ${reread}"},
 	{Type: SettingsDiffer, Reason: "table", Expiry: WithCondition, Text: "this replica has other settings than the table, so it may show a delivery in another status than the table " +
@@ -135,8 +148,13 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 // CauseOf returns the row of an incident.
 func CauseOf(in *codecs.Incident) Cause {
-	// The reason of rejected events is that of their dead letters, so their row has none.
-	return find(func(c Cause) bool { return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause })
+	return find(func(c Cause) bool {
+		if c.Expiry == WithSilence {
+			return c.Type == string(in.Cause)
+		}
+		// The reason of rejected events is that of their dead letters, so their row has none.
+		return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause
+	})
 }
 
 // Describing returns the row of a warning.

@@ -121,9 +121,14 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		case c.Type == SourceUnavailable, c.Type == SourceUnverified:
 			f.Sources = append(f.Sources, codecs.SourceStatus{Topic: "orders", State: codecs.SourceState(c.Reason), Partitions: []int32{1}})
 		case c.Expiry <= Never && c.Reason != "":
-			f.Counts.Incidents = append(f.Counts.Incidents, codecs.Incident{Cause: c.Reason, To: 2, Count: 2, At: now.UnixNano()})
+			f.Counts.Incidents = append(f.Counts.Incidents, codecs.Incident{Cause: c.Reason, To: 2, Count: 2, At: now.UnixNano(), Field: "region"})
 		}
 	}
+	dead := codecs.Feed{Last: now.Add(-time.Hour).UnixMilli(), Newest: now.Add(-time.Hour).UnixMilli()}
+	for h := range int64(100) {
+		dead.Past = append(dead.Past, codecs.Arrivals{Hour: now.Unix()/3600 - 101 + h, Events: 600, Slots: 0xfff})
+	}
+	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []codecs.TopicLedger{{Source: "orders", Feed: dead}}
 	all := Of(f)
 	for _, c := range causes {
 		if c.Expiry == WithRequest {

@@ -3,6 +3,7 @@ package warnings
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"time"
@@ -12,40 +13,64 @@ import (
 
 // Incidents returns everything in f that an operator can acknowledge.
 func Incidents(f *Facts) []codecs.Incident {
+	all := ofRecords(f)
+	for in := range ofTopics(f) {
+		all = append(all, in)
+	}
+	return all
+}
+
+// ofRecords returns the incidents that [OfIncidents] describes.
+func ofRecords(f *Facts) []codecs.Incident {
 	all := slices.Concat(f.Counts.Incidents, f.Counts.Shifts, f.Removed)
-	for _, r := range f.Counts.Refusals {
-		if r.Reason != codecs.AllIgnored {
-			all = append(all, r.Incident())
+	for i := range f.Counts.Topics {
+		for _, in := range f.Counts.Topics[i].Feed.Fields {
+			if _, isAttribute := codecs.ParseAttribute(in.Field); !isAttribute || slices.Contains(f.Counts.Dimensions, in.Field) {
+				all = append(all, in)
+			}
 		}
 	}
 	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound })
 }
 
-// Recorded returns the warnings about the incidents in f that chosen selects.
-func Recorded(f *Facts, chosen func(*codecs.Incident) bool) (all []codecs.Warning) {
-	for _, r := range f.Counts.Refusals {
-		if r.Reason != codecs.AllIgnored && chosen(new(r.Incident())) {
-			all = append(all, Described(codecs.Warning{
-				Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count,
-			}, map[string]string{"rejection": r.String()}))
+// ofTopics yields the incidents that are derived from the state of a topic, each with its warning.
+func ofTopics(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
+	return func(yield func(codecs.Incident, codecs.Warning) bool) {
+		for _, r := range f.Counts.Refusals {
+			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
+			if r.Reason != codecs.AllIgnored && !yield(r.Incident(), Described(w, map[string]string{"rejection": r.String()})) {
+				return
+			}
+		}
+		for _, w := range silences(f) {
+			if !yield(codecs.Incident{Cause: codecs.Cause(w.Type), Source: w.Source, At: topicOf(f.Counts, w.Source).Feed.Current}, w) {
+				return
+			}
 		}
 	}
-	return append(all, OfIncidents(slices.DeleteFunc(Incidents(f), func(in codecs.Incident) bool {
-		return in.Cause == codecs.CauseRejected || !chosen(&in)
-	}))...)
 }
 
-// OfIncidents returns one warning for each topic and cause.
+// Recorded returns the warnings about the incidents in f that chosen selects.
+func Recorded(f *Facts, chosen func(*codecs.Incident) bool) (all []codecs.Warning) {
+	for in, w := range ofTopics(f) {
+		if chosen(&in) {
+			all = append(all, w)
+		}
+	}
+	return append(all, OfIncidents(slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !chosen(&in) }))...)
+}
+
+// OfIncidents returns one warning for each topic, cause and field.
 func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
 	rest := slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool { return in.Rewound })
 	slices.SortFunc(rest, func(a, b codecs.Incident) int {
-		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Partition, b.Partition))
+		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.At, b.At))
 	})
 	var all []codecs.Warning
 	for len(rest) > 0 {
 		first, n := &rest[0], 0
-		w := codecs.Warning{Type: CauseOf(first).Type, Source: first.Source, Reason: string(first.Cause)}
-		for ; n < len(rest) && rest[n].Source == first.Source && rest[n].Cause == first.Cause; n++ {
+		w := codecs.Warning{Type: CauseOf(first).Type, Source: first.Source, Reason: string(first.Cause), Field: first.Field}
+		for ; n < len(rest) && rest[n].Source == first.Source && rest[n].Cause == first.Cause && rest[n].Field == first.Field; n++ {
 			w.Count += rest[n].Count
 		}
 		all, rest = append(all, Described(w, incidentValues(&w, rest[:n]))), rest[n:]
@@ -58,6 +83,8 @@ func incidentValues(w *codecs.Warning, incidents []codecs.Incident) map[string]s
 	values := map[string]string{
 		"offsets": list(incidents, offsets), "partitions": list(incidents, partition), "future": list(incidents, futureRecord), "shift": shift(incidents[0].To),
 		"unread": fmt.Sprintf("it has up to %d unread records", w.Count), "afterwards": ", then deliverystat warnings acknowledge " + w.Type,
+		"field": w.Field, "since": time.Unix(0, incidents[0].At).UTC().Format(time.RFC3339), "effect": effect(w.Field),
+		"problem": cmp.Or(incidents[len(incidents)-1].Problem, "is not a text or a number"),
 	}
 	if w.Count == 0 {
 		values["unread"] = "ACLs or errors hide whether it has unread records"
@@ -92,6 +119,17 @@ func shift(minutes int64) string {
 		minutes, direction = -minutes, "behind"
 	}
 	return fmt.Sprintf("%d:%02d hours %s", minutes/60, minutes%60, direction)
+}
+
+// effect says what is wrong while a field is missing.
+func effect(field string) string {
+	switch field {
+	case "promised_by":
+		return "overdue and at-risk counts are too low"
+	case "starts_at":
+		return "scheduled deliveries count as stuck"
+	}
+	return "counts by " + field + " are too low"
 }
 
 func futureRecord(in codecs.Incident) string {

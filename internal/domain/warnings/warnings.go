@@ -8,6 +8,7 @@ package warnings
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -27,6 +28,8 @@ const (
 	ProfileChanged     = "profile_changed"
 	SettingsDiffer     = "settings_differ"
 	UnknownStatuses    = "unknown_statuses"
+	SourceSilent       = "source_silent"
+	FieldMissing       = "field_missing"
 	SourceUnavailable  = "source_unavailable"
 	SourceUnverified   = "source_unverified"
 	InputRepartitioned = "input_repartitioned"
@@ -38,9 +41,12 @@ const (
 
 // Facts are the inputs from which a replica derives its warnings. Only Counts is required.
 type Facts struct {
-	Counts        *codecs.Counts
-	Acknowledged  func(*codecs.Incident) bool
-	UnknownNames  func() []string // of the statuses of live UNKNOWN deliveries; called only for a warning
+	Counts       *codecs.Counts
+	Acknowledged func(*codecs.Incident) bool
+	Calendars    []codecs.ValueCalendar // the working days
+	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. It is
+	// called only for a topic that seems silent, and nil means Now.
+	ReadUntil     func(source string) time.Time
 	Sources       []codecs.SourceStatus
 	Removed       []codecs.Incident // sources that no processor consumes any more
 	Repartitioned error             // with the repair, if partitions were added to the input
@@ -51,17 +57,11 @@ type Facts struct {
 // Of returns the warnings in a stable order. Their texts change only when the facts do, since they
 // are part of entity tags.
 func Of(f *Facts) []codecs.Warning {
-	var all []codecs.Warning
-	for _, r := range f.Counts.Refusals {
-		if r.Reason == codecs.AllIgnored {
-			all = append(all, Described(codecs.Warning{Type: EventsIgnored, Source: r.Source, Share: 1}, map[string]string{"rejection": r.String()}))
-		}
-	}
-	all = append(all, Recorded(f, func(in *codecs.Incident) bool {
+	all := Recorded(f, func(in *codecs.Incident) bool {
 		// The closed window stays in the wrong place for as long as stream time is ahead.
 		stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
 		return f.Acknowledged == nil || stillAhead || !f.Acknowledged(in)
-	})...)
+	})
 	if since := f.Counts.DifferSince; since != 0 && f.Now.Sub(time.Unix(0, since)) >= differGrace {
 		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "sources"}, map[string]string{"since": time.Unix(0, since).UTC().Format(time.RFC3339)}))
 	}
@@ -95,6 +95,9 @@ const (
 	// unknownCount or half of all.
 	unknownPercent = 5
 	unknownCount   = 3
+	// So are unknownLasting that have had one name for an hour: it is probably a new terminal status, whose share grows slowly.
+	unknownLasting = 10
+	unknownNames   = 20 // that a warning lists
 )
 
 func ofUnknown(f *Facts) (codecs.Warning, bool) {
@@ -104,14 +107,16 @@ func ofUnknown(f *Facts) (codecs.Warning, bool) {
 			unknown = c.Live
 		}
 	}
-	if unknown <= 0 || 100*unknown < unknownPercent*live || unknown < unknownCount && 2*unknown < live {
+	lasting := slices.ContainsFunc(f.Counts.Unknown, func(n codecs.UnknownStatus) bool { return n.Lasting >= unknownLasting })
+	if unknown <= 0 || !lasting && (100*unknown < unknownPercent*live || unknown < unknownCount && 2*unknown < live) {
 		return codecs.Warning{}, false
 	}
 	w := codecs.Warning{Type: UnknownStatuses, Count: unknown, Share: math.Ceil(float64(100*unknown)/float64(live)) / 100}
 	names := ""
-	if f.UnknownNames == nil {
-		names = " (a replica with the role api names them)"
-	} else if w.Statuses = f.UnknownNames(); len(w.Statuses) > 0 {
+	for _, n := range f.Counts.Unknown[:min(len(f.Counts.Unknown), unknownNames)] {
+		w.Statuses = append(w.Statuses, n.Name)
+	}
+	if len(w.Statuses) > 0 {
 		names = " (" + list(w.Statuses, strconv.Quote) + ")"
 	}
 	return Described(w, map[string]string{"live": strconv.FormatInt(live, 10), "names": names}), true

@@ -20,8 +20,7 @@ func TestANotableShareOfUnknownIsAWarning(t *testing.T) {
 		all := warnings.Of(&warnings.Facts{
 			Counts: &codecs.Counts{All: codecs.ScopeCounts{Counts: []codecs.StatusCount{
 				{Status: "CREATED", Live: test.others}, {Status: "DELIVERED", Closed: 1000}, {Status: "UNKNOWN", Live: test.unknown},
-			}}},
-			UnknownNames: func() []string { return []string{"AT_HUB", "in\nlocker"} },
+			}}, Unknown: []codecs.UnknownStatus{{Name: "AT_HUB"}, {Name: "in\nlocker"}}},
 		})
 		if test.share == 0 {
 			require.Empty(t, all, "%+v", test)

@@ -2,10 +2,12 @@ package monitor
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/feed"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
@@ -17,10 +19,11 @@ const otherHashAge = 5 * time.Minute
 // accounts is the part of the ledger that one partition of latest-delivery keeps: the events that it
 // has rejected itself, and those of the source partitions that report to it.
 type accounts struct {
-	book  ledger.Book
-	meter ledger.Meter
-	clock records.Clock
-	log   string // for ledger.Book.Reject; a rebuild gives the same tickets
+	book   ledger.Book
+	meter  ledger.Meter
+	clock  records.Clock
+	log    string // for ledger.Book.Reject; a rebuild gives the same tickets
+	source string // of the last gain, which saves an allocation for each
 
 	// A processor that owns no partition of the input shows only in its reports.
 	otherHash   uint64
@@ -29,7 +32,7 @@ type accounts struct {
 
 // account records a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
-func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verdict, first bool) *ledger.Ticket {
+func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verdict, gained feed.Fields, first bool) *ledger.Ticket {
 	a, at := &m.accounts, m.accounts.clock.Millis(in.Record.Timestamp, m.cfg.Now)
 	source, republished := sourceOf(r)
 	ticket, replayed := records.TicketOf(r)
@@ -50,19 +53,48 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		a.meter.Ignored("", at)
 	case v.Result == counting.Ignored, v.Reason == "" && in.Decoded.Outcome != codecs.IsEvent: // a replacement is no new traffic
 	case !republished:
-		a.meter.Event("", at, &in.Decoded, in.Zoneless, v.Reason)
+		e := in.ForLedger(v, replayed, m.cfg.Decoder)
+		a.meter.Event("", at, e)
+		m.noteScheduled("", e.Scheduled)
 	case v.Reason != "":
 		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
 	if v.Reason == "" {
+		if e := &in.Decoded.Event; gained != 0 && e.Correction == nil && !replayed {
+			if a.source != string(source) {
+				a.source = string(source)
+			}
+			a.meter.Gained(a.source, at, e, gained)
+			m.noteScheduled(a.source, e.StartsAt != 0)
+		}
 		return nil
 	}
-	series := a.book.Reject(&codecs.Series{
+	_, outstanding := in.Reject(&a.book, &codecs.Series{
 		Source: string(source), Reason: v.Reason, Day: ledger.Day(at),
 		Partition: kafka.Hasher(m.cfg.Settings.KeyPartitioner).Partition(r.Key, m.cfg.Assignment.Partitions),
 		First:     r.Offset, At: max(at, ledger.Millis(m.cfg.Stream.Clock)),
-	}, a.log)
-	return new(ledger.Last(series, r.Partition))
+	}, a.log, r.Partition)
+	return outstanding
+}
+
+// maxScheduled bounds the names that other producers of the input can make a checkpoint row hold.
+const maxScheduled = 16 << 10
+
+// noteScheduled records that a topic has start times, if it has.
+func (m *Monitor) noteScheduled(source string, has bool) {
+	if has && !m.isScheduled(source) && len(m.scheduled) < maxScheduled {
+		m.scheduled += source + ","
+	}
+}
+
+func (m *Monitor) isScheduled(source string) bool {
+	for rest := m.scheduled; rest != ""; {
+		var name string
+		if name, rest, _ = strings.Cut(rest, ","); name == source {
+			return true
+		}
+	}
+	return false
 }
 
 // readReport applies the report that a record carries, if any.
@@ -81,6 +113,7 @@ func (m *Monitor) readReport(r *kafka.Record) {
 		// The input counts its own events, but reread may name the last one.
 		if in := &report.Activity[i]; (validSource(in.Source) || in.Source == "" && in.Events == 0) && validReasons(in.Rejected...) {
 			a.meter.Add(in)
+			m.noteScheduled(in.Source, in.Arrivals.Scheduled)
 		}
 	}
 	for i := range report.Series {

@@ -95,14 +95,14 @@ func (all *incidents) checkpoint(c *codecs.Checkpoint) {
 	all.add(c.Incidents...)
 }
 
-// expire drops the incidents that were repaired, or whose events are all before a time.
-func (all *incidents) expire(before int64, rememberEndings time.Duration) {
+// expire drops the incidents that were repaired, or whose events are all before the time that is given for them.
+func (all *incidents) expire(before func(*codecs.Incident) int64, rememberEndings time.Duration) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
 		switch warnings.CauseOf(&in).Expiry {
 		case warnings.WithEvents:
-			return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before
+			return in.Cause == codecs.CauseOffsetReset && in.Count == 0 || in.At < before(&in)
 		case warnings.WithEndings:
-			return counting.AddDuration(in.At, rememberEndings) < before
+			return counting.AddDuration(in.At, rememberEndings) < before(&in)
 		default:
 			return false
 		}

@@ -20,7 +20,7 @@ func TestAnIncidentExpiresAsItsCauseSays(t *testing.T) {
 		before int64
 		left   int
 	}{{100, 4}, {101, 2}, {130, 2}, {131, 1}, {1 << 62, 1}} {
-		all.expire(step.before, 30)
+		all.expire(func(*codecs.Incident) int64 { return step.before }, 30)
 		require.Len(t, all, step.left, "before %d", step.before)
 	}
 	require.Equal(t, codecs.CauseSourceRemoved, all[0].Cause)

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/domain/feed"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/processors/exactlyonce"
@@ -28,6 +29,8 @@ const (
 type Config struct {
 	Settings    *counting.Settings
 	Stream      *counting.StreamTime // of the running partition
+	Unknown     *Unknown             // of the running partition
+	Decoder     *codecs.Decoder      // of the input
 	Assignment  *exactlyonce.Assignment
 	Sources     []string // as configured in this process
 	SourcesHash uint64
@@ -43,8 +46,9 @@ type Monitor struct {
 	incidents   incidents
 	accounts    accounts
 	sources     Checkpoints
-	startOffset int64 // of this assignment
-	futureFrom  int64 // no earlier stream time is in the future; saves reading the wall clock for each event
+	scheduled   string // as in codecs.Progress
+	startOffset int64  // of this assignment
+	futureFrom  int64  // no earlier stream time is in the future; saves reading the wall clock for each event
 }
 
 // Recover restores the monitor from a checkpoint row, which may be nil, and adds the incidents that the
@@ -60,7 +64,7 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 		}
 		return
 	}
-	m.incidents, m.sources, m.accounts.book = row.Incidents, row.Sources, row.Rejected
+	m.incidents, m.sources, m.accounts.book, m.scheduled = row.Incidents, row.Sources, row.Rejected, row.Scheduled
 	if missingRows > 0 {
 		m.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
 	}
@@ -80,14 +84,15 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 // Add records an incident that the partition has found itself.
 func (m *Monitor) Add(in codecs.Incident) { m.incidents.add(in) }
 
-// future returns the stream time beyond which no correct clock can be.
+// future returns the stream time beyond which no correct clock can be. A long --max-future admits the events of a
+// wrong one, but they still expire other deliveries early.
 func (m *Monitor) future(now time.Time) int64 {
-	return counting.AddDuration(now.Add(clockTolerance).UnixNano(), m.cfg.Settings.MaxFuture)
+	return counting.AddDuration(now.Add(clockTolerance).UnixNano(), min(m.cfg.Settings.MaxFuture, counting.FutureMargin))
 }
 
 // Observe inspects a record that was just processed; streamTime and position are from before it.
 // It returns the ticket for the dead letter, if that needs one.
-func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, streamTime, position int64) *ledger.Ticket {
+func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, gained feed.Fields, streamTime, position int64) *ledger.Ticket {
 	first := r.Offset >= position || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
 	c := checkpointOf(r)
 	if c != nil {
@@ -97,7 +102,7 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		m.compareReadings(r)
 		m.readReport(r)
 	}
-	ticket := m.account(r, in, v, first)
+	ticket := m.account(r, in, v, gained, first)
 	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && !records.IsReread(r) && (r.Offset >= position || !m.incidents.covers(cause, r)) {
 		at := in.Record.Timestamp
 		if at == codecs.None {
@@ -142,25 +147,34 @@ func (m *Monitor) readSourceCheckpoint(c *codecs.Checkpoint, first bool) {
 // rejected events that can no longer affect a count.
 func (m *Monitor) Expire(next int64, now time.Time) {
 	m.incidents.reread(m.cfg.Assignment.Partition, m.startOffset, next)
-	before := m.expiredBefore(now)
-	m.incidents.expire(before, m.cfg.Settings.RememberEndings)
-	m.accounts.book.Expire(ledger.Millis(max(before, counting.AddDuration(min(m.cfg.Stream.Clock, now.UnixNano()), -maxOutstandingAge))))
+	clock := min(m.cfg.Stream.Clock, now.UnixNano()) // a stream time in the future does not end a warning early
+	m.incidents.expire(func(in *codecs.Incident) int64 {
+		// The input also has the events of all sources.
+		return m.expiredBefore(clock, m.isScheduled(in.Source) || in.Source == "" && m.scheduled != "")
+	}, m.cfg.Settings.RememberEndings)
+	m.accounts.book.Expire(func(s *codecs.Series) int64 {
+		// A settlement for another partition must outlive what it settles.
+		return ledger.Millis(max(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0), counting.AddDuration(clock, -maxOutstandingAge)))
+	})
 }
 
-// expiredBefore returns the time before which a missed event can no longer affect a count, or codecs.None.
-// A stream time in the future does not end a warning early.
-func (m *Monitor) expiredBefore(now time.Time) int64 {
-	if retention := m.cfg.Settings.Retention(); retention > 0 {
-		return counting.AddDuration(min(m.cfg.Stream.Clock, now.UnixNano()), -retention)
+// expiredBefore returns the time before which a missed event can no longer affect a count, or codecs.None. If it may have
+// scheduled its delivery, that stays live until it starts.
+func (m *Monitor) expiredBefore(clock int64, scheduled bool) int64 {
+	retention := m.cfg.Settings.Retention()
+	if retention == 0 {
+		return codecs.None
+	} else if scheduled {
+		clock = counting.AddDuration(clock, -codecs.MaxStartAhead)
 	}
-	return codecs.None
+	return counting.AddDuration(clock, -retention)
 }
 
 // NeedsRepeating reports whether an idle partition must keep sending tallies. During a rolling upgrade,
 // an older count-per-status drops the fields that it does not know. One partition is enough to name the
 // sources.
 func (m *Monitor) NeedsRepeating() bool {
-	return len(m.incidents) > 0 || len(m.accounts.book) > 0 || m.cfg.Assignment.Partition == 0 && len(m.cfg.Sources) > 0
+	return len(m.incidents) > 0 || len(m.accounts.book) > 0 || m.cfg.Unknown.Any() || m.cfg.Assignment.Partition == 0 && len(m.cfg.Sources) > 0
 }
 
 // AddToTally copies the monitor's state to a tally.
@@ -168,9 +182,11 @@ func (m *Monitor) AddToTally(t *codecs.Tally) {
 	t.Incidents, t.Rejected, t.Activity = m.incidents.clone(), m.accounts.book.Balances(), m.accounts.meter.Take()
 	t.Sources, t.Consumed = strings.Join(m.cfg.Sources, ","), m.sources.consumed(m.cfg.Sources)
 	t.SourcesHash, t.OtherHash = m.cfg.SourcesHash, m.accounts.otherHash
+	t.Unknown = m.cfg.Unknown.Names(m.cfg.Now(), m.cfg.Assignment.Partitions)
 }
 
 // AddToCheckpointRow copies the monitor's state to a checkpoint row.
 func (m *Monitor) AddToCheckpointRow(row *codecs.Progress) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
+	row.Scheduled = m.scheduled
 }

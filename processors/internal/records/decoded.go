@@ -35,6 +35,22 @@ func (in *Decoded) Reset(r *kafka.Record) {
 	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, Time(r.Timestamp)
 }
 
+// ForLedger returns what the ledger needs to know about the decoded event, which has that verdict.
+func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *codecs.Decoder) ledger.Event {
+	d := &in.Decoded
+	scheduled := d.Event.StartsAt != 0 || d.Outcome == codecs.IsRefused && decoder.MayHaveStart(in.Record.Value)
+	return ledger.Event{Decoded: d, Reason: v.Reason, Zoneless: in.Zoneless, Replayed: replayed, Scheduled: scheduled}
+}
+
+// Reject records the decoded event, or all of a rejected list, in a book. It returns their series and their ticket.
+func (in *Decoded) Reject(book *ledger.Book, event *codecs.Series, log string, partition int32) (*codecs.Series, *ledger.Ticket) {
+	event.Count = int64(1 + in.Decoded.More)
+	series := book.Reject(event, log)
+	ticket := ledger.Last(series, partition)
+	ticket.More = event.Count - 1
+	return series, &ticket
+}
+
 // Time converts the timestamp of a record to Unix nanoseconds, for codecs.Record. It returns
 // codecs.None if there is no timestamp, and does not overflow, whatever a producer wrote.
 func Time(t time.Time) int64 {

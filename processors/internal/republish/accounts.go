@@ -35,14 +35,15 @@ const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 // account records one event of a record, and returns the ticket for its dead letter, if that needs one.
 func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.Millis(n.current.in.Record.Timestamp, n.cfg.Now)
-	if ticket := a.replayed; ticket != nil {
+	in, replayed := &n.current.in, a.replayed != nil
+	if ticket := a.replayed; replayed {
 		if a.replayed = nil; v.Reason != "" {
 			return nil // it is still outstanding
 		}
 		a.change(new(ticket.Settlement(at)))
 	}
 	if v.Result != counting.Ignored {
-		a.meter.Event(source, at, &n.current.in.Decoded, n.current.in.Zoneless, v.Reason)
+		a.meter.Event(source, at, in.ForLedger(&v, replayed, n.cfg.Decoder))
 	} else if r.Value != nil && n.cfg.Decoder.Filters() {
 		a.meter.Ignored(source, at)
 		if a.ignored++; a.ignored <= 3 || at-a.ignoredReported >= ignoredReportEvery {
@@ -52,12 +53,12 @@ func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	if v.Reason == "" {
 		return nil
 	}
-	series := a.open.Reject(&codecs.Series{
+	series, ticket := in.Reject(&a.open, &codecs.Series{
 		Source: source, Reason: v.Reason,
 		Day: ledger.Day(at), InSource: true, Partition: n.partition, First: r.Offset, At: at,
-	}, a.log)
+	}, a.log, n.partition)
 	a.change(series)
-	return new(ledger.Last(series, n.partition))
+	return ticket
 }
 
 func (a *accounts) change(s *codecs.Series) {

@@ -1,0 +1,91 @@
+package codecs
+
+import "deliverystat/codecs/internal/wire"
+
+// These types store what a topic usually sends, which internal/domain/feed maintains and judges. Their times are in
+// Unix milliseconds, with 0 for none.
+
+// Arrivals is what a system of record has sent to a topic in one hour. Corrections, replays and ignored records are not
+// among its events. The optional fields are numbered as the attributes, followed by promised_by and starts_at.
+type Arrivals struct {
+	Hour       int64 // since 1970; 0 in an [Activity], which has its own
+	Events     int64 // accepted and rejected, by record timestamp
+	Slots      int64 // a bit for each five minutes that had one
+	Age        int64 // the sum of the seconds by which their event times were before their record timestamps
+	Unreadable [NumAttributes + 2]int64
+	Deliveries int64                    // that were new to the table, by event time
+	Gained     [NumAttributes + 2]int64 // deliveries that got their first value of a field, by event time
+
+	// Only an Activity has the remaining fields.
+
+	Last      int64     // the newest record timestamp
+	Newest    int64     // the newest time of an accepted event
+	Published int64     // events of the Activity that are corrections or replays
+	Scheduled bool      // an event has a start time, or was rejected and may have had one
+	Problems  [2]string // why a promised_by and a starts_at were unreadable
+	Repaired  int64     // a bit for each field whose incident of this hour reread has repaired
+}
+
+// Feed is the past of a topic. Its hours are the sums of Past and Recent, which are both ordered.
+type Feed struct {
+	Last, Newest int64 // as in Arrivals
+	// Current is what Last was when the events were last as recent as they usually are. So it identifies a silence.
+	Current int64
+	Past    []Arrivals // too large for each checkpoint row: see [AppendPasts]
+	Recent  []Arrivals // what was added since Past was written
+	Fields  []Incident // of fields that are absent or unreadable
+}
+
+// UnknownStatus counts the live deliveries of a partition whose status has a name that the profile does not list.
+type UnknownStatus struct {
+	Name    string
+	Live    int64
+	Lasting int64 // of those, how many have been UNKNOWN for an hour
+}
+
+// The numbers below are those of deliverystat.proto.
+
+func (a *Arrivals) fields(c *wire.Coder) {
+	c.Int(1, &a.Hour)
+	c.Int(2, &a.Events)
+	c.Int(3, &a.Slots)
+	c.Int(4, &a.Age)
+	c.Ints(5, a.Unreadable[:])
+	c.Int(6, &a.Deliveries)
+	c.Ints(7, a.Gained[:])
+	c.Int(8, &a.Last)
+	c.Int(9, &a.Newest)
+	c.Int(10, &a.Published)
+	c.Bool(11, &a.Scheduled)
+	c.Text(12, &a.Problems[0])
+	c.Text(13, &a.Problems[1])
+	c.Int(14, &a.Repaired)
+}
+
+func (n *UnknownStatus) fields(c *wire.Coder) {
+	c.Name(1, &n.Name)
+	c.Int(2, &n.Live)
+	c.Int(3, &n.Lasting)
+}
+
+func pastFields(c *wire.Coder, topics *[]TopicLedger) {
+	wire.Repeated(c, 3, topics, TopicLedger{}, func(t *TopicLedger, c *wire.Coder) {
+		c.Text(1, &t.Source)
+		wire.Repeated(c, 2, &t.Feed.Past, Arrivals{}, (*Arrivals).fields)
+	})
+}
+
+// AppendPasts adds the Source and Feed.Past of topics to the bytes of a total row. Older releases skip such a field,
+// but would refuse a table with another kind of key.
+func AppendPasts(row []byte, topics []TopicLedger) []byte {
+	return wire.AppendFields(row, func(c *wire.Coder) { pastFields(c, &topics) })
+}
+
+// ReadPasts reads what AppendPasts has added to a row.
+func ReadPasts(row []byte) (topics []TopicLedger, err error) {
+	err = wire.ReadFields(row, "counts row", func(c *wire.Coder) {
+		c.Versioned()
+		pastFields(c, &topics)
+	})
+	return topics, err
+}

@@ -1,0 +1,160 @@
+package feed
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// Fields is a set of optional fields: a bit for each, in the order of [codecs.Arrivals].
+type Fields uint8
+
+const (
+	promisedBy = int(codecs.NumAttributes) + iota
+	startsAt
+	numFields
+
+	// newDelivery is in the result of [Gained] if the table did not know the delivery.
+	newDelivery Fields = 1 << numFields
+)
+
+func fieldName(field int) string {
+	if field < promisedBy {
+		return codecs.Attribute(field).String()
+	}
+	return [...]string{"promised_by", "starts_at"}[field-promisedBy]
+}
+
+// fieldNumber returns the number of a field, or -1.
+func fieldNumber(name string) int {
+	for field := range numFields {
+		if fieldName(field) == name {
+			return field
+		}
+	}
+	return -1
+}
+
+// Gained returns what an event adds to the row of its delivery, which is nil for a new one. Events are no measure, because
+// a producer may send a field with the first, with a later one or with all.
+func Gained(row *codecs.Row, e *codecs.Event) (gained Fields) {
+	for a := range e.Attributes {
+		if e.Attributes[a] != "" && (row == nil || row.Attributes[a].Value == "") {
+			gained |= 1 << a
+		}
+	}
+	var known codecs.ScheduleTimes
+	if row == nil {
+		gained |= newDelivery
+	} else if e.PromisedBy|e.StartsAt != 0 {
+		known = row.Schedule.Times()
+	}
+	if e.PromisedBy != 0 && known.PromisedBy == 0 {
+		gained |= 1 << promisedBy
+	}
+	if e.StartsAt != 0 && known.StartsAt == 0 {
+		gained |= 1 << startsAt
+	}
+	return gained
+}
+
+// GainHour returns the hour in which the gains of an event count, or false if that is too long ago. It is that of the event
+// time, because the record of a republished event no longer has the timestamp of its source.
+func GainHour(e *codecs.Event, at int64) (int64, bool) {
+	occurred := min(at, millis(e.OccurredAt))
+	return occurred / hour, at-occurred < pastHours*hour
+}
+
+// CountGains counts the result of [Gained].
+func CountGains(a *codecs.Arrivals, gained Fields) {
+	a.Deliveries += int64(gained >> numFields)
+	for field := range numFields {
+		a.Gained[field] += int64(gained >> field & 1)
+	}
+}
+
+// Count counts an event of the system of record, whose record has the timestamp at.
+func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
+	a.Events, a.Last = a.Events+1, max(a.Last, at)
+	a.Slots |= slotBit(at)
+	if !accepted {
+		return
+	}
+	occurred := min(at, millis(d.Event.OccurredAt))
+	a.Age, a.Newest = a.Age+(at-occurred)/second, max(a.Newest, occurred)
+	if d.Repairs != 0 {
+		countUnreadable(a, d)
+	}
+}
+
+func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) } //nolint:gosec // any time has some slot
+
+func countUnreadable(a *codecs.Arrivals, d *codecs.Decoded) {
+	for name, action := range d.Repairs.All() {
+		if field := fieldNumber(name); field >= 0 && action == "dropped" {
+			if a.Unreadable[field]++; field >= promisedBy && a.Unreadable[field] == 1 {
+				a.Problems[field-promisedBy] = problemOf(name, d.Detail)
+			}
+		}
+	}
+}
+
+// problemOf returns what the detail of a decoded event says about a field, such as "has no time zone". It omits the
+// value, which may be anything if the wrong field is mapped, while warnings are logged.
+func problemOf(name, detail string) string {
+	_, rest, _ := strings.Cut(detail, name+" ")
+	value, _ := strconv.QuotedPrefix(rest) // "" if there is none
+	problem, _, _ := strings.Cut(rest[len(value):], "; "+fieldName(startsAt))
+	return strings.TrimSpace(problem)
+}
+
+// Add adds other to a.
+func Add(a, other *codecs.Arrivals) {
+	addCounts(a, other)
+	a.Last, a.Newest, a.Published = max(a.Last, other.Last), max(a.Newest, other.Newest), a.Published+other.Published
+	a.Scheduled, a.Repaired = a.Scheduled || other.Scheduled, a.Repaired|other.Repaired
+	for i := range a.Problems {
+		a.Problems[i] = cmp.Or(other.Problems[i], a.Problems[i])
+	}
+}
+
+func addCounts(a, other *codecs.Arrivals) {
+	a.Events, a.Slots, a.Age, a.Deliveries = a.Events+other.Events, a.Slots|other.Slots, a.Age+other.Age, a.Deliveries+other.Deliveries
+	for field := range numFields {
+		a.Gained[field] += other.Gained[field]
+		a.Unreadable[field] += other.Unreadable[field]
+	}
+}
+
+// Of returns the arrivals of an activity. Older releases report none, and their events must not look like silence
+// during a rollout.
+func Of(a *codecs.Activity) codecs.Arrivals {
+	arrivals := a.Arrivals
+	if arrivals.Hour = a.Start; arrivals.Last == 0 && arrivals.Published == 0 {
+		if arrivals.Events, arrivals.Last = a.Events, a.Last; a.Events > 0 { // reread reports Last alone
+			arrivals.Slots = slotBit(a.First) | slotBit(a.Last)
+		}
+	}
+	return arrivals
+}
+
+func findHour(hours []codecs.Arrivals, h int64) (int, bool) {
+	return slices.BinarySearchFunc(hours, h, func(a codecs.Arrivals, h int64) int { return cmp.Compare(a.Hour, h) })
+}
+
+// between returns those of the ordered hours that are in [from, to).
+func between(hours []codecs.Arrivals, from, to int64) []codecs.Arrivals {
+	i, _ := findHour(hours, from)
+	n, _ := findHour(hours[i:], to)
+	return hours[i : i+n]
+}
+
+func sum(hours []codecs.Arrivals) (total codecs.Arrivals) {
+	for i := range hours {
+		addCounts(&total, &hours[i])
+	}
+	return total
+}

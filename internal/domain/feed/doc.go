@@ -1,0 +1,25 @@
+// Package feed notices that a topic has stopped or changed, by comparing it with its own past. It does no I/O, and never
+// affects a row or a count.
+//
+// Events are counted by hour as [codecs.Arrivals] where they are read, and travel with the activity of package ledger.
+// count-per-status sums them in a [Recorder] for each topic, which also finds the fields that have gone missing. Silence
+// depends on the wall clock and on the working days, so each reader judges it with [Silent].
+package feed
+
+import "time"
+
+// Times are in Unix milliseconds, unless they are named otherwise.
+const (
+	second = int64(time.Second / time.Millisecond)
+	minute = 60 * second
+	slot   = 5 * minute
+	hour   = 60 * minute
+	day    = 24 * hour
+	week   = 7 * day
+
+	// pastHours covers the three weeks that are compared, and the hours around their start.
+	pastHours = 22 * 24
+)
+
+func nanos(at int64) int64  { return at * int64(time.Millisecond) }
+func millis(at int64) int64 { return at / int64(time.Millisecond) }

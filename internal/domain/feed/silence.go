@@ -1,0 +1,207 @@
+package feed
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// A silence is unusual if one of three rules holds. A fixed duration would not do, and neither would a number of missed
+// events: both raise hundreds of false warnings a year if events come in clusters. simulation_test.go measures these values.
+const (
+	// Any feed: the same stretch usually had events in so many slots, which is more than the hour by which daylight saving
+	// time moves an opening. The minimum of events keeps a feed with a few a day quiet over a long weekend.
+	missedSlots, missedEvents = 18, 25
+
+	// A busy feed: usually no slot within busyAround of the start was empty.
+	minSilence, busyAround = 25 * minute, 2 * hour
+
+	// A daily batch, which fills few slots: the stretch usually had so many events, not counting a margin at each end.
+	batchSilence, batchEvents, batchMargin = day, 100, 4 * hour
+)
+
+// window is the past of a feed up to a time, indexed by hour. Responses judge silence, so it is built without allocating.
+type window struct {
+	end, base int64 // base is the number of the first hour
+	first     int64 // the slot of the first event
+	hours     [pastHours + 1]struct{ events, slots, age int64 }
+}
+
+func (w *window) fill(f *codecs.Feed, end int64) {
+	*w = window{end: end, base: end/hour - pastHours}
+	for _, list := range [...][]codecs.Arrivals{f.Past, f.Recent} {
+		for i := range list {
+			if a := &list[i]; w.base <= a.Hour && a.Hour <= w.base+pastHours {
+				h := &w.hours[a.Hour-w.base]
+				h.events, h.slots, h.age = h.events+a.Events, h.slots|a.Slots, h.age+a.Age
+			}
+		}
+	}
+	w.first = w.begin(0)
+}
+
+// eventsAt returns the events in the slot of a time: 0, or an even share of those of its hour.
+func (w *window) eventsAt(at int64) float64 {
+	i := at/hour - w.base
+	if i < 0 || i > pastHours || w.hours[i].slots&slotBit(at) == 0 {
+		return 0
+	}
+	return float64(w.hours[i].events) / float64(bits.OnesCount64(uint64(w.hours[i].slots))) //nolint:gosec // only bits
+}
+
+// begin returns the first slot of the first hour up to which there were more than a share of all events.
+func (w *window) begin(share float64) int64 {
+	var total, seen int64
+	for i := range w.hours {
+		total += w.hours[i].events
+	}
+	for i := range w.hours {
+		if seen += w.hours[i].events; float64(seen) > share*float64(total) {
+			return (w.base+int64(i))*hour + int64(bits.TrailingZeros64(uint64(w.hours[i].slots)))*slot //nolint:gosec // only bits
+		}
+	}
+	return w.end
+}
+
+// periods returns how long before the end the compared stretches begin. A few test events from before a feed went live must
+// not make an empty week the measure.
+func (w *window) periods() []int64 { return periods(w.end-w.first, w.end-w.begin(0.01)) }
+
+// periods returns up to three weeks, or in the first week two or three days, or nothing. They are given the length of the past.
+func periods(forDays, forWeeks int64) []int64 {
+	switch {
+	case forWeeks >= week:
+		return []int64{week, 2 * week, 3 * week}[:min(3, forWeeks/week)]
+	case forDays >= 2*day:
+		return []int64{day, 2 * day, 3 * day}[:min(3, forDays/day)]
+	}
+	return nil
+}
+
+// usual returns the median of a measure over the periods; of two, the lower. So an outage in one of three changes nothing.
+func usual[T int64 | float64](periods []int64, measure func(period int64) T) T {
+	all := make([]T, 0, 3)
+	for _, period := range periods {
+		all = append(all, measure(period))
+	}
+	if slices.Sort(all); len(all) == 0 {
+		return 0
+	}
+	return all[(len(all)-1)/2]
+}
+
+// silentSince returns the time from which events are missing: that of the last record, or an earlier one while the events
+// are older than they usually are at that time of day.
+func silentSince(f *codecs.Feed) int64 {
+	var w window
+	w.fill(f, f.Last)
+	periods := w.periods()
+	age := -usual(periods, func(period int64) int64 {
+		greatest := w.ageAt(f.Last - period)
+		for then := f.Last - period; then >= w.first && w.eventsAt(then) == 0; then -= periods[0] { // it may have been a holiday
+			greatest = max(greatest, w.ageAt(then-periods[0]))
+		}
+		return -greatest // of two periods, the higher age is the cautious one
+	})
+	return min(f.Last, f.Newest+age)
+}
+
+// ageAt returns the greatest mean age of the last few hours with events. The hour of that time alone may be mostly after an
+// opening, or be another one with daylight saving time.
+func (w *window) ageAt(at int64) (greatest int64) {
+	for i, left := at/hour+1-w.base, 4; i >= 0 && left > 0; i-- {
+		if h := &w.hours[i]; h.events > 0 {
+			greatest, left = max(greatest, h.age/h.events*second), left-1
+		}
+	}
+	return greatest
+}
+
+// Known reports whether f has enough of a past to be judged.
+func Known(f *codecs.Feed) bool {
+	var w window
+	w.fill(f, silentSince(f))
+	return len(w.periods()) > 0
+}
+
+// MayBeSilent is the part of [Silent] that needs no past.
+func MayBeSilent(f *codecs.Feed, at time.Time) bool {
+	return f.Last != 0 && at.UnixMilli()-f.Newest >= minSilence
+}
+
+// Silent reports whether f has unusually long been without recent events at a time, which may be zero. A time is only
+// compared with one that is the same kind of day in all calendars.
+func Silent(f *codecs.Feed, at time.Time, calendars []codecs.ValueCalendar) bool {
+	if !MayBeSilent(f, at) {
+		return false
+	}
+	s := stretch{now: at.UnixMilli(), calendars: calendars}
+	s.fill(f, silentSince(f))
+	periods := s.periods()
+	if len(periods) == 0 || s.now-s.end < minSilence {
+		return false
+	}
+	s.step = periods[0]
+	return usual(periods, func(period int64) int64 {
+		if s.wasBusy(period) || s.misses(period) {
+			return 1
+		}
+		return 0
+	}) > 0
+}
+
+// stretch is the time from the end of a window until now.
+type stretch struct {
+	window
+	now       int64
+	step      int64 // the shortest period
+	calendars []codecs.ValueCalendar
+}
+
+// expected returns the events in the slot of then, to be compared with the time at. If only at is a day off, none are
+// expected. If only then was, an earlier week takes its place, or in the first week an earlier day.
+func (s *stretch) expected(at, then int64) float64 {
+	for ; then >= s.first; then -= s.step {
+		differs := func(c codecs.ValueCalendar) bool { return isDayOff(c.Calendar, at) != isDayOff(c.Calendar, then) }
+		if i := slices.IndexFunc(s.calendars, differs); i < 0 {
+			return s.eventsAt(then)
+		} else if isDayOff(s.calendars[i].Calendar, at) {
+			break
+		}
+	}
+	return 0
+}
+
+func isDayOff(c *codecs.Calendar, at int64) bool { return c.Add(nanos(at), 0) != nanos(at) }
+
+// wasBusy reports whether no slot was empty around the start of the stretch, one period earlier.
+func (s *stretch) wasBusy(period int64) bool {
+	for at := max(s.end-busyAround, s.first+period); at <= s.end+busyAround; at += slot {
+		if s.expected(at, at-period) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// misses reports whether the stretch has missed too much of what one period earlier had. A stretch that is
+// longer than the period repeats it.
+func (s *stretch) misses(period int64) bool {
+	var slots int
+	var events, inner float64
+	for at := (s.end/slot + 1) * slot; at <= min(s.now, s.end+pastHours*hour); at += slot {
+		n := s.expected(at, s.end-period+(at-s.end)%period)
+		if n == 0 {
+			continue
+		}
+		if slots, events = slots+1, events+n; s.end+batchMargin <= at && at <= s.now-batchMargin {
+			inner += n
+		}
+		if slots >= missedSlots && events >= missedEvents || s.now-s.end >= batchSilence && inner >= batchEvents {
+			return true
+		}
+	}
+	return false
+}
