@@ -238,6 +238,7 @@ linters:
           files: ["**/processors/audit/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/base/plural
             - deliverystat/internal/domain/closings
             - deliverystat/internal/domain/counting
             - deliverystat/internal/domain/replacement

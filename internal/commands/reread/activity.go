@@ -72,7 +72,7 @@ func (r *run) activities() (all []codecs.Activity) {
 			all = append(all, a)
 		}
 		// With the same profile, the table has all that the events have.
-		for i := 0; r.scope.changed && i < len(t.fields); i++ {
+		for i := 0; r.scope.changed() && i < len(t.fields); i++ {
 			if repair, ok := t.fields[i].Repair(ledger.Reached); ok {
 				all = append(all, repair)
 			}
