@@ -29,10 +29,13 @@ type deployment struct {
 	passed  map[*fakeRuntime]int   // how many of its records were forwarded
 }
 
-func newDeployment(t failer, sourcePartitions, inputPartitions int32) *deployment {
+func newDeployment(t failer, sourcePartitions, inputPartitions int32, changes ...func(*processors.Settings)) *deployment {
 	p := &deployment{t: t, now: epochStart, second: newSecondStage(t, inputPartitions), passed: map[*fakeRuntime]int{}}
 	settings, now := eternalSettings(), func() time.Time { return p.now }
 	settings.AbandonAfter = 7 * 24 * time.Hour
+	for _, change := range changes {
+		change(settings)
+	}
 	for partition := range inputPartitions {
 		f := newFirstStage(t, settings)
 		f.partition, f.partitions, f.cfg.Now, f.cfg.SourcesHash = partition, inputPartitions, now, 1
@@ -233,8 +236,8 @@ func liveOf(c *codecs.Counts) (n int64) {
 }
 
 // bothPaths runs a test on a source of three partitions, and on the input.
-func bothPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string)) {
+func bothPaths(t *testing.T, test func(t *testing.T, p *deployment, topic string), changes ...func(*processors.Settings)) {
 	t.Helper()
-	t.Run("source", func(t *testing.T) { test(t, newDeployment(t, 3, 2), "orders") })
-	t.Run("input", func(t *testing.T) { test(t, newDeployment(t, 0, 2), "") })
+	t.Run("source", func(t *testing.T) { test(t, newDeployment(t, 3, 2, changes...), "orders") })
+	t.Run("input", func(t *testing.T) { test(t, newDeployment(t, 0, 2, changes...), "") })
 }

@@ -105,9 +105,12 @@ func countUnreadable(a *codecs.Arrivals, d *codecs.Decoded) {
 // problemOf returns what the detail of a decoded event says about a field, such as "has no time zone". It omits the
 // value, which may be anything if the wrong field is mapped, while warnings are logged.
 func problemOf(name, detail string) string {
-	_, rest, _ := strings.Cut(detail, name+" ")
+	field, rest, _ := strings.Cut(detail, " ")
 	value, _ := strconv.QuotedPrefix(rest) // "" if there is none
-	problem, _, _ := strings.Cut(rest[len(value):], "; "+fieldName(startsAt))
+	problem, next, both := strings.Cut(rest[len(value):], "; "+fieldName(startsAt))
+	if field != name && both {
+		return problemOf(name, name+next)
+	}
 	return strings.TrimSpace(problem)
 }
 

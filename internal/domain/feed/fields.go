@@ -142,8 +142,8 @@ func (r *Recorder) absent(field int, run []codecs.Arrivals) (codecs.Incident, bo
 	compared := func(period int64) codecs.Arrivals {
 		return sum(between(past, from-period/hour, min(from, to-period/hour)))
 	}
-	length := (from - past[0].Hour) * hour
-	before := periods(length, length)
+	first := past[0].Hour * hour
+	before, _ := periods(from*hour, first, first, func(from, to int64) bool { return len(between(past, from/hour, to/hour)) > 0 })
 	used := min(1, share(sum(between(past, 0, from))), usual(before, func(period int64) float64 { return share(compared(period)) }))
 	// One upload without the field lowers the share of an hour, but not the number of deliveries that get it.
 	usualGains := usual(before, func(period int64) int64 { return compared(period).Gained[field] })

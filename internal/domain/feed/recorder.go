@@ -90,6 +90,16 @@ func (r *Recorder) TakePast(limit int) []codecs.Arrivals {
 	return r.feed.Past
 }
 
+// Scheduled reports whether deliveries of the topic have had start times.
+func (r *Recorder) Scheduled() bool {
+	for i := range r.feed.Past {
+		if r.feed.Past[i].Gained[startsAt] > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // Checkpoint returns the feed for a checkpoint row. Incidents that ended before expired have no effect any more.
 func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) codecs.Feed {
 	f := &r.feed

@@ -22,10 +22,12 @@ const (
 	batchSilence, batchEvents, batchMargin = day, 100, 4 * hour
 )
 
-// window is the past of a feed up to a time, indexed by hour. Responses judge silence, so it is built without allocating.
+// window is the past of a feed up to a time, indexed by hour.
 type window struct {
 	end, base int64 // base is the number of the first hour
 	first     int64 // the slot of the first event
+	periods   []int64
+	step      int64
 	hours     [pastHours + 1]struct{ events, slots, age int64 }
 }
 
@@ -39,7 +41,9 @@ func (w *window) fill(f *codecs.Feed, end int64) {
 			}
 		}
 	}
+	// A few test events from before a feed went live must not make an empty week the measure.
 	w.first = w.begin(0)
+	w.periods, w.step = periods(end, w.first, w.begin(0.01), w.hasEvents)
 }
 
 // eventsAt returns the events in the slot of a time: 0, or an even share of those of its hour.
@@ -65,19 +69,32 @@ func (w *window) begin(share float64) int64 {
 	return w.end
 }
 
-// periods returns how long before the end the compared stretches begin. A few test events from before a feed went live must
-// not make an empty week the measure.
-func (w *window) periods() []int64 { return periods(w.end-w.first, w.end-w.begin(0.01)) }
-
-// periods returns up to three weeks, or in the first week two or three days, or nothing. They are given the length of the past.
-func periods(forDays, forWeeks int64) []int64 {
-	switch {
-	case forWeeks >= week:
-		return []int64{week, 2 * week, 3 * week}[:min(3, forWeeks/week)]
-	case forDays >= 2*day:
-		return []int64{day, 2 * day, 3 * day}[:min(3, forDays/day)]
+// hasEvents reports whether any of the hours from one time to another had events.
+func (w *window) hasEvents(from, to int64) bool {
+	for i := max(0, from/hour-w.base); i <= to/hour-w.base; i++ {
+		if w.hours[i].events > 0 {
+			return true
+		}
 	}
-	return nil
+	return false
+}
+
+// periods returns how long before a time the compared stretches begin: up to three steps of a week, or in the first week
+// two or three of a day, or none. Steps without any event do not count. The past begins at firstDay, or for weeks at firstWeek.
+func periods(at, firstDay, firstWeek int64, hasEvents func(from, to int64) bool) (all []int64, step int64) {
+	step, first := day, firstDay
+	if at-firstWeek >= week {
+		step, first = week, firstWeek
+	}
+	for period := step; at-period >= first && len(all) < 3; period += step {
+		if hasEvents(at-period, at-period+step) {
+			all = append(all, period)
+		}
+	}
+	if step == day && len(all) < 2 {
+		return nil, step
+	}
+	return all, step
 }
 
 // usual returns the median of a measure over the periods; of two, the lower. So an outage in one of three changes nothing.
@@ -97,11 +114,10 @@ func usual[T int64 | float64](periods []int64, measure func(period int64) T) T {
 func silentSince(f *codecs.Feed) int64 {
 	var w window
 	w.fill(f, f.Last)
-	periods := w.periods()
-	age := -usual(periods, func(period int64) int64 {
+	age := -usual(w.periods, func(period int64) int64 {
 		greatest := w.ageAt(f.Last - period)
-		for then := f.Last - period; then >= w.first && w.eventsAt(then) == 0; then -= periods[0] { // it may have been a holiday
-			greatest = max(greatest, w.ageAt(then-periods[0]))
+		for then := f.Last - period; then >= w.first && w.eventsAt(then) == 0; then -= w.step { // it may have been a holiday
+			greatest = max(greatest, w.ageAt(then-w.step))
 		}
 		return -greatest // of two periods, the higher age is the cautious one
 	})
@@ -123,7 +139,7 @@ func (w *window) ageAt(at int64) (greatest int64) {
 func Known(f *codecs.Feed) bool {
 	var w window
 	w.fill(f, silentSince(f))
-	return len(w.periods()) > 0
+	return len(w.periods) > 0
 }
 
 // MayBeSilent is the part of [Silent] that needs no past.
@@ -139,12 +155,7 @@ func Silent(f *codecs.Feed, at time.Time, calendars []codecs.ValueCalendar) bool
 	}
 	s := stretch{now: at.UnixMilli(), calendars: calendars}
 	s.fill(f, silentSince(f))
-	periods := s.periods()
-	if len(periods) == 0 || s.now-s.end < minSilence {
-		return false
-	}
-	s.step = periods[0]
-	return usual(periods, func(period int64) int64 {
+	return s.now-s.end >= minSilence && usual(s.periods, func(period int64) int64 {
 		if s.wasBusy(period) || s.misses(period) {
 			return 1
 		}
@@ -156,7 +167,6 @@ func Silent(f *codecs.Feed, at time.Time, calendars []codecs.ValueCalendar) bool
 type stretch struct {
 	window
 	now       int64
-	step      int64 // the shortest period
 	calendars []codecs.ValueCalendar
 }
 

@@ -240,7 +240,7 @@ func quantile(all []time.Duration, q float64) time.Duration {
 	return all[int(q*float64(len(all)-1))]
 }
 
-// The figures in docs/reference/warnings.md are those of -v -seeds=500.
+// The figures in docs/reference/warnings.md are those of -v -seeds=200.
 func TestADeadFeedIsNoticedInTimeAndAHealthyOneRaisesNothing(t *testing.T) {
 	for _, s := range simulatedFeeds() {
 		t.Run(s.name, func(t *testing.T) {

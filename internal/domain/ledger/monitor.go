@@ -144,7 +144,10 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 		expired = max(expired, Millis(min(p.Partitions[i].Clock, now.UnixNano()))-m.retention.Milliseconds())
 	}
 	for i := range m.topics {
-		t := &m.topics[i]
+		t, expired := &m.topics[i], expired
+		if m.feeds[t.Source].Scheduled() { // an affected delivery stays live until it starts
+			expired -= codecs.MaxStartAhead.Milliseconds()
+		}
 		inHour := m.threshold.check(t.Source, t.Hours, hour, outstanding)
 		if inDay := m.threshold.check(t.Source, t.Days, day, outstanding); inHour || inDay {
 			t.Raised = max(now.UnixNano(), t.Raised+1)

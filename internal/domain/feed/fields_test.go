@@ -1,0 +1,104 @@
+package feed_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
+)
+
+// orders calls each for a new delivery every five minutes of some hours of December 2026.
+func orders(tb testing.TB, from, to int, promise string, each func(d *codecs.Decoded, at int64)) {
+	tb.Helper()
+	decoder, err := codecs.NewDecoder(codecs.FormatNative, codecs.BuiltinLifecycle())
+	require.NoError(tb, err)
+	for i := from * 12; i < to*12; i++ {
+		at := time.Date(2026, 12, 1, 0, 5*i, 0, 0, time.UTC)
+		var d codecs.Decoded
+		decoder.Decode(&codecs.Record{Key: "a", Value: []byte(`{"delivery_id":"a","status":"CREATED","occurred_at":"` + at.Format(time.RFC3339) + `"` + promise + `}`)}, &d)
+		require.Equal(tb, codecs.IsEvent, d.Outcome, d.Detail)
+		each(&d, at.UnixMilli())
+	}
+}
+
+func (t *table) add(d *codecs.Decoded, at int64) {
+	a := codecs.Arrivals{Hour: at / time.Hour.Milliseconds()}
+	feed.Count(&a, at, d, true)
+	feed.CountGains(&a, feed.Gained(nil, &d.Event))
+	t.recorder.Add(&a)
+}
+
+const promised, zoneless = `,"promised_by":"2026-12-20T10:00:00Z"`, `,"promised_by":"2026-12-20T10:00:00"`
+
+func TestOnlyAReadingThatFindsTheFieldRepairsItsIncident(t *testing.T) {
+	for cause, faulty := range map[codecs.Cause]string{feed.Absent: "", feed.Unreadable: zoneless} {
+		t.Run(string(cause), func(t *testing.T) {
+			counts := newTable()
+			orders(t, 0, 72, promised, counts.add)
+			orders(t, 72, 80, faulty, counts.add)
+			incidents := counts.commit().Fields
+			require.Len(t, incidents, 1)
+			require.Equal(t, cause, incidents[0].Cause)
+
+			repair := func(from int, promise string) (codecs.Activity, bool) {
+				review := feed.Review{Incident: incidents[0]}
+				orders(t, 0, 72, promised, review.Add)
+				orders(t, from, 80, promise, review.Add)
+				return review.Repair(onePercent)
+			}
+			_, repaired := repair(72, faulty)
+			require.False(t, repaired, "the profile is still wrong")
+			_, repaired = repair(79, promised)
+			require.False(t, repaired, "the topic has lost most of the records")
+			activity, repaired := repair(72, promised)
+			require.True(t, repaired)
+
+			counts.recorder.Add(new(feed.Of(&activity)))
+			counts.recorder = feed.NewRecorder(*counts.commit())
+			require.Empty(t, counts.commit().Fields)
+			orders(t, 80, 90, promised, counts.add)
+			require.Empty(t, counts.commit().Fields)
+			orders(t, 90, 94, faulty, counts.add)
+			require.Len(t, counts.commit().Fields, 1, "the same mistake again")
+		})
+	}
+}
+
+func TestTheProblemOfEachTimeOmitsItsValue(t *testing.T) {
+	counts := newTable()
+	orders(t, 0, 1, `,"promised_by":"12 Main Street; starts_at x","starts_at":"2026-12-20T10:00:00"`, counts.add)
+	incidents := counts.commit().Fields
+	require.Len(t, incidents, 2)
+	require.Regexp(t, `^is not a`, incidents[0].Problem)
+	require.Regexp(t, `^has no time zone`, incidents[1].Problem)
+}
+
+// Any producer of the input can send a report.
+func FuzzNoReportStopsTheCounts(f *testing.F) {
+	f.Add(codecs.AppendReport(nil, &codecs.Report{Activity: []codecs.Activity{
+		{Start: 499_000, Events: 5, Arrivals: codecs.Arrivals{Events: 5, Slots: 3, Last: 499_000 * 3_600_000, Deliveries: 30, Unreadable: [6]int64{4: 5}, Repaired: 16}},
+		{Start: -5, Events: 1, First: -1, Last: 1 << 62},
+	}}))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		report, err := codecs.ReadReport(b)
+		if err != nil {
+			return
+		}
+		counts := newTable()
+		for h := range 80 {
+			counts.send(time.Unix(int64(498_920+h)*3600, 0), time.Hour, 3)
+		}
+		for i := range report.Activity {
+			counts.recorder.Add(new(feed.Of(&report.Activity[i])))
+			stored := counts.commit()
+			feed.Silent(stored, time.Unix(499_100*3600, 0), nil)
+			feed.Known(stored)
+			pasts, err := codecs.ReadPasts(codecs.AppendPasts(codecs.AppendCounts(nil, nil), []codecs.TopicLedger{{Feed: *stored}}))
+			require.NoError(t, err)
+			require.Equal(t, stored.Past, pasts[0].Feed.Past)
+		}
+	})
+}
