@@ -111,6 +111,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		Counts: &codecs.Counts{
 			All:           codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "UNKNOWN", Live: 5}}},
 			Refusals:      []codecs.Refusal{{Reason: codecs.AllIgnored}, {Reason: codecs.Future, Count: 3}},
+			Unknown:       []codecs.UnknownStatus{{Name: "AT_HUB", Live: 5}},
 			DifferSince:   now.Add(-time.Hour).UnixNano(),
 			ClosedInexact: true,
 		},
