@@ -300,3 +300,69 @@ func TestAnEventThatALongMaxFutureAdmitsMovesStreamTimeWithAWarning(t *testing.T
 	require.Empty(t, warningsAt(p.count(wire("a", "CREATED", 50*60).arriving(0)), 0))
 	require.Equal(t, []string{"stream_time_ahead future_event 1"}, warningsAt(p.count(wire("b", "CREATED", 70*hour).arriving(0)), 0))
 }
+
+// olderRelease rewrites the checkpoint row of the counts as a release that does not know the feeds.
+func (p *deployment) olderRelease() {
+	row, err := codecs.ReadCountsProgress(p.second.table[codecs.ProgressKey])
+	require.NoError(p.t, err)
+	for i := range row.Topics {
+		row.Topics[i].Feed = codecs.Feed{}
+	}
+	p.second.table[codecs.ProgressKey] = codecs.AppendCountsProgress(nil, row)
+}
+
+func TestAfterARollbackThePastIsLearnedAnew(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(parcels(0, 3*day)...)
+	p.olderRelease()
+	require.Empty(t, warningsAt(p.restart(), 4*day), "it has not recorded what arrived meanwhile")
+	require.Empty(t, warningsAt(p.count(wire("a", "CREATED", 4*day)), 6*day))
+	require.Equal(t, []string{"source_silent"}, warningsAt(p.count(parcels(4*day, 7*day)...), 8*day))
+}
+
+func TestEventsThatAnOlderReleaseHasReadAreNoSilence(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(parcels(0, 3*day)...)
+	input := p.inputs[0]
+	p.write(parcels(3*day, 3*day+2*hour)...)
+	input.drain()
+	for _, e := range p.fresh(input.fakeRuntime, input.cfg.Topics.Tallies) {
+		tally, err := codecs.ReadTally(e.Value)
+		require.NoError(t, err)
+		for i := range tally.Activity {
+			tally.Activity[i].Arrivals = codecs.Arrivals{}
+		}
+		p.second.feedRaw(e.Key, codecs.AppendTally(nil, tally))
+	}
+	c := p.run()
+	require.Empty(t, warningsAt(c, 3*day+2*hour))
+	require.Equal(t, []string{"source_silent"}, warningsAt(c, 3*day+3*hour))
+}
+
+func TestOnlyTheFirstPartOfATallyHasItsActivity(t *testing.T) {
+	tally := &codecs.Tally{Activity: []codecs.Activity{{Events: 1}}, Scopes: []codecs.ScopeCounts{{Scope: "region=a"}, {Scope: "region=b"}}}
+	parts := processors.SplitTally(tally, 1)
+	require.Len(t, parts, 2)
+	require.Equal(t, [][]codecs.Activity{{{Events: 1}}, nil}, [][]codecs.Activity{parts[0].Activity, parts[1].Activity})
+}
+
+func TestASettlementInAnotherPartitionOutlivesTheScheduledEventThatItSettles(t *testing.T) {
+	p := newDeployment(t, 0, 2, currentRules)
+	misplaced := wire("a", "CREATED", 1, "starts_at", clockAt(15*day).Format(time.RFC3339))
+	p.inputs[1-p.inputOf("a").partition].produce(misplaced)
+	require.EqualValues(t, 1, outstanding(p.run()))
+	letters := p.letters()
+	letters[0].value = wire("a", "CREATED", 1).value
+	require.Zero(t, outstanding(p.replay(letters)))
+	require.Zero(t, outstanding(p.count(events("b", 20, 20*day, 1)...)))
+}
+
+func TestSkippedEventsOfAFeedWithStartTimesAreReportedWhileAnOrderCouldBeLive(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(wire("a", "CREATED", 1, "starts_at", clockAt(15*day).Format(time.RFC3339)))
+	p.write(events("skipped", 5, 2, 1)...)
+	p.inputs[0].reset(6)
+	p.restart()
+	require.Equal(t, []string{"events_skipped offset_reset 5"}, warningsAt(p.count(events("b", 1, 37*day, 1)...), 0))
+	require.Empty(t, warningsAt(p.count(events("c", 1, 39*day, 1)...), 0))
+}

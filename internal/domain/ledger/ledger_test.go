@@ -91,7 +91,7 @@ func FuzzParseTicket(f *testing.F) {
 	ticket, ok := ledger.ParseTicket(documented)
 	require.True(f, ok)
 	require.Equal(f, ledger.Ticket{InSource: true, Partition: 3, Reason: codecs.InvalidTime, Day: 20813, Series: 0x9f86d081884c7d65, Number: 41}, ticket)
-	for _, seed := range []string{documented, "", "input/0/late/1/1/-1", "input/0/late/1/1/99999999999999999999", "other/0/late/1/1/1"} {
+	for _, seed := range []string{documented, documented + "-41", documented + "-42", "", "input/0/late/1/1/-1", "input/0/late/1/1/99999999999999999999", "other/0/late/1/1/1"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
