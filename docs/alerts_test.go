@@ -22,12 +22,16 @@ func TestAlertsOfTheGuide(t *testing.T) {
 	rules, dir := example(t, page, "rules"), t.TempDir()
 	byRegion := regexp.MustCompile(`deliverystat_\w*deliveries`).ReplaceAllString(rules, "${0}_by_region")
 	byRegion = strings.ReplaceAll(byRegion, "max by (namespace, job)", "max by (namespace, job, region)")
-	cases, err := os.ReadFile("testdata/deliveries_test.yaml")
-	require.NoError(t, err)
-	for name, text := range map[string]string{"deliveries.yaml": rules, "regions.yaml": byRegion, "cases.yaml": string(cases)} {
+	written := map[string]string{"deliveries.yaml": rules, "regions.yaml": byRegion}
+	for _, path := range []string{"testdata/deliveries_test.yaml", "../deploy/prometheus/recording.yaml", "../deploy/prometheus/alerts.yaml"} {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		written[filepath.Base(path)] = string(text)
+	}
+	for name, text := range written {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	check := guide.Session(example(t, page, "promtool"))[0]
 	require.Equal(t, strings.TrimSpace(check.Output), shell(t, dir, check.Command))
-	shell(t, dir, "promtool test rules cases.yaml")
+	shell(t, dir, "promtool test rules deliveries_test.yaml")
 }

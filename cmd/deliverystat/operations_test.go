@@ -168,6 +168,8 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 	require.Zero(t, stop().code)
 
 	known := map[string]bool{"deliverystat_source_lag_records": true, "deliverystat_source_newest_event_timestamp_seconds": true} // the chaos suite sees them
+	// It needs two days of past. TestTheBoardSaysThatAFeedHasStopped in e2e sees it.
+	known["deliverystat_source_silent"] = true
 	for _, series := range regexp.MustCompile(`(?m)^\w+`).FindAllString(metrics, -1) {
 		known[series] = true
 	}

@@ -259,5 +259,30 @@ class ChartTest(unittest.TestCase):
             {key for key, o in after.items() if selects(o.get("spec", {}))},
         )
 
+    @unittest.skipUnless(shutil.which("promtool"), "the rules need promtool")
+    def test_an_exempt_source_neither_pages_nor_hides_stuck_regions(self):
+        objects = render(EVERYTHING, monitoring={"silentSources": ["partner.feed"]})
+        (self.work / "rules.yaml").write_text(yaml.safe_dump(objects["PrometheusRule", "deliverystat"]["spec"]))
+        series = {
+            'source_silent{job="exempt",source="partner.feed"}': 1,
+            'warnings{job="exempt",type="source_silent"}': 1,
+            'stuck_deliveries_by_region{job="exempt",region="daegu"}': 50,
+            'deliveries_by_region{job="exempt",region="daegu"}': 100,
+            'source_silent{job="other",source="partner-feed"}': 1,
+            'source_silent{job="input",source=""}': 1,
+        }
+        pages = {"exempt": "RegionStuck", "other": "InputSilent", "input": "InputSilent"}
+        case = {
+            "interval": "1m",
+            "input_series": [{"series": "deliverystat_" + name, "values": f"{value}x20"} for name, value in series.items()],
+            "promql_expr_test": [{
+                "expr": 'sum by (job, alertname) (ALERTS{alertstate="firing",job!=""})',
+                "eval_time": "20m",
+                "exp_samples": [{"labels": f'{{job="{job}",alertname="Deliverystat{name}"}}', "value": 1} for job, name in pages.items()],
+            }],
+        }
+        (self.work / "test.yaml").write_text(yaml.safe_dump({"rule_files": ["rules.yaml"], "tests": [case]}))
+        subprocess.run(["promtool", "test", "rules", self.work / "test.yaml"], check=True)
+
 
 unittest.main()

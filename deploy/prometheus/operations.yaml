@@ -7,12 +7,13 @@ groups:
         # The minimum number keeps a few deliveries in a small region from alerting.
         # _other is the sum of many regions, and nobody's responsibility.
         # On a replica that is behind, every delivery looks stuck; DeliverystatStale reports that.
+        # So it does when a feed stops; DeliverystatInputSilent reports that.
         expr: |
           max by (namespace, job, region) (
             (sum by (namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
               / sum by (namespace, job, instance, region) (deliverystat_deliveries_by_region)
               unless on (namespace, job, instance) deliverystat_staleness_seconds > 60
-          ) >= 0.2
+          ) >= 0.2 unless on (namespace, job) job:deliverystat_feed_interrupted:group
         for: 10m
         labels: {severity: warning, team: operations}
         annotations:

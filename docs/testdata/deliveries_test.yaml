@@ -1,5 +1,5 @@
-# Cases for the rules of docs/how-to/alert-on-deliveries.md. alerts_test.go writes both rule files.
-rule_files: [deliveries.yaml, regions.yaml]
+# Cases for the rules of docs/how-to/alert-on-deliveries.md. alerts_test.go writes the rule files.
+rule_files: [recording.yaml, alerts.yaml, deliveries.yaml, regions.yaml]
 tests:
   - name: both fire after 10 minutes, with the share of all statuses
     interval: 1m
@@ -64,6 +64,17 @@ tests:
       - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 200x20}
       - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="b", status="PICKED_UP"}', values: 200x20}
       - {series: 'deliverystat_staleness_seconds{namespace="n", job="j", instance="b"}', values: 600x20}
+    alert_rule_test:
+      - {alertname: DeliveriesStuck, eval_time: 15m, exp_alerts: []}
+      - {alertname: DeliveriesOverdue, eval_time: 15m, exp_alerts: []}
+  - name: a deployment whose feed has stopped is left out
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_stuck_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_promised_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_overdue_deliveries{namespace="n", job="j", instance="a", status="PICKED_UP"}', values: 200x20}
+      - {series: 'deliverystat_source_silent{namespace="n", job="j", instance="a", source="orders"}', values: 1x20}
     alert_rule_test:
       - {alertname: DeliveriesStuck, eval_time: 15m, exp_alerts: []}
       - {alertname: DeliveriesOverdue, eval_time: 15m, exp_alerts: []}

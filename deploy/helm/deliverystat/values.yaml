@@ -204,9 +204,9 @@ monitoring:
   interval: 15s
   # -- Also create a PrometheusRule. It covers all scraped deployments, so enable it in only one release.
   rules: true
-  # -- PromQL condition, in UTC, for when events are expected. The default is 09:00 to 21:00 in Seoul.
+  # -- PromQL condition, in UTC, for when events are expected from a topic without a usable past. The default is 09:00 to 21:00 in Seoul.
   businessHours: hour() < 12
-  # -- Source topics that may be silent during business hours without raising `DeliverystatInputSilent`.
+  # -- Source topics that never raise `DeliverystatInputSilent`. Responses still have the warning `source_silent`.
   silentSources: []
   # -- Labels by which Prometheus selects the ServiceMonitor and PrometheusRule.
   labels: {}

@@ -18,8 +18,13 @@ groups:
       - alert: DeliverystatCountsUnreliable
         # A rollout raises settings_differ, so DeliverystatSettingsDiffer waits longer for it.
         # It also raises profile_changed, which gets 30 minutes in all for the rollout and reread.
+        # source_silent is DeliverystatInputSilent, and so is the events_ignored that can accompany it.
         expr: |
-          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed"}) > 0
+          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
+          or (
+            max by (namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
+            unless on (namespace, job) ALERTS{alertname="DeliverystatInputSilent", type="source_silent"}
+          )
           or (
             max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
             and max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
@@ -59,6 +64,20 @@ groups:
           description: At least {{ $value | humanize }} records are waiting, and none was processed for 2 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStuck.md
       - alert: DeliverystatInputSilent
+        # Follows the warning source_silent, which has already waited and knows the usual hours.
+        # The window bridges a restart. source!~ exempts some sources; the input has no such label.
+        expr: |
+          max by (namespace, job, source) (
+            last_over_time(deliverystat_source_silent{source!~"^$"}[10m]) or last_over_time(deliverystat_source_silent{source=""}[10m])
+          ) == 1
+        for: 1m
+        labels: {severity: warning, type: source_silent}
+        annotations:
+          summary: A feed of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has stopped
+          description: "{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end }} has no recent events, although it usually has at this time. Check the producers."
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatInputSilent.md
+      - alert: DeliverystatInputSilent
+        # For a topic without a usable past, which has no gauge deliverystat_source_silent.
         # Ignored records do not count as events, and a topic whose lag stands still is
         # another alert. With sources, each is judged alone; source!~ exempts some.
         expr: |
@@ -72,6 +91,7 @@ groups:
               and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
               unless on (namespace, job) deliverystat_source_events_total
           ) and on () deliverystat:business_hours
+            unless on (namespace, job, source) last_over_time(deliverystat_source_silent[10m])
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -34,3 +34,18 @@ groups:
       # here: the series must exist only while events are expected.
       - record: deliverystat:business_hours
         expr: vector(1) and on () (hour() < 12)
+      # Exists while deliveries may look stuck or overdue only because events are missing, so alerts
+      # on deliveries exclude these deployments. That is while DeliverystatInputSilent is active, and
+      # from 15 minutes after a steady feed stops, because deliveries can become stuck before any
+      # warning. Steady is 6 of 8 ten-minute steps, which a nightly batch is not. The rule reads its
+      # own series to last until the next event, also if the warning is acknowledged.
+      - record: job:deliverystat_feed_interrupted:group
+        expr: |
+          group by (namespace, job) (
+            ALERTS{alertname="DeliverystatInputSilent"}
+              or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
+              and (
+                count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6
+                  or last_over_time(job:deliverystat_feed_interrupted:group[10m])
+              )
+          )
