@@ -323,10 +323,17 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 	}
 
 	first := pass(1)
-	require.Contains(t, words(""), "last event 19:00:00")
+	lastEventAt := func() string {
+		text, err := browser.Eval[string](page, `board.show(); document.getElementById("last-event").title`)
+		require.NoError(t, err)
+		return text
+	}
+	require.Contains(t, words(""), "last event 0 s ago")
+	require.Equal(t, "19:00:00", lastEventAt())
 	pass(5.5) // midnight has passed
-	require.Contains(t, words(""), "last event 00:30:00", "an event of today, though the page was opened yesterday")
+	require.Equal(t, "00:30:00", lastEventAt(), "an event of today, though the page was opened yesterday")
 	require.Contains(t, words("clock += 3600e3; board.connection.tick()"), "Not current", "woken up after an hour")
+	require.Contains(t, words(""), "last event 1 h ago")
 	require.Contains(t, words("passMinute()"), "Current")
 	last := pass(3.5)
 

@@ -2,6 +2,7 @@
 
 import { row } from "./deliveries.js";
 import { at, put } from "./dom.js";
+import { aboutCounts, meaning } from "./warnings.js";
 
 /** calm is how long the number has to be back before it may ring again, in milliseconds:
  * one that goes to and fro rings once. */
@@ -49,8 +50,10 @@ export class Alarm {
     this.ring();
     this.board.head.say(text);
     if (globalThis.Notification?.permission !== "granted") return;
+    // A tab in the background has no stream, so only the list knows the present warnings.
+    const body = aboutCounts(this.board.list.stuck?.warnings).map((warning) => meaning(warning, w, this.board.serverNow())).join("\n");
     try {
-      new Notification(text, { tag: "deliverystat-stuck", renotify: true }).onclick = () => window.focus();
+      new Notification(text, { body, tag: "deliverystat-stuck", renotify: true }).onclick = () => window.focus();
     } catch { /* phones want a service worker for it */ }
   }
 

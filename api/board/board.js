@@ -25,6 +25,7 @@ import { Taking } from "./taking.js";
 import { Today } from "./today.js";
 import { ValueSearch } from "./valuesearch.js";
 import { Wall } from "./wall.js";
+import { Warnings } from "./warnings.js";
 import { languages, Words } from "./words.js";
 import { Yesterday } from "./yesterday.js";
 
@@ -48,6 +49,7 @@ export class Board {
     this.countsOnly = false; // the replica has the role counts, and so no deliveries
     this.address = new Address(() => this.chosen());
     this.head = new Head(this);
+    this.warnings = new Warnings(this);
     this.filters = new Filters(this);
     this.numbers = new Numbers(this);
     this.valueSearch = new ValueSearch(this);
@@ -74,7 +76,7 @@ export class Board {
     // every so many milliseconds, and show itself.
     this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.search, this.delivery, this.taking,
       this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch, this.today, this.yesterday, this.promises,
-      this.overview, this.signIn, this.connection];
+      this.overview, this.signIn, this.warnings, this.connection];
     this.speak();
   }
 
@@ -180,6 +182,7 @@ export class Board {
     if (!this.numbers.answer && !this.list.listed) this.list.look(); // it was getting ready
     if (!this.numbers.answer && this.overview.why) this.overview.look();
     this.numbers.take(answer);
+    this.warnings.take(answer);
     this.asOf(answer.as_of);
     this.filters.warn();
     this.numbers.show();

@@ -2,6 +2,7 @@
 
 import { at, put } from "./dom.js";
 import { judge, listTolerance } from "./freshness.js";
+import { lastEvent } from "./warnings.js";
 
 export class Head {
   constructor(board) {
@@ -23,26 +24,32 @@ export class Head {
     this.show();
   }
 
-  /** show draws the line, and returns whether the numbers are current. */
+  /** show draws the line, and returns whether the numbers are fresh. With a warning, it never calls them current. */
   show() {
-    const { words: w } = this.board, now = this.board.serverNow();
+    const { words: w, warnings } = this.board, now = this.board.serverNow();
     const { state, age, why } = judge(this.seen, this.board.now(), this.trouble);
+    const meanings = warnings.draw(), doubtful = state === "current" && meanings.length > 0, verdict = w.text(doubtful ? "mayBeWrong" : state);
+    document.body.classList.toggle("doubtful", doubtful);
     document.body.classList.toggle("not-current", state === "notCurrent");
     document.body.classList.toggle("waiting", state === "waiting");
     const asOf = this.seen?.asOf, reason = why === "old" ? "" : w.has(why) ? w.text(why) : why;
     const parts = [reason];
-    if (state === "current") parts.push(w.text("atMost", { age: w.age(Math.ceil(age)) }));
-    else if (age !== null) parts.push(w.text("old", { age: w.age(age), time: w.time(now - age * 1000, now) }));
+    // Beside a warning, "at most 1 s old" would read as an all-clear.
+    if (state === "current" && !doubtful) parts.push(w.text("atMost", { age: w.age(Math.ceil(age)) }));
+    if (state !== "current" && age !== null) parts.push(w.text("old", { age: w.age(age), time: w.time(now - age * 1000, now) }));
     if (state === "notCurrent" && asOf?.lag_records > 0) parts.push(w.count("behind", asOf.lag_records));
-    put(at("state"), w.text(state));
+    put(at("state"), verdict);
     put(at("age"), parts.filter(Boolean).join(" · "));
-    put(at("last-event"), !asOf ? "" : "· " + (asOf.event_time ? w.text("lastEvent", { time: w.time(asOf.event_time, now) }) : w.text("noEvents")));
+    const last = asOf ? lastEvent(asOf, warnings.active) : null;
+    put(at("last-event"), !asOf ? "" : "· " + (last === null ? w.text("noEvents") : w.text("lastEvent", { age: w.age((now - last) / 1000) })));
+    at("last-event").title = last === null ? "" : w.time(last, now);
     put(at("rejected"), asOf?.rejected_events ? "· " + w.count("rejected", asOf.rejected_events) : "");
     at("rejected").title = (asOf?.rejected ?? []).map(({ source, reason, count }) => [source, reason, w.number(count)].filter(Boolean).join(" · ")).join("\n");
     put(at("clock"), w.minute(now));
-    if (this.said !== w.language + state) { // each second would be too much to listen to
-      this.said = w.language + state;
-      this.say(w.text(state) + (reason && ": " + reason));
+    const news = [w.language, state, ...warnings.active.map(({ type, source, field }) => [type, source, field])].join();
+    if (this.said !== news) { // each change of an age or a count would be too much to listen to
+      this.said = news;
+      this.say([verdict + (reason && ": " + reason), ...meanings].join(". "));
     }
     put(at("position"), asOf ? asOf.position || "0" : "–");
     put(at("replica"), asOf?.replica ? " · " + w.text("answeredBy", { replica: asOf.replica }) : "");

@@ -83,11 +83,32 @@ export const korean = {
   keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "필터 선택", keyLimits: "기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",
   keyWall: "벽면 보기", keyEscape: "열린 것부터 차례로 닫기", findLabel: "배달 또는 주문 찾기",
 
-  exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명", notAllCounted: "거부된 이벤트가 이 숫자에 빠져 있습니다",
-  mayBeWrong: "이 숫자는 정확하지 않을 수 있습니다",
-  waiting: "아직 숫자 없음", current: "최신", notCurrent: "최신 아님", atMost: "{age} 이내", old: "{time} 기준 숫자, {age} 전",
-  lastEvent: "마지막 이벤트 {time}", noEvents: "이벤트 없음", rejected: { other: "거부된 이벤트 {n}건" }, behind: { other: "{n}건 밀림" },
+  exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명",
+  waiting: "아직 숫자 없음", current: "최신", mayBeWrong: "부정확할 수 있음", notCurrent: "최신 아님", atMost: "{age} 이내", old: "{time} 기준 숫자, {age} 전",
+  lastEvent: "마지막 이벤트 {age} 전", noEvents: "이벤트 없음", rejected: { other: "거부된 이벤트 {n}건" }, behind: { other: "{n}건 밀림" },
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
+
+  details: "자세히", forPlatform: "아래 내용을 플랫폼 팀에 전달하세요.", fromSource: "{source}의 ", moreWarnings: { other: "그 외 경고 {n}건" },
+  warning_source_silent: "{age}째 {from}이벤트가 없습니다. 정체와 지연이 실제보다 많을 수 있습니다",
+  warning_source_unavailable: "{from}이벤트를 읽지 못하고 있습니다. 정체와 지연이 실제보다 많을 수 있습니다",
+  warning_source_unverified: "{from}이벤트가 늦게 반영될 수 있습니다. 정체와 지연이 실제보다 많을 수 있습니다",
+  warning_events_ignored: "{from}이벤트가 무시되고 있습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_events_refused: "{from}이벤트 {n}건이 거부되었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_events_refused_one: "{from}이벤트 1건이 거부되었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_events_misplaced: "{from}일부 이벤트가 거부되었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_events_skipped: "{from}일부 이벤트를 건너뛰었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_events_lost: "{from}일부 이벤트가 유실되었을 수 있습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_field_missing: "{from}이벤트에 “{field}” 값이 없습니다. 필터와 현황 비교의 숫자가 실제보다 적을 수 있습니다",
+  warning_field_missing_promised_by: "{from}이벤트에 약속 시각이 없습니다. 지연과 지연 위험이 실제보다 적을 수 있습니다",
+  warning_field_missing_starts_at: "{from}이벤트에 예약 시작 시각이 없습니다. 정체가 실제보다 많을 수 있습니다",
+  warning_unknown_statuses: "상태를 알 수 없는 배달이 있습니다. 진행 중과 정체가 실제보다 많을 수 있습니다",
+  warning_event_time_shifted: "{from}이벤트 시간대가 잘못된 것 같습니다. 정체와 지연이 부정확할 수 있습니다",
+  warning_stream_time_ahead: "미래 시각의 이벤트가 있습니다. 진행 중과 종료가 부정확할 수 있습니다",
+  warning_profile_changed: "설정이 바뀌었습니다. 이전 배달이 잘못 집계되었을 수 있습니다",
+  warning_settings_differ: "서버마다 설정이 다릅니다. 숫자가 서로 다를 수 있습니다",
+  warning_input_repartitioned: "집계가 멈췄습니다. 배달이 빠졌거나 이전 상태입니다",
+  warning_closed_inexact: "업그레이드 중입니다. 종료가 실제보다 많을 수 있습니다",
+  warning_other: "서비스에 문제가 있습니다. 플랫폼 팀에 알려 주세요",
 };
 
 /** refusals say what a field takes that was refused. The service says it in English. */
@@ -98,8 +119,10 @@ export const refusals = {
   holidays: "휴일은 한 줄에 하나씩 2026-12-25 또는 2027-02-06~2027-02-09처럼 1,000일까지 입력하세요",
 };
 
-/** causes summarize a warning by its type. The service's English detail, with the records and commands, follows them. */
+/** causes summarize a warning for the platform team, by its type. The service's English detail, with the records and commands, follows them. */
 export const causes = {
+  source_silent: "평소와 달리 최근 이벤트가 없습니다. 프로듀서와 커넥터를 확인하세요.",
+  field_missing: "필드가 없거나 값을 읽을 수 없습니다. 프로파일을 고친 뒤 deliverystat reread를 실행하세요.",
   events_skipped: "읽지 않고 건너뛴 이벤트가 있습니다.", events_lost: "유실된 이벤트가 있을 수 있습니다.",
   events_misplaced: "키 또는 파티션이 잘못된 이벤트가 거부되었습니다.", stream_time_ahead: "미래 시각의 이벤트가 들어왔습니다.",
   unknown_statuses: "프로파일에 없는 상태의 배달이 많습니다.", source_unavailable: "소스 토픽을 읽지 못하고 있습니다.",

@@ -73,10 +73,6 @@ export class Numbers {
     put(at("flow-title"), w.text(Object.keys(filters.value).length ? "flowOfAll" : "flow"));
     put(at("flow"), w.number(this.perMinute));
     put(at("flow-line"), line(this.flow));
-    const warnings = (answer?.warnings ?? []).filter(({ type }) => type !== "unknown_value"); // the filters name the value
-    const titles = warnings.map(({ type }) => w.text(type === "events_refused" ? "notAllCounted" : "mayBeWrong"));
-    put(at("warnings"), ...warnings.map((warning, i) => make("li", {}, titles[i] === titles[i - 1] ? "" : make("strong", {}, titles[i]), w.warning(warning))));
-    at("warnings").hidden = warnings.length === 0;
     // In the order of the answer, which is that of the lifecycle.
     const names = statuses.filter((s) => !s.terminal).map((s) => [s.name, undefined]);
     put(at("live"), ...(answer ? Object.entries(answer.counts) : names).map(([name, n]) => this.tile(name, n)));

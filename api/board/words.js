@@ -44,10 +44,10 @@ export class Words {
     return fill(forms[this.plurals.select(n)] ?? forms.other, { n: this.number(n) });
   }
 
-  /** warning writes why the numbers are not those that are meant, and what to do. */
-  warning({ type, source, reason, count, detail }) {
+  /** repair writes the cause and the fix of a warning, for the platform team. */
+  repair({ type, source = "", reason = "", count = 0, detail }) {
     if (this.language === "ko" && type in causes) return `${causes[type]} ${detail}`;
-    if (this.language !== "ko" || !(reason in remedies)) return detail;
+    if (this.language !== "ko" || type !== "events_refused" || !(reason in remedies)) return detail;
     return (source ? `소스 ${source}` : "입력") + `의 이벤트 ${this.number(count)}건이 거부되었습니다(${reason}). ${remedies[reason]} ${detail}`;
   }
 

@@ -1,0 +1,96 @@
+// The warnings about the counts, in the header: what each means for the desk, and behind Details the
+// repair for the platform team.
+
+import { at, make, put } from "./dom.js";
+
+/**
+ * @typedef {{type: string, source?: string, reason?: string, field?: string, count?: number, event_time?: string, detail: string}} Warning
+ * @typedef {{event_time: string | null, sources?: {event_time?: string | null}[]}} AsOf
+ * @typedef {import("./words.js").Words} Words
+ * @typedef {object} Board
+ * @property {Words} words
+ * @property {{listed: {warnings?: Warning[]} | null}} list
+ * @property {{on: boolean}} wall
+ * @property {() => number} serverNow
+ */
+
+/** These concern one request, not the counts. The filters and the overview report them where they apply. */
+const ofRequest = ["unknown_value", "too_many_values", "values_left_out"];
+
+/**
+ * Returns the warnings that put the counts in doubt. A silent feed comes first, because it makes the desk call couriers for nothing.
+ * @param {Warning[]} all
+ */
+export function aboutCounts(all = []) {
+  const later = (/** @type {Warning} */ { type }) => Number(type !== "source_silent");
+  return all.filter(({ type }) => !ofRequest.includes(type)).sort((a, b) => later(a) - later(b));
+}
+
+/**
+ * Says what a warning means for the desk.
+ * @param {Warning} warning
+ * @param {Words} w
+ * @param {number} now by the clock of the server
+ * @returns {string}
+ */
+export function meaning({ type, source, field = "", count, event_time: newest }, w, now) {
+  const values = {
+    from: source ? w.text("fromSource", { source }) : "",
+    age: newest && w.age((now - Date.parse(newest)) / 1000),
+    field: w.has(field) ? w.text(field) : field,
+    n: w.number(count),
+  };
+  const names = [`warning_${type}_${field}`, `warning_${type}${count === 1 ? "_one" : ""}`, `warning_${type}`];
+  return w.text(names.find((name) => w.has(name)) ?? "warning_other", values);
+}
+
+/**
+ * Returns the time of the newest event, or null. Corrections advance as_of.event_time, so that is the last resort.
+ * @param {AsOf} asOf
+ * @param {Warning[]} warnings
+ */
+export function lastEvent(asOf, warnings) {
+  const silent = warnings.filter(({ type }) => type === "source_silent");
+  const real = [...asOf.sources ?? [], ...silent].flatMap(({ event_time: time }) => time ? [Date.parse(time)] : []);
+  if (real.length > 0) return Math.max(...real);
+  return asOf.event_time ? Date.parse(asOf.event_time) : null;
+}
+
+export class Warnings {
+  /** @param {Board} board */
+  constructor(board) {
+    this.board = board;
+    /** @type {Warning[]} Those of the last counts. They hold for every filter, so they stay while another one loads. */
+    this.ofCounts = [];
+  }
+
+  /** The header grows with the warnings, and the style sheet needs its measures for what sticks below it. */
+  listen() {
+    const header = /** @type {HTMLElement} */ (document.querySelector("header")), { style } = document.documentElement;
+    new ResizeObserver(() => {
+      style.setProperty("--header-height", header.offsetHeight + "px");
+      style.setProperty("--warnings-top", at("warnings")?.offsetTop + "px");
+    }).observe(header);
+  }
+
+  /** @param {{warnings?: Warning[]}} answer */
+  take({ warnings }) { this.ofCounts = aboutCounts(warnings); }
+
+  /** A replica whose table has lost rows may say so only in its responses about deliveries. */
+  get active() {
+    const missing = (/** @type {Warning} */ { reason }) => reason === "rows_missing";
+    return this.ofCounts.some(missing) ? this.ofCounts : [...this.ofCounts, ...this.board.list.listed?.warnings?.filter(missing) ?? []];
+  }
+
+  /** Draws the warnings, and returns what they mean. */
+  draw() {
+    const { words: w, wall } = this.board, { active } = this, now = this.board.serverNow();
+    const meanings = active.map((warning) => meaning(warning, w, now)), distinct = [...new Set(meanings)];
+    // The header stays on the screen, so it must leave room for the deliveries. A wall has no Details for the rest.
+    const most = wall.on ? 6 : matchMedia("(max-width: 58rem)").matches ? 2 : 4, rest = distinct.length - most;
+    put(at("meanings"), ...distinct.slice(0, most).map((text) => make("li", {}, text)), ...rest > 0 ? [make("li", {}, w.count("moreWarnings", rest))] : []);
+    put(at("repairs"), ...active.map((warning, i) => make("li", {}, make("b", {}, meanings[i]), " ", make("code", {}, warning.type), " ", w.repair(warning))));
+    at("warnings")?.toggleAttribute("hidden", active.length === 0);
+    return distinct;
+  }
+}
