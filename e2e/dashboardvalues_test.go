@@ -159,7 +159,7 @@ func requireWall(t *testing.T, panels map[string][]displayed, api *apiValues, zo
 		}
 	}
 	for title, want := range map[string][]string{
-		"Now": now, "Delivered today": {delivered}, "Outcomes": outcomes, "Counts are": {"Counts are: current"},
+		"Now": now, "Delivered today": {delivered}, "Outcomes": outcomes, "Counts are": {"Counts are: current"}, "Warnings": {"none: 0"},
 		"Live by status": byLiveStatus(api.now.Counts), "Stuck by status": byLiveStatus(api.now.Stuck),
 	} {
 		require.Equal(t, want, valuesOf(panels[title]), "%s: %v", title, api.filter)
@@ -215,6 +215,10 @@ func requireStates(t *testing.T, at time.Time) {
 	}{
 		"restart":   {[2]state{{"1", 0, true}, {"200", 1, true}}, "100 current green"},
 		"warning":   {[2]state{{"9", 0, true}, {"2", 1, true}}, "200 unreliable red"},
+		"minutes":   {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 unreliable red"},
+		"hours":     {[2]state{{"1", 1, true}, {"2", 0, true}}, "100 unreliable red"},
+		"input":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 unreliable red"},
+		"newer":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 unreliable red"},
 		"behind":    {[2]state{{"45", 0, true}, {"90", 0, true}}, "100 delayed orange"},
 		"source":    {[2]state{{"+Inf", 0, true}, {"+Inf", 0, false}}, "100 delayed orange"},
 		"indexing":  {[2]state{{"1", 0, false}, {"45", 0, true}}, "200 delayed orange"},
@@ -223,6 +227,19 @@ func requireStates(t *testing.T, at time.Time) {
 		"unindexed": {[2]state{{"1", 0, false}, {"45", 0, false}}, "100 current green"},
 	}
 	indexBehind, scrapeMissed := map[string]int{"index": 40}, map[string]int64{"unscraped": 120} // seconds
+	const tooHigh = ". Stuck and overdue may be too high"
+	const lost = "Some events may be lost. Deliveries may be missing or out of date"
+	warned := map[string]struct {
+		kind, source string
+		age          int64 // of the newest event of orders, in seconds
+		want         []string
+	}{
+		"warning": {want: []string{lost}},
+		"minutes": {"source_silent", "orders", 45 * 60, []string{"No events from orders for 45 min" + tooHigh}},
+		"hours":   {"source_silent", "orders", 50 * 3600, []string{"No events from orders for 50 h" + tooHigh, lost}},
+		"input":   {kind: "source_silent", want: []string{"No recent events" + tooHigh}},
+		"newer":   {kind: "of_a_later_release", want: []string{"The service reports a problem. Tell your platform team"}},
+	}
 	var samples strings.Builder
 	views := []string{healthView + "source"}
 	for namespace, c := range cases {
@@ -234,13 +251,20 @@ func requireStates(t *testing.T, at time.Time) {
 			add("staleness_seconds", "", r.staleness)
 			add("warnings", `,type="events_lost"`, r.warnings)
 			add("warnings", `,type="events_refused"`, 0)
+			if w := warned[namespace]; w.kind != "" {
+				add("warnings", fmt.Sprintf(",type=%q", w.kind), 1)
+				if w.kind == "source_silent" {
+					add("source_silent", fmt.Sprintf(",source=%q", w.source), 1)
+				}
+			}
+			add("source_silent", `,source="couriers"`, 0)
 			add("deliveries", `,status="CREATED"`, 100*(i+1))
 			if r.stuck {
 				add("stuck_deliveries", `,status="CREATED"`, 1)
 				add("stuck_staleness_seconds", "", 1+indexBehind[namespace])
 			}
 			add("source_lag_records", `,source="orders"`, 7)
-			add("source_newest_event_timestamp_seconds", `,source="orders"`, at.Unix()-600)
+			add("source_newest_event_timestamp_seconds", `,source="orders"`, at.Unix()-cmp.Or(warned[namespace].age, 600))
 			add("rejected_events", `,source="orders",reason="malformed"`, 3)
 			add("rejected_events", `,source="orders",reason="late"`, 0)
 			add("count_drift", `,status="CREATED"`, -2)
@@ -251,6 +275,12 @@ func requireStates(t *testing.T, at time.Time) {
 	for namespace, c := range cases {
 		panels := rendered[deliveriesView+namespace]
 		require.Equal(t, c.want, panels["Now"][0].Text+" "+panels["Counts are"][0].Text+" "+panels["Counts are"][0].Color, namespace)
+		if w, ok := warned[namespace]; ok {
+			require.Equal(t, w.want, namesOf(panels["Warnings"]), namespace)
+			require.Equal(t, "orange", panels["Warnings"][0].Color, namespace)
+		} else {
+			require.Equal(t, []string{"none"}, namesOf(panels["Warnings"]), namespace)
+		}
 	}
 	require.Equal(t, []string{"Live: 100", "Stuck: unknown"}, valuesOf(rendered[deliveriesView+"unindexed"]["Now"]))
 	for title, want := range map[string]string{

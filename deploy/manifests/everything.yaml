@@ -489,7 +489,7 @@ data:
             }
           ],
           "title": "Counts are",
-          "description": "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old. Unreliable: it has a warning, whose cause and fix are on the board.",
+          "description": "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old. Unreliable: it has a warning, which the panel below explains.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -576,8 +576,147 @@ data:
           }
         },
         {
-          "type": "gauge",
+          "type": "stat",
           "id": 4,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(max by (namespace, job, source) ((deliverystat_source_silent{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1) * on (namespace, job, source) group_left (age) count_values by (namespace, job, source) (\"age\", floor((time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0) / 60) \u003c 120)",
+              "instant": true,
+              "legendFormat": "No events from {{source}} for {{age}} min. Stuck and overdue may be too high",
+              "range": false,
+              "refId": "A"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(max by (namespace, job, source) ((deliverystat_source_silent{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1) * on (namespace, job, source) group_left (age) count_values by (namespace, job, source) (\"age\", floor((time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0) / 3600) \u003e= 2)",
+              "instant": true,
+              "legendFormat": "No events from {{source}} for {{age}} h. Stuck and overdue may be too high",
+              "range": false,
+              "refId": "B"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "group by (namespace, job) ((max by (namespace, job, source) ((deliverystat_source_silent{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1) unless on (namespace, job, source) (time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0))",
+              "instant": true,
+              "legendFormat": "No recent events. Stuck and overdue may be too high",
+              "range": false,
+              "refId": "C"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace((max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\",type!=\"source_silent\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0), \"text\", \"Events are not being read. Stuck and overdue may be too high\", \"type\", \"source_unavailable\"), \"text\", \"Events may be delayed. Stuck and overdue may be too high\", \"type\", \"source_unverified\"), \"text\", \"Events are being ignored. Deliveries may be missing or out of date\", \"type\", \"events_ignored\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_refused\"), \"text\", \"An event was rejected. A delivery may be missing or out of date\", \"type\", \"events_refused_one\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_misplaced\"), \"text\", \"Some events were skipped. Deliveries may be missing or out of date\", \"type\", \"events_skipped\"), \"text\", \"Some events may be lost. Deliveries may be missing or out of date\", \"type\", \"events_lost\"), \"text\", \"A field is missing in events. Overdue, stuck or regions may be wrong\", \"type\", \"field_missing\"), \"text\", \"Promised times are missing. Overdue and at risk may be too low\", \"type\", \"field_missing_promised_by\"), \"text\", \"Scheduled starts are missing. Stuck may be too high\", \"type\", \"field_missing_starts_at\"), \"text\", \"Some deliveries have an unknown status. Live and stuck may be too high\", \"type\", \"unknown_statuses\"), \"text\", \"Times may be in the wrong time zone. Stuck and overdue may be wrong\", \"type\", \"event_time_shifted\"), \"text\", \"An event is dated in the future. Live and closed may be wrong\", \"type\", \"stream_time_ahead\"), \"text\", \"Settings have changed. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed\"), \"text\", \"Servers have different settings. Their numbers may differ\", \"type\", \"settings_differ\"), \"text\", \"Counting has stopped. Deliveries are missing or out of date\", \"type\", \"input_repartitioned\"), \"text\", \"An upgrade is in progress. Closed may be too high\", \"type\", \"closed_inexact\"), \"text\", \"The service reports a problem. Tell your platform team\", \"text\", \"\")",
+              "instant": true,
+              "legendFormat": "{{text}}",
+              "range": false,
+              "refId": "D"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "0 * group by (namespace, job) ((bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) unless on (namespace, job) (max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0)",
+              "instant": true,
+              "legendFormat": "none",
+              "range": false,
+              "refId": "E"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "-1 * absent((bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "instant": true,
+              "legendFormat": "unknown",
+              "range": false,
+              "refId": "F"
+            }
+          ],
+          "title": "Warnings",
+          "description": "What the warnings of the replica that supplied these counts mean. The board has the cause and the fix under Details.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 3,
+            "w": 24,
+            "x": 0,
+            "y": 5
+          },
+          "repeatDirection": "h",
+          "options": {
+            "graphMode": "none",
+            "colorMode": "value",
+            "justifyMode": "center",
+            "textMode": "name",
+            "wideLayout": false,
+            "showPercentChange": false,
+            "reduceOptions": {
+              "calcs": [
+                "last"
+              ]
+            },
+            "percentChangeColorMode": "standard",
+            "orientation": "auto"
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "locale",
+              "mappings": [
+                {
+                  "type": "value",
+                  "options": {
+                    "-1": {
+                      "text": "unknown",
+                      "color": "#8e8e8e"
+                    },
+                    "-2": {
+                      "text": "none closed",
+                      "color": "#8e8e8e"
+                    }
+                  }
+                }
+              ],
+              "thresholds": {
+                "mode": "absolute",
+                "steps": [
+                  {
+                    "value": null,
+                    "color": "#8e8e8e"
+                  },
+                  {
+                    "value": 1,
+                    "color": "orange"
+                  }
+                ]
+              },
+              "color": {
+                "mode": "thresholds"
+              },
+              "noValue": "unknown"
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "gauge",
+          "id": 5,
           "targets": [
             {
               "datasource": {
@@ -600,10 +739,10 @@ data:
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 6,
+            "h": 5,
             "w": 24,
             "x": 0,
-            "y": 5
+            "y": 8
           },
           "repeatDirection": "h",
           "transformations": [
@@ -673,7 +812,7 @@ data:
         },
         {
           "type": "stat",
-          "id": 5,
+          "id": 6,
           "targets": [
             {
               "datasource": {
@@ -696,10 +835,10 @@ data:
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 11,
+            "h": 9,
             "w": 9,
             "x": 0,
-            "y": 11
+            "y": 13
           },
           "repeatDirection": "h",
           "transformations": [
@@ -813,7 +952,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 6,
+          "id": 7,
           "targets": [
             {
               "datasource": {
@@ -836,10 +975,10 @@ data:
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 11,
+            "h": 9,
             "w": 10,
             "x": 9,
-            "y": 11
+            "y": 13
           },
           "repeatDirection": "h",
           "transformations": [
@@ -919,7 +1058,7 @@ data:
         },
         {
           "type": "stat",
-          "id": 7,
+          "id": 8,
           "targets": [
             {
               "datasource": {
@@ -963,10 +1102,10 @@ data:
             "uid": "$datasource"
           },
           "gridPos": {
-            "h": 11,
+            "h": 9,
             "w": 5,
             "x": 19,
-            "y": 11
+            "y": 13
           },
           "repeatDirection": "h",
           "options": {
@@ -1038,12 +1177,12 @@ data:
             "x": 0,
             "y": 22
           },
-          "id": 8,
+          "id": 9,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 9,
+          "id": 10,
           "targets": [
             {
               "datasource": {
@@ -1166,7 +1305,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 10,
+          "id": 11,
           "targets": [
             {
               "datasource": {
@@ -1300,7 +1439,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 11,
+          "id": 12,
           "targets": [
             {
               "datasource": {
@@ -1402,7 +1541,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 12,
+          "id": 13,
           "targets": [
             {
               "datasource": {
@@ -1504,7 +1643,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 13,
+          "id": 14,
           "targets": [
             {
               "datasource": {
@@ -1649,7 +1788,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 14,
+          "id": 15,
           "targets": [
             {
               "datasource": {
@@ -1726,7 +1865,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 15,
+          "id": 16,
           "targets": [
             {
               "datasource": {
@@ -1828,7 +1967,7 @@ data:
         },
         {
           "type": "bargauge",
-          "id": 16,
+          "id": 17,
           "targets": [
             {
               "datasource": {
@@ -4884,6 +5023,16 @@ spec:
         record: job:deliverystat_http_errors:ratio_rate5m
       - expr: vector(1) and on () (hour() > 6 and hour() < 18)
         record: deliverystat:business_hours
+      - expr: |
+          group by (namespace, job) (
+            ALERTS{alertname="DeliverystatInputSilent"}
+              or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
+              and (
+                count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6
+                  or last_over_time(job:deliverystat_feed_interrupted:group[10m])
+              )
+          )
+        record: job:deliverystat_feed_interrupted:group
     - name: deliverystat
       rules:
       - alert: DeliverystatStale
@@ -4905,7 +5054,11 @@ spec:
           summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
             }} may be wrong
         expr: |
-          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed"}) > 0
+          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
+          or (
+            max by (namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
+            unless on (namespace, job) ALERTS{alertname="DeliverystatInputSilent", type="source_silent"}
+          )
           or (
             max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
             and max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
@@ -4951,6 +5104,21 @@ spec:
       - alert: DeliverystatInputSilent
         annotations:
           description: '{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end
+            }} has no recent events, although it usually has at this time. Check the producers.'
+          runbook_url: https://runbooks.example/DeliverystatInputSilent.md
+          summary: A feed of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} has stopped
+        expr: |
+          max by (namespace, job, source) (
+            last_over_time(deliverystat_source_silent{source!~"^$"}[10m]) or last_over_time(deliverystat_source_silent{source=""}[10m])
+          ) == 1
+        for: 1m
+        labels:
+          severity: warning
+          type: source_silent
+      - alert: DeliverystatInputSilent
+        annotations:
+          description: '{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end
             }} has had no events for 30 minutes, although it is being consumed. Check
             the producers.'
           runbook_url: https://runbooks.example/DeliverystatInputSilent.md
@@ -4967,6 +5135,7 @@ spec:
               and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
               unless on (namespace, job) deliverystat_source_events_total
           ) and on () deliverystat:business_hours
+            unless on (namespace, job, source) last_over_time(deliverystat_source_silent[10m])
         for: 10m
         labels:
           severity: warning
@@ -5232,7 +5401,7 @@ spec:
             (sum by (namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
               / sum by (namespace, job, instance, region) (deliverystat_deliveries_by_region)
               unless on (namespace, job, instance) deliverystat_staleness_seconds > 60
-          ) >= 0.2
+          ) >= 0.2 unless on (namespace, job) job:deliverystat_feed_interrupted:group
         for: 10m
         labels:
           severity: warning

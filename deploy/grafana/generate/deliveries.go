@@ -11,7 +11,7 @@ import (
 
 // deliveries is the dashboard for the operations desk. Its UID is that of the single dashboard of earlier
 // releases.
-func deliveries() *dashboard.DashboardBuilder {
+func deliveries(meanings []meaning) *dashboard.DashboardBuilder {
 	b := base("deliverystat", "Deliveries", "How many deliveries are live, stuck, overdue and delivered, where, and how long they take.").
 		WithVariable(anyOrOne("region", "label_values(deliverystat_deliveries_by_region{"+installs+`,region!="_other"}, region)`)).
 		WithVariable(anyOrOne("service", "label_values(deliverystat_deliveries_by_service{"+installs+`,service!="_other"}, service)`)).
@@ -19,7 +19,7 @@ func deliveries() *dashboard.DashboardBuilder {
 		WithVariable(boardParameter("region")).WithVariable(boardParameter("service")).
 		Link(link("Board", boardLink(boardFilter("region"))).TargetBlank(true)).
 		Link(link("Service health", "/d/deliverystat-health").IncludeVars(true).KeepTime(true))
-	for _, p := range wall() {
+	for _, p := range wall(meanings) {
 		b.WithPanel(p)
 	}
 	b.WithRow(dashboard.NewRowBuilder("Trends and durations"))
@@ -30,7 +30,7 @@ func deliveries() *dashboard.DashboardBuilder {
 }
 
 // wall is the first screen. Its 22 grid rows of 38 pixels leave room for Grafana's own bars in 1,080.
-func wall() []cog.Builder[dashboard.Panel] {
+func wall(meanings []meaning) []cog.Builder[dashboard.Panel] {
 	live, stuck := selected("deliveries", ""), selected("stuck_deliveries", "")
 	large := func(name float64) *common.VizTextDisplayOptionsBuilder {
 		return common.NewVizTextDisplayOptionsBuilder().TitleSize(name)
@@ -43,12 +43,14 @@ func wall() []cog.Builder[dashboard.Panel] {
 			Text(large(18)).Span(15),
 		numbers("Delivered today", "Deliveries with a successful outcome since midnight in --time-zone. Unknown while the window (--allowed-lateness) does not reach back to midnight.",
 			sinceMidnight(), "{{note}}").Text(large(18)).Span(5),
-		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old. Unreliable: it has a warning, whose cause and fix are on the board.",
+		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old. Unreliable: it has a warning, which the panel below explains.",
 			trust(), units.Short, steps(unknown)).ColorMode(common.BigValueColorModeBackgroundSolid).
 			Mappings(words(map[string]word{"0": {"current", "green"}, "1": {"delayed", "orange"}, "2": {"unreliable", "red"}})).
 			OverrideByFieldType("number", dataLink("Open the board", boardLink(boardFilter("region")))),
 
-		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Text(large(20)),
+		banner(meanings),
+
+		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Text(large(20)).Height(5),
 
 		// Only the names are shown, because the value is not the share of a small region. A bar gauge would omit the name of a single row.
 		numbers("Worst regions: stuck of live", fmt.Sprintf("The eight regions with the highest stuck share, where fewer than %[1]d live deliveries count as %[1]d. "+
@@ -56,14 +58,14 @@ func wall() []cog.Builder[dashboard.Panel] {
 			WithTarget(table(worstRegions())).Transformations(rowsOf("Value", true, "region", "summary")).ReduceOptions(everyRow().Limit(8)).
 			Unit(units.PercentUnit).Thresholds(stuckShare()).TextMode(common.BigValueTextModeName).JustifyMode(common.BigValueJustifyModeAuto).
 			Orientation(common.VizOrientationHorizontal).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(30)).
-			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(9).Height(11),
+			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(9).Height(9),
 		bars("Stuck by status", "Live deliveries that are over a stuck threshold, by their latest status.", labelled(stuck)).
-			NamePlacement(common.BarGaugeNamePlacementLeft).Text(large(18).ValueSize(26)).Span(10).Height(11),
+			NamePlacement(common.BarGaugeNamePlacementLeft).Text(large(18).ValueSize(26)).Span(10).Height(9),
 		numbers("Outcomes", "Unsuccessful: the share of today's closed deliveries whose outcome the profile does not call successful. "+
 			"On time: the share of successful deliveries that met their first promise, among those for which that is known. Coverage: the share for which it is known.",
 			unsuccessfulToday(), "Unsuccessful today", punctuality("on_time", "on_time|late"), "On time, last {{hours}} h",
 			punctuality("on_time|late", ".+"), "Coverage of on time").
-			Unit(units.PercentUnit).Decimals(1).Orientation(common.VizOrientationHorizontal).Text(large(20).ValueSize(56)).Span(5).Height(11),
+			Unit(units.PercentUnit).Decimals(1).Orientation(common.VizOrientationHorizontal).Text(large(20).ValueSize(56)).Span(5).Height(9),
 	}
 }
 

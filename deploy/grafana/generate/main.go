@@ -18,7 +18,12 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: generate FOLDER")
 		os.Exit(2)
 	}
-	for name, b := range map[string]*dashboard.DashboardBuilder{"deliverystat.json": deliveries(), "deliverystat-health.json": health()} {
+	meanings, err := readMeanings()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	for name, b := range map[string]*dashboard.DashboardBuilder{"deliverystat.json": deliveries(meanings), "deliverystat-health.json": health()} {
 		if err := write(filepath.Join(os.Args[1], name), b); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)

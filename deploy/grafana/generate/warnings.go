@@ -1,0 +1,64 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/stat"
+)
+
+// boardTexts is relative to this module. The dashboard takes its words from there, so that both walls say the same.
+const boardTexts = "../../../api/board/english.js"
+
+// meaning is the board's sentence about a type of warning.
+type meaning struct{ kind, text string }
+
+func readMeanings() ([]meaning, error) {
+	source, err := os.ReadFile(boardTexts)
+	if err != nil {
+		return nil, fmt.Errorf("reading the board's texts: %w", err)
+	}
+	var all []meaning
+	for _, m := range regexp.MustCompile(`(?m)^  warning_(\w+): "(.+)",$`).FindAllStringSubmatch(string(source), -1) {
+		all = append(all, meaning{m[1], m[2]})
+	}
+	return all, nil
+}
+
+// banner shows what each of the supplier's warnings means for the desk.
+func banner(meanings []meaning) *stat.PanelBuilder {
+	const on = "namespace, job, source"
+	// The gauge of the warnings has only their type.
+	general := strings.NewReplacer("{from}", "", "{n}", "Some", "“{field}”", "A field", "Filters and the overview may be too low", "Overdue, stuck or regions may be wrong")
+	active := "(" + supplied("type", "deliverystat_warnings{"+installs+"}", "") + " > 0)"
+	others := "(" + supplied("type", "deliverystat_warnings{"+installs+`,type!="source_silent"}`, "") + " > 0)"
+	var silence string
+	for _, m := range meanings {
+		switch m.kind {
+		case "source_silent":
+			silence = m.text
+		case "other": // it replaces no text of a known type
+			others = fmt.Sprintf(`label_replace(%s, "text", %q, "text", "")`, others, m.text)
+		default:
+			others = fmt.Sprintf(`label_replace(%s, "text", %q, "type", %q)`, others, general.Replace(m.text), m.kind)
+		}
+	}
+	// Only sources have an age, because corrections advance the newest event of the input.
+	silent := "(" + supplied("source", "deliverystat_source_silent{"+installs+"}", "") + " == 1)"
+	age := "(time() - " + supplied("source", "deliverystat_source_newest_event_timestamp_seconds{"+installs+"}", "") + " >= 0)"
+	aged := func(unit string) string {
+		return strings.NewReplacer("{from}", " from {{source}}", "{age}", "{{age}} "+unit).Replace(silence)
+	}
+	return numbers("Warnings", "What the warnings of the replica that supplied these counts mean. The board has the cause and the fix under Details.",
+		withLabel(silent, on, "age", "floor("+age+" / 60) < 120"), aged("min"),
+		withLabel(silent, on, "age", "floor("+age+" / 3600) >= 2"), aged("h"),
+		"group by (namespace, job) ("+silent+" unless on ("+on+") "+age+")", strings.Replace(silence, "events{from} for {age}", "recent events", 1),
+		others, "{{text}}",
+		"0 * group by (namespace, job) ("+supplier("")+") unless on (namespace, job) "+active, "none",
+		isUnknown+" * absent("+supplier("")+")", "unknown").
+		TextMode(common.BigValueTextModeName).Orientation(common.VizOrientationAuto).
+		Thresholds(steps(unknown, threshold{1, "orange"})).Span(24).Height(3)
+}
