@@ -1503,7 +1503,7 @@ components:
     Warnings:
       type: array
       description: >-
-        Reasons why the response may disagree with the producers' topics. Absent if there are none. New types may be added.
+        Reasons why the response may disagree with the producers' topics or databases. Absent if there are none. New types may be added.
       minItems: 1
       items:
         type: object
@@ -1512,6 +1512,8 @@ components:
           type:
             type: string
             description: >-
+              `source_silent`: a source, or the input, has no recent events, although it usually has at this time.
+              `field_missing`: new deliveries lack the `field` that most used to have (`absent`), or its values cannot be read (`unreadable`).
               `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events.
               `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
               and are not counted yet. `events_skipped`: an offset reset skipped records, or a source with unread records was removed.
@@ -1519,16 +1521,19 @@ components:
               `settings_differ`: the replica has other settings than the table, as during a rollout (`table`), or the
               processors have had different sources or source profiles for 15 minutes (`sources`).
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
-              `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`. `source_unavailable`: a source is missing, stalled or
+              `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`, or ten have had the same unknown status for an hour.
+              `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
-              `events_ignored`: all of a topic's records were ignored for 24 hours, or since it was first read.
+              `events_ignored`: all of a topic's records were ignored for an unusually long time, or since it was first read.
               `closed_inexact`: during a rollout, `closed` may cover more than the window.
               `values_left_out`: with `at` and `by`, only the values with the most deliveries are known.
               `unknown_value`: no delivery has the value of the filter that `reason` names.
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at` or the name of a counted dimension."}
+          event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}

@@ -192,6 +192,18 @@ func TestGuideCountsStandStill(t *testing.T) {
 	a.finish()
 }
 
+func TestGuideAFeedHasStopped(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "troubleshooting/a-feed-has-stopped.md")
+	a.now = a.now.Add(-3 * time.Hour) // when the producer stopped
+	for n := range 3 * 24 * 30 {      // an event every two minutes
+		a.change("my-events", 2000+n, "DELIVERED", time.Duration(n)*2*time.Minute)
+	}
+	a.open()
+	a.follow("diagnose", "acknowledge")
+	a.finish()
+}
+
 func TestGuideResponseHasAWarning(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/response-has-a-warning.md")
