@@ -111,6 +111,7 @@ func requireDocumented(t *testing.T, exported string) {
 	for _, family := range regexp.MustCompile(`(?m)^# TYPE (deliverystat_\w+)`).FindAllStringSubmatch(exported, -1) {
 		want[family[1]] = true
 	}
+	want["deliverystat_source_silent"] = true // it needs two days of past
 	sources := prometheus.NewRegistry()
 	processors.NewSourceMetrics(sources, []string{"orders"}, processors.NewMetrics(nil, codecs.BuiltinLifecycle()))
 	schemas.New(schemas.Options{Sources: []string{"orders"}, Registerer: sources})

@@ -97,6 +97,7 @@ func TestEachAlertHasARunbookAndTests(t *testing.T) {
 	_, alerts := rules(t)
 	books := deployed(t, "runbooks/Deliverystat*.md")
 	firing, silent := alertCases(t)
+	unused := maps.Clone(books) // an alert may have several rules
 	for _, a := range alerts {
 		require.NotEmpty(t, books[a.Alert+".md"], "no runbook of %s", a.Alert)
 		require.True(t, strings.HasSuffix(a.Annotations["runbook_url"], "/runbooks/"+a.Alert+".md"), a.Alert)
@@ -106,9 +107,9 @@ func TestEachAlertHasARunbookAndTests(t *testing.T) {
 		require.NotEmpty(t, a.For, a.Alert)
 		require.NotZero(t, firing[a.Alert], "no test expects %s to fire", a.Alert)
 		require.NotZero(t, silent[a.Alert], "no test expects %s to be silent", a.Alert)
-		delete(books, a.Alert+".md")
+		delete(unused, a.Alert+".md")
 	}
-	require.Empty(t, books, "runbooks of no alert")
+	require.Empty(t, unused, "runbooks of no alert")
 }
 
 // An operator who is paged must not have to guess what to fill in.
