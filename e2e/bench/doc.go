@@ -45,6 +45,8 @@
 //     200 within 15 s is a failure. This part and the previous one have their own input (population.go).
 //   - quiet: CPU time and TCP connections of an idle replica with one source, then the growth of the
 //     log segments while two replicas count 100 native events per second.
+//   - commits: a replica reads three weeks of backdated events, and then single events, each after the
+//     previous one is counted. The growth of its topics, and of Kafka's offset and transaction logs, is divided by their number.
 //   - recovery: a system is killed with kill -9, more events are produced, and it is timed from
 //     its restart until its counts are exact for all input. Wrong counts are final after 30 s without a
 //     change, or after 5 s if Goka has committed the ends of both its input topics.

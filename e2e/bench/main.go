@@ -40,8 +40,9 @@ func run() int {
 }
 
 type options struct {
-	parts  []part
-	binary string // "" to build one
+	parts    []part
+	binary   string // "" to build one
+	baseline string // "" for none
 
 	systems []contestant // of the throughput runs
 	timed   []contestant // of the latency and recovery runs
@@ -89,7 +90,7 @@ func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := flags.String("only", partNames(), "parts to run")
 	flags.StringVar(&o.binary, "binary", "", "binary of deliverystat to measure, instead of a build with the release flags")
-	other := flags.String("baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
+	flags.StringVar(&o.baseline, "baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
 	systems := flags.String("systems", "deliverystat,company,debezium,avro,pathway,pathway-company,kafka-streams,kafka-streams-company,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
 	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "latency, recovery: who takes part")
 	withFloors := flags.Uint("floors", 2, fmt.Sprintf("throughput: how many of the %d bare consumers take part", len(floors)))
@@ -142,8 +143,8 @@ func parse(args []string) (o options, err error) {
 	if o.timed, err = choose(*timed); err != nil {
 		return o, err
 	}
-	if *other != "" {
-		o.systems, o.timed = withBaseline(*other, o.systems), withBaseline(*other, o.timed)
+	if o.baseline != "" {
+		o.systems, o.timed = withBaseline(o.baseline, o.systems), withBaseline(o.baseline, o.timed)
 	}
 	switch {
 	case o.quiet < time.Second || o.trickle < time.Second:

@@ -25,6 +25,7 @@ var parts = []part{
 	{"dimensions", (*stage).dimensions},
 	{"viewers", (*stage).viewers},
 	{"quiet", (*stage).lowTraffic},
+	{"commits", (*stage).commits},
 	{"recovery", (*stage).recoveries},
 	{"starts", (*stage).starts},
 	{"takeovers", (*stage).takeovers},

@@ -23,6 +23,7 @@ type results struct {
 	throughput []series[measurement]
 	latencies  []latency
 	quiet      []*quiet
+	commits    []commitCost
 	recoveries []recovered
 	backlogs   []backlog
 	rereads    []rereads
@@ -76,6 +77,7 @@ func (r *results) markdown() string {
 	r.writeBacklogs(&b)
 	r.writeRereads(&b)
 	r.writeQuiet(&b)
+	r.writeCommits(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)
 	r.writeCountsRole(&b)
