@@ -45,6 +45,50 @@ func TestInputDeletedBeforeItWasReadIsReported(t *testing.T) {
 	require.Contains(t, string(log), `"level":"ERROR"`)
 }
 
+// The last offset of a partition is a transaction marker, in a source as in the input. Retention removes it while no replica runs.
+func TestADeletedTransactionMarkerIsNoLostEvent(t *testing.T) {
+	beforeRelease(t, "TestAStoppedProcessorHasPassedTheTrailingMarkers in processors/exactlyonce")
+	t.Parallel()
+	a := newAged(t)
+	source := a.source("orders", 1)
+	commit := func(prefix string, end int64) {
+		_, err := a.client.ProduceTransaction(t.Context(), a.prefix+"producer", true, a.records(source, trips(prefix, 4, time.Hour, 0, "CREATED")...)...)
+		require.NoError(t, err)
+		eventually(t, "the marker is written", func() (string, bool) {
+			ends := a.ends(source)
+			return fmt.Sprint(ends), ends[0] == end
+		})
+	}
+	expire := func() {
+		for _, topic := range []string{source, a.events()} {
+			for p, end := range a.ends(topic) {
+				require.NoError(t, a.client.DeleteRecords(t.Context(), topic, int32(p), end))
+			}
+		}
+	}
+	commit("read", 5)
+	a.start()
+	eventually(t, "the events are counted", func() (string, bool) { // awaitSources would wait until the watchdog has passed the marker
+		counts := a.countsAtEnd(a.replica)
+		return fmt.Sprint(counts), counts.Live == 4
+	})
+	a.stop()
+	expire()
+	a.start()
+	a.write(source, trips("later", 5, time.Hour, 0, "CREATED")...)
+	require.Empty(t, a.requireCounts(9).Warnings)
+
+	a.stop()
+	commit("unread", 15)
+	expire()
+	a.start()
+	awaitWarningTypes(t, a.replica, "events_lost")
+	counts, err := a.replica.Counts(t.Context(), "")
+	require.NoError(t, err)
+	lost := counts.Warnings[0]
+	require.Equal(t, []any{source, "retention", int64(5)}, []any{lost.Source, lost.Reason, lost.Count})
+}
+
 // count-per-status is held up while latest-delivery continues, until retention has deleted unread tallies. All
 // partitions resend their tallies by themselves.
 func TestDeletedTalliesAreResent(t *testing.T) {

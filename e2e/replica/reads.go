@@ -79,12 +79,14 @@ type Source struct {
 
 // Warning is a reason why a response may be wrong.
 type Warning struct {
-	Type     string   `json:"type"`
-	Source   string   `json:"source"`
-	Reason   string   `json:"reason"`
-	Count    int64    `json:"count"`
-	Statuses []string `json:"statuses"`
-	Detail   string   `json:"detail"`
+	Type      string   `json:"type"`
+	Source    string   `json:"source"`
+	Reason    string   `json:"reason"`
+	Count     int64    `json:"count"`
+	Statuses  []string `json:"statuses"`
+	Field     string   `json:"field"`
+	EventTime string   `json:"event_time"`
+	Detail    string   `json:"detail"`
 }
 
 // Positions reads the position "0:1042,1:998" for an input of n partitions. An omitted partition is at 0.
