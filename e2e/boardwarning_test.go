@@ -128,6 +128,7 @@ func TestTheBoardSaysThatAFeedHasStopped(t *testing.T) {
 
 // The page gets its stream from the test, because no deployment has all these warnings at once.
 func TestWarningsOnTheBoard(t *testing.T) {
+	beforeRelease(t, "TestTheBoardSaysThatAFeedHasStopped and TestEachWarningHasWordsForTheDesk")
 	t.Parallel()
 	d := install(t)
 	r := d.serve("one", "--dimensions=region")
@@ -136,7 +137,7 @@ func TestWarningsOnTheBoard(t *testing.T) {
 		d.produce(d.record(fmt.Sprint("D-", i), "PICKED_UP", i))
 	}
 	type object = map[string]any
-	silent := object{"type": "source_silent", "source": "orders", "event_time": time.Now().Add(-45 * time.Minute), "detail": "check the producer"}
+	silent := object{"type": "source_silent", "source": "orders", "detail": "check the producer"}
 	streams := map[string][]object{
 		"one":     {silent},
 		"request": {{"type": "too_many_values"}, {"type": "values_left_out"}, {"type": "unknown_value", "reason": "service"}},
@@ -152,6 +153,7 @@ func TestWarningsOnTheBoard(t *testing.T) {
 	page := openBoard(t, r, "")
 	open := func(t *testing.T, stream, query string) {
 		t.Helper()
+		silent["event_time"] = time.Now().Add(-45 * time.Minute)
 		counts, err := json.Marshal(object{
 			"live": 40, "counts": object{"PICKED_UP": 40}, "closed": object{}, "warnings": streams[stream],
 			"as_of": object{"position": "0:40", "event_time": time.Now(), "staleness_seconds": 0.1}, // as after a correction

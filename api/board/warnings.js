@@ -89,7 +89,7 @@ export class Warnings {
     // The header stays on the screen, so it must leave room for the deliveries. A wall has no Details for the rest.
     const most = wall.on ? 6 : matchMedia("(max-width: 58rem)").matches ? 2 : 4, rest = distinct.length - most;
     put(at("meanings"), ...distinct.slice(0, most).map((text) => make("li", {}, text)), ...rest > 0 ? [make("li", {}, w.count("moreWarnings", rest))] : []);
-    put(at("repairs"), ...active.map((warning, i) => make("li", {}, make("b", {}, meanings[i]), " ", make("code", {}, warning.type), " ", w.repair(warning))));
+    put(at("repairs"), ...active.map((warning, i) => make("li", {}, make("b", {}, meanings[i]), " ", make("code", {}, warning.type), ": ", w.repair(warning))));
     at("warnings")?.toggleAttribute("hidden", active.length === 0);
     return distinct;
   }
