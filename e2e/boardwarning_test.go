@@ -105,9 +105,9 @@ func TestTheBoardSaysThatAFeedHasStopped(t *testing.T) {
 	waitReady(t, r)
 	page := openBoard(t, r, "?lang=en")
 	// The minutes of the age depend on how long the test takes.
-	header := `document.querySelector("header").innerText.split("\n").filter((line) => /wrong|Current|events|Details/.test(line)).join("|").replace(/ \d+ min/g, "").trim()`
+	header := texts("#state, #last-event, #meanings li, #warnings summary") + `.replace(/ \d+ min/g, "")`
 
-	waitValue(t, page, header, "May be wrong · last event 3 h ago|No events from "+source+" for 3 h. Stuck and overdue may be too high|Details")
+	waitValue(t, page, header, "May be wrong|· last event 3 h ago|No events from "+source+" for 3 h. Stuck and overdue may be too high|Details")
 	waitText(t, page, "announcement", "May be wrong. No events from "+source)
 	waitText(t, page, "stuck-total", "30")
 	metrics, err := r.Metrics(t.Context())
