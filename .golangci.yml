@@ -306,7 +306,7 @@ linters:
         domain:
           list-mode: lax
           files: ["**/internal/domain/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/domain/counting, deliverystat/internal/domain/packed, deliverystat/internal/domain/apiaccess]
+          allow: [deliverystat/codecs, deliverystat/internal/base/plural, deliverystat/internal/domain]
           deny: *onlycodecs
         desk:
           list-mode: lax

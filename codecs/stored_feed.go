@@ -11,7 +11,7 @@ type Arrivals struct {
 	Hour       int64 // since 1970; 0 in an [Activity], which has its own
 	Events     int64 // accepted and rejected, by record timestamp
 	Slots      int64 // a bit for each five minutes that had one
-	Age        int64 // the sum of the seconds by which their event times were before their record timestamps
+	Age        int64 // the sum of the seconds by which their event times were before their record timestamps, each up to a day
 	Unreadable [NumAttributes + 2]int64
 	Deliveries int64                    // that were new to the table, by event time
 	Gained     [NumAttributes + 2]int64 // deliveries that got their first value of a field, by event time

@@ -14,6 +14,7 @@ import (
 	"deliverystat/internal/domain/feed"
 	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors"
+	"deliverystat/processors/kafka"
 )
 
 func clockAt(seconds float64) time.Time { return time.Unix(0, sec(seconds)).UTC() }
@@ -110,14 +111,16 @@ func TestIgnoredRecordsAreJudgedByThePastOrElseByWorkingTime(t *testing.T) {
 	}
 	p := newDeployment(t, 1, 1, currentRules)
 	p.useProfile("{except: {status: [PING]}}")
-	require.Equal(t, []string{"source_silent", "events_ignored"}, warningsAt(p.count(slices.Concat(parcels(0, 3*day), pings(3*day, 3*day+hour))...), 3*day+hour))
+	both := p.count(slices.Concat(parcels(0, 3*day), pings(3*day, 3*day+hour))...)
+	require.Equal(t, []string{"source_silent", "events_ignored"}, warningsAt(both, 3*day+hour))
+	require.Len(t, slices.Compact(warnings.Incidents(&warnings.Facts{Counts: both, Now: clockAt(3*day + hour)})), 1, "one acknowledgment covers both")
 
 	p = newDeployment(t, 1, 1, currentRules)
 	p.useProfile("{except: {status: [PING]}}")
 	c := p.count(slices.Concat(events("a", 100, 0, 1), pings(hour, 30*hour))...)
 	require.Equal(t, []string{"events_ignored"}, warningsAt(c, 30*hour))
 	tuesdaysOff := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != time.Tuesday })
-	require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(30 * hour), Calendars: []codecs.ValueCalendar{{Calendar: tuesdaysOff}}}))
+	require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(30 * hour), Calendar: tuesdaysOff}))
 }
 
 func TestThePastIsRarelyWrittenAndARestartForgetsNothing(t *testing.T) {
@@ -365,4 +368,34 @@ func TestSkippedEventsOfAFeedWithStartTimesAreReportedWhileAnOrderCouldBeLive(t 
 	p.restart()
 	require.Equal(t, []string{"events_skipped offset_reset 5"}, warningsAt(p.count(events("b", 1, 37*day, 1)...), 0))
 	require.Empty(t, warningsAt(p.count(events("c", 1, 39*day, 1)...), 0))
+}
+
+func TestAFieldThatASecondSourceAddsIsMissedToo(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	send := func(from, to float64, more ...string) *codecs.Counts {
+		for _, r := range parcels(from, to) {
+			scan := wire(r.key, "PICKED_UP", r.timestamp.Sub(epochStart).Seconds()+60, more...)
+			scan.more = []*kafka.Header{{Key: []byte(processors.HeaderSourceTopic), Value: []byte("carrier")}}
+			scan.more = append(scan.more, &kafka.Header{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, &codecs.Report{
+				Activity: []codecs.Activity{{Source: "carrier", Start: scan.timestamp.Unix() / 3600, Events: 1, First: scan.timestamp.UnixMilli(), Last: scan.timestamp.UnixMilli()}},
+			})}, &kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{Source: "carrier"})})
+			p.write(r, scan)
+		}
+		return p.run()
+	}
+	require.Empty(t, warningsAt(send(0, 3*day, "region", "seoul"), 0))
+	c := send(3*day, 3*day+8*hour)
+	require.Equal(t, []string{"field_missing absent region 96"}, warningsAt(c, 0))
+	require.Equal(t, "carrier", warnings.Of(&warnings.Facts{Counts: c})[0].Source)
+}
+
+func TestAnAbsenceEndsWhenItsDeliveriesGetTheFieldLater(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	waiting := parcels(3*day, 3*day+8*hour)
+	require.Len(t, warningsAt(p.count(append(parcels(0, 3*day, "region", "seoul"), waiting...)...), 0), 1)
+	for i, r := range waiting {
+		waiting[i] = wire(r.key, "ASSIGNED", 3*day+9*hour, "region", "seoul")
+	}
+	require.Len(t, warningsAt(p.count(waiting[:48]...), 0), 1)
+	require.Empty(t, warningsAt(p.count(waiting[48:]...), 0))
 }

@@ -31,7 +31,7 @@ type commands struct {
 	Verify      verifyCommand      `cmd:"" help:"Recount and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
 	Explain     explainCommand     `cmd:"" help:"Show each event of one delivery and its effect." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
 	DeadLetters deadLettersCommand `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
-	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about skipped, lost, misplaced or future events." group:"Diagnostic commands"`
+	Warnings    warningsCommand    `cmd:"" help:"List or acknowledge warnings about missing events, missing fields and silent sources." group:"Diagnostic commands"`
 	Rules       rulesCommand       `cmd:"" help:"Show or change stuck thresholds while the service runs." group:"Operations commands"`
 	Reread      rereadCommand      `cmd:"" help:"Read the sources or the input again with the current profile, and correct the deliveries that differ. This repairs a changed profile, and rejected, ignored and skipped events." group:"Operations commands" example:"reread orders --kafka-brokers=localhost:9092 --sources=orders=orders.yaml --dry-run"`
 	Import      importCommand      `cmd:"" help:"Publish a file of events to the input." group:"Operations commands" example:"import events.csv --kafka-brokers=localhost:9092 --dry-run"`

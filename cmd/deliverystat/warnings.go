@@ -51,7 +51,7 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	facts.Calendars = calendarsOf(state)
+	facts.Calendar = calendarOf(state)
 	incidents := warnings.Incidents(facts)
 	if len(incidents) == 0 {
 		_, err = fmt.Fprintln(p.stdout, "no recorded warnings")
@@ -82,9 +82,10 @@ func printRewind(w io.Writer, incidents []codecs.Incident, input string) error {
 type warningsAcknowledgeCommand struct {
 	rulesOptions
 
-	Type string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
-	Note string `help:"What was done about it." placeholder:"TEXT"`
-	By   string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
+	Type  string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
+	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
+	Note  string `help:"What was done about it." placeholder:"TEXT"`
+	By    string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
 }
 
 // Check implements config.Checker.
@@ -116,10 +117,12 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	}
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
-		facts.Calendars = calendarsOf(state)
+		facts.Calendar = calendarOf(state)
 		incidents := warnings.Incidents(facts)
 		chosen = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
-			return warnings.CauseOf(&in).Type != c.Type || state.Acknowledgment(&in) != nil
+			raised := warnings.Recorded(facts, func(other *codecs.Incident) bool { return *other == in })
+			return !slices.ContainsFunc(raised, func(w codecs.Warning) bool { return w.Type == c.Type }) ||
+				c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
 		})
 		if len(chosen) == 0 {
 			return nil, nil
@@ -132,7 +135,7 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	case err != nil:
 		return err
 	case len(chosen) == 0:
-		_, err = fmt.Fprintf(p.stdout, "no unacknowledged warning of type %s\n", c.Type)
+		_, err = fmt.Fprintf(p.stdout, "no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
 		return err
 	}
 	return printIncidents(p.stdout, facts, chosen, state)
@@ -165,7 +168,7 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil {
 		return nil, err
 	}
-	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now()}
+	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now(), Cache: &warnings.Cache{}}
 	for _, row := range rows {
 		if row != nil {
 			facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
@@ -183,9 +186,9 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	return facts, nil
 }
 
-// calendarsOf returns the working days, which do not depend on the lifecycle.
-func calendarsOf(state *desk.State) []codecs.ValueCalendar {
-	return state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits.Calendars
+// calendarOf returns the working days, which do not depend on the lifecycle.
+func calendarOf(state *desk.State) *codecs.Calendar {
+	return warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
 }
 
 // activeWarnings returns the recorded warnings that are not acknowledged.
@@ -196,7 +199,7 @@ func activeWarnings(ctx context.Context, cluster *brokers.Cluster, d *config.Dep
 	}
 	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
 	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
-		facts.Calendars = calendarsOf(state)
+		facts.Calendar = calendarOf(state)
 		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
 	}
 	return warnings.Of(facts), nil

@@ -25,6 +25,7 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/domain/signin"
+	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/tablestore"
@@ -57,6 +58,8 @@ type Service struct {
 	signIn *signin.Verifier   // nil without --api-jwt-issuer
 
 	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
+
+	silences warnings.Cache
 
 	history *history.History // nil without the role counts
 

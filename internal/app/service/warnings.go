@@ -16,12 +16,14 @@ import (
 )
 
 // warningsOf returns the warnings of a response with these counts.
-func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning { return warnings.Of(s.factsOf(counts)) }
+func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
+	return warnings.Of(s.factsOf(counts))
+}
 
 func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 	f := &warnings.Facts{
 		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now(), Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
-		ReadUntil: func(source string) time.Time { return s.readUntil(counts.Position, source) },
+		Cache: &s.silences, ReadUntil: func(source string) time.Time { return s.readUntil(counts.Position, source) },
 	}
 	if s.desk == nil { // processors alone may not read the acknowledgments or the working days
 		return f
@@ -30,7 +32,7 @@ func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 		f.Repartitioned = &processors.PartitionsError{Input: s.topics.Events, Is: is, Was: was}
 	}
 	rules := s.desk.InForce()
-	f.Calendars, f.Acknowledged = rules.Limits.Calendars, func(in *codecs.Incident) bool { return rules.State.Acknowledgment(in) != nil }
+	f.Calendar, f.Acknowledged = warnings.GeneralCalendar(rules.Limits), func(in *codecs.Incident) bool { return rules.State.Acknowledgment(in) != nil }
 	if d := s.views.Deliveries; d != nil {
 		// The rows may be ahead of the counts, and are served before the first counts, which have no position.
 		f.OtherSettings = f.OtherSettings && len(counts.Position.Next) > 0 || d.SettingsDiffer()
@@ -41,7 +43,7 @@ func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 // readUntil implements warnings.Facts.ReadUntil for a position of the input.
 func (s *Service) readUntil(p codecs.Position, source string) time.Time {
 	var age codecs.Age
-	age.Lag, age.Staleness, age.Known = s.views.Freshness.Of(p)
+	_, age.Staleness, age.Known = s.views.Freshness.Of(p)
 	for _, other := range s.views.Sources.Of(p).Sources {
 		if other.Topic == source && other.State != codecs.SourceUnauthorized {
 			age = other.Age

@@ -3,6 +3,8 @@ package reread
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -58,6 +60,9 @@ func (r *run) readActivity(ctx context.Context) error {
 	return err
 }
 
+const fieldStays = "field_missing stays recorded for %s of %s until deliverystat reread, without a topic and without --since, " +
+	"has run with a changed profile that finds it in the old and in the new events"
+
 // activities returns what ends events_ignored, event_time_shifted and field_missing. It counts as no event.
 func (r *run) activities() (all []codecs.Activity) {
 	for _, t := range r.report.Topics {
@@ -71,10 +76,12 @@ func (r *run) activities() (all []codecs.Activity) {
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
 			all = append(all, a)
 		}
-		// With the same profile, the table has all that the events have.
-		for i := 0; r.scope.changed() && i < len(t.fields); i++ {
-			if repair, ok := t.fields[i].Repair(ledger.Reached); ok {
+		for i := range t.fields {
+			// With the same profile, the table has all that the events have.
+			if repair, ok := t.fields[i].Repair(ledger.Reached); ok && r.scope.changed() {
 				all = append(all, repair)
+			} else if note := fmt.Sprintf(fieldStays, t.fields[i].Incident.Field, t.Name); !slices.Contains(r.report.Notes, note) {
+				r.report.Notes = append(r.report.Notes, note)
 			}
 		}
 	}

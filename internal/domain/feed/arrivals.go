@@ -76,6 +76,9 @@ func CountGains(a *codecs.Arrivals, gained Fields) {
 	}
 }
 
+// maxAge keeps a few changes of very old rows from making it usual that events are hours old.
+const maxAge = day
+
 // Count counts an event of the system of record, whose record has the timestamp at.
 func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
 	a.Events, a.Last = a.Events+1, max(a.Last, at)
@@ -84,13 +87,13 @@ func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
 		return
 	}
 	occurred := min(at, millis(d.Event.OccurredAt))
-	a.Age, a.Newest = a.Age+(at-occurred)/second, max(a.Newest, occurred)
+	a.Age, a.Newest = a.Age+min(at-occurred, maxAge)/second, max(a.Newest, occurred)
 	if d.Repairs != 0 {
 		countUnreadable(a, d)
 	}
 }
 
-func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) } //nolint:gosec // any time has some slot
+func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) }
 
 func countUnreadable(a *codecs.Arrivals, d *codecs.Decoded) {
 	for name, action := range d.Repairs.All() {

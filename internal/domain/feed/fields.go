@@ -3,6 +3,7 @@ package feed
 import (
 	"cmp"
 	"iter"
+	"math"
 	"slices"
 
 	"deliverystat/codecs"
@@ -25,22 +26,36 @@ const (
 	// and up to moreDeliveries more if only half did, because fewer can lack it by chance.
 	absentOf, minDeliveries, moreDeliveries = 10, 20, 100
 
-	// An acknowledgment of a few unreadable values ends when one of severeOf events has one.
-	severeOf = 10
+	// An acknowledgment of a few unreadable values ends when one of severeOf events has one, and at least minSevere do.
+	severeOf, minSevere = 10, 20
+
+	// maxIncidentAge bounds the incidents that every commit of the counts writes, as for rejected events.
+	maxIncidentAge = 90 * day
 )
 
 func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.Incident) {
+	if len(r.feed.Past) == 0 {
+		return nil
+	}
+	total := sum(r.feed.Past)
 	for field := range numFields {
 		all = append(all, r.unreadable(field, reached)...)
-		for run := range runsWithout(r.feed.Past, field) {
-			// The other incident names the cause.
-			if in, ok := r.absent(field, run); ok && 2*sum(run).Unreadable[field] < in.Count {
+		for run, in := range r.absences(field, &total) {
+			if 2*sum(run).Unreadable[field] < in.Count { // or else the other incident names the cause
 				all = append(all, in)
 			}
 		}
 	}
 	for i := range all {
 		all[i].Source = source
+	}
+	for _, known := range r.feed.Fields { // an incident may outlast its hours
+		same := func(in codecs.Incident) bool {
+			return in.Cause == known.Cause && in.Field == known.Field && in.At == known.At
+		}
+		if millis(known.At) < r.feed.Past[0].Hour*hour && !slices.ContainsFunc(all, same) {
+			all = append(all, known)
+		}
 	}
 	return all
 }
@@ -64,8 +79,8 @@ func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incide
 	for i := len(past) - 1; i >= 0; i-- {
 		from, severe := i+1, false
 		for j := i; j >= min(i, from); j-- {
-			if first, events := r.exceeds(field, j, reached); first >= 0 {
-				from, severe = min(from, first), severe || severeOf*past[j].Unreadable[field] >= events
+			if first, large := r.exceeds(field, j, reached); first >= 0 {
+				from, severe = min(from, first), severe || large
 			}
 		}
 		if from > i {
@@ -84,11 +99,11 @@ func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incide
 }
 
 // exceeds returns -1, unless the unreadable values of an hour of the past, or of the day that ends with it, have reached the
-// threshold. Then it returns the first hour of that day which had any, and the events of the hour.
-func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, events int64) {
+// threshold. Then it returns the first hour of that day which had any, and whether their share is severe.
+func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe bool) {
 	past := r.feed.Past
 	if past[i].Unreadable[field] == 0 {
-		return -1, 0
+		return -1, false
 	}
 	var faulty, eventsOfDay int64
 	for j := i; j >= 0 && past[j].Hour > past[i].Hour-24; j-- {
@@ -97,14 +112,16 @@ func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, events i
 		}
 	}
 	// The first minutes of an hour have too few events for a share.
-	if events = past[i].Events; i == len(past)-1 && i > 0 && past[i-1].Hour == past[i].Hour-1 {
+	events := past[i].Events
+	if i == len(past)-1 && i > 0 && past[i-1].Hour == past[i].Hour-1 {
 		events = max(events, past[i-1].Events)
 	}
 	// Good events that follow do not end an incident.
 	if _, known := r.incident(Unreadable, field, past[i:i+1]); known || reached(past[i].Unreadable[field], events) || reached(faulty, eventsOfDay) {
-		return first, events
+		large := func(faulty, events int64) bool { return faulty >= minSevere && severeOf*faulty >= events }
+		return first, large(past[i].Unreadable[field], events) || large(faulty, eventsOfDay)
 	}
-	return -1, 0
+	return -1, false
 }
 
 // runsWithout yields the longest runs of hours in which fewer than a third of the new deliveries got a field. A few that
@@ -128,11 +145,40 @@ func runsWithout(hours []codecs.Arrivals, field int) iter.Seq[[]codecs.Arrivals]
 	}
 }
 
+// absences yields the runs without a field that are incidents. total is the sum of the past.
+func (r *Recorder) absences(field int, total *codecs.Arrivals) iter.Seq2[[]codecs.Arrivals, codecs.Incident] {
+	past := r.feed.Past
+	if total.Gained[field] > 2*total.Deliveries { // the topic adds the field to the deliveries that others create
+		past = slices.Clone(past)
+		for i := range past {
+			past[i].Deliveries = r.others(past[i].Hour)
+		}
+	}
+	return func(yield func([]codecs.Arrivals, codecs.Incident) bool) {
+		for run := range runsWithout(past, field) {
+			if in, ok := r.absent(field, past, run); ok && !madeUp(field, between(past, millis(in.Clock)/hour, math.MaxInt64), in.Count) && !yield(run, in) {
+				return
+			}
+		}
+	}
+}
+
+// madeUp reports whether nearly all of the deliveries that lacked a field have got it in later hours, as when
+// the step that sets it had only paused.
+func madeUp(field int, later []codecs.Arrivals, lacking int64) bool {
+	var surplus int64
+	for i := range later {
+		if surplus += later[i].Gained[field] - later[i].Deliveries; absentOf*(lacking-surplus) <= lacking {
+			return true
+		}
+	}
+	return false
+}
+
 // absent returns the incident of a run, if most new deliveries used to get the field. A known one continues when the
 // absence has become usual.
-func (r *Recorder) absent(field int, run []codecs.Arrivals) (codecs.Incident, bool) {
-	past, from, to := r.feed.Past, run[0].Hour, run[len(run)-1].Hour+1
-	now := sum(run)
+func (r *Recorder) absent(field int, past, run []codecs.Arrivals) (codecs.Incident, bool) {
+	from, to, now := run[0].Hour, run[len(run)-1].Hour+1, sum(run)
 	in, known := r.incident(Absent, field, run)
 	if in.Count = now.Deliveries - now.Gained[field]; now.Deliveries < minDeliveries || known {
 		return in, now.Deliveries >= minDeliveries
@@ -142,63 +188,10 @@ func (r *Recorder) absent(field int, run []codecs.Arrivals) (codecs.Incident, bo
 	compared := func(period int64) codecs.Arrivals {
 		return sum(between(past, from-period/hour, min(from, to-period/hour)))
 	}
-	first := past[0].Hour * hour
-	before, _ := periods(from*hour, first, first, func(from, to int64) bool { return len(between(past, from/hour, to/hour)) > 0 })
+	before, _ := periods(from*hour, past[0].Hour*hour, func(from, to int64) bool { return len(between(past, from/hour, to/hour)) > 0 })
 	used := min(1, share(sum(between(past, 0, from))), usual(before, func(period int64) float64 { return share(compared(period)) }))
 	// One upload without the field lowers the share of an hour, but not the number of deliveries that get it.
 	usualGains := usual(before, func(period int64) int64 { return compared(period).Gained[field] })
 	return in, used >= 0.5 && float64(now.Deliveries) >= minDeliveries+2*(1-used)*moreDeliveries &&
 		len(run) > 1 && absentOf*now.Gained[field] <= now.Deliveries && 4*now.Gained[field] <= usualGains
-}
-
-// repair ends the incidents that begin in an hour and concern one of the fields, and changes the past as if the fields
-// had been read all along.
-func (r *Recorder) repair(from, fields int64) {
-	for _, in := range slices.Clone(r.feed.Fields) {
-		field, to := fieldNumber(in.Field), millis(in.Clock)/hour
-		if field < 0 || fields>>field&1 == 0 || millis(in.At)/hour != from {
-			continue
-		}
-		// Deliveries count by their event times, which are before the timestamps of the unreadable values.
-		for run := range runsWithout(r.feed.Past, field) {
-			if _, ok := r.absent(field, run); ok && run[0].Hour < to && run[len(run)-1].Hour >= from-24 {
-				for i := range run {
-					run[i].Gained[field] = run[i].Deliveries
-				}
-			}
-		}
-		hours := between(r.feed.Past, from, to)
-		for i := range hours {
-			hours[i].Unreadable[field] = 0
-		}
-		r.changed, r.rewrite = true, true
-	}
-}
-
-// Review finds out whether a corrected profile has repaired an incident of a field.
-type Review struct {
-	Incident                 codecs.Incident
-	events, with, unreadable int64 // during the incident
-}
-
-// Add is called for each valid event of the topic, whose record has the timestamp at.
-func (r *Review) Add(d *codecs.Decoded, at int64) {
-	if r.Incident.Cause == Absent {
-		at = min(at, millis(d.Event.OccurredAt))
-	}
-	if field := fieldNumber(r.Incident.Field); field >= 0 && r.Incident.At <= nanos(at) && nanos(at) < r.Incident.Clock {
-		var a codecs.Arrivals
-		Count(&a, at, d, true)
-		r.events, r.with, r.unreadable = r.events+1, r.with+int64(Gained(nil, &d.Event)>>field&1), r.unreadable+a.Unreadable[field]
-	}
-}
-
-// Repair returns the activity that ends the incident, or false unless the events now have the field. A third will do,
-// because only half may have had it before.
-func (r *Review) Repair(reached Threshold) (codecs.Activity, bool) {
-	in := &r.Incident
-	if r.with == 0 || 3*r.with < in.Count || reached(r.unreadable, r.events) {
-		return codecs.Activity{}, false
-	}
-	return codecs.Activity{Source: in.Source, Start: millis(in.At) / hour, Arrivals: codecs.Arrivals{Repaired: 1 << fieldNumber(in.Field)}}, true
 }

@@ -53,11 +53,18 @@ func TestOnlyAReadingThatFindsTheFieldRepairsItsIncident(t *testing.T) {
 			require.False(t, repaired, "the profile is still wrong")
 			_, repaired = repair(79, promised)
 			require.False(t, repaired, "the topic has lost most of the records")
+			if cause == feed.Absent {
+				review := feed.Review{Incident: incidents[0]}
+				orders(t, 0, 72, "", review.Add)
+				orders(t, 72, 80, promised, review.Add)
+				_, repaired = review.Repair(onePercent)
+				require.False(t, repaired, "the profile has only the new name")
+			}
 			activity, repaired := repair(72, promised)
 			require.True(t, repaired)
 
 			counts.recorder.Add(new(feed.Of(&activity)))
-			counts.recorder = feed.NewRecorder(*counts.commit())
+			counts.recorder = feed.NewRecorder(*counts.commit(), none)
 			require.Empty(t, counts.commit().Fields)
 			orders(t, 80, 90, promised, counts.add)
 			require.Empty(t, counts.commit().Fields)
@@ -101,4 +108,44 @@ func FuzzNoReportStopsTheCounts(f *testing.F) {
 			require.Equal(t, stored.Past, pasts[0].Feed.Past)
 		}
 	})
+}
+
+func TestAReadingThatChangesNothingRepairsNothing(t *testing.T) {
+	incident := func(cause codecs.Cause, count int64) *feed.Review {
+		from := time.Date(2026, 12, 4, 0, 0, 0, 0, time.UTC)
+		return &feed.Review{Incident: codecs.Incident{Cause: cause, Field: "promised_by", Count: count, At: from.UnixNano(), Clock: from.Add(100 * time.Hour).UnixNano()}}
+	}
+	absent, unreadable := incident(feed.Absent, 200), incident(feed.Unreadable, 5)
+	orders(t, 0, 72+9, promised, absent.Add) // a few deliveries with many events still have it
+	orders(t, 72+9, 172, "", absent.Add)
+	orders(t, 72, 171, promised, unreadable.Add)
+	orders(t, 171, 172, zoneless, func(d *codecs.Decoded, at int64) {
+		if at%time.Hour.Milliseconds() < 25*time.Minute.Milliseconds() { // too many for their hour, but not for the whole incident
+			unreadable.Add(d, at)
+		}
+	})
+	for _, review := range []*feed.Review{absent, unreadable} {
+		_, repaired := review.Repair(onePercent)
+		require.False(t, repaired, review.Incident.Cause)
+	}
+}
+
+func TestAFewUnreadableValuesInAQuietHourAreNoFlood(t *testing.T) {
+	counts := newTable()
+	orders(t, 0, 1, zoneless, counts.add)
+	few := counts.commit().Fields[0]
+	orders(t, 1, 4, zoneless, counts.add)
+	require.NotEqual(t, few.To, counts.commit().Fields[0].To, "or one acknowledgment would cover both")
+}
+
+func TestAnIncidentOutlastsItsHoursInThePast(t *testing.T) {
+	counts := newTable()
+	orders(t, 0, 72, promised, counts.add)
+	orders(t, 72, 80, "", counts.add)
+	want := counts.commit().Fields
+	for from := 80; from < 30*24; from += 10 {
+		orders(t, from, from+10, `,"promised_by":"2027-01-20T10:00:00Z"`, counts.add)
+		require.Len(t, counts.commit().Fields, 1, from)
+	}
+	require.Equal(t, want[0].At, counts.commit().Fields[0].At)
 }

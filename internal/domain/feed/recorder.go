@@ -1,7 +1,6 @@
 package feed
 
 import (
-	"cmp"
 	"slices"
 
 	"deliverystat/codecs"
@@ -27,6 +26,8 @@ func Attach(p *codecs.CountsProgress, pasts []codecs.TopicLedger) {
 type Recorder struct {
 	feed     codecs.Feed // its Past includes recent
 	recent   []codecs.Arrivals
+	accepted int64 // the record timestamp of the last accepted event
+	others   func(hour int64) int64
 	problems [2]string // the latest, as in codecs.Arrivals
 	changed  bool      // since the fields were judged
 
@@ -34,9 +35,9 @@ type Recorder struct {
 	rewrite bool // the stored past is wrong
 }
 
-// NewRecorder returns a recorder that continues from a feed with its past.
-func NewRecorder(f codecs.Feed) *Recorder {
-	r := &Recorder{feed: f, recent: f.Recent, changed: true}
+// NewRecorder returns a recorder that continues from a feed with its past. others returns the [Recorder.Deliveries] of all topics.
+func NewRecorder(f codecs.Feed, others func(hour int64) int64) *Recorder {
+	r := &Recorder{feed: f, recent: f.Recent, accepted: f.Last, others: others, changed: true}
 	r.feed.Recent = nil
 	for i := range f.Recent {
 		r.feed.Past = addHour(r.feed.Past, &f.Recent[i])
@@ -44,17 +45,26 @@ func NewRecorder(f codecs.Feed) *Recorder {
 	return r
 }
 
+// maxProblem bounds what other producers of the input can make a checkpoint row hold.
+const maxProblem = 300
+
 // Add adds the result of [Of].
 func (r *Recorder) Add(a *codecs.Arrivals) {
 	f := &r.feed
 	r.rewrite = r.rewrite || f.Last == 0 && a.Last != 0 // see Attach
-	// Rejected events have no event time, and show that the feed is alive.
-	f.Last, f.Newest = max(f.Last, a.Last), max(f.Newest, cmp.Or(a.Newest, a.Last))
+	if f.Last = max(f.Last, a.Last); a.Newest != 0 {
+		f.Newest, r.accepted = max(f.Newest, a.Newest), max(r.accepted, a.Last)
+	} else if a.Last-r.accepted > slot {
+		// Rejected events have no event time. They show that the feed is alive, but not that a backlog among them has ended.
+		f.Newest = max(f.Newest, a.Last)
+	}
 	if a.Events+a.Deliveries > 0 || a.Gained != [numFields]int64{} {
 		f.Past, r.recent, r.changed = addHour(f.Past, a), addHour(r.recent, a), true
 	}
-	for i := range r.problems {
-		r.problems[i] = cmp.Or(a.Problems[i], r.problems[i])
+	for i, problem := range a.Problems {
+		if problem != "" && len(problem) <= maxProblem {
+			r.problems[i] = problem
+		}
 	}
 	if a.Repaired != 0 {
 		r.repair(a.Hour, a.Repaired)
@@ -90,6 +100,9 @@ func (r *Recorder) TakePast(limit int) []codecs.Arrivals {
 	return r.feed.Past
 }
 
+// Deliveries returns the new deliveries of an hour.
+func (r *Recorder) Deliveries(h int64) int64 { return sum(between(r.feed.Past, h, h+1)).Deliveries }
+
 // Scheduled reports whether deliveries of the topic have had start times.
 func (r *Recorder) Scheduled() bool {
 	for i := range r.feed.Past {
@@ -109,11 +122,9 @@ func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) c
 	if f.Last-f.Newest < minSilence || f.Last-silentSince(f) < minSilence {
 		f.Current = f.Last
 	}
-	stored := codecs.Feed{Last: f.Last, Newest: f.Newest, Current: f.Current, Recent: slices.Clone(r.recent)}
-	for _, in := range f.Fields {
-		if in.Clock >= nanos(expired) {
-			stored.Fields = append(stored.Fields, in)
-		}
+	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < max(expired, f.Last-maxIncidentAge) })
+	return codecs.Feed{
+		Last: f.Last, Newest: f.Newest, Current: f.Current,
+		Recent: append([]codecs.Arrivals(nil), r.recent...), Fields: append([]codecs.Incident(nil), f.Fields...),
 	}
-	return stored
 }

@@ -25,7 +25,7 @@ const (
 // window is the past of a feed up to a time, indexed by hour.
 type window struct {
 	end, base int64 // base is the number of the first hour
-	first     int64 // the slot of the first event
+	first     int64
 	periods   []int64
 	step      int64
 	hours     [pastHours + 1]struct{ events, slots, age int64 }
@@ -41,9 +41,8 @@ func (w *window) fill(f *codecs.Feed, end int64) {
 			}
 		}
 	}
-	// A few test events from before a feed went live must not make an empty week the measure.
-	w.first = w.begin(0)
-	w.periods, w.step = periods(end, w.first, w.begin(0.01), w.hasEvents)
+	w.first = w.begin()
+	w.periods, w.step = periods(end, w.first, w.hasEvents)
 }
 
 // eventsAt returns the events in the slot of a time: 0, or an even share of those of its hour.
@@ -52,18 +51,19 @@ func (w *window) eventsAt(at int64) float64 {
 	if i < 0 || i > pastHours || w.hours[i].slots&slotBit(at) == 0 {
 		return 0
 	}
-	return float64(w.hours[i].events) / float64(bits.OnesCount64(uint64(w.hours[i].slots))) //nolint:gosec // only bits
+	return float64(w.hours[i].events) / float64(bits.OnesCount64(uint64(w.hours[i].slots)))
 }
 
-// begin returns the first slot of the first hour up to which there were more than a share of all events.
-func (w *window) begin(share float64) int64 {
-	var total, seen int64
+// begin returns the first slot of the past. It skips a hundredth of the slots with events, or a few test events from before
+// the feed went live would make empty days the measure.
+func (w *window) begin() int64 {
+	var total, seen int
 	for i := range w.hours {
-		total += w.hours[i].events
+		total += bits.OnesCount64(uint64(w.hours[i].slots))
 	}
 	for i := range w.hours {
-		if seen += w.hours[i].events; float64(seen) > share*float64(total) {
-			return (w.base+int64(i))*hour + int64(bits.TrailingZeros64(uint64(w.hours[i].slots)))*slot //nolint:gosec // only bits
+		if seen += bits.OnesCount64(uint64(w.hours[i].slots)); 100*seen > total {
+			return (w.base+int64(i))*hour + int64(bits.TrailingZeros64(uint64(w.hours[i].slots)))*slot
 		}
 	}
 	return w.end
@@ -80,11 +80,10 @@ func (w *window) hasEvents(from, to int64) bool {
 }
 
 // periods returns how long before a time the compared stretches begin: up to three steps of a week, or in the first week
-// two or three of a day, or none. Steps without any event do not count. The past begins at firstDay, or for weeks at firstWeek.
-func periods(at, firstDay, firstWeek int64, hasEvents func(from, to int64) bool) (all []int64, step int64) {
-	step, first := day, firstDay
-	if at-firstWeek >= week {
-		step, first = week, firstWeek
+// two or three of a day, or none. Steps without any event do not count. The past begins at first.
+func periods(at, first int64, hasEvents func(from, to int64) bool) (all []int64, step int64) {
+	if step = day; at-first >= week {
+		step = week
 	}
 	for period := step; at-period >= first && len(all) < 3; period += step {
 		if hasEvents(at-period, at-period+step) {
@@ -121,6 +120,10 @@ func silentSince(f *codecs.Feed) int64 {
 		}
 		return -greatest // of two periods, the higher age is the cautious one
 	})
+	// The margin is for rejected events, which lower the mean.
+	if age += age / 4; age >= maxAge {
+		return f.Last
+	}
 	return min(f.Last, f.Newest+age)
 }
 
@@ -148,12 +151,12 @@ func MayBeSilent(f *codecs.Feed, at time.Time) bool {
 }
 
 // Silent reports whether f has unusually long been without recent events at a time, which may be zero. A time is only
-// compared with one that is the same kind of day in all calendars.
-func Silent(f *codecs.Feed, at time.Time, calendars []codecs.ValueCalendar) bool {
+// compared with one that is the same kind of day in the calendar, which may be nil.
+func Silent(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
 	if !MayBeSilent(f, at) {
 		return false
 	}
-	s := stretch{now: at.UnixMilli(), calendars: calendars}
+	s := stretch{now: at.UnixMilli(), calendar: calendar}
 	s.fill(f, silentSince(f))
 	return s.now-s.end >= minSilence && usual(s.periods, func(period int64) int64 {
 		if s.wasBusy(period) || s.misses(period) {
@@ -166,25 +169,24 @@ func Silent(f *codecs.Feed, at time.Time, calendars []codecs.ValueCalendar) bool
 // stretch is the time from the end of a window until now.
 type stretch struct {
 	window
-	now       int64
-	calendars []codecs.ValueCalendar
+	now      int64
+	calendar *codecs.Calendar
 }
 
 // expected returns the events in the slot of then, to be compared with the time at. If only at is a day off, none are
 // expected. If only then was, an earlier week takes its place, or in the first week an earlier day.
 func (s *stretch) expected(at, then int64) float64 {
-	for ; then >= s.first; then -= s.step {
-		differs := func(c codecs.ValueCalendar) bool { return isDayOff(c.Calendar, at) != isDayOff(c.Calendar, then) }
-		if i := slices.IndexFunc(s.calendars, differs); i < 0 {
+	for off := s.isDayOff(at); then >= s.first; then -= s.step {
+		if s.isDayOff(then) == off {
 			return s.eventsAt(then)
-		} else if isDayOff(s.calendars[i].Calendar, at) {
+		} else if off {
 			break
 		}
 	}
 	return 0
 }
 
-func isDayOff(c *codecs.Calendar, at int64) bool { return c.Add(nanos(at), 0) != nanos(at) }
+func (s *stretch) isDayOff(at int64) bool { return s.calendar.Add(nanos(at), 0) != nanos(at) }
 
 // wasBusy reports whether no slot was empty around the start of the stretch, one period earlier.
 func (s *stretch) wasBusy(period int64) bool {

@@ -15,7 +15,7 @@ import (
 	"deliverystat/internal/domain/feed"
 )
 
-var seeds = flag.Int("seeds", 20, "simulated runs of eight weeks for each feed") //nolint:gochecknoglobals // a flag
+var seeds = flag.Int("seeds", 20, "simulated runs of eight weeks for each feed")
 
 const (
 	day  = 24 * time.Hour
@@ -28,7 +28,9 @@ type table struct {
 	past     []codecs.Arrivals
 }
 
-func newTable() *table { return &table{recorder: feed.NewRecorder(codecs.Feed{})} }
+func newTable() *table { return &table{recorder: feed.NewRecorder(codecs.Feed{}, none)} }
+
+func none(int64) int64 { return 0 }
 
 func onePercent(faulty, events int64) bool { return faulty >= 3 && 100*faulty >= events }
 
@@ -66,7 +68,7 @@ type world struct {
 }
 
 func newWorld(seed int) *world {
-	w := &world{Rand: rand.New(rand.NewPCG(uint64(seed), 66))} //nolint:gosec // seeded on purpose
+	w := &world{Rand: rand.New(rand.NewPCG(uint64(seed), 1))}
 	change := []time.Time{time.Date(2026, 3, 29, 0, 0, 0, 0, codecs.Zone("Europe/Berlin")), time.Date(2026, 10, 25, 0, 0, 0, 0, codecs.Zone("Europe/Berlin"))}[seed%2]
 	w.start, w.peaks = change.AddDate(0, 0, -7-w.IntN(42)), float64(seed/2%2)*3
 	w.holidays = []int{3 + w.IntN(53), 3 + w.IntN(53), 3 + w.IntN(53)}
@@ -83,11 +85,11 @@ func (w *world) isWeekend(d int) bool { return (w.at(d, 12).Weekday()+1)%7 < 2 }
 func (w *world) afterSummerTime(d int) bool { return w.at(d, 12).IsDST() && !w.at(d-14, 12).IsDST() }
 
 // calendar has the holidays, and the weekends if they are off.
-func (w *world) calendar(weekends bool) []codecs.ValueCalendar {
+func (w *world) calendar(weekends bool) *codecs.Calendar {
 	first := time.Date(w.start.Year(), w.start.Month(), w.start.Day(), 0, 0, 0, 0, time.UTC)
-	return []codecs.ValueCalendar{{Calendar: codecs.NewCalendar(w.start.Location(), func(date time.Time) bool {
+	return codecs.NewCalendar(w.start.Location(), func(date time.Time) bool {
 		return !slices.Contains(w.holidays, int(date.Sub(first)/day)) && (!weekends || (date.Weekday()+1)%7 >= 2)
-	})}}
+	})
 }
 
 // random returns clusters at random times of a day, between two hours. The rate is that of the quietest hour.
@@ -179,7 +181,7 @@ func simulatedFeeds() []simulatedFeed {
 
 // run returns the false warnings of eight weeks, and how long it would have taken to notice the death of the feed on each day.
 func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTime []time.Duration) {
-	t, calendars := newTable(), w.calendar(s.weekends)
+	t, calendar := newTable(), w.calendar(s.weekends)
 	if s.notBefore >= day {
 		w.peaks = 0 // the rate is that of the whole day
 	}
@@ -195,7 +197,7 @@ func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTim
 		measure := !first.IsZero() && stop.Sub(first) >= max(3*day, s.learning) && len(clusters) > 0 && !slices.Contains(w.holidays, d+1) && (s.notBefore >= day || !slices.Contains(w.holidays, d-1))
 		for _, c := range clusters {
 			if measure && c.at.After(stop) {
-				delay := timeToWarn(t.commit(), due, calendars)
+				delay := timeToWarn(t.commit(), due, calendar)
 				if measure = false; w.afterSummerTime(d) && stop != due {
 					afterSummerTime = append(afterSummerTime, delay)
 				} else {
@@ -204,7 +206,7 @@ func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTim
 			}
 			// A silence only gets more unusual, so it is enough to look at its end.
 			if first = cmp.Or(first, c.at); c.at.Sub(newest) > 20*time.Minute && c.at.Sub(judged) > 5*time.Minute {
-				silent := feed.Silent(t.commit(), c.at, calendars)
+				silent := feed.Silent(t.commit(), c.at, calendar)
 				if silent && !warned && newest.Sub(first) >= s.learning {
 					wrong = append(wrong, c.at.In(w.start.Location()))
 				}
@@ -221,10 +223,10 @@ func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTim
 }
 
 // timeToWarn returns how long after a time a feed is reported, to the minute.
-func timeToWarn(f *codecs.Feed, from time.Time, calendars []codecs.ValueCalendar) time.Duration {
+func timeToWarn(f *codecs.Feed, from time.Time, calendar *codecs.Calendar) time.Duration {
 	early, late := -day, 4*week
 	for late-early > time.Minute {
-		if middle := ((early + late) / 2).Truncate(time.Minute); feed.Silent(f, from.Add(middle), calendars) {
+		if middle := ((early + late) / 2).Truncate(time.Minute); feed.Silent(f, from.Add(middle), calendar) {
 			late = middle
 		} else {
 			early = middle
@@ -242,6 +244,7 @@ func quantile(all []time.Duration, q float64) time.Duration {
 
 // The figures in docs/reference/warnings.md are those of -v -seeds=200.
 func TestADeadFeedIsNoticedInTimeAndAHealthyOneRaisesNothing(t *testing.T) {
+	t.Parallel()
 	for _, s := range simulatedFeeds() {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()

@@ -111,6 +111,7 @@ func (m *Meter) mergeOldest() {
 	for _, old := range m.hours[:maxHours/3] {
 		if i := slices.IndexFunc(merged, func(a codecs.Activity) bool { return a.Source == old.Source }); i >= 0 {
 			addActivity(&merged[i], &old)
+			feed.Add(&merged[i].Arrivals, &old.Arrivals)
 		} else if len(merged) < maxTopics {
 			merged = append(merged, old)
 		}

@@ -41,7 +41,7 @@ func (m *Monitor) Restore(p *codecs.CountsProgress) {
 	m.topics, m.differSince = p.Topics, p.DifferSince
 	for i := range m.topics {
 		t := &m.topics[i]
-		m.feeds[t.Source], t.Feed = feed.NewRecorder(t.Feed), codecs.Feed{}
+		m.feeds[t.Source], t.Feed = feed.NewRecorder(t.Feed, m.deliveries), codecs.Feed{}
 	}
 }
 
@@ -52,10 +52,18 @@ func (m *Monitor) topic(source string) *codecs.TopicLedger {
 			delete(m.feeds, m.topics[0].Source)
 			m.topics = m.topics[1:]
 		}
-		m.topics, m.feeds[source] = append(m.topics, codecs.TopicLedger{Source: source}), feed.NewRecorder(codecs.Feed{})
+		m.topics, m.feeds[source] = append(m.topics, codecs.TopicLedger{Source: source}), feed.NewRecorder(codecs.Feed{}, m.deliveries)
 		i = len(m.topics) - 1
 	}
 	return &m.topics[i]
+}
+
+// deliveries returns the new deliveries of all topics in an hour.
+func (m *Monitor) deliveries(hour int64) (n int64) {
+	for _, f := range m.feeds {
+		n += f.Deliveries(hour)
+	}
+	return n
 }
 
 // Add applies the next tally of a partition.

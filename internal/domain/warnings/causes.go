@@ -66,7 +66,7 @@ const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
-	fixField          = "correct the profile, restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then " + acknowledge
+	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then ${acknowledge}"
 	fixKeys           = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
 )
 
@@ -113,14 +113,14 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"or, if the times are right, run " + acknowledge},
 
 	{Type: FieldMissing, Reason: feed.Absent, Repair: RereadField, Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, so ${effect}: " +
-		"if the producer has renamed it, " + fixField},
-	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; " + fixField},
+		"if the producer has renamed it, list both the new and the old path in the profile, " + fixField},
+	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; correct the profile, " + fixField},
 
-	{Type: SourceSilent, Expiry: WithSilence, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high: " +
-		"check its connector or producer, and let it catch up; or, if the silence is expected, run " + acknowledge},
+	{Type: SourceSilent, Expiry: WithSilence, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high, and closed ones too low: " +
+		"check its connector or producer, and let it catch up; or, if the silence is expected, run ${acknowledge}"},
 	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
 		"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, and run ${reread}; " +
-		"or, if none of them is a delivery event, run " + acknowledge},
+		"or, if none of them is a delivery event, run ${acknowledge}"},
 
 	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
 		"their statuses${names}, and some may have ended: add the statuses to the profile"},
@@ -148,13 +148,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 // CauseOf returns the row of an incident.
 func CauseOf(in *codecs.Incident) Cause {
-	return find(func(c Cause) bool {
-		if c.Expiry == WithSilence {
-			return c.Type == string(in.Cause)
-		}
-		// The reason of rejected events is that of their dead letters, so their row has none.
-		return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause
-	})
+	// The reason of rejected events is that of their dead letters, so their row has none. Those of silences have no stored incidents.
+	return find(func(c Cause) bool { return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause })
 }
 
 // Describing returns the row of a warning.
@@ -173,8 +168,8 @@ func find(matches func(Cause) bool) Cause {
 // Described returns w with the text of its cause as the detail. values has those of the text that w itself lacks.
 func Described(w codecs.Warning, values map[string]string) codecs.Warning {
 	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
-	if w.Source != "" {
-		all["topic"], all["reread"] = "source "+w.Source, all["reread"]+" "+w.Source
+	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
+		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source
 	}
 	if all["records"] = all["count"] + " records of " + all["topic"]; w.Count == 1 {
 		all["records"] = "1 record of " + all["topic"]

@@ -42,8 +42,8 @@ func ofTopics(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 				return
 			}
 		}
-		for _, w := range silences(f) {
-			if !yield(codecs.Incident{Cause: codecs.Cause(w.Type), Source: w.Source, At: topicOf(f.Counts, w.Source).Feed.Current}, w) {
+		for _, w := range f.Cache.silences(f) { // both types have one incident, so that one acknowledgment is enough
+			if !yield(codecs.Incident{Cause: SourceSilent, Source: w.Source, At: topicOf(f.Counts, w.Source).Feed.Current}, w) {
 				return
 			}
 		}
@@ -125,7 +125,7 @@ func shift(minutes int64) string {
 func effect(field string) string {
 	switch field {
 	case "promised_by":
-		return "overdue and at-risk counts are too low"
+		return "overdue, at-risk, on-time and late counts are too low"
 	case "starts_at":
 		return "scheduled deliveries count as stuck"
 	}

@@ -2,7 +2,9 @@ package warnings
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/plural"
@@ -20,7 +22,42 @@ func isFeed(c *codecs.Counts, t *codecs.TopicLedger) bool {
 	return slices.Contains(c.Sources, t.Source) || t.Source == "" && len(c.Sources) == 0
 }
 
-// silences returns the warnings about topics that have no recent events.
+// GeneralCalendar returns the working days of all deliveries, or nil. A holiday of one region must not hide that the feed of
+// all others has stopped.
+func GeneralCalendar(l *codecs.Limits) *codecs.Calendar {
+	return l.CalendarOf(&[codecs.NumAttributes]string{})
+}
+
+// Cache keeps the judgment of the silences for a second, because it takes longer than the rest of a response. The zero
+// value is ready to use.
+type Cache struct{ last atomic.Pointer[judgment] }
+
+type judgment struct {
+	of       judged
+	warnings []codecs.Warning
+}
+
+// judged identifies the facts, which are immutable.
+type judged struct {
+	topics   *codecs.TopicLedger
+	calendar *codecs.Calendar
+	second   int64
+}
+
+// silences returns the warnings about topics that have no recent events. c may be nil.
+func (c *Cache) silences(f *Facts) []codecs.Warning {
+	if c == nil {
+		return silences(f)
+	}
+	of := judged{unsafe.SliceData(f.Counts.Topics), f.Calendar, f.Now.Unix()} //nolint:gosec // only compared
+	last := c.last.Load()
+	if last == nil || last.of != of {
+		last = &judgment{of, silences(f)}
+		c.last.Store(last)
+	}
+	return last.warnings
+}
+
 func silences(f *Facts) (all []codecs.Warning) {
 	ignored := func(source string) {
 		all = append(all, Described(codecs.Warning{Type: EventsIgnored, Source: source, Share: 1}, nil))
@@ -28,7 +65,7 @@ func silences(f *Facts) (all []codecs.Warning) {
 	for i := range f.Counts.Topics {
 		t := &f.Counts.Topics[i]
 		// A topic whose events are only waiting to be read is not silent.
-		if !isFeed(f.Counts, t) || !feed.Silent(&t.Feed, f.Now, f.Calendars) || f.ReadUntil != nil && !feed.Silent(&t.Feed, f.ReadUntil(t.Source), f.Calendars) {
+		if !isFeed(f.Counts, t) || !feed.Silent(&t.Feed, f.Now, f.Calendar) || f.ReadUntil != nil && !feed.Silent(&t.Feed, f.ReadUntil(t.Source), f.Calendar) {
 			continue
 		}
 		newest := time.UnixMilli(t.Feed.Newest).UTC()
@@ -40,10 +77,8 @@ func silences(f *Facts) (all []codecs.Warning) {
 	// Without a known past, the measure is a fixed working time.
 	for _, r := range f.Counts.Refusals {
 		t := topicOf(f.Counts, r.Source)
-		excuses := func(c codecs.ValueCalendar) bool {
-			return c.Calendar.Add(time.UnixMilli(t.LastEvent).UnixNano(), ledger.MaxIgnoring) >= time.UnixMilli(t.LastIgnored).UnixNano()
-		}
-		if r.Reason == codecs.AllIgnored && !Watched(f.Counts, t) && !slices.ContainsFunc(f.Calendars, excuses) {
+		due := f.Calendar.Add(time.UnixMilli(t.LastEvent).UnixNano(), ledger.MaxIgnoring)
+		if r.Reason == codecs.AllIgnored && (f.Calendar == nil || due < time.UnixMilli(t.LastIgnored).UnixNano()) && !Watched(f.Counts, t) {
 			ignored(r.Source)
 		}
 	}

@@ -43,7 +43,7 @@ const (
 type Facts struct {
 	Counts       *codecs.Counts
 	Acknowledged func(*codecs.Incident) bool
-	Calendars    []codecs.ValueCalendar // the working days
+	Calendar     *codecs.Calendar // see [GeneralCalendar]
 	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. It is
 	// called only for a topic that seems silent, and nil means Now.
 	ReadUntil     func(source string) time.Time
@@ -52,6 +52,7 @@ type Facts struct {
 	Repartitioned error             // with the repair, if partitions were added to the input
 	OtherSettings bool              // the table has other settings than the replica
 	Now           time.Time
+	Cache         *Cache // may be nil
 }
 
 // Of returns the warnings in a stable order. Their texts change only when the facts do, since they

@@ -1,0 +1,79 @@
+package feed
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// Review finds out whether a corrected profile has repaired an incident of a field.
+type Review struct {
+	Incident       codecs.Incident
+	before, during reading
+}
+
+// reading counts events, those that have the field, and those whose value is unreadable.
+type reading struct{ events, with, unreadable int64 }
+
+func (r *reading) share() float64 { return float64(r.with) / float64(max(1, r.events)) }
+
+// Add is called for each valid event of the topic, whose record has the timestamp at.
+func (r *Review) Add(d *codecs.Decoded, at int64) {
+	if r.Incident.Cause == Absent {
+		at = min(at, millis(d.Event.OccurredAt))
+	}
+	field, sum := fieldNumber(r.Incident.Field), &r.during
+	if nanos(at) < r.Incident.At {
+		sum = &r.before
+	}
+	if field >= 0 && nanos(at) < r.Incident.Clock {
+		var a codecs.Arrivals
+		Count(&a, at, d, true)
+		sum.events, sum.with, sum.unreadable = sum.events+1, sum.with+int64(Gained(nil, &d.Event)>>field&1), sum.unreadable+a.Unreadable[field]
+	}
+}
+
+// Repair returns the activity that ends the incident, or false unless its events now have the field.
+func (r *Review) Repair(reached Threshold) (codecs.Activity, bool) {
+	in, before, during := &r.Incident, r.before.share(), r.during.share()
+	// A third will do, because only half may have had it before.
+	repaired := 3*r.during.with >= max(1, in.Count) && 2*r.during.unreadable < in.Count && !reached(r.during.unreadable, r.during.events)
+	if in.Cause == Absent && r.before.events >= minDeliveries {
+		// A profile that has only the new name takes the field from the earlier events.
+		repaired = repaired && 2*during >= before && absentOf*before > during
+	}
+	if !repaired {
+		return codecs.Activity{}, false
+	}
+	return codecs.Activity{Source: in.Source, Start: millis(in.At) / hour, Arrivals: codecs.Arrivals{Repaired: 1 << fieldNumber(in.Field)}}, true
+}
+
+// repair ends the incidents that begin in an hour and concern one of the fields, and changes the past as if the fields
+// had been read all along.
+func (r *Recorder) repair(from, fields int64) {
+	repaired := func(in codecs.Incident) bool {
+		field := fieldNumber(in.Field)
+		return field >= 0 && fields>>field&1 != 0 && millis(in.At)/hour == from
+	}
+	for _, in := range r.feed.Fields {
+		if !repaired(in) {
+			continue
+		}
+		field, to := fieldNumber(in.Field), millis(in.Clock)/hour
+		// Deliveries count by their event times, which are before the timestamps of the unreadable values.
+		for run := range r.absences(field, new(sum(r.feed.Past))) {
+			if first, last := run[0].Hour, run[len(run)-1].Hour; first < to && last >= from-24 {
+				hours := between(r.feed.Past, first, last+1) // run may be a copy
+				for i := range hours {
+					hours[i].Gained[field] = run[i].Deliveries
+				}
+			}
+		}
+		hours := between(r.feed.Past, from, to)
+		for i := range hours {
+			hours[i].Unreadable[field] = 0
+		}
+		r.changed, r.rewrite = true, true
+	}
+	r.feed.Fields = slices.DeleteFunc(r.feed.Fields, repaired)
+}
