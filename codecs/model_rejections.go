@@ -60,7 +60,8 @@ func (r Refusal) String() string {
 func (r Reason) Remedy() string {
 	switch r {
 	case Unreadable:
-		return "the record format is not recognized: set --events-format, or map the fields with --profile"
+		return "the record format is not recognized: set --events-format, or map the fields with --profile; " +
+			"or, if deliverystat dead-letters list shows a list of too many events, split it"
 	case WrongType, MissingField:
 		return "fields are missing or have the wrong type: map them with --profile"
 	case InvalidID:

@@ -174,7 +174,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 		return true
 	case in.tolerated, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
 	case v.Reason != "":
-		t.addInvalid(v.Reason, v.Detail, o)
+		t.addInvalid(v.Reason, v.Detail, o, int64(1+d.More))
 		r.accounts.fail(o)
 	default:
 		t.TooOld++

@@ -62,12 +62,12 @@ func (r *Report) topic(name string) *Topic {
 	return r.Topics[i]
 }
 
-func (t *Topic) addInvalid(reason codecs.Reason, detail string, o origin) {
+func (t *Topic) addInvalid(reason codecs.Reason, detail string, o origin, events int64) {
 	if i := slices.IndexFunc(t.Invalid, func(in Invalid) bool { return in.Reason == reason }); i >= 0 {
-		t.Invalid[i].Count++
+		t.Invalid[i].Count += events
 		return
 	}
-	t.Invalid = append(t.Invalid, Invalid{reason, 1, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, codecs.Printable(detail))})
+	t.Invalid = append(t.Invalid, Invalid{reason, events, fmt.Sprintf("partition %d offset %d: %s", o.partition, o.offset, codecs.Printable(detail))})
 }
 
 // Write prints the report.

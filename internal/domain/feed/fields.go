@@ -14,7 +14,7 @@ import (
 
 // The causes of those incidents.
 const (
-	Absent     codecs.Cause = "absent"     // Count new deliveries lack a field that most used to have
+	Absent     codecs.Cause = "absent"     // Count new deliveries lack a field that most used to have; From is the step of the comparison
 	Unreadable codecs.Cause = "unreadable" // the values of Count events were dropped; To is 1 if that was a large share
 )
 
@@ -28,6 +28,9 @@ const (
 
 	// An acknowledgment of a few unreadable values ends when one of severeOf events has one, and at least minSevere do.
 	severeOf, minSevere = 10, 20
+
+	// A fault had ended if so many unreadable values failed to come at its rate. So its return is not acknowledged.
+	relapseAfter = 10
 
 	// maxIncidentAge bounds the incidents that every commit of the counts writes, as for rejected events.
 	maxIncidentAge = 90 * day
@@ -65,7 +68,9 @@ func (r *Recorder) incident(cause codecs.Cause, field int, hours []codecs.Arriva
 	in = codecs.Incident{Cause: cause, Field: fieldName(field), At: nanos(hours[0].Hour * hour), Clock: nanos((hours[len(hours)-1].Hour + 1) * hour)}
 	for _, other := range r.feed.Fields {
 		if other.Cause == cause && other.Field == in.Field && other.At < in.Clock && in.At < other.Clock {
-			other.Clock = in.Clock
+			if other.Clock = in.Clock; other.At < in.At && millis(other.At) >= r.feed.Past[0].Hour*hour {
+				other.At, other.To = in.At, 0 // these hours have turned out to be another occurrence
+			}
 			return other, true
 		}
 	}
@@ -73,7 +78,7 @@ func (r *Recorder) incident(cause codecs.Cause, field int, hours []codecs.Arriva
 }
 
 // unreadable returns the incidents of the hours in which too many values were unreadable. Those within a day of each
-// other are one.
+// other are one, unless the fault had ended.
 func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incident) {
 	past := r.feed.Past
 	for i := len(past) - 1; i >= 0; i-- {
@@ -105,10 +110,13 @@ func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe b
 	if past[i].Unreadable[field] == 0 {
 		return -1, false
 	}
-	var faulty, eventsOfDay int64
+	var faulty, eventsOfDay, affected, clean int64 // the events of hours with unreadable values, and those before the first
 	for j := i; j >= 0 && past[j].Hour > past[i].Hour-24; j-- {
-		if faulty, eventsOfDay = faulty+past[j].Unreadable[field], eventsOfDay+past[j].Events; past[j].Unreadable[field] > 0 {
-			first = j
+		n, events := past[j].Unreadable[field], past[j].Events
+		if eventsOfDay += events; n == 0 {
+			clean += events
+		} else if faulty < 3 || clean*faulty < relapseAfter*affected {
+			first, faulty, affected, clean = j, faulty+n, affected+events, 0
 		}
 	}
 	// The first minutes of an hour have too few events for a share.
@@ -188,10 +196,20 @@ func (r *Recorder) absent(field int, past, run []codecs.Arrivals) (codecs.Incide
 	compared := func(period int64) codecs.Arrivals {
 		return sum(between(past, from-period/hour, min(from, to-period/hour)))
 	}
-	before, _ := periods(from*hour, past[0].Hour*hour, func(from, to int64) bool { return len(between(past, from/hour, to/hour)) > 0 })
+	before, step := periods(from*hour, past[0].Hour*hour, func(from, to int64) bool { return len(between(past, from/hour, to/hour)) > 0 })
+	in.From = step
 	used := min(1, share(sum(between(past, 0, from))), usual(before, func(period int64) float64 { return share(compared(period)) }))
 	// One upload without the field lowers the share of an hour, but not the number of deliveries that get it.
 	usualGains := usual(before, func(period int64) int64 { return compared(period).Gained[field] })
 	return in, used >= 0.5 && float64(now.Deliveries) >= minDeliveries+2*(1-used)*moreDeliveries &&
 		len(run) > 1 && absentOf*now.Gained[field] <= now.Deliveries && 4*now.Gained[field] <= usualGains
 }
+
+// OnDaysOff reports whether an absence is confined to days off, but was compared with working days. Those may have
+// another mix of deliveries. The calendar may be nil.
+func OnDaysOff(in *codecs.Incident, calendar *codecs.Calendar) bool {
+	at := in.At + nanos(2*hour) // the last hour of a working day may lack the field too
+	return in.Cause == Absent && isDayOff(calendar, at) && !isDayOff(calendar, at-nanos(in.From)) && calendar.Add(at, 0) >= in.Clock
+}
+
+func isDayOff(c *codecs.Calendar, at int64) bool { return c.Add(at, 0) != at }

@@ -1,6 +1,7 @@
 package feed_test
 
 import (
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -148,4 +149,48 @@ func TestAnIncidentOutlastsItsHoursInThePast(t *testing.T) {
 		require.Len(t, counts.commit().Fields, 1, from)
 	}
 	require.Equal(t, want[0].At, counts.commit().Fields[0].At)
+}
+
+func TestUnreadableValuesThatReturnAreAnotherIncident(t *testing.T) {
+	counts := newTable()
+	add := func(d *codecs.Decoded, at int64) {
+		counts.add(d, at)
+		counts.commit()
+	}
+	orders(t, 0, 2, zoneless, add)
+	first := counts.commit().Fields[0]
+	orders(t, 2, 6, promised, add)
+	orders(t, 6, 9, zoneless, add)
+	both := counts.commit().Fields
+	require.Len(t, both, 2)
+	require.Equal(t, first, both[1])
+	require.Equal(t, []int64{first.At + int64(6*time.Hour), 36}, []int64{both[0].At, both[0].Count})
+}
+
+func TestAChronicShareOfUnreadableValuesIsOneIncident(t *testing.T) {
+	counts, random, starts := newTable(), rand.New(rand.NewPCG(1, 1)), map[int64]bool{}
+	for h := range int64(14 * 24) {
+		a := codecs.Arrivals{Hour: 499_000 + h, Events: 5 + 20*(h%24)}
+		for range a.Events {
+			if random.IntN(100) < 3 {
+				a.Unreadable[codecs.Region]++
+			}
+		}
+		counts.recorder.Add(&a)
+		for _, in := range counts.commit().Fields {
+			starts[in.At+in.To] = true
+		}
+	}
+	require.Len(t, starts, 1)
+}
+
+func TestAnAbsenceOnTheFirstDaysOffIsNoWarningUntilItOutlastsThem(t *testing.T) {
+	counts := newTable()
+	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
+	orders(t, 0, 4*24, promised, counts.add) // from Tuesday to Friday
+	orders(t, 4*24, 6*24, "", counts.add)
+	require.True(t, feed.OnDaysOff(&counts.commit().Fields[0], weekdays))
+	require.False(t, feed.OnDaysOff(&counts.commit().Fields[0], nil))
+	orders(t, 6*24, 6*24+1, "", counts.add)
+	require.False(t, feed.OnDaysOff(&counts.commit().Fields[0], weekdays))
 }

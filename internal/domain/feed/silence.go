@@ -174,19 +174,20 @@ type stretch struct {
 }
 
 // expected returns the events in the slot of then, to be compared with the time at. If only at is a day off, none are
-// expected. If only then was, an earlier week takes its place, or in the first week an earlier day.
+// expected. If only then was, another week takes its place, or in the first week another day.
 func (s *stretch) expected(at, then int64) float64 {
-	for off := s.isDayOff(at); then >= s.first; then -= s.step {
-		if s.isDayOff(then) == off {
-			return s.eventsAt(then)
-		} else if off {
-			break
+	off := isDayOff(s.calendar, nanos(at))
+	for _, step := range [...]int64{-s.step, s.step} {
+		for other := then; s.first <= other && other <= s.end; other += step {
+			if isDayOff(s.calendar, nanos(other)) == off {
+				return s.eventsAt(other)
+			} else if off {
+				return 0
+			}
 		}
 	}
 	return 0
 }
-
-func (s *stretch) isDayOff(at int64) bool { return s.calendar.Add(nanos(at), 0) != nanos(at) }
 
 // wasBusy reports whether no slot was empty around the start of the stretch, one period earlier.
 func (s *stretch) wasBusy(period int64) bool {

@@ -76,3 +76,13 @@ func TestOnlyADayOffThatWasNoneBeforeExcusesASilence(t *testing.T) {
 	require.True(t, feed.Silent(counts.commit(), end.Add(day+130*time.Minute), holiday))
 	require.True(t, feed.Silent(counts.commit(), end.Add(30*time.Minute), weekly))
 }
+
+func TestAYoungFeedIsComparedWithItsOnlyWorkingDay(t *testing.T) {
+	counts, friday := newTable(), time.Date(2026, 12, 4, 7, 0, 0, 0, time.UTC)
+	tuesday := friday.Add(3*day + 18*time.Hour)
+	for at := friday; at.Before(tuesday); at = at.Add(time.Minute) {
+		counts.send(at, 0, 1)
+	}
+	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
+	require.True(t, feed.Silent(counts.commit(), tuesday.Add(130*time.Minute), weekdays))
+}

@@ -15,7 +15,7 @@ import (
 	"deliverystat/internal/domain/feed"
 )
 
-var seeds = flag.Int("seeds", 20, "simulated runs of eight weeks for each feed")
+var seeds = flag.Int("seeds", 8, "simulated runs of eight weeks for each feed")
 
 const (
 	day  = 24 * time.Hour

@@ -66,8 +66,9 @@ const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
-	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then ${acknowledge}"
-	fixKeys           = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
+	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
+		", which corrects the live deliveries, then ${acknowledge}"
+	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
 )
 
 // causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
@@ -117,9 +118,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; correct the profile, " + fixField},
 
 	{Type: SourceSilent, Expiry: WithSilence, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high, and closed ones too low: " +
-		"check its connector or producer, and let it catch up; or, if the silence is expected, run ${acknowledge}"},
+		"check its connector or producer, and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, run ${acknowledge}"},
 	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
-		"check only and except in the profile with deliverystat profile check --sample, restart with the corrected one, and run ${reread}; " +
+		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
 		"or, if none of them is a delivery event, run ${acknowledge}"},
 
 	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +

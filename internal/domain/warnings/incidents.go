@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 )
 
 // Incidents returns everything in f that an operator can acknowledge.
@@ -25,7 +26,8 @@ func ofRecords(f *Facts) []codecs.Incident {
 	all := slices.Concat(f.Counts.Incidents, f.Counts.Shifts, f.Removed)
 	for i := range f.Counts.Topics {
 		for _, in := range f.Counts.Topics[i].Feed.Fields {
-			if _, isAttribute := codecs.ParseAttribute(in.Field); !isAttribute || slices.Contains(f.Counts.Dimensions, in.Field) {
+			_, isAttribute := codecs.ParseAttribute(in.Field)
+			if (!isAttribute || slices.Contains(f.Counts.Dimensions, in.Field)) && !feed.OnDaysOff(&in, f.Calendar) {
 				all = append(all, in)
 			}
 		}

@@ -96,8 +96,12 @@ func topicOf(c *codecs.Counts, source string) *codecs.TopicLedger {
 
 // age gets coarser as it grows, because each change of a text changes the entity tags.
 func age(d time.Duration) string {
-	if d < 2*time.Hour {
+	switch hours := int(d.Hours()); {
+	case hours < 2:
 		return plural.Count(int(d.Minutes()), "minute")
+	case hours < 72:
+		return plural.Count(hours, "hour")
+	default:
+		return plural.Count(hours/24, "day")
 	}
-	return plural.Count(int(d.Hours()), "hour")
 }
