@@ -1521,7 +1521,7 @@ components:
               `settings_differ`: the replica has other settings than the table, as during a rollout (`table`), or the
               processors have had different sources or source profiles for 15 minutes (`sources`).
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
-              `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`, or ten have had the same unknown status for an hour.
+              `unknown_statuses`: at least 5 % of the live deliveries are `UNKNOWN`, or ten with the same status name have been for an hour.
               `source_unavailable`: a source is missing, stalled or
               unassigned. `source_unverified`: ACLs hide a source from this replica. `input_repartitioned`: partitions were added to the input.
               `events_ignored`: all of a topic's records were ignored for an unusually long time, or since it was first read.

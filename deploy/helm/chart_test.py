@@ -266,6 +266,7 @@ class ChartTest(unittest.TestCase):
         series = {
             'source_silent{job="exempt",source="partner.feed"}': 1,
             'warnings{job="exempt",type="source_silent"}': 1,
+            'warnings{job="exempt",type="events_ignored"}': 1,
             'stuck_deliveries_by_region{job="exempt",region="daegu"}': 50,
             'deliveries_by_region{job="exempt",region="daegu"}': 100,
             'source_silent{job="other",source="partner-feed"}': 1,

@@ -23,7 +23,7 @@ groups:
           max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
           or (
             max by (namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
-            unless on (namespace, job) ALERTS{alertname="DeliverystatInputSilent", type="source_silent"}
+            unless on (namespace, job) deliverystat_warnings{type="source_silent"} > 0
           )
           or (
             max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
