@@ -70,7 +70,7 @@ func TestTheWallFitsOneScreen(t *testing.T) {
 			titles, area, rows = append(titles, p.Title), area+p.GridPos.W*p.GridPos.H, max(rows, bottom)
 		}
 	}
-	require.Equal(t, []string{"Now", "Delivered today", "Counts are", "Live by status", "Worst regions: stuck of live", "Stuck by status", "Outcomes"}, titles)
+	require.Equal(t, []string{"Now", "Delivered today", "Counts are", "Warnings", "Live by status", "Worst regions: stuck of live", "Stuck by status", "Outcomes"}, titles)
 	require.Equal(t, 24*rows, area, "without gaps")
 }
 

@@ -5024,13 +5024,15 @@ spec:
       - expr: vector(1) and on () (hour() > 6 and hour() < 18)
         record: deliverystat:business_hours
       - expr: |
-          group by (namespace, job) (
+          group by (namespace, job, alertname) (
             ALERTS{alertname="DeliverystatInputSilent"}
-              or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
-              and (
-                count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6
-                  or last_over_time(job:deliverystat_feed_interrupted:group[10m])
+              or (
+                last_over_time(job:deliverystat_feed_interrupted:group{alertname!=""}[10m])
+                  or max_over_time(
+                    (count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6)[2h:10m]
+                  )
               )
+              and on (namespace, job) sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
           )
         record: job:deliverystat_feed_interrupted:group
     - name: deliverystat

@@ -36,16 +36,19 @@ groups:
         expr: vector(1) and on () (hour() < 12)
       # Exists while deliveries may look stuck or overdue only because events are missing, so alerts
       # on deliveries exclude these deployments. That is while DeliverystatInputSilent is active, and
-      # from 15 minutes after a steady feed stops, because deliveries can become stuck before any
-      # warning. Steady is 6 of 8 ten-minute steps, which a nightly batch is not. The rule reads its
-      # own series to last until the next event, also if the warning is acknowledged.
+      # then until the next event, also if the warning is acknowledged: for that, the rule reads its
+      # own series with the label alertname. Deliveries can become stuck before any warning, so it
+      # also exists from 15 minutes after a steady feed stops until the warning would have come.
+      # Steady is 6 of 8 ten-minute steps, which a nightly batch is not.
       - record: job:deliverystat_feed_interrupted:group
         expr: |
-          group by (namespace, job) (
+          group by (namespace, job, alertname) (
             ALERTS{alertname="DeliverystatInputSilent"}
-              or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
-              and (
-                count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6
-                  or last_over_time(job:deliverystat_feed_interrupted:group[10m])
+              or (
+                last_over_time(job:deliverystat_feed_interrupted:group{alertname!=""}[10m])
+                  or max_over_time(
+                    (count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6)[2h:10m]
+                  )
               )
+              and on (namespace, job) sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
           )

@@ -152,6 +152,20 @@ tests:
       - expr: *pages
         eval_time: 740m
         exp_samples: []
+  - name: 'a region that is still stuck hours after closing time pages'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '0+9x120 1080x200'}
+      - {series: 'deliverystat_source_silent{namespace="shop",job="d",instance="a",source=""}', values: '0x320'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="CREATED"}', values: '0x129 90x190'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="CREATED"}', values: '100x320'}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 255m
+        exp_samples: []
+      - expr: *pages
+        eval_time: 300m
+        exp_samples: [{labels: '{alertname="DeliverystatRegionStuck"}', value: 1}]
   - name: 'a region that is stuck between two nightly batches pages'
     interval: 1m
     input_series:

@@ -113,12 +113,15 @@ func usual[T int64 | float64](periods []int64, measure func(period int64) T) T {
 func silentSince(f *codecs.Feed) int64 {
 	var w window
 	w.fill(f, f.Last)
-	age := -usual(w.periods, func(period int64) int64 {
-		greatest := w.ageAt(f.Last - period)
-		for then := f.Last - period; then >= w.first && w.eventsAt(then) == 0; then -= w.step { // it may have been a holiday
-			greatest = max(greatest, w.ageAt(then-w.step))
+	var greatest int64
+	for _, period := range w.periods {
+		greatest = max(greatest, w.ageAt(f.Last-period))
+	}
+	age := -usual(w.periods, func(period int64) int64 { // negated, because of two periods the higher age is the cautious one
+		if w.eventsAt(f.Last-period) == 0 { // it may have been a holiday
+			return -greatest
 		}
-		return -greatest // of two periods, the higher age is the cautious one
+		return -w.ageAt(f.Last - period)
 	})
 	// The margin is for rejected events, which lower the mean.
 	if age += age / 4; age >= maxAge {
