@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/IBM/sarama"
@@ -12,7 +13,7 @@ import (
 // Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails quickly: after
 // one metadata refresh. [Log.OffsetAt] waits for a leader election.
 func (l *Log) Start() (int64, error) {
-	start, err := l.Client.GetOffset(l.Topic, l.Partition, sarama.OffsetOldest)
+	start, err := l.offset(sarama.OffsetOldest)
 	if err != nil {
 		return 0, fmt.Errorf("fetching the start offset of %s/%d: %w", l.Topic, l.Partition, err)
 	}
@@ -21,11 +22,22 @@ func (l *Log) Start() (int64, error) {
 
 // End returns the high watermark.
 func (l *Log) End() (int64, error) {
-	end, err := l.Client.GetOffset(l.Topic, l.Partition, sarama.OffsetNewest)
+	end, err := l.offset(sarama.OffsetNewest)
 	if err != nil {
 		return 0, fmt.Errorf("fetching the end offset of %s/%d: %w", l.Topic, l.Partition, err)
 	}
 	return end, nil
+}
+
+// offset repeats a request that was never sent. Sarama fails one while another goroutine is about to dial the broker, and
+// then closes the connection under the others.
+func (l *Log) offset(at int64) (offset int64, err error) {
+	for range 5 {
+		if offset, err = l.Client.GetOffset(l.Topic, l.Partition, at); !errors.Is(err, sarama.ErrNotConnected) {
+			break
+		}
+	}
+	return offset, err
 }
 
 // Bounds returns the log start offset and the high watermark.
