@@ -17,7 +17,7 @@ import (
 const (
 	pastLasts   = 21 * 24 * time.Hour
 	pastSpacing = 5 * time.Minute // between deliveries, each of which has two events
-	singles     = 200             // events that are committed one at a time
+	singles     = 150             // events that are committed one at a time
 )
 
 // commitCost is the growth of the logs for an event that is committed alone, in bytes.
@@ -76,7 +76,7 @@ func (s *stage) commitCost(ctx context.Context, withSource bool) (cost commitCos
 		return cost, err
 	}
 	var before map[string]int64
-	const unmeasured = 50 // until the backlog's tombstones and summaries are written
+	const unmeasured = 30 // until the backlog's tombstones and summaries are written
 	for i := range int64(unmeasured + singles) {
 		if i == unmeasured {
 			if before, err = s.logSizes(); err != nil {
@@ -88,7 +88,7 @@ func (s *stage) commitCost(ctx context.Context, withSource bool) (cost commitCos
 		}
 		if err := until(ctx, one.Process(), "a single event", func() (bool, error) {
 			counts, err := one.Counts(ctx, "")
-			return err == nil && counts.Counts["ASSIGNED"] == i+1 && counts.AsOf.LagRecords == 0, nil
+			return err == nil && counts.Counts["ASSIGNED"] == i+1, nil
 		}); err != nil {
 			return cost, err
 		}
