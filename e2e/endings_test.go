@@ -189,11 +189,11 @@ func (a *aged) requireCounts(live int64) replica.Counts {
 	return all
 }
 
-// requireModel is requireCounts without any warning or rejected event.
+// requireModel is requireCounts without any rejected event, and without a warning other than that the events have ended.
 func (a *aged) requireModel(live int64) replica.Counts {
 	a.t.Helper()
 	counts := a.requireCounts(live)
-	require.Empty(a.t, counts.Warnings)
+	require.Empty(a.t, apartFromSilence(counts.Warnings))
 	require.Empty(a.t, a.deadLetters())
 	return counts
 }

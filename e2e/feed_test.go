@@ -162,7 +162,7 @@ func (f *feed) expect(want ...replica.Warning) []replica.Warning {
 // acknowledgeAsPrinted runs the acknowledgment in the detail of a warning.
 func (f *feed) acknowledgeAsPrinted(w *replica.Warning) {
 	f.t.Helper()
-	printed := regexp.MustCompile(`deliverystat (warnings acknowledge \w+)`).FindStringSubmatch(w.Detail)
+	printed := regexp.MustCompile(`deliverystat (warnings acknowledge \w+(?: t\d+-[\w-]+)?)`).FindStringSubmatch(w.Detail)
 	require.NotNil(f.t, printed, w.Detail)
 	f.mustRun(strings.Fields(printed[1]))
 }
@@ -176,11 +176,11 @@ func (f *feed) rereadAsPrinted(w *replica.Warning) {
 }
 
 // daysOff sets a calendar in noonZone, whose only days off are those from first to last days ago.
-func (f *feed) daysOff(first, last int) {
+func (f *feed) daysOff(first, last int, flags ...string) {
 	f.t.Helper()
 	zone, _ := f.noonZone()
 	day := func(ago int) string { return f.now.In(zone).AddDate(0, 0, -ago).Format(time.DateOnly) }
-	f.mustRun([]string{"rules", "set", "working-days", "Mon-Sun"}, "--zone="+zone.String(), "--holidays="+day(first)+".."+day(last))
+	f.mustRun([]string{"rules", "set", "working-days", "Mon-Sun"}, append(flags, "--zone="+zone.String(), "--holidays="+day(first)+".."+day(last))...)
 }
 
 // noonZone returns a time zone in which it is between 12:00 and 13:00, and how long ago its day began.

@@ -75,7 +75,7 @@ func (r *rollout) followUp(plan string, flags []string, number int64) {
 	if strings.Contains(plan, "afterwards: run deliverystat reread") {
 		r.reread(flags, number)
 	}
-	require.Subset(r.t, []string{"unknown_statuses"}, typesOf(r.countsAtEnd(r.replicas[0]).Warnings))
+	require.Subset(r.t, []string{"unknown_statuses"}, typesOf(apartFromSilence(r.countsAtEnd(r.replicas[0]).Warnings)))
 }
 
 // reread runs the command of the warning under load. The reference model knows no replacements, so this
@@ -118,7 +118,7 @@ func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 	require.NotZero(t, counts.Counts["IN_LOCKER"])
 	require.NotZero(t, counts.Closed["COLLECTED"])
 	require.Zero(t, counts.Counts["UNKNOWN"])
-	require.Equal(t, []string{profileChanged}, typesOf(counts.Warnings), "an alias and a terminal status are new")
+	require.Equal(t, []string{profileChanged}, typesOf(apartFromSilence(counts.Warnings)), "an alias and a terminal status are new")
 	byService, err := r.replicas[0].Counts(t.Context(), "service=bike")
 	require.NoError(t, err)
 	require.NotZero(t, byService.Live)
@@ -206,7 +206,7 @@ func TestASourceIsAddedByARollingRestart(t *testing.T) {
 	r.roll(added)
 
 	r.awaitSources(map[string]int32{source: 3})
-	require.Empty(t, r.requireExact(added, 1).Warnings)
+	require.Empty(t, apartFromSilence(r.requireExact(added, 1).Warnings))
 	require.Zero(t, r.run([]string{"explain", "parcel-29"}, first[0]).ExitCode)
 	r.requireResponses()
 }

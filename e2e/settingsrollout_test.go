@@ -363,7 +363,7 @@ func (r *rollout) requireResponses() {
 			}
 		}
 		require.Contains(r.t, expected, fmt.Sprint(nonZero(response.Counts.Counts), nonZero(response.Closed)), "%+v", response)
-		for _, w := range response.Warnings {
+		for _, w := range apartFromSilence(response.Warnings) {
 			require.Contains(r.t, []string{"settings_differ", "unknown_statuses", profileChanged}, w.Type, w.Detail)
 			if w.Type == "settings_differ" {
 				warned++

@@ -27,6 +27,11 @@ func (f *feed) silent(source string, age time.Duration) replica.Warning {
 	return replica.Warning{Type: sourceSilent, Source: source, EventTime: f.ago(age)}
 }
 
+// apartFromSilence is for tests whose backdated events end long ago, which makes their feed a dead one.
+func apartFromSilence(warnings []replica.Warning) []replica.Warning {
+	return slices.DeleteFunc(slices.Clone(warnings), func(w replica.Warning) bool { return w.Type == sourceSilent })
+}
+
 // awaitSilenceGauge waits for the values of the gauge by source.
 func (f *feed) awaitSilenceGauge(r *replica.Replica, want map[string]int64) {
 	f.t.Helper()
@@ -224,6 +229,8 @@ func TestAListedHolidayIsNoSilence(t *testing.T) {
 		f.start()
 		f.expect(f.silent(f.name, closed))
 
+		f.daysOff(1, 0, "--where=region=abroad") // the feed has other regions too
+		f.expect(f.silent(f.name, closed))
 		f.daysOff(1, 0)
 		f.expect()
 

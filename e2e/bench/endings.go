@@ -151,7 +151,8 @@ func (b *endingsBench) caughtUp(ctx context.Context, r *replica.Replica) (c repl
 		at, err := c.AsOf.Positions(partitions)
 		return slices.Equal(at, ends) && !c.AsOf.Stale, err
 	})
-	if err == nil && len(c.Warnings) > 0 {
+	// The input ends in the past, so its feed may look dead.
+	if err == nil && slices.ContainsFunc(c.Warnings, func(w replica.Warning) bool { return w.Type != "source_silent" }) {
 		err = fmt.Errorf("the counts have warnings: %+v", c.Warnings)
 	}
 	return c, err
