@@ -26,7 +26,7 @@ type Counts struct {
 	EventTimes map[string]int64 // the newest of each source, if known; Unix nanoseconds
 	Removed    []SourceOffsets  // sources that are no longer among Sources, and how far they were read
 	Topics     []TopicLedger    // with their pasts
-	Unknown    []UnknownStatus    // the most frequent first
+	Unknown    []UnknownStatus  // the most frequent first
 	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64

@@ -175,12 +175,12 @@ func (f *feed) rereadAsPrinted(w *replica.Warning) {
 	f.reread(strings.Fields(printed[1]), 0)
 }
 
-// daysOff sets a calendar in noonZone, whose only days off are those from first to last days ago.
-func (f *feed) daysOff(first, last int, flags ...string) {
+// daysOff sets a calendar in noonZone, whose only days off are those from yesterday to last days ago.
+func (f *feed) daysOff(last int, flags ...string) {
 	f.t.Helper()
 	zone, _ := f.noonZone()
 	day := func(ago int) string { return f.now.In(zone).AddDate(0, 0, -ago).Format(time.DateOnly) }
-	f.mustRun([]string{"rules", "set", "working-days", "Mon-Sun"}, append(flags, "--zone="+zone.String(), "--holidays="+day(first)+".."+day(last))...)
+	f.mustRun([]string{"rules", "set", "working-days", "Mon-Sun"}, append(flags, "--zone="+zone.String(), "--holidays="+day(1)+".."+day(last))...)
 }
 
 // noonZone returns a time zone in which it is between 12:00 and 13:00, and how long ago its day began.

@@ -229,12 +229,12 @@ func TestAListedHolidayIsNoSilence(t *testing.T) {
 		f.start()
 		f.expect(f.silent(f.name, closed))
 
-		f.daysOff(1, 0, "--where=region=abroad") // the feed has other regions too
+		f.daysOff(0, "--where=region=abroad") // the feed has other regions too
 		f.expect(f.silent(f.name, closed))
-		f.daysOff(1, 0)
+		f.daysOff(0)
 		f.expect()
 
-		f.daysOff(1, 1) // it should have begun again this morning
+		f.daysOff(1) // it should have begun again this morning
 		f.expect(f.silent(f.name, closed))
 	})
 }
@@ -308,7 +308,7 @@ func TestIgnoredRecordsOnDaysOffDoNotWarn(t *testing.T) {
 		ignored := replica.Warning{Type: eventsIgnored, Source: f.name}
 		f.expect(ignored)
 
-		f.daysOff(1, 0)
+		f.daysOff(0)
 		f.expect()
 
 		f.mustRun([]string{"rules", "unset", "working-days"})
