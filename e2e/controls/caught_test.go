@@ -30,7 +30,8 @@ func TestEachSilenceIsCaught(t *testing.T) {
 			binary := filepath.Join(t.TempDir(), "deliverystat")
 			requireBuilt(t, c.edits, "build", "-o", binary, "./cmd/deliverystat")
 			test := exec.CommandContext(t.Context(), "go", "test", "-tags", "chaos", "-count=1", "-run", c.pattern(), "../chaos")
-			test.Env = append(test.Environ(), "E2E_BINARY="+binary, "SEED=1", "DURATION=15s")
+			// A shorter schedule may end before any event of an evicted delivery is written.
+			test.Env = append(test.Environ(), "E2E_BINARY="+binary, "SEED=1", "DURATION=40s")
 			c.requireCaught(t, test)
 		})
 	}
