@@ -5,7 +5,6 @@ package chaos_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -254,14 +253,8 @@ func silentPartitions(s *shop) {
 func strangeEvents(s *shop) {
 	s.open()
 	s.send(kafka.JavaPartition, s.events(50, "IN_LOCKER", -2*time.Hour))
-	s.await("responses name the status, or the role that does", "unknown_statuses/", func(j *checkedResponse) bool {
-		if !j.current || j.warning == nil || j.warning.Count != 50 {
-			return false
-		}
-		if j.AsOf.Replica == s.replicas[3].Name { // the role counts
-			return strings.Contains(j.warning.Detail, "role api")
-		}
-		return slices.Equal(j.warning.Statuses, []string{"IN_LOCKER"})
+	s.await("responses name the status", "unknown_statuses/", func(j *checkedResponse) bool {
+		return j.current && j.warning != nil && j.warning.Count == 50 && slices.Equal(j.warning.Statuses, []string{"IN_LOCKER"})
 	})
 	deliver(s)
 	s.expectExact()
