@@ -16,7 +16,7 @@ type Arrivals struct {
 	Deliveries int64                    // that were new to the table, by event time
 	Gained     [NumAttributes + 2]int64 // deliveries that got their first value of a field, by event time
 
-	// Only an Activity has the remaining fields.
+	// Only an Activity has the remaining fields. It may omit what it has itself; feed.Of restores that.
 
 	Last      int64     // the newest record timestamp
 	Newest    int64     // the newest time of an accepted event

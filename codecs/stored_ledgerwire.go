@@ -81,9 +81,14 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	wire.Repeated(c, 10, &t.Consumed, PartitionOffset{}, (*PartitionOffset).fields)
 	c.Text(11, &t.TopicID)
 	c.Int(12, &t.Raised)
-	c.Int(13, &t.Feed.Last)
-	c.Int(14, &t.Feed.Newest)
-	c.Int(15, &t.Feed.Current)
+	// Each commit writes these, and differences are shorter.
+	f := &t.Feed
+	last, lag, behind := f.Last, f.Last-f.Newest, f.Last-f.Current
+	c.Int(13, &last)
+	c.Int(14, &lag)
+	if c.Int(15, &behind); last != f.Last || last-lag != f.Newest || last-behind != f.Current { // one was read
+		f.Last, f.Newest, f.Current = last, last-lag, last-behind
+	}
 	wire.Repeated(c, 16, &t.Feed.Recent, Arrivals{}, (*Arrivals).fields)
 	wire.Repeated(c, 17, &t.Feed.Fields, Incident{}, (*Incident).fields)
 }

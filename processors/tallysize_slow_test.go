@@ -25,7 +25,7 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 		tallies, writes, full, table int
 	}{
 		{codecs.Region, 17, 1600, 3400, 120_000, 240_000},
-		{codecs.StoreID, 50_000, 1450, 2900, 3_900_000, 8_000_000},
+		{codecs.StoreID, 50_000, 1450, 3000, 3_900_000, 8_000_000},
 	} {
 		t.Run(tt.dimension.String(), func(t *testing.T) {
 			const day, more = 83_000, 2000

@@ -135,13 +135,27 @@ func addCounts(a, other *codecs.Arrivals) {
 	}
 }
 
+// Shorten removes what [Of] can restore from the arrivals of an activity. At low traffic, each event has one of its own.
+func Shorten(a *codecs.Activity) {
+	if arrivals := &a.Arrivals; arrivals.Published == 0 && arrivals.Last == a.Last && arrivals.Events == a.Events {
+		if arrivals.Newest != 0 {
+			arrivals.Newest -= a.Last + 1
+		}
+		arrivals.Last, arrivals.Events = 0, 0
+		arrivals.Slots &^= slotBit(a.First) | slotBit(a.Last)
+	}
+}
+
 // Of returns the arrivals of an activity. Older releases report none, and their events must not look like silence
 // during a rollout.
 func Of(a *codecs.Activity) codecs.Arrivals {
 	arrivals := a.Arrivals
 	if arrivals.Hour = a.Start; arrivals.Last == 0 && arrivals.Published == 0 {
 		if arrivals.Events, arrivals.Last = a.Events, a.Last; a.Events > 0 { // reread reports Last alone
-			arrivals.Slots = slotBit(a.First) | slotBit(a.Last)
+			arrivals.Slots |= slotBit(a.First) | slotBit(a.Last)
+		}
+		if arrivals.Newest < 0 {
+			arrivals.Newest += a.Last + 1
 		}
 	}
 	return arrivals

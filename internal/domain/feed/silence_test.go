@@ -1,6 +1,7 @@
 package feed_test
 
 import (
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/feed"
+	"deliverystat/internal/domain/ledger"
 )
 
 // busyFeed returns nine days in which each minute has the events that send adds, and their end.
@@ -85,4 +87,27 @@ func TestAYoungFeedIsComparedWithItsOnlyWorkingDay(t *testing.T) {
 	}
 	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
 	require.True(t, feed.Silent(counts.commit(), tuesday.Add(130*time.Minute), weekdays))
+}
+
+func TestShortenedArrivalsAreRestored(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for range 1000 {
+		var meter ledger.Meter
+		want := codecs.Arrivals{Hour: 499_000}
+		for range 1 + random.IntN(4) {
+			at := 499_000*time.Hour.Milliseconds() + random.Int64N(time.Hour.Milliseconds())
+			e := ledger.Event{Decoded: &codecs.Decoded{Event: codecs.Event{OccurredAt: (at - random.Int64N(3)*5000) * 1e6}}, Replayed: random.IntN(5) == 0}
+			if random.IntN(3) == 0 {
+				e.Reason = codecs.Future
+			}
+			if meter.Event("", at, e); e.Replayed {
+				want.Published++
+			} else {
+				feed.Count(&want, at, e.Decoded, e.Reason == "")
+			}
+		}
+		var next ledger.Meter // a source reports to latest-delivery
+		next.Add(&meter.Take()[0])
+		require.Equal(t, want, feed.Of(&next.Take()[0]))
+	}
 }

@@ -82,6 +82,9 @@ func (m *Meter) Add(other *codecs.Activity) {
 // absolute numbers would put a week of hours into every commit.
 func (m *Meter) Take() []codecs.Activity {
 	all := m.hours
+	for i := range all {
+		feed.Shorten(&all[i])
+	}
 	*m = Meter{}
 	return all
 }
