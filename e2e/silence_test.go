@@ -122,9 +122,13 @@ func TestOneOfTwoSourcesDies(t *testing.T) {
 	require.NoError(t, f.replica.Kill())
 	require.NoError(t, f.replica.WipeDisk())
 	f.start()
-	first, err := f.replica.Counts(t.Context(), "")
-	require.NoError(t, err)
-	require.Contains(t, typesOf(first.Warnings), sourceSilent, "the first response from an empty disk")
+	var first replica.Counts
+	eventually(t, "a response from an empty disk is not stale", func() (string, bool) {
+		var err error
+		first, err = f.replica.Counts(t.Context(), "")
+		return fmt.Sprintf("%+v, %v", first, err), err == nil && !first.AsOf.Stale
+	})
+	require.Contains(t, typesOf(first.Warnings), sourceSilent, "the first such response")
 	requireOnBoth(1, want)
 
 	f.acknowledgeAsPrinted(&warning)

@@ -98,7 +98,10 @@ func TestMonthsOfBacklogInOneEpochLeaveTheirLastWeeks(t *testing.T) {
 func TestAFeedWhoseEventsAreStillUnreadIsNotSilent(t *testing.T) {
 	c := newDeployment(t, 1, 1, currentRules).count(parcels(0, 3*day)...)
 	for readUntil, want := range map[time.Time]int{{}: 0, clockAt(3 * day): 0, clockAt(3*day + hour): 1} {
-		require.Len(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(4 * day), ReadUntil: func(string) time.Time { return readUntil }}), want, readUntil)
+		facts := &warnings.Facts{Counts: c, Now: clockAt(4 * day), ReadUntil: func(string) time.Time { return readUntil }, Cache: &warnings.Cache{}}
+		require.Len(t, warnings.Of(facts), want, readUntil)
+		facts.ReadUntil = func(string) time.Time { return facts.Now }
+		require.Len(t, warnings.Of(facts), 1, "as soon as it has been read")
 	}
 }
 

@@ -47,25 +47,32 @@ type judged struct {
 // silences returns the warnings about topics that have no recent events. c may be nil.
 func (c *Cache) silences(f *Facts) []codecs.Warning {
 	if c == nil {
-		return silences(f)
+		c = &Cache{}
 	}
 	of := judged{unsafe.SliceData(f.Counts.Topics), f.Calendar, f.Now.Unix()} //nolint:gosec // only compared
-	last := c.last.Load()
-	if last == nil || last.of != of {
-		last = &judgment{of, silences(f)}
-		c.last.Store(last)
+	if last := c.last.Load(); last != nil && last.of == of {
+		return last.warnings
 	}
-	return last.warnings
+	all, behind := silences(f)
+	if !behind { // or else the first response that is not stale could lack a warning
+		c.last.Store(&judgment{of, all})
+	}
+	return all
 }
 
-func silences(f *Facts) (all []codecs.Warning) {
+// silences also reports whether a topic seems silent, but has not been read far enough to tell.
+func silences(f *Facts) (all []codecs.Warning, behind bool) {
 	ignored := func(source string) {
 		all = append(all, Described(codecs.Warning{Type: EventsIgnored, Source: source, Share: 1}, nil))
 	}
 	for i := range f.Counts.Topics {
 		t := &f.Counts.Topics[i]
+		if !isFeed(f.Counts, t) || !feed.Silent(&t.Feed, f.Now, f.Calendar) {
+			continue
+		}
 		// A topic whose events are only waiting to be read is not silent.
-		if !isFeed(f.Counts, t) || !feed.Silent(&t.Feed, f.Now, f.Calendar) || f.ReadUntil != nil && !feed.Silent(&t.Feed, f.ReadUntil(t.Source), f.Calendar) {
+		if f.ReadUntil != nil && !feed.Silent(&t.Feed, f.ReadUntil(t.Source), f.Calendar) {
+			behind = true
 			continue
 		}
 		newest := time.UnixMilli(t.Feed.Newest).UTC()
@@ -82,7 +89,7 @@ func silences(f *Facts) (all []codecs.Warning) {
 			ignored(r.Source)
 		}
 	}
-	return all
+	return all, behind
 }
 
 func topicOf(c *codecs.Counts, source string) *codecs.TopicLedger {
