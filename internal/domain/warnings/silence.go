@@ -47,7 +47,8 @@ type judged struct {
 // silences returns the warnings about topics that have no recent events. c may be nil.
 func (c *Cache) silences(f *Facts) []codecs.Warning {
 	if c == nil {
-		c = &Cache{}
+		all, _ := silences(f)
+		return all
 	}
 	of := judged{unsafe.SliceData(f.Counts.Topics), f.Calendar, f.Now.Unix()} //nolint:gosec // only compared
 	if last := c.last.Load(); last != nil && last.of == of {
