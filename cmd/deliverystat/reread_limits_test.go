@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -137,4 +138,43 @@ func TestARejectedReplacementIsNotReplayed(t *testing.T) {
 	got := invoke(t, "dead-letters", "replay", s.broker)
 
 	require.Equal(t, "0 sent; skipped: 1 replacements (deliverystat reread sends those that are still needed)\n", got.stdout)
+}
+
+func TestRereadCountsTheEventsOfARejectedList(t *testing.T) {
+	t.Parallel()
+	s, list := newShop(t, 1, byDepot), scan("list", "CREATED", time.Minute)
+	list.value = strings.Replace(list.value, `"list"`, `["x"`+strings.Repeat(`,"x"`, 10_000)+`]`, 1)
+	sendTo(t, s.address, "orders", scan("A", "CREATED", time.Minute), list)
+	s.awaitState(1, 10_001, "events_refused/unreadable")
+
+	got := s.reread()
+
+	require.Equal(t, 1, got.code, got.stderr)
+	require.Contains(t, got.stdout, "  10001 still invalid (unreadable)")
+	s.awaitState(1, 10_001, "events_refused/unreadable")
+}
+
+func TestRereadNotesOnlyTheMissingFieldsThatAreCounted(t *testing.T) {
+	t.Parallel()
+	for dimension, want := range map[string][]string{"region": {"promised_by", "region"}, "service": {"promised_by"}} {
+		t.Run(dimension, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t, 1, "{delivery_id: parcel, status: state, occurred_at: at, zone: UTC, region: depot, promised_by: to}", "--dimensions="+dimension)
+			var records []sent
+			for _, id := range []string{"A", "B", "C"} {
+				r := scan(id, "CREATED", time.Minute)
+				r.value = strings.Replace(r.value, `"north"`, "{}", 1)
+				records = append(records, r)
+			}
+			sendTo(t, s.address, "orders", records...)
+			s.awaitState(3, 0, slices.Repeat([]string{"field_missing/unreadable"}, len(want))...)
+
+			var noted []string
+			for _, note := range regexp.MustCompile(`note: field_missing stays recorded for (\w+) of orders`).FindAllStringSubmatch(s.reread().stdout, -1) {
+				noted = append(noted, note[1])
+			}
+
+			require.ElementsMatch(t, want, noted)
+		})
+	}
 }

@@ -25,7 +25,8 @@ type activity struct {
 	// The events during the shift of known, and those that still have it.
 	duringShift, shifted int64
 
-	fields []feed.Review // of the incidents of known
+	fields     []feed.Review // of the incidents of known
+	dimensions []string      // that are counted
 }
 
 // add records a valid event, whose record has a timestamp in milliseconds.
@@ -51,7 +52,7 @@ func (r *run) readActivity(ctx context.Context) error {
 	for i := 0; counted != nil && i < len(counted.Topics); i++ {
 		if known := counted.Topics[i]; r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0) {
 			t := r.report.topic(cmp.Or(known.Source, r.accounts.input))
-			t.known = known
+			t.known, t.dimensions = known, ledger.CommonDimensions(counted.Partitions)
 			for _, in := range known.Feed.Fields {
 				t.fields = append(t.fields, feed.Review{Incident: in})
 			}
@@ -76,11 +77,11 @@ func (r *run) activities() (all []codecs.Activity) {
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
 			all = append(all, a)
 		}
-		for i := range t.fields {
+		for _, review := range t.fields {
 			// With the same profile, the table has all that the events have.
-			if repair, ok := t.fields[i].Repair(ledger.Reached); ok && r.scope.changed() {
+			if repair, ok := review.Repair(ledger.Reached); ok && r.scope.changed() {
 				all = append(all, repair)
-			} else if note := fmt.Sprintf(fieldStays, t.fields[i].Incident.Field, t.Name); !slices.Contains(r.report.Notes, note) {
+			} else if note := fmt.Sprintf(fieldStays, review.Incident.Field, t.Name); feed.Counted(&review.Incident, t.dimensions) && !slices.Contains(r.report.Notes, note) {
 				r.report.Notes = append(r.report.Notes, note)
 			}
 		}

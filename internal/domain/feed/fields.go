@@ -31,9 +31,13 @@ const (
 
 	// A fault had ended if so many unreadable values failed to come at its rate. So its return is not acknowledged.
 	relapseAfter = 10
+)
 
-	// maxIncidentAge bounds the incidents that every commit of the counts writes, as for rejected events.
-	maxIncidentAge = 90 * day
+const (
+	// MinEvents is the minimum number of events for any warning: fewer may be isolated mistakes.
+	MinEvents = 3
+	// MaxIncidentAge bounds the incidents of fields and the rejected events, which every commit writes.
+	MaxIncidentAge = 90 * day
 )
 
 func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.Incident) {
@@ -115,7 +119,7 @@ func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe b
 		n, events := past[j].Unreadable[field], past[j].Events
 		if eventsOfDay += events; n == 0 {
 			clean += events
-		} else if faulty < 3 || clean*faulty < relapseAfter*affected {
+		} else if faulty < MinEvents || clean*faulty < relapseAfter*affected {
 			first, faulty, affected, clean = j, faulty+n, affected+events, 0
 		}
 	}
@@ -203,6 +207,12 @@ func (r *Recorder) absent(field int, past, run []codecs.Arrivals) (codecs.Incide
 	usualGains := usual(before, func(period int64) int64 { return compared(period).Gained[field] })
 	return in, used >= 0.5 && float64(now.Deliveries) >= minDeliveries+2*(1-used)*moreDeliveries &&
 		len(run) > 1 && absentOf*now.Gained[field] <= now.Deliveries && 4*now.Gained[field] <= usualGains
+}
+
+// Counted reports whether the field of an incident affects any count. An attribute does only if it is a dimension.
+func Counted(in *codecs.Incident, dimensions []string) bool {
+	_, isAttribute := codecs.ParseAttribute(in.Field)
+	return !isAttribute || slices.Contains(dimensions, in.Field)
 }
 
 // OnDaysOff reports whether an absence is confined to days off, but was compared with working days. Those may have

@@ -2,6 +2,7 @@ package feed_test
 
 import (
 	"math/rand/v2"
+	"strings"
 	"testing"
 	"time"
 
@@ -193,4 +194,54 @@ func TestAnAbsenceOnTheFirstDaysOffIsNoWarningUntilItOutlastsThem(t *testing.T) 
 	require.False(t, feed.OnDaysOff(&counts.commit().Fields[0], nil))
 	orders(t, 6*24, 6*24+1, "", counts.add)
 	require.False(t, feed.OnDaysOff(&counts.commit().Fields[0], weekdays))
+}
+
+func TestARepairOfATopicThatOnlyAddsTheFieldLasts(t *testing.T) {
+	others := func(int64) int64 { return 12 }
+	counts := &table{recorder: feed.NewRecorder(codecs.Feed{}, others)}
+	update := func(d *codecs.Decoded, at int64) {
+		a := codecs.Arrivals{Hour: at / time.Hour.Milliseconds()}
+		feed.Count(&a, at, d, true)
+		feed.CountGains(&a, feed.Gained(&codecs.Row{}, &d.Event))
+		counts.recorder.Add(&a)
+	}
+	orders(t, 0, 72, promised, update)
+	orders(t, 72, 80, "", update)
+	incidents := counts.commit().Fields
+	require.Len(t, incidents, 1)
+	review := feed.Review{Incident: incidents[0]}
+	orders(t, 0, 80, promised, review.Add)
+	activity, repaired := review.Repair(onePercent)
+	require.True(t, repaired)
+
+	counts.recorder.Add(new(feed.Of(&activity)))
+
+	counts.recorder = feed.NewRecorder(*counts.commit(), others)
+	require.Empty(t, counts.commit().Fields, "after a restart")
+	orders(t, 80, 88, "", update)
+	require.Len(t, counts.commit().Fields, 1, "the same mistake again")
+}
+
+func TestAnIncidentEndsAfterNinetyDaysEvenIfNoDeliveryExpires(t *testing.T) {
+	counts := newTable()
+	orders(t, 0, 1, zoneless, counts.add)
+	end := time.Unix(0, counts.commit().Fields[0].Clock)
+	for days := range time.Duration(91) {
+		counts.send(end.Add(days*day), 0, 100)
+		require.Len(t, counts.commit().Fields, 1, days)
+	}
+	counts.send(end.Add(90*day+time.Minute), 0, 1)
+	require.Empty(t, counts.commit().Fields)
+}
+
+// Any producer of the input can send a report, and every commit writes the problem.
+func TestAnOverlongProblemIsNotStored(t *testing.T) {
+	counts := newTable()
+	orders(t, 0, 1, zoneless, counts.add)
+	want := counts.commit().Fields[0].Problem
+	require.NotEmpty(t, want)
+
+	counts.recorder.Add(&codecs.Arrivals{Hour: counts.commit().Last / time.Hour.Milliseconds(), Events: 1, Problems: [2]string{strings.Repeat("x", 1000)}})
+
+	require.Equal(t, want, counts.commit().Fields[0].Problem)
 }

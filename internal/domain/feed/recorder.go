@@ -85,11 +85,10 @@ func addHour(hours []codecs.Arrivals, a *codecs.Arrivals) []codecs.Arrivals {
 // maxRecent limits the hours of a topic in a checkpoint row.
 const maxRecent = 48
 
-// PastDue is called for each checkpoint row. It reports whether the past should be written with it, which is when repeating
-// the recent hours has cost as much as that.
+// PastDue reports whether the past should be written with the next checkpoint row, which is when repeating the recent
+// hours has cost as much as that.
 func (r *Recorder) PastDue() bool {
-	r.carried += max(0, len(r.recent)-1)
-	return r.rewrite || r.carried > len(r.feed.Past) || len(r.recent) > maxRecent
+	return r.rewrite || r.carried+len(r.recent)-1 > len(r.feed.Past) || len(r.recent) > maxRecent
 }
 
 // TakePast returns at most the newest limit hours, which are valid until r changes. The caller must write them
@@ -116,13 +115,14 @@ func (r *Recorder) Scheduled() bool {
 // Checkpoint returns the feed for a checkpoint row. Incidents that ended before expired have no effect any more.
 func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) codecs.Feed {
 	f := &r.feed
+	r.carried += max(0, len(r.recent)-1)
 	if r.changed {
 		f.Fields, r.changed = r.judgeFields(source, reached), false
 	}
 	if f.Last-f.Newest < minSilence || f.Last-silentSince(f) < minSilence {
 		f.Current = f.Last
 	}
-	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < max(expired, f.Last-maxIncidentAge) })
+	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < max(expired, f.Last-MaxIncidentAge) })
 	return codecs.Feed{
 		Last: f.Last, Newest: f.Newest, Current: f.Current,
 		Recent: append([]codecs.Arrivals(nil), r.recent...), Fields: append([]codecs.Incident(nil), f.Fields...),

@@ -128,3 +128,57 @@ func FuzzReport(f *testing.F) {
 		}
 	})
 }
+
+func TestThePastsOfAllTopicsFitInOneRecord(t *testing.T) {
+	const kafkaLimit, first, compared = 1_000_000, 499_000, 22 * 24 // bytes and hours
+	for name, test := range map[string]struct {
+		topics             int
+		events, unreadable int64 // in an hour
+		whole              bool
+	}{
+		"30 busy topics":         {topics: 30, events: 500_000, whole: true},
+		"the most topics":        {topics: 65, events: 500_000},
+		"all fields unreadable":  {topics: 30, events: 2_000_000, unreadable: 2_000_000},
+		"reports that are false": {topics: 65, events: 1 << 45, unreadable: 1 << 62},
+	} {
+		tally := codecs.Tally{Clock: codecs.None} // or the input would be one more topic
+		for topic := range test.topics {
+			for h := int64(first); h < first+compared; h++ {
+				a := codecs.Arrivals{Events: test.events, Slots: 1<<12 - 1, Age: 60 * test.events, Last: h * time.Hour.Milliseconds(), Deliveries: test.events}
+				for field := range a.Gained {
+					a.Gained[field], a.Unreadable[field] = test.events, test.unreadable
+				}
+				tally.Activity = append(tally.Activity, codecs.Activity{Source: fmt.Sprintf("%0249d", topic), Start: h, Arrivals: a})
+			}
+		}
+		monitor := ledger.NewMonitor(1, 0)
+		monitor.Add(&tally)
+
+		row := monitor.AppendPasts(codecs.AppendCounts(nil, nil))
+
+		require.Less(t, len(row), kafkaLimit, name)
+		pasts, err := codecs.ReadPasts(row)
+		require.NoError(t, err)
+		require.Equal(t, test.topics, len(pasts), name) //nolint:testifylint // Len would print a megabyte
+		for _, p := range pasts {
+			require.EqualValues(t, first+compared-1, p.Feed.Past[len(p.Feed.Past)-1].Hour, "%s: the newest hours stay", name)
+			require.Equal(t, test.whole, len(p.Feed.Past) == compared, name)
+		}
+	}
+}
+
+func TestOnlyTheDimensionsOfAllPartitionsAreCounted(t *testing.T) {
+	for lists, want := range map[[3]string][]string{
+		{"region,service", "region,service", "region,service"}:   {"region", "service"},
+		{"region,service", "region,service", "service,store_id"}: {"service"},
+		{"", "region", "region"}:                                 nil,
+		{"region", "region", ""}:                                 nil,
+	} {
+		row, counts := codecs.CountsProgress{Partitions: make([]codecs.PartitionCounts, len(lists))}, codecs.Counts{}
+		for i, list := range lists {
+			row.Partitions[i].Settings.Dimensions = list
+		}
+		ledger.Summarize(&row, &counts)
+		require.ElementsMatch(t, want, counts.Dimensions, lists)
+	}
+}

@@ -17,8 +17,8 @@ const (
 	// storedWindows is how many of the newest hours and days are in the checkpoint row, which every
 	// commit writes. Older ones matter only while the partitions of a backlog are hours apart.
 	storedWindows = 2
-	// maxPastHours keeps the pasts of all topics within one record. Up to 30 topics have all that is compared.
-	maxPastHours = 16_000
+	// The pasts of all topics share one record. Up to 30 topics have all that is compared, unless their numbers are very large.
+	maxPastHours, maxPastBytes = 16_000, 900_000
 )
 
 // Monitor adds up the activity of all partitions, and decides on the warnings that need those sums.
@@ -123,24 +123,25 @@ func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
 	}
 }
 
-// PastsDue is called once before each [Monitor.Checkpoint], and reports whether the pasts of the topics should be written.
-func (m *Monitor) PastsDue() (due bool) {
-	for _, f := range m.feeds {
-		due = f.PastDue() || due
-	}
-	return due
+// PastsDue reports whether the pasts of the topics should be written with the next checkpoint row.
+func (m *Monitor) PastsDue() bool {
+	return slices.ContainsFunc(m.topics, func(t codecs.TopicLedger) bool { return m.feeds[t.Source].PastDue() })
 }
 
 // AppendPasts adds the pasts to their row, which must be written together with the next checkpoint row.
 func (m *Monitor) AppendPasts(row []byte) []byte {
-	var pasts []codecs.TopicLedger
-	for i := range m.topics {
-		source := m.topics[i].Source
-		if past := m.feeds[source].TakePast(maxPastHours / len(m.topics)); len(past) > 0 {
-			pasts = append(pasts, codecs.TopicLedger{Source: source, Feed: codecs.Feed{Past: past}})
+	for hours := maxPastHours; ; hours -= hours / 4 {
+		var pasts []codecs.TopicLedger
+		for i := range m.topics {
+			source := m.topics[i].Source
+			if past := m.feeds[source].TakePast(hours / len(m.topics)); len(past) > 0 {
+				pasts = append(pasts, codecs.TopicLedger{Source: source, Feed: codecs.Feed{Past: past}})
+			}
+		}
+		if all := codecs.AppendPasts(row, pasts); len(all)-len(row) <= maxPastBytes {
+			return all
 		}
 	}
-	return codecs.AppendPasts(row, pasts)
 }
 
 // Checkpoint decides on the warnings, given the partitions of p, and adds the result to p.

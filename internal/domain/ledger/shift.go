@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 )
 
 // A wrong time zone puts event times at a constant distance from their record timestamps. For a
@@ -55,7 +56,7 @@ func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
 			break
 		}
 		shift, zoneless = vote(shift, w.Shift), zoneless+w.Zoneless
-		if shift.Last-shift.First >= hour && shift.Events >= minEvents {
+		if shift.Last-shift.First >= hour && shift.Events >= feed.MinEvents {
 			return shift, 2*shift.Events > zoneless
 		}
 	}

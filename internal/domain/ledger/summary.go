@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 )
 
 // Summarize fills the topic and rejection fields of c from a checkpoint row of count-per-status.
 func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
-	c.Sources, c.DifferSince, c.Dimensions = sources(p.Partitions), p.DifferSince, commonDimensions(p.Partitions)
+	c.Sources, c.DifferSince, c.Dimensions = sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
@@ -84,11 +85,11 @@ func rejectionWarning(topics []codecs.TopicLedger, days []codecs.Balance) codecs
 	return r
 }
 
-// withoutMinorReasons omits reasons with fewer than minEvents events, if their topic has another.
+// withoutMinorReasons omits reasons with fewer than feed.MinEvents events, if their topic has another.
 func withoutMinorReasons(all []codecs.Refusal) []codecs.Refusal {
 	return slices.DeleteFunc(slices.Clone(all), func(r codecs.Refusal) bool {
-		return r.Reason != codecs.AllIgnored && r.Count < minEvents &&
-			slices.ContainsFunc(all, func(other codecs.Refusal) bool { return other.Source == r.Source && other.Count >= minEvents })
+		return r.Reason != codecs.AllIgnored && r.Count < feed.MinEvents &&
+			slices.ContainsFunc(all, func(other codecs.Refusal) bool { return other.Source == r.Source && other.Count >= feed.MinEvents })
 	})
 }
 
@@ -105,7 +106,7 @@ const (
 
 // Ignores reports whether ignored records have followed the last event of a topic.
 func Ignores(t *codecs.TopicLedger) bool {
-	return t.Ignored >= minEvents && t.LastIgnored > t.LastEvent
+	return t.Ignored >= feed.MinEvents && t.LastIgnored > t.LastEvent
 }
 
 // ignoredTopics returns a warning for each topic that has had only ignored records for MaxIgnoring,
@@ -123,16 +124,13 @@ func ignoredTopics(topics []codecs.TopicLedger) (found []codecs.Refusal) {
 	return found
 }
 
-// commonDimensions returns the dimensions by which all partitions count. Older releases name none.
-func commonDimensions(partitions []codecs.PartitionCounts) (common []string) {
-	if len(partitions) == 0 {
-		return nil
-	}
-	for name := range strings.SplitSeq(partitions[0].Settings.Dimensions, ",") {
-		if name != "" && !slices.ContainsFunc(partitions, func(p codecs.PartitionCounts) bool {
-			return !slices.Contains(strings.Split(p.Settings.Dimensions, ","), name)
-		}) {
-			common = append(common, name)
+// CommonDimensions returns the dimensions by which all partitions count. Older releases name none.
+func CommonDimensions(partitions []codecs.PartitionCounts) (common []string) {
+	for i := range partitions {
+		if list := partitions[i].Settings.Dimensions; i == 0 && list != "" {
+			common = strings.Split(list, ",")
+		} else if list != partitions[0].Settings.Dimensions { // only during a rollout
+			common = slices.DeleteFunc(common, func(name string) bool { return !slices.Contains(strings.Split(list, ","), name) })
 		}
 	}
 	return common

@@ -5,20 +5,18 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/feed"
 )
 
 // DefaultThreshold is the percentage of a topic's events in an hour or a day whose rejection raises
 // events_refused.
 const DefaultThreshold = 1.0
 
-// minEvents is the minimum number of events for any warning: fewer may be isolated mistakes.
-const minEvents = 3
-
 // threshold is a percentage of events.
 type threshold float64
 
 func (t threshold) reached(rejected, events int64) bool {
-	return rejected >= minEvents && 100*float64(rejected) >= float64(t)*float64(events)
+	return rejected >= feed.MinEvents && 100*float64(rejected) >= float64(t)*float64(events)
 }
 
 // Reached reports whether so many of the events reach the default threshold.
@@ -43,7 +41,7 @@ func findWindow(all []codecs.Window, start int64) (i int, found bool) {
 // a backlog, the partition with the rejected events may be read before the others.
 func (t threshold) add(w *codecs.Window, a *codecs.Activity) {
 	addActivity(&w.Activity, a)
-	if alarm := &w.Alarm; alarm.Rejected > 0 && w.Replayed < minEvents && a.Events > 0 && a.First <= alarm.At {
+	if alarm := &w.Alarm; alarm.Rejected > 0 && w.Replayed < feed.MinEvents && a.Events > 0 && a.First <= alarm.At {
 		earlier := a.Events - eventsAfter(a, alarm.At)
 		alarm.Events, alarm.Seen = alarm.Events+earlier, alarm.Seen+earlier
 		if !t.reached(rejected(&w.Activity), alarm.Events) {
@@ -74,7 +72,7 @@ func (t threshold) check(source string, all []codecs.Window, length int64, outst
 		}
 		w.Alarm.Rejected = min(w.Alarm.Rejected, n)
 		// A replay that comes too late must not end a warning by moving its events to a busier hour.
-		reached := t.reached(n, events) || w.Replayed >= minEvents
+		reached := t.reached(n, events) || w.Replayed >= feed.MinEvents
 		// An alarm is renewed, which voids its acknowledgment, only if the events since then would raise it.
 		if reached && (w.Alarm.Rejected == 0 || t.reached(n-w.Alarm.Rejected, w.Events-w.Alarm.Seen)) {
 			w.Alarm, raised = codecs.Alarm{At: w.LastRejected, Rejected: n, Events: max(n, events), Seen: w.Events}, true

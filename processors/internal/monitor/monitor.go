@@ -21,8 +21,6 @@ import (
 const (
 	// clockTolerance is how far the wall clock of a replica may be behind those of the producers.
 	clockTolerance = time.Minute
-	// maxOutstandingAge bounds the days of rejected events, which every commit of the counts writes.
-	maxOutstandingAge = 90 * 24 * time.Hour
 )
 
 // Config is what a monitor observes.
@@ -154,7 +152,7 @@ func (m *Monitor) Expire(next int64, now time.Time) {
 	}, m.cfg.Settings.RememberEndings)
 	m.accounts.book.Expire(func(s *codecs.Series) int64 {
 		// A settlement for another partition must outlive what it settles.
-		return ledger.Millis(max(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0), counting.AddDuration(clock, -maxOutstandingAge)))
+		return max(ledger.Millis(m.expiredBefore(clock, m.isScheduled(s.Source) || s.Count == 0)), ledger.Millis(clock)-feed.MaxIncidentAge)
 	})
 }
 
