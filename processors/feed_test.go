@@ -105,6 +105,22 @@ func TestAFeedWhoseEventsAreStillUnreadIsNotSilent(t *testing.T) {
 	}
 }
 
+func TestASilenceIsJudgedOnceForTheSameSecondAndCounts(t *testing.T) {
+	p, judged := newDeployment(t, 1, 1, currentRules), 0
+	facts := &warnings.Facts{Counts: p.count(parcels(0, 3*day)...), Now: clockAt(4 * day), Cache: &warnings.Cache{}}
+	facts.ReadUntil = func(string) time.Time { judged++; return facts.Now }
+	for _, step := range []struct {
+		after  float64
+		judged int
+	}{{0, 1}, {0.5, 1}, {1, 2}} {
+		facts.Now = clockAt(4*day + step.after)
+		require.Len(t, warnings.Of(facts), 1)
+		require.Equal(t, step.judged, judged, step.after)
+	}
+	facts.Counts = p.count(parcels(4*day, 4*day+1)...)
+	require.Empty(t, warnings.Of(facts), "new counts are judged at once")
+}
+
 func TestIgnoredRecordsAreJudgedByThePastOrElseByWorkingTime(t *testing.T) {
 	pings := func(from, to float64) (all []fakeRecord) {
 		for at := from; at < to; at += 600 {

@@ -118,16 +118,13 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		facts.Calendar = calendarOf(state)
-		incidents := warnings.Incidents(facts)
-		chosen = slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool {
-			raised := warnings.Recorded(facts, func(other *codecs.Incident) bool { return *other == in })
-			return !slices.ContainsFunc(raised, func(w codecs.Warning) bool { return w.Type == c.Type }) ||
-				c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
+		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
+			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
 		})
 		if len(chosen) == 0 {
 			return nil, nil
 		}
-		return state.Acknowledge(desk.Acknowledgment{By: c.By, Note: c.Note, At: time.Now()}, chosen, incidents), nil
+		return state.Acknowledge(desk.Acknowledgment{By: c.By, Note: c.Note, At: time.Now()}, chosen, warnings.Incidents(facts)), nil
 	})
 	switch {
 	case errors.As(err, new(*desk.UnconfirmedError)):
@@ -168,7 +165,7 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil {
 		return nil, err
 	}
-	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now(), Cache: &warnings.Cache{}}
+	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now()}
 	for _, row := range rows {
 		if row != nil {
 			facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)

@@ -13,10 +13,15 @@ import (
 )
 
 // Incidents returns everything in f that an operator can acknowledge.
-func Incidents(f *Facts) []codecs.Incident {
-	all := ofRecords(f)
-	for in := range ofTopics(f) {
-		all = append(all, in)
+func Incidents(f *Facts) []codecs.Incident { return IncidentsOf(f, IncidentTypes()...) }
+
+// IncidentsOf returns the incidents in f that raise a warning of one of the types.
+func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
+	all := slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
+	for in, w := range ofTopics(f) {
+		if slices.Contains(types, w.Type) {
+			all = append(all, in)
+		}
 	}
 	return all
 }
@@ -26,8 +31,7 @@ func ofRecords(f *Facts) []codecs.Incident {
 	all := slices.Concat(f.Counts.Incidents, f.Counts.Shifts, f.Removed)
 	for i := range f.Counts.Topics {
 		for _, in := range f.Counts.Topics[i].Feed.Fields {
-			_, isAttribute := codecs.ParseAttribute(in.Field)
-			if (!isAttribute || slices.Contains(f.Counts.Dimensions, in.Field)) && !feed.OnDaysOff(&in, f.Calendar) {
+			if feed.Counted(&in, f.Counts.Dimensions) && !feed.OnDaysOff(&in, f.Calendar) {
 				all = append(all, in)
 			}
 		}

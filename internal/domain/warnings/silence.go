@@ -4,7 +4,6 @@ import (
 	"slices"
 	"sync/atomic"
 	"time"
-	"unsafe"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/plural"
@@ -46,11 +45,11 @@ type judged struct {
 
 // silences returns the warnings about topics that have no recent events. c may be nil.
 func (c *Cache) silences(f *Facts) []codecs.Warning {
-	if c == nil {
+	if c == nil || len(f.Counts.Topics) == 0 {
 		all, _ := silences(f)
 		return all
 	}
-	of := judged{unsafe.SliceData(f.Counts.Topics), f.Calendar, f.Now.Unix()} //nolint:gosec // only compared
+	of := judged{&f.Counts.Topics[0], f.Calendar, f.Now.Unix()}
 	if last := c.last.Load(); last != nil && last.of == of {
 		return last.warnings
 	}
@@ -84,9 +83,12 @@ func silences(f *Facts) (all []codecs.Warning, behind bool) {
 	}
 	// Without a known past, the measure is a fixed working time.
 	for _, r := range f.Counts.Refusals {
+		if r.Reason != codecs.AllIgnored {
+			continue
+		}
 		t := topicOf(f.Counts, r.Source)
 		due := f.Calendar.Add(time.UnixMilli(t.LastEvent).UnixNano(), ledger.MaxIgnoring)
-		if r.Reason == codecs.AllIgnored && (f.Calendar == nil || due < time.UnixMilli(t.LastIgnored).UnixNano()) && !Watched(f.Counts, t) {
+		if (f.Calendar == nil || due < time.UnixMilli(t.LastIgnored).UnixNano()) && !Watched(f.Counts, t) {
 			ignored(r.Source)
 		}
 	}
