@@ -298,6 +298,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/desk$
             - deliverystat/internal/domain/apiaccess
+            - deliverystat/internal/domain/deliveryjson
             - deliverystat/internal/base/reload
             - deliverystat/internal/base/tlsconfig
             - deliverystat/internal/base/topk

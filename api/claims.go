@@ -10,18 +10,19 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/domain/deliveryjson"
 )
 
 // claimResponse is the response to a claim or a release.
 type claimResponse struct {
-	ID    string `json:"delivery_id"`
-	Taken *claim `json:"taken"` // null: unclaimed
+	ID    string                `json:"delivery_id"`
+	Taken *codecs.DeliveryClaim `json:"taken"` // null: unclaimed
 }
 
-func showClaim(t *desk.Taken) *claim {
-	out := &claim{By: t.By, Note: t.Note, At: formatTime(t.At.UnixNano())}
+func showClaim(t *desk.Taken) *codecs.DeliveryClaim {
+	out := &codecs.DeliveryClaim{By: t.By, Note: t.Note, At: deliveryjson.Time(t.At.UnixNano())}
 	if t.Until != nil {
-		out.Until = new(formatTime(t.Until.UnixNano()))
+		out.Until = new(deliveryjson.Time(t.Until.UnixNano()))
 	}
 	return out
 }

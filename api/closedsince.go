@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/deliveryjson"
 )
 
 const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with different settings"
@@ -42,7 +43,7 @@ func windowProblem(w *codecs.ClosedWindow, since int64) *problemError {
 	case w == nil:
 		return &problemError{why: problemWindowUnavailable, detail: detailWindow}
 	case since < w.Since:
-		return &problemError{problemInvalidParameters, "is before the window, which starts at " + formatTime(w.Since), paramClosedSince}
+		return &problemError{problemInvalidParameters, "is before the window, which starts at " + deliveryjson.Time(w.Since), paramClosedSince}
 	case since%int64(w.Step) != 0:
 		return &problemError{problemInvalidParameters, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step), paramClosedSince}
 	}

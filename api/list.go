@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/deliveryjson"
 )
 
 const pathList = "/v1/deliveries"
@@ -131,19 +132,19 @@ func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at cod
 
 // deliveryList is the response of GET /v1/deliveries.
 type deliveryList struct {
-	Deliveries []delivery   `json:"deliveries"`
-	Total      *int64       `json:"total,omitempty"`
-	Stuck      statusCounts `json:"stuck,omitempty"`
-	Closed     statusCounts `json:"closed,omitempty"`
-	OfOrder    []delivery   `json:"closed_deliveries,omitempty"`
-	NextCursor *string      `json:"next_cursor"`
+	Deliveries []codecs.DeliveryObject `json:"deliveries"`
+	Total      *int64                  `json:"total,omitempty"`
+	Stuck      statusCounts            `json:"stuck,omitempty"`
+	Closed     statusCounts            `json:"closed,omitempty"`
+	OfOrder    []codecs.DeliveryObject `json:"closed_deliveries,omitempty"`
+	NextCursor *string                 `json:"next_cursor"`
 }
 
 func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage, now int64) *deliveryList {
-	out := &deliveryList{Deliveries: make([]delivery, 0, len(page.Deliveries))}
+	out := &deliveryList{Deliveries: make([]codecs.DeliveryObject, 0, len(page.Deliveries))}
 	thresholds := a.thresholds()
 	for i := range page.Deliveries {
-		out.Deliveries = append(out.Deliveries, showDelivery(a.options.Lifecycle, &page.Deliveries[i], live.Taken, thresholds, now))
+		out.Deliveries = append(out.Deliveries, deliveryjson.Of(a.options.Lifecycle, &page.Deliveries[i], live.Taken, thresholds, now))
 	}
 	if q.cursor == "" {
 		out.Total = &page.Total
@@ -157,7 +158,7 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage, 
 		}
 	}
 	for i := range page.Closed {
-		out.OfOrder = append(out.OfOrder, showDelivery(a.options.Lifecycle, &page.Closed[i], nil, thresholds, now))
+		out.OfOrder = append(out.OfOrder, deliveryjson.Of(a.options.Lifecycle, &page.Closed[i], nil, thresholds, now))
 	}
 	if page.Next != nil {
 		out.NextCursor = new(q.nextCursor(page.Next))

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"deliverystat/codecs"
 )
 
 // problemType is one type of problem (RFC 9457): what openapi.yaml lists. All
@@ -58,14 +60,14 @@ type paramError struct {
 
 // problem is the body of an error response.
 type problem struct {
-	Type     string          `json:"type"`
-	Title    string          `json:"title"`
-	Status   int             `json:"status"`
-	Detail   string          `json:"detail"`
-	Instance string          `json:"instance,omitempty"`
-	Errors   []paramError    `json:"errors,omitempty"`
-	Taken    *claim          `json:"taken,omitempty"`
-	AsOf     json.RawMessage `json:"as_of,omitempty"`
+	Type     string                `json:"type"`
+	Title    string                `json:"title"`
+	Status   int                   `json:"status"`
+	Detail   string                `json:"detail"`
+	Instance string                `json:"instance,omitempty"`
+	Errors   []paramError          `json:"errors,omitempty"`
+	Taken    *codecs.DeliveryClaim `json:"taken,omitempty"`
+	AsOf     json.RawMessage       `json:"as_of,omitempty"`
 }
 
 // fail responds with a problem of type t. detail describes this occurrence.
