@@ -14,6 +14,7 @@ import (
 	"deliverystat/desk"
 	"deliverystat/internal/base/backoff"
 	"deliverystat/internal/kafkaio/follow"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )
 
@@ -125,7 +126,7 @@ func (s *Store) Run(ctx context.Context) error {
 	)
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
 	topic := follow.Topic{
-		Client: s.cfg.failFast(ctx), Name: s.cfg.Name, MaxWait: fetchWait, Resume: s.resume, Apply: s.apply,
+		Client: syncproducer.FailFast(ctx, s.cfg.Client), Name: s.cfg.Name, MaxWait: fetchWait, Resume: s.resume, Apply: s.apply,
 		CaughtUp: func(client sarama.Client) {
 			if now := time.Now(); now.Sub(checked) >= permissionsInterval {
 				checked = now

@@ -22,10 +22,6 @@ import (
 // Patience is the timeout of a change, after which it fails as unconfirmed.
 const Patience = 8 * time.Second
 
-// transactionTimeout is when the brokers abort the transaction of a dead writer. Until then it
-// hides later records from consumers, but the next writer aborts it at once.
-const transactionTimeout = 10 * time.Second
-
 // Topic is the topic that holds the desk state.
 type Topic struct {
 	Client kafka.ClientConfig
@@ -104,7 +100,7 @@ func unauthorized(err error) bool {
 
 // attempt fences the previous producer, reads, decides and writes.
 func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, error) {
-	producer, err := c.topic.openProducer(ctx)
+	producer, err := syncproducer.Fence(ctx, c.topic.Client, c.topic.Name, c.topic.Writer, sarama.NewManualPartitioner) // the only partition is 0
 	if err != nil {
 		return nil, err
 	}
@@ -190,45 +186,6 @@ func (c *change) write(ctx context.Context, producer *syncproducer.Producer, sta
 		return nil, fmt.Errorf("committing to %s: %w", c.topic.Name, err)
 	}
 	return between.Apply(records, last+1)
-}
-
-// openProducer fences the previous writer: it aborts that writer's open transaction, or waits for
-// its commit to complete. The producer gives up soon after ctx is done.
-func (t *Topic) openProducer(ctx context.Context) (*syncproducer.Producer, error) {
-	s := t.failFast(ctx).Sarama()
-	s.Producer.Retry.BackoffFunc = until(ctx, kafka.Backoff(10*time.Millisecond, 200*time.Millisecond))
-	s.Producer.Transaction.Timeout = transactionTimeout
-	s.Producer.Transaction.Retry.Max = 50
-	s.Producer.Transaction.Retry.BackoffFunc = until(ctx, kafka.Backoff(5*time.Millisecond, 200*time.Millisecond))
-	kafka.CloseAfter(ctx, s)
-	return syncproducer.Open(t.Client.Brokers, s, syncproducer.Options{
-		Topic: t.Name, Retries: 10, Idempotent: true, TransactionalID: t.Writer,
-		Partitioner: sarama.NewManualPartitioner, // the only partition is 0
-	})
-}
-
-// failFast returns a client configuration that fails quickly if a broker is unavailable.
-func (t *Topic) failFast(ctx context.Context) kafka.ClientConfig {
-	c := t.Client
-	tune := c.Tune
-	c.Tune = func(s *sarama.Config) {
-		s.Metadata.Retry.Max = 3
-		s.Net.DialTimeout = 3 * time.Second
-		if tune != nil {
-			tune(s)
-		}
-	}
-	return c.Until(ctx)
-}
-
-// until returns a backoff that stops delaying retries when ctx is done.
-func until(ctx context.Context, wait func(retries, maxRetries int) time.Duration) func(retries, maxRetries int) time.Duration {
-	return func(retries, maxRetries int) time.Duration {
-		if ctx.Err() != nil {
-			return time.Millisecond
-		}
-		return wait(retries, maxRetries)
-	}
 }
 
 // read applies the committed records from base up to end, and returns the new state and those records.
