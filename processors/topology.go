@@ -24,6 +24,9 @@ type Topics struct {
 	DeliveryGroup string // consumer group of the first stage
 	CountsGroup   string // consumer group of the second stage
 
+	Notifications     string // only with --notify
+	OpenNotifications string // likewise; one partition, compacted: those that were raised and not cleared
+
 	prefix string
 }
 
@@ -43,6 +46,9 @@ func NewTopics(prefix, events string) Topics {
 		DeliveryGroup: prefix + "latest-delivery",
 		CountsGroup:   prefix + "count-per-status",
 		prefix:        prefix,
+
+		Notifications:     prefix + "delivery-notifications",
+		OpenNotifications: prefix + "delivery-notifications-open",
 	}
 	if events != "" {
 		t.Events = events
@@ -50,7 +56,7 @@ func NewTopics(prefix, events string) Topics {
 	return t
 }
 
-// Outputs returns the topics that a deployment writes, without the input.
+// Outputs returns the topics that every deployment writes, without the input.
 func (t *Topics) Outputs() []string {
 	return []string{t.DeliveryTable, t.Endings, t.Tallies, t.CountsTable, t.DeadLetters, t.Summaries, t.Desk, t.History}
 }

@@ -301,3 +301,15 @@ func (d *Deliveries) HasPromises() bool {
 	defer locked.Unlock()
 	return locked.HasPromises()
 }
+
+// Attention calls yield for each live delivery that is stuck, at risk or overdue at the time now, in Unix nanoseconds. It reads
+// no row. The index is locked meanwhile, so yield must be quick; it must not modify id. Ready is false when it is for List.
+func (d *Deliveries) Attention(ctx context.Context, limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) (ready bool) {
+	locked := d.lockIndex()
+	if locked == nil {
+		return false
+	}
+	locked.Attention(limits, now, yield)
+	locked.Unlock()
+	return d.awaitPublished(ctx, locked.at.Position) == nil
+}

@@ -24,7 +24,7 @@ import (
 type commands struct {
 	config.Common
 
-	Demo        demoCommand        `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',help='Run the service with an in-memory broker, on simulated deliveries or your own events.',group='Service commands',example='demo',example='demo --events=events.jsonl --profile=korean'"`
+	Demo        demoCommand        `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',set='notify=true',help='Run the service with an in-memory broker, on simulated deliveries or your own events.',group='Service commands',example='demo',example='demo --events=events.jsonl --profile=korean'"`
 	Serve       serveCommand       `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
 	Simulate    simulateCommand    `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      topicsCommand      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`

@@ -29,6 +29,7 @@ type topicsCommand struct {
 type topicsOptions struct {
 	config.Deployment
 	config.Window
+	config.Notifications
 
 	Partitions        int32 `help:"Partition count of a new input (default: that of its table, or 8)." placeholder:"N" group:"New topics"`
 	ReplicationFactor int16 `help:"Replication factor of new topics." default:"3" group:"New topics"`
@@ -38,6 +39,7 @@ type topicsOptions struct {
 func (o *topicsOptions) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
 	o.Window.Check(problems)
+	o.CheckNotify(o.Topics(), o.Names(), problems)
 	if o.Partitions < 0 || o.Partitions > 10_000 {
 		problems.Add("partitions", "want 1 to 10000, got %d", o.Partitions)
 	}
@@ -62,6 +64,9 @@ func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopic
 		return nil, err
 	}
 	c := &clusterTopics{Cluster: cluster, specs: topics.WithSources(topics.Specs(o.Topics(), o.window(), o.ReplicationFactor), o.Names())}
+	if o.Notify {
+		c.specs = topics.WithNotifications(c.specs, o.Topics())
+	}
 	if c.existing, err = topics.Describe(cluster.Admin, c.specs); err == nil {
 		c.missing, err = topics.Missing(cluster.Admin, o.Names())
 	}

@@ -16,6 +16,7 @@ import (
 type topicsACLsCommand struct {
 	config.Naming
 	config.ClientFile
+	config.Notifications
 
 	Principal    string   `help:"Kafka principal to authorize." default:"User:deliverystat" placeholder:"User:NAME"`
 	Roles        []string `help:"Roles to authorize: processors, api, counts, archive, corrections (import, reconcile, reread, close, and closing through the API)." default:"processors,api,archive" oneof:"processors,api,counts,archive,corrections"`
@@ -44,6 +45,7 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 		API:        slices.Contains(c.Roles, config.RoleAPI),
 		Counts:     slices.Contains(c.Roles, config.RoleCounts),
 		Archive:    slices.Contains(c.Roles, "archive"),
+		Notify:     c.Notify,
 
 		Corrections: slices.Contains(c.Roles, "corrections"),
 	}

@@ -48,6 +48,7 @@ type Deployment struct {
 	API        bool // the role of that name
 	Counts     bool // the role of that name, which API includes
 	Archive    bool // the command of that name, which serve never needs
+	Notify     bool // the flag of that name, which concerns the processors
 	Sources    []string
 	// Corrections are the commands import, reconcile, reread and close, and closing through the API.
 	// serve never needs these permissions.
@@ -98,6 +99,12 @@ func Optional(d Deployment) []Permission {
 	if d.Processors {
 		l.topic(d.Topics.History, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.topic(d.Topics.Endings, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
+	}
+	if d.Processors && d.Notify {
+		l.topic(d.Topics.Notifications, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
+		l.topic(d.Topics.OpenNotifications, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
+		l.add(Resource{sarama.AclResourceTransactionalID, d.Topics.Notifications + "/"}, sarama.AclOperationWrite)
+		l.topic(d.Topics.Desk, sarama.AclOperationRead) // it has the thresholds
 	}
 	if d.Corrections { // only a table of semantics version 4 has endings
 		l.topic(d.Topics.Endings, sarama.AclOperationRead)

@@ -141,3 +141,13 @@ func WithSources(specs []Spec, sources []string) []Spec {
 func ReadOnly(specs []Spec) []Spec {
 	return slices.DeleteFunc(slices.Clone(specs), func(s Spec) bool { return s.internal || s.Kind == Stream && s.Without == "" })
 }
+
+// WithNotifications adds the topics of --notify to the result of [Specs]. They have the settings of the summaries and of the desk.
+func WithNotifications(specs []Spec, names processors.Topics) []Spec {
+	like := func(other, name string) Spec {
+		spec := specs[slices.IndexFunc(specs, func(s Spec) bool { return s.Name == other })]
+		spec.Name, spec.Without, spec.internal = name, "no notifications are written", true
+		return spec
+	}
+	return append(slices.Clip(specs), like(names.Summaries, names.Notifications), like(names.Desk, names.OpenNotifications))
+}

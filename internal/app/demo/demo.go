@@ -152,6 +152,9 @@ func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.
 	}
 	defer cluster.Close()
 	specs := topics.Specs(serve.Topics(), topics.Window{Lateness: serve.AllowedLateness, AbandonAfter: serve.AbandonAfter}, 1)
+	if serve.Notify {
+		specs = topics.WithNotifications(specs, serve.Topics())
+	}
 	plan, err := topics.Plan(specs, nil, partitions, 1)
 	if err != nil {
 		return err

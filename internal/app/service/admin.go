@@ -42,6 +42,10 @@ func (s *Service) readyChecks() []api.Check {
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.rolloutCheck(), s.throttlingCheck())
 	}
+	if s.notifier != nil {
+		problem := s.notifier.Problem()
+		checks = append(checks, api.Check{Name: "notifications", OK: problem == "", Detail: problem, Warning: true})
+	}
 	return append(checks, s.rejectionsCheck(), s.dimensionsCheck())
 }
 

@@ -18,9 +18,8 @@ type unusableEndings struct{ finding, repair string }
 // checkEndings sets s.noEndings, and returns the findings without those that it explains. Whether that is
 // an error depends on the semantics version of the table, so checkSemantics reports it.
 func (s *Service) checkEndings(cluster *brokers.Cluster, findings []topics.Finding) (others []topics.Finding, err error) {
-	create := topics.OnBrokers(s.o.CreateTopics, len(cluster.Client.Brokers()))
 	var problems []string
-	repair := "run the commands printed by: " + create + " --dry-run"
+	repair := "run the commands printed by: " + s.createTopics + " --dry-run"
 	for _, f := range findings {
 		accepted := f.Weight == topics.Warning && !f.Missing || f.Weight == topics.Unsafe && s.o.AllowUnsafe
 		switch {
@@ -28,9 +27,9 @@ func (s *Service) checkEndings(cluster *brokers.Cluster, findings []topics.Findi
 			others = append(others, f)
 			continue
 		case f.Missing:
-			f.Text, repair = "topic "+f.Topic+" does not exist", "run: "+create
+			f.Text, repair = "topic "+f.Topic+" does not exist", "run: "+s.createTopics
 		case f.Setting == "": // its partitions or replicas
-			repair = "delete the topic, and run: " + create
+			repair = "delete the topic, and run: " + s.createTopics
 		}
 		problems = append(problems, f.Text)
 	}
@@ -38,7 +37,7 @@ func (s *Service) checkEndings(cluster *brokers.Cluster, findings []topics.Findi
 	err = access.Check(cluster.Client, slices.DeleteFunc(access.Optional(s.o.Deployment()), func(p access.Permission) bool { return !s.isOnEndings(p) }))
 	switch missing, forbidden := errors.AsType[*access.MissingError](err); {
 	case forbidden: // Kafka does not reveal whether the topic exists
-		s.noEndings = &unusableEndings{missing.Error(), "grant the ACLs printed by deliverystat topics acls, and run: " + create}
+		s.noEndings = &unusableEndings{missing.Error(), "grant the ACLs printed by deliverystat topics acls, and run: " + s.createTopics}
 	case err != nil:
 		return nil, err
 	case len(problems) > 0:

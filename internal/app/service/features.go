@@ -32,6 +32,6 @@ func (s *Service) logDisabledFeatures(cluster *brokers.Cluster, findings []topic
 	}
 	if len(absent) > 0 {
 		s.log.Warn("topics for optional features are missing; continuing without these features",
-			"finding", strings.Join(absent, "; "), "created_by", topics.OnBrokers(s.o.CreateTopics, len(cluster.Client.Brokers())))
+			"finding", strings.Join(absent, "; "), "created_by", s.createTopics)
 	}
 }

@@ -29,7 +29,7 @@ type Options struct {
 // Deployment returns the facts that determine which ACLs this replica needs.
 func (o *Options) Deployment() access.Deployment {
 	return access.Deployment{
-		Topics: o.Topics(), Sources: o.Names(),
+		Topics: o.Topics(), Sources: o.Names(), Notify: o.Notify,
 		Processors: o.Has(config.RoleProcessors), API: o.Has(config.RoleAPI), Counts: o.Has(config.RoleCounts),
 	}
 }

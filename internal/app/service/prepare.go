@@ -44,6 +44,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		return 0, err
 	}
 	defer cluster.Close()
+	s.createTopics = topics.OnBrokers(s.o.CreateTopics, len(cluster.Client.Brokers()))
 	if err := s.checkAccess(cluster); err != nil {
 		return 0, err
 	}
@@ -57,7 +58,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	if !s.usesRows() {
 		// The checks below read the delivery table. The counts show what they would find, as the warnings
 		// settings_differ and input_repartitioned.
-		if err := s.checkFindings(findings, len(cluster.Client.Brokers())); err != nil {
+		if err := s.checkFindings(findings); err != nil {
 			return 0, exit.With(exit.Usage, err)
 		}
 		s.logDisabledFeatures(cluster, findings)
@@ -74,7 +75,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 			return 0, err
 		}
 	}
-	if err := s.checkFindings(findings, len(cluster.Client.Brokers())); err != nil {
+	if err := s.checkFindings(findings); err != nil {
 		return 0, exit.With(exit.Usage, err)
 	}
 	if unchecked != nil {
@@ -102,6 +103,9 @@ func (s *Service) usesRows() bool { return s.o.Has(config.RoleProcessors) || s.o
 // topicSpecs returns the topics that the roles of this replica use.
 func (s *Service) topicSpecs(window topics.Window) []topics.Spec {
 	specs := topics.WithSources(topics.Specs(s.topics, window, topics.DefaultReplicas), s.o.Names())
+	if s.o.Notify {
+		specs = topics.WithNotifications(specs, s.topics)
+	}
 	if !s.o.Has(config.RoleProcessors) {
 		specs = topics.ReadOnly(specs)
 	}
@@ -121,7 +125,7 @@ func (s *Service) checkAccess(cluster *brokers.Cluster) error {
 
 // checkFindings logs warnings, and returns all other findings as one error that names the command to
 // repair them.
-func (s *Service) checkFindings(findings []topics.Finding, brokers int) error {
+func (s *Service) checkFindings(findings []topics.Finding) error {
 	var problems []string
 	missing, unsafe := false, false
 	for _, f := range findings {
@@ -143,11 +147,10 @@ func (s *Service) checkFindings(findings []topics.Finding, brokers int) error {
 	if len(problems) == 0 {
 		return nil
 	}
-	create := topics.OnBrokers(s.o.CreateTopics, brokers)
-	advice := "to print the commands that fix the settings, run: " + create + " --dry-run; a table with the wrong partition count must be deleted and recreated while all replicas are stopped"
+	advice := "to print the commands that fix the settings, run: " + s.createTopics + " --dry-run; a table with the wrong partition count must be deleted and recreated while all replicas are stopped"
 	switch {
 	case missing:
-		advice = "create the missing topics with: " + create
+		advice = "create the missing topics with: " + s.createTopics
 	case unsafe:
 		advice += " (--allow-unsafe accepts unsafe settings, for development and tests)"
 	}

@@ -106,6 +106,9 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 		}
 	}
 	s.startHistory(ctx, p, fail)
+	if s.notifier != nil {
+		p.views = append(p.views, start(ctx, "notifier", fail, s.notifier.Run))
+	}
 	p.views = append(p.views, start(ctx, "warning logger", fail, s.logWarnings))
 	if s.o.Has(config.RoleProcessors) {
 		p.views = append(p.views, start(ctx, "rollout", fail, s.followRollout))

@@ -22,6 +22,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk/store"
 	"deliverystat/history"
+	"deliverystat/internal/app/notifier"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/domain/signin"
@@ -59,9 +60,12 @@ type Service struct {
 
 	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
 
+	createTopics string // Options.CreateTopics for this cluster; set by prepare
+
 	silences warnings.Cache
 
-	history *history.History // nil without the role counts
+	history  *history.History // nil without the role counts
+	notifier *notifier.Writer // nil without --notify or the role processors
 
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
@@ -155,6 +159,9 @@ func (s *Service) readers() (err error) {
 		return err
 	}
 	s.warningMetrics()
+	if s.o.Notify && s.o.Has(config.RoleProcessors) {
+		s.notifier = s.newNotifier()
+	}
 	s.registry.MustRegister(views.NewCollector(views.CollectorConfig{
 		Replica: s.views, Lifecycle: s.settings.Lifecycle, Dimensions: s.settings.Dimensions,
 		Limits: s.settledThresholds, MaxStaleness: s.o.MaxStaleness, Zone: codecs.Zone(s.o.TimeZone),

@@ -31,6 +31,7 @@ type Serve struct {
 	Sourcing
 	SchemaRegistry
 	SignIn
+	Notifications
 
 	Roles             []string      `help:"Roles of this process: processors, api, counts (the part of api that needs no delivery rows)." default:"processors,api" oneof:"processors,api,counts" group:"Replica"`
 	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and its endings, and CPU to consume them." group:"Replica"`
@@ -46,6 +47,7 @@ type Serve struct {
 	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), or TOKEN NAME and read, write, close or write,close. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
 	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
 	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN" group:"HTTP API"`
+	NotifyDelay       time.Duration `help:"How long a notification waits for an event that is on its way. Set it above the usual delay of your events." default:"1m" group:"Notifications"`
 	DrainDelay        time.Duration `help:"How long a stopping replica keeps serving requests after its readiness probe starts to fail." default:"0s" group:"Replica"`
 }
 
@@ -113,6 +115,12 @@ func (s *Serve) Check(problems *Problems) {
 	atLeast("stale-after", s.StaleAfter, 100*time.Millisecond)
 	atLeast("max-staleness", s.MaxStaleness, 100*time.Millisecond)
 	atLeast("drain-delay", s.DrainDelay, 0)
+	if s.NotifyDelay < 0 || s.NotifyDelay > 24*time.Hour {
+		problems.Add("notify-delay", "want 0s to 24h, got %v", s.NotifyDelay)
+	}
+	if s.CheckNotify(s.Topics(), s.Names(), problems); s.Notify && s.Has(RoleProcessors) && !s.Has(RoleAPI) {
+		problems.Add("notify", "a processor needs the deliveries of all partitions to write notifications: set --roles=processors,api")
+	}
 	if !(s.RejectedThreshold > 0 && s.RejectedThreshold <= 100) { // also NaN
 		problems.Add("rejected-threshold", "want a percentage above 0 and at most 100, got %v", s.RejectedThreshold)
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // A silence is unusual if one of three rules holds. A fixed duration would not do, and neither would a number of missed
-// events: both raise hundreds of false warnings a year if events come in clusters. simulation_test.go measures these values.
+// events, because a feed whose events come in clusters misses many in each ordinary gap. simulation_test.go measures these values.
 const (
 	// Any feed: the same stretch usually had events in so many slots, which is more than the hour by which daylight saving
 	// time moves an opening. The minimum of events keeps a feed with a few a day quiet over a long weekend.
@@ -220,4 +220,23 @@ func (s *stretch) misses(period int64) bool {
 		}
 	}
 	return false
+}
+
+// Busy reports whether f usually has events every few minutes at a time: in most slots of the hour around it, and in nearly all
+// of an hour that includes it. The first makes it end when a shop closes. The second excludes feeds with long ordinary gaps.
+func Busy(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
+	s := stretch{now: at.UnixMilli(), calendar: calendar}
+	s.fill(f, s.now)
+	filled := func(from int64) int64 {
+		return usual(s.periods, func(period int64) (slots int64) {
+			for at := from; at < from+hour; at += slot {
+				if s.expected(at, at-period) > 0 {
+					slots++
+				}
+			}
+			return slots
+		})
+	}
+	around := filled(s.now - hour/2)
+	return around > 6 && max(filled(s.now-hour), around, filled(s.now)) >= 10
 }

@@ -77,3 +77,19 @@ func (j *judge) punctuality(n uint32) codecs.Punctuality {
 	}
 	return codecs.NotJudged
 }
+
+// Attention yields the live rows that are stuck, at risk or overdue at now.
+func (l *Locked) Attention(limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) {
+	for _, p := range l.partitions {
+		j := newJudge(p.rows, limits, now)
+		for n := range uint32(len(p.rows.rows)) {
+			r := &p.rows.rows[n]
+			if r.text == 0 {
+				continue
+			}
+			if stuck, promise := j.stuck(n), j.punctuality(n); stuck || promise != codecs.NotJudged {
+				yield(p.rows.id(n), r.status, stuck, promise)
+			}
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package codecs
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// Notification is a record of delivery-notifications, as delivery-notification.schema.json describes it. For a read_committed
+// consumer, raised and cleared alternate per delivery and kind.
+type Notification struct {
+	ID         string    `json:"id"` // the same in the raised and in the cleared record
+	DeliveryID string    `json:"delivery_id"`
+	Kind       string    `json:"kind"`  // stuck, at_risk or overdue
+	State      string    `json:"state"` // raised or cleared
+	Reason     string    `json:"reason"`
+	DueAt      time.Time `json:"due_at"`    // when the threshold, margin or promise was reached
+	JudgedAt   time.Time `json:"judged_at"` // the clock of the notifications, which is behind the wall clock
+	// Backdated means that the condition was already due when it became known, for example at an import. It is no news.
+	Backdated bool            `json:"backdated"`
+	Warnings  []Warning       `json:"warnings"` // why the notification may be wrong
+	Delivery  *DeliveryObject `json:"delivery"` // nil if the table no longer has it
+}
+
+// NotificationCodec is the goka.Codec of delivery-notifications. Its values are of type *[Notification].
+type NotificationCodec struct{}
+
+// Encode returns the JSON of a [Notification] or of a pointer to one.
+func (NotificationCodec) Encode(value any) ([]byte, error) {
+	notification, err := valueOf[Notification](value)
+	if err != nil {
+		return nil, err
+	}
+	data, err := json.Marshal(notification)
+	if err != nil {
+		return nil, fmt.Errorf("encoding notification: %w", err)
+	}
+	return data, nil
+}
+
+// Decode returns a *[Notification]. It ignores unknown members.
+func (NotificationCodec) Decode(data []byte) (any, error) {
+	n := new(Notification)
+	if err := json.Unmarshal(data, n); err != nil {
+		return nil, fmt.Errorf("decoding notification: %w", err)
+	}
+	if n.ID == "" || n.Kind == "" || n.State == "" {
+		return nil, errors.New("decoding notification: id, kind or state is missing")
+	}
+	return n, nil
+}

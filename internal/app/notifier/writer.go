@@ -1,0 +1,196 @@
+// Package notifier writes delivery-notifications while its process owns the counts. Package notify decides what is written;
+// this one takes over from the previous writer, and commits.
+package notifier
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"deliverystat/codecs"
+	"deliverystat/desk/store"
+	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/domain/notify"
+	"deliverystat/processors"
+	"deliverystat/processors/access"
+	"deliverystat/processors/kafka"
+)
+
+// Config configures a Writer.
+type Config struct {
+	Client    kafka.ClientConfig
+	Topics    processors.Topics
+	Instance  string
+	Lifecycle *codecs.Lifecycle
+	Delay     time.Duration
+	Interval  time.Duration // between rounds
+
+	Owner func() bool // reports whether this process should write
+	// Observe returns the state of the replica, or an error that says why it cannot be judged now.
+	Observe func() (*Replica, error)
+
+	CreateTopics func() string // returns the command line that creates the topics
+	Registerer   prometheus.Registerer
+	Logger       *slog.Logger
+}
+
+// Replica is what a replica knows at one time.
+type Replica struct {
+	notify.Facts
+
+	InputReadUntil time.Time // as ReadUntil, without the sources
+	RulesVersion   int64     // of the desk state that Limits are from
+	Awaited        string    // the topic that CompleteUntil is the newest event time of, if any
+}
+
+// Writer writes the notifications. It is safe for concurrent use.
+type Writer struct {
+	cfg     Config
+	written *prometheus.CounterVec
+
+	mu     sync.Mutex
+	status status
+}
+
+// status is zero unless the process is the owner.
+type status struct {
+	judged  time.Time // the clock of the last complete round; before the first, about when the process became the owner
+	open    []int     // by kind; nil before the first complete round
+	problem string
+}
+
+// New returns a Writer, which writes nothing before Run.
+func New(cfg Config) *Writer {
+	w := &Writer{cfg: cfg}
+	w.registerMetrics()
+	return w
+}
+
+// Problem returns why this process writes no notifications or late ones although it should, or "".
+func (w *Writer) Problem() string { return w.update(func(*status) {}).problem }
+
+// update changes the status, and returns the previous one.
+func (w *Writer) update(change func(*status)) status {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	before := w.status
+	change(&w.status)
+	return before
+}
+
+// Run writes until ctx ends. After any error it takes over anew, so it never returns one.
+func (w *Writer) Run(ctx context.Context) error {
+	retry := backoff.Exponential{Min: w.cfg.Interval / 4, Max: 5 * w.cfg.Interval}
+	for pause := retry.Min; kafka.Pause(ctx, pause) == nil; {
+		if pause = retry.Min; !w.cfg.Owner() {
+			w.update(func(s *status) { *s = status{} })
+			continue
+		}
+		w.update(func(s *status) {
+			if s.judged.IsZero() {
+				s.judged = time.Now().Add(-w.cfg.Delay)
+			}
+		})
+		if err := w.write(ctx, retry.Reset); err != nil && ctx.Err() == nil {
+			problem := w.explain(err)
+			if w.update(func(s *status) { s.problem = problem }).problem != problem {
+				w.cfg.Logger.Warn("failed to write notifications; retrying", "err", problem)
+			}
+			pause = retry.Next()
+		}
+	}
+	return nil
+}
+
+// explain adds the repair to an error of the setup.
+func (w *Writer) explain(err error) string {
+	switch {
+	case errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition):
+		return fmt.Sprintf("notifications are off: %v; run: %s", err, w.cfg.CreateTopics())
+	case errors.As(err, new(*access.MissingError)), errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed):
+		return fmt.Sprintf("notifications are off: %v; grant the ACLs printed by: deliverystat topics acls --notify", err)
+	}
+	return err.Error()
+}
+
+// write takes over, and runs rounds while the process is the owner. It calls worked after each complete one.
+func (w *Writer) write(ctx context.Context, worked func()) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	log, err := fence(ctx, w.cfg.Client, w.cfg.Topics)
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	fenced, state := time.Now(), notify.NewState(w.cfg.Lifecycle, w.cfg.Delay)
+	if err := errors.Join(log.check(), access.Check(log.Client, permissions(w.cfg.Topics))); err != nil {
+		return err
+	}
+	desk, err := (&store.Topic{Name: w.cfg.Topics.Desk}).Read(ctx, log.Client)
+	if err != nil {
+		return fmt.Errorf("reading the thresholds in topic %s: %w", w.cfg.Topics.Desk, err)
+	}
+	if err := log.restore(ctx, w.cfg.Instance, state); err != nil {
+		return err
+	}
+	w.cfg.Logger.Info("writing notifications", "topic", w.cfg.Topics.Notifications)
+	for caughtUp := false; kafka.Pause(ctx, w.cfg.Interval) == nil && w.cfg.Owner(); {
+		r, err := w.cfg.Observe()
+		// The previous writer may have known all that Kafka had when it was fenced. With less, this one would undo its records.
+		if caughtUp = caughtUp || err == nil && !r.InputReadUntil.Before(fenced) && r.RulesVersion >= desk.Version(); err == nil && !caughtUp {
+			err = errors.New("this replica has not caught up with the input and the thresholds yet")
+		}
+		if err == nil {
+			if err = state.Round(ctx, &r.Facts, func(b *notify.Batch) error { return w.commit(log, b) }); err != nil && !errors.Is(err, notify.ErrNotReady) {
+				return err
+			}
+		}
+		if err != nil {
+			w.update(func(s *status) { s.problem = "notifications are paused: " + err.Error() })
+			continue
+		}
+		worked()
+		w.completed(state, r)
+	}
+	return nil
+}
+
+func permissions(topics processors.Topics) []access.Permission {
+	return []access.Permission{{Resource: access.Resource{Kind: sarama.AclResourceTopic, Name: topics.Notifications}, Operation: sarama.AclOperationWrite}}
+}
+
+func (w *Writer) commit(log *topicLog, batch *notify.Batch) error {
+	if _, err := log.commit(batch); err != nil {
+		return err
+	}
+	for i := range batch.Notifications {
+		w.written.WithLabelValues(batch.Notifications[i].Kind, batch.Notifications[i].State).Inc()
+	}
+	return nil
+}
+
+// notableLag is longer than the usual time between two events of a busy source.
+const notableLag = 5 * time.Minute
+
+// completed updates the status after a complete round.
+func (w *Writer) completed(state *notify.State, r *Replica) {
+	w.update(func(s *status) {
+		if open := state.Open(); !state.Clock().IsZero() {
+			s.judged, s.open = state.Clock(), open[:]
+		}
+		switch {
+		case r.Now.Sub(s.judged) <= w.cfg.Delay+notableLag:
+			s.problem = ""
+		case r.Awaited != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
+			s.problem = fmt.Sprintf("notifications wait for topic %s, whose newest event is from %s", r.Awaited, r.CompleteUntil.UTC().Format(time.RFC3339))
+		default:
+			s.problem = "notifications wait for events that have not been processed yet"
+		}
+	})
+}

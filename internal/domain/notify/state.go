@@ -1,0 +1,102 @@
+package notify
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// The keys of the topic of open notifications are KIND/ID and this one. A reader ignores others.
+const checkpointKey = "checkpoint"
+
+// Record is a record of the topic of open notifications.
+type Record struct {
+	Key   string
+	Value any // to be encoded as JSON; nil for a tombstone
+}
+
+// checkpoint ends each transaction.
+type checkpoint struct {
+	Clock     time.Time `json:"clock"`
+	NewsSince time.Time `json:"news_since"` // what was due earlier is backdated
+	WrittenAt time.Time `json:"written_at"`
+}
+
+// State is what one writer knows. It must be discarded after a failed commit, whose outcome is unknown.
+type State struct {
+	lifecycle *codecs.Lifecycle
+	delay     time.Duration
+
+	checkpoint checkpoint
+	open       map[string]*delivery // by ID
+	counts     [numKinds]int
+
+	round    int
+	observed []observation // that do not count yet, the oldest first
+	rules    rules
+	former   []rules // that were replaced after the time of the clock
+}
+
+// delivery has the open notifications of one delivery.
+type delivery struct {
+	conditions [numKinds]*condition
+	confirmed  int // the last round in which the index agreed with them
+}
+
+type rules struct {
+	limits *codecs.Limits
+	until  time.Time
+}
+
+// NewState returns the state of an empty topic.
+func NewState(lifecycle *codecs.Lifecycle, delay time.Duration) *State {
+	return &State{lifecycle: lifecycle, delay: delay, open: map[string]*delivery{}}
+}
+
+// Restore applies a committed record of the topic of open notifications.
+func (s *State) Restore(key string, value []byte) (err error) {
+	name, id, _ := strings.Cut(key, "/")
+	kinds := Kinds()
+	var c *condition
+	switch k := slices.Index(kinds[:], name); {
+	case key == checkpointKey && value != nil:
+		err = json.Unmarshal(value, &s.checkpoint)
+	case k >= 0 && value != nil:
+		if err = json.Unmarshal(value, &c); err == nil {
+			s.set(id, kind(k), c)
+		}
+	case k >= 0:
+		s.set(id, kind(k), nil)
+	}
+	if err != nil {
+		return fmt.Errorf("decoding the record: %w", err)
+	}
+	return nil
+}
+
+// set opens a notification, or closes it if c is nil.
+func (s *State) set(id string, k kind, c *condition) {
+	d := s.open[id]
+	if d == nil {
+		d = &delivery{}
+		s.open[id] = d
+	}
+	if d.conditions[k] != nil {
+		s.counts[k]--
+	}
+	if d.conditions[k] = c; c != nil {
+		s.counts[k]++
+	} else if d.conditions == [numKinds]*condition{} {
+		delete(s.open, id)
+	}
+}
+
+// Open returns the numbers of open notifications, in the order of [Kinds].
+func (s *State) Open() [numKinds]int { return s.counts }
+
+// Clock returns the time at which conditions are judged, or the zero time if there is none yet.
+func (s *State) Clock() time.Time { return s.checkpoint.Clock }
