@@ -41,7 +41,7 @@ type Serve struct {
 	RejectedThreshold float64       `help:"Percentage of a topic's events in an hour or a day whose rejection raises the warning events_refused, if they are at least three." default:"1" placeholder:"PERCENT" group:"Replica"`
 	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
 	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
-	TimeZone          string        `help:"Time zone, such as Asia/Seoul, whose midnight starts the day in the metrics and in Grafana. It does not affect how event times are read." default:"UTC" placeholder:"ZONE" group:"HTTP API"`
+	TimeZone          string        `help:"Time zone, such as Asia/Seoul, whose midnight starts the day in the metrics and in Grafana, and by which notifications learn opening hours. It does not affect how event times are read." default:"UTC" placeholder:"ZONE" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
 	AcceptNewMeaning  bool          `help:"Accept a change of settings that is more than an addition, and upgrade the semantics version of the tables. It applies once all processors have restarted with it." group:"Counting"`
 	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), or TOKEN NAME and read, write, close or write,close. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`

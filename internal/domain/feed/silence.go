@@ -221,22 +221,3 @@ func (s *stretch) misses(period int64) bool {
 	}
 	return false
 }
-
-// Busy reports whether f usually has events every few minutes at a time: in most slots of the hour around it, and in nearly all
-// of an hour that includes it. The first makes it end when a shop closes. The second excludes feeds with long ordinary gaps.
-func Busy(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
-	s := stretch{now: at.UnixMilli(), calendar: calendar}
-	s.fill(f, s.now)
-	filled := func(from int64) int64 {
-		return usual(s.periods, func(period int64) (slots int64) {
-			for at := from; at < from+hour; at += slot {
-				if s.expected(at, at-period) > 0 {
-					slots++
-				}
-			}
-			return slots
-		})
-	}
-	around := filled(s.now - hour/2)
-	return around > 6 && max(filled(s.now-hour), around, filled(s.now)) >= 10
-}

@@ -12,7 +12,7 @@ import (
 const maxUnknownWait = 20 * time.Minute
 
 // CompleteUntil returns the time up to which the events in f are presumably complete: f.Now, or the newest event time of a topic
-// that should have sent more since, which it also returns.
+// that should have sent more since, which it also returns. The zone of f.Now is that of the opening hours.
 func CompleteUntil(f *Facts) (until time.Time, awaited *codecs.TopicLedger) {
 	until = f.Now
 	for i := range f.Counts.Topics {
