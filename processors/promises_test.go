@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/notify"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -262,6 +263,24 @@ func (v *tableView) checkAt(desk deskRules, all map[string]codecs.Delivery, now 
 		d, _, _, _ := v.deliveries.Get(id)
 		require.Equal(v.t, slices.Contains(lists["stuck"], id), stuckAt(&d) < now, "stuck_at of %s", id)
 		require.Equal(v.t, slices.Contains(lists["at risk"], id), desk.limits.Punctuality(&d, now) == codecs.AtRisk, "promise of %s", id)
+	}
+	v.checkNotifications(lists, desk.limits, time.Unix(0, now))
+}
+
+// checkNotifications requires that a first round raises what the lists have, and that the index then agrees with it.
+func (v *tableView) checkNotifications(lists map[string][]string, limits *codecs.Limits, now time.Time) {
+	state, got := notify.NewState(v.scenario.settings.Lifecycle, 0), map[string][]string{}
+	for range 2 {
+		facts := &notify.Facts{Now: now, ReadUntil: now, CompleteUntil: now, Table: v.deliveries, Limits: limits}
+		require.NoError(v.t, state.Round(context.Background(), facts, func(b *notify.Batch) error {
+			for _, n := range b.Notifications {
+				got[n.Kind] = append(got[n.Kind], n.DeliveryID)
+			}
+			return nil
+		}))
+	}
+	for kind, list := range map[string]string{"stuck": "stuck", "at_risk": "at risk", "overdue": "overdue"} {
+		require.ElementsMatch(v.t, lists[list], got[kind], "notifications of the kind %s", kind)
 	}
 }
 

@@ -1,6 +1,7 @@
 package access_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -114,4 +115,20 @@ func TestCommandsGrantAllOfAResourceAtOnce(t *testing.T) {
 		"kafka-acls.sh --bootstrap-server b:1 --add --allow-principal User:u --operation Write --resource-pattern-type prefixed --transactional-id g/",
 		"kafka-acls.sh --bootstrap-server b:1 --add --allow-principal User:u --operation Read --group g",
 	}, access.Commands(permissions, "b:1", "User:u"))
+}
+
+func TestNotifyAddsPermissionsOnlyForProcessors(t *testing.T) {
+	added := func(d access.Deployment) string {
+		d.Topics = processors.NewTopics("x-", "")
+		without := access.Optional(d)
+		d.Notify = true
+		return names(slices.DeleteFunc(access.Optional(d), func(p access.Permission) bool { return slices.Contains(without, p) }))
+	}
+	require.Equal(t, `Write on topic x-delivery-notifications
+DescribeConfigs on topic x-delivery-notifications
+Read on topic x-delivery-notifications-open
+Write on topic x-delivery-notifications-open
+DescribeConfigs on topic x-delivery-notifications-open
+Write on transactional IDs x-delivery-notifications/*`, added(access.Deployment{Processors: true, API: true}))
+	require.Empty(t, added(access.Deployment{API: true}))
 }

@@ -12,6 +12,7 @@ import (
 	"deliverystat/internal/domain/notify"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors"
+	"deliverystat/processors/access"
 	"deliverystat/processors/kafka"
 )
 
@@ -36,15 +37,23 @@ func fence(ctx context.Context, client kafka.ClientConfig, topics processors.Top
 	return &topicLog{producer, topics}, nil
 }
 
+var errNotCompacted = errors.New("want compact")
+
 // check returns an error if the topics are unusable, which would otherwise show only when the first notification is due.
 func (l *topicLog) check() error {
-	if _, err := kafka.DescribeTopic(l.Client, l.topics.Notifications); err != nil {
+	for _, name := range []string{l.topics.Notifications, l.topics.OpenNotifications, l.topics.Desk} {
+		if _, err := kafka.DescribeTopic(l.Client, name); err != nil {
+			return err
+		}
+	}
+	topic := access.Resource{Kind: sarama.AclResourceTopic, Name: l.topics.Notifications}
+	if err := access.Check(l.Client, []access.Permission{{Resource: topic, Operation: sarama.AclOperationWrite}}); err != nil {
 		return err
 	}
 	// Not every cluster reports the policy, and not to every user.
 	policy, err := (&kafka.Cluster{Client: l.Client}).TopicConfig(l.topics.OpenNotifications, "cleanup.policy")
 	if err == nil && strings.Contains(policy, "delete") {
-		return &kafka.TopicError{Problem: fmt.Sprintf("topic %s has cleanup.policy=%s, want compact", l.topics.OpenNotifications, policy)}
+		return fmt.Errorf("topic %s has cleanup.policy=%s, %w", l.topics.OpenNotifications, policy, errNotCompacted)
 	}
 	return nil
 }

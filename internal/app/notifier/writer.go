@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -45,7 +45,6 @@ type Replica struct {
 	notify.Facts
 
 	InputReadUntil time.Time // as ReadUntil, without the sources
-	RulesVersion   int64     // of the desk state that Limits are from
 	Awaited        string    // the topic that CompleteUntil is the newest event time of, if any
 }
 
@@ -53,35 +52,15 @@ type Replica struct {
 type Writer struct {
 	cfg     Config
 	written *prometheus.CounterVec
-
-	mu     sync.Mutex
-	status status
-}
-
-// status is zero unless the process is the owner.
-type status struct {
-	judged  time.Time // the clock of the last complete round; before the first, about when the process became the owner
-	open    []int     // by kind; nil before the first complete round
-	problem string
+	status  atomic.Pointer[status] // only Run changes it
 }
 
 // New returns a Writer, which writes nothing before Run.
 func New(cfg Config) *Writer {
 	w := &Writer{cfg: cfg}
+	w.status.Store(&status{})
 	w.registerMetrics()
 	return w
-}
-
-// Problem returns why this process writes no notifications or late ones although it should, or "".
-func (w *Writer) Problem() string { return w.update(func(*status) {}).problem }
-
-// update changes the status, and returns the previous one.
-func (w *Writer) update(change func(*status)) status {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	before := w.status
-	change(&w.status)
-	return before
 }
 
 // Run writes until ctx ends. After any error it takes over anew, so it never returns one.
@@ -89,17 +68,11 @@ func (w *Writer) Run(ctx context.Context) error {
 	retry := backoff.Exponential{Min: w.cfg.Interval / 4, Max: 5 * w.cfg.Interval}
 	for pause := retry.Min; kafka.Pause(ctx, pause) == nil; {
 		if pause = retry.Min; !w.cfg.Owner() {
-			w.update(func(s *status) { *s = status{} })
+			w.status.Store(&status{})
 			continue
 		}
-		w.update(func(s *status) {
-			if s.judged.IsZero() {
-				s.judged = time.Now().Add(-w.cfg.Delay)
-			}
-		})
 		if err := w.write(ctx, retry.Reset); err != nil && ctx.Err() == nil {
-			problem := w.explain(err)
-			if w.update(func(s *status) { s.problem = problem }).problem != problem {
+			if problem := w.explain(err); w.report(problem, time.Time{}) != problem {
 				w.cfg.Logger.Warn("failed to write notifications; retrying", "err", problem)
 			}
 			pause = retry.Next()
@@ -113,6 +86,8 @@ func (w *Writer) explain(err error) string {
 	switch {
 	case errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition):
 		return fmt.Sprintf("notifications are off: %v; run: %s", err, w.cfg.CreateTopics())
+	case errors.Is(err, errNotCompacted):
+		return fmt.Sprintf("notifications are off: %v; run the commands printed by: %s --dry-run", err, w.cfg.CreateTopics())
 	case errors.As(err, new(*access.MissingError)), errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed):
 		return fmt.Sprintf("notifications are off: %v; grant the ACLs printed by: deliverystat topics acls --notify", err)
 	}
@@ -129,7 +104,7 @@ func (w *Writer) write(ctx context.Context, worked func()) error {
 	}
 	defer log.Close()
 	fenced, state := time.Now(), notify.NewState(w.cfg.Lifecycle, w.cfg.Delay)
-	if err := errors.Join(log.check(), access.Check(log.Client, permissions(w.cfg.Topics))); err != nil {
+	if err := log.check(); err != nil {
 		return err
 	}
 	desk, err := (&store.Topic{Name: w.cfg.Topics.Desk}).Read(ctx, log.Client)
@@ -139,6 +114,7 @@ func (w *Writer) write(ctx context.Context, worked func()) error {
 	if err := log.restore(ctx, w.cfg.Instance, state); err != nil {
 		return err
 	}
+	w.report("", state.Clock())
 	w.cfg.Logger.Info("writing notifications", "topic", w.cfg.Topics.Notifications)
 	for caughtUp := false; kafka.Pause(ctx, w.cfg.Interval) == nil && w.cfg.Owner(); {
 		r, err := w.cfg.Observe()
@@ -152,17 +128,13 @@ func (w *Writer) write(ctx context.Context, worked func()) error {
 			}
 		}
 		if err != nil {
-			w.update(func(s *status) { s.problem = "notifications are paused: " + err.Error() })
+			w.report("notifications are paused: "+err.Error(), time.Time{})
 			continue
 		}
 		worked()
 		w.completed(state, r)
 	}
 	return nil
-}
-
-func permissions(topics processors.Topics) []access.Permission {
-	return []access.Permission{{Resource: access.Resource{Kind: sarama.AclResourceTopic, Name: topics.Notifications}, Operation: sarama.AclOperationWrite}}
 }
 
 func (w *Writer) commit(log *topicLog, batch *notify.Batch) error {
@@ -173,24 +145,4 @@ func (w *Writer) commit(log *topicLog, batch *notify.Batch) error {
 		w.written.WithLabelValues(batch.Notifications[i].Kind, batch.Notifications[i].State).Inc()
 	}
 	return nil
-}
-
-// notableLag is longer than the usual time between two events of a busy source.
-const notableLag = 5 * time.Minute
-
-// completed updates the status after a complete round.
-func (w *Writer) completed(state *notify.State, r *Replica) {
-	w.update(func(s *status) {
-		if open := state.Open(); !state.Clock().IsZero() {
-			s.judged, s.open = state.Clock(), open[:]
-		}
-		switch {
-		case r.Now.Sub(s.judged) <= w.cfg.Delay+notableLag:
-			s.problem = ""
-		case r.Awaited != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
-			s.problem = fmt.Sprintf("notifications wait for topic %s, whose newest event is from %s", r.Awaited, r.CompleteUntil.UTC().Format(time.RFC3339))
-		default:
-			s.problem = "notifications wait for events that have not been processed yet"
-		}
-	})
 }

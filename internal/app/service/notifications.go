@@ -47,15 +47,16 @@ func (s *Service) observe() (*notifier.Replica, error) {
 	}
 	var input codecs.Age
 	_, input.Staleness, input.Known = s.views.Freshness.Of(position)
-	r := &notifier.Replica{InputReadUntil: until(input), RulesVersion: rules.State.Version(), Facts: notify.Facts{
+	r := &notifier.Replica{InputReadUntil: until(input), Facts: notify.Facts{
 		Now: facts.Now, ReadUntil: until(s.views.Sources.Of(position).Age),
-		Table: table, Limits: rules.Limits, Claims: rules.Taken, Warnings: warnings.Of(facts),
+		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken, Warnings: warnings.Of(facts),
 		RowsMissing: slices.ContainsFunc(table.Incidents(), func(in codecs.Incident) bool {
 			return (in.Cause == codecs.CauseRowsMissing || in.Cause == codecs.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),
 	}}
 	// A topic whose events are only waiting to be counted is not quiet, so it is judged at the time that the counts reflect.
 	if facts.Now = until(s.views.Sources.Of(counts.Position).Age); !facts.Now.IsZero() {
+		facts.Now = facts.Now.In(cmp.Or(codecs.Zone(s.o.TimeZone), time.UTC))
 		var awaited *codecs.TopicLedger
 		if r.CompleteUntil, awaited = warnings.CompleteUntil(facts); awaited != nil {
 			r.Awaited = cmp.Or(awaited.Source, s.topics.Events)

@@ -2,10 +2,12 @@ package notify
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
-	"reflect"
 	"slices"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/deliveryjson"
@@ -24,11 +26,12 @@ type Facts struct {
 	// the producers have presumably sent their events. Each is zero if it is unknown.
 	ReadUntil, CompleteUntil time.Time
 
-	Table       Table
-	RowsMissing bool // a delivery that the table lacks may still be live
-	Limits      *codecs.Limits
-	Claims      map[string]codecs.Taken
-	Warnings    []codecs.Warning
+	Table        Table
+	RowsMissing  bool // a delivery that the table lacks may still be live
+	Limits       *codecs.Limits
+	RulesVersion int64 // of the desk state that Limits are from
+	Claims       map[string]codecs.Taken
+	Warnings     []codecs.Warning
 }
 
 // Batch is the content of one transaction.
@@ -51,13 +54,8 @@ const (
 
 // Round advances the clock, and commits the notifications that are due at it.
 func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) error {
-	if s.round++; s.round == 1 && f.Now.Sub(s.checkpoint.WrittenAt) > maxPause {
-		s.checkpoint.NewsSince = f.Now.UTC()
-	}
-	if s.rules.limits != nil && !reflect.DeepEqual(s.rules.limits, f.Limits) {
-		s.former = append(s.former, rules{s.rules.limits, f.Now})
-	}
-	s.rules.limits = f.Limits
+	s.round++
+	s.adoptRules(f)
 	if s.advance(f); s.checkpoint.Clock.IsZero() {
 		return nil
 	}
@@ -90,6 +88,25 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 		return ErrNotReady
 	}
 	return nil
+}
+
+// adoptRules makes the rules of a round the current ones, and remembers what tells news from their change.
+func (s *State) adoptRules(f *Facts) {
+	c := &s.checkpoint
+	thresholds, _ := json.Marshal(f.Limits) // it cannot fail; the version stands for the calendars, which it omits
+	if hash := xxhash.Sum64(thresholds) + uint64(f.RulesVersion); hash != c.Rules {
+		if c.Rules, c.RulesChangedAt = hash, f.Now.UTC(); s.round > 1 {
+			s.former = append(s.former, rules{s.rules.limits, f.Now})
+		}
+	}
+	s.rules.limits = f.Limits
+	if s.round > 1 {
+		return
+	}
+	// A new writer does not know the former rules, so whatever was due when they changed may have been due because of that.
+	if c.NewsSince = later(c.NewsSince, c.RulesChangedAt); f.Now.Sub(c.WrittenAt) > maxPause {
+		c.NewsSince = f.Now.UTC()
+	}
 }
 
 // differences returns the deliveries for which the index disagrees with the open notifications. Only their rows are read.

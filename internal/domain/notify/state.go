@@ -24,6 +24,9 @@ type checkpoint struct {
 	Clock     time.Time `json:"clock"`
 	NewsSince time.Time `json:"news_since"` // what was due earlier is backdated
 	WrittenAt time.Time `json:"written_at"`
+
+	Rules          uint64    `json:"rules"` // a hash
+	RulesChangedAt time.Time `json:"rules_changed_at"`
 }
 
 // State is what one writer knows. It must be discarded after a failed commit, whose outcome is unknown.
