@@ -1,0 +1,60 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"log"
+	"net/http"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// receiver is your HTTP service.
+type receiver struct {
+	url     string
+	timeout time.Duration
+}
+
+// deliver posts until it succeeds, even during a shutdown or rebalance: Goka commits the offset when
+// the callback returns, and at those times also after ctx.Fail.
+func (r receiver) deliver(n *codecs.Notification) {
+	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 30*time.Second) {
+		err := r.post(n)
+		if err == nil {
+			return
+		}
+		log.Printf("posting %q: %v; retrying in %s", n.ID, err, pause)
+		<-time.After(pause)
+	}
+}
+
+func (r receiver) post(n *codecs.Notification) error {
+	body, err := json.Marshal(n)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), r.timeout)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, r.url, bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	request.Header.Set("Content-Type", "application/json")
+	// The ID can hold any text, which a header cannot.
+	request.Header.Set("Idempotency-Key", fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%s/%s", n.ID, n.State))))
+	// A redirect would turn the request into a GET, whose success would lose the notification.
+	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	response, err := client.Do(request)
+	if err != nil {
+		return err
+	}
+	_ = response.Body.Close() // only the status matters
+	if response.StatusCode/100 != 2 {
+		return fmt.Errorf("unexpected status %s", response.Status)
+	}
+	return nil
+}
