@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/e2e/guide"
 )
 
 // Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].
@@ -113,6 +116,35 @@ func TestGuideAlertOnDeliveries(t *testing.T) {
 	a.open()
 	a.follow("gauges")
 	a.finish("rules", "promtool") // docs/alerts_test.go
+}
+
+func TestGuideNotifyYourServices(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "how-to/notify-your-services.md")
+	a.write("acme.yaml", strings.Replace(acmeProfile, "}", ", promised_by: due}", 1))
+	a.open()
+	a.do("export DELIVERYSTAT_NOTIFY_DELAY=0s") // spares the test a minute
+	a.follow("enable", "check")
+	requests := a.receivePosts("8090")
+	step := guide.Session(a.example("webhook"))[0]
+	webhook := startWebhook(t, a.shell(buildWebhook(t, step.Command)))
+	webhook.awaitLines(24) // the stuck and the overdue deliveries, which are backdated
+
+	a.now = time.Now().UTC().Truncate(time.Second)
+	a.change("my-events", 1001, "CREATED", 30*time.Minute-5*time.Second) // stuck in five seconds
+	a.flush()
+	webhook.awaitLines(25)
+	a.change("my-events", 1001, "PICKED_UP", 0)
+	a.flush()
+	webhook.await(step.Output)
+
+	require.Len(t, requests, 2)
+	raised, cleared := <-requests, <-requests
+	require.Regexp(t, elidedOutput(strings.ReplaceAll(a.example("record"), "\n ", "")), raised+"\n")
+	require.Equal(t, gjson.Get(raised, "id").String(), gjson.Get(cleared, "id").String())
+	require.Equal(t, "cleared", gjson.Get(cleared, "state").String())
+	a.follow("check")
+	a.finish()
 }
 
 func TestGuideSizeADeployment(t *testing.T) {

@@ -91,9 +91,9 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 		require.NoError(t, response.Body.Close())
 	}
 	require.NotZero(t, asked)
-	eventually(t, "an audit has ended", func() (string, bool) {
+	eventually(t, "an audit and a round of notifications have ended", func() (string, bool) {
 		_, metrics := get(t, "http://"+admin+"/metrics")
-		if !strings.Contains(metrics, "\ndeliverystat_audit_last_success_timestamp_seconds ") {
+		if !strings.Contains(metrics, "\ndeliverystat_audit_last_success_timestamp_seconds ") || !strings.Contains(metrics, "\ndeliverystat_notifications_open{") {
 			return metrics, false
 		}
 		requireDocumented(t, metrics)

@@ -20,8 +20,8 @@ const (
 )
 
 // The steps of docs/start/tour.md run as printed, except that the test binary replaces "go run" and
-// the ports are free ones. A step is either events for the demo's standard input, or a shell
-// command with its output.
+// the ports are free ones. A step is events for the demo's standard input, a shell command with its
+// output, or further output of the example webhook, which keeps running.
 func TestTourRunsAsPrinted(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
@@ -36,15 +36,25 @@ func TestTourRunsAsPrinted(t *testing.T) {
 	events, export := startTourDemo(t, "--http-address="+httpAddress, "--admin-address="+admin)
 
 	commands := 0
+	var webhook *webhookRun
 	for _, step := range steps {
-		session, isCommand := strings.CutPrefix(step, "$ ")
-		if !isCommand {
+		if strings.HasPrefix(step, "{") {
 			_, err := io.WriteString(events, step)
 			require.NoError(t, err)
 			continue
 		}
+		session, isCommand := strings.CutPrefix(step, "$ ")
+		if !isCommand {
+			webhook.await(step)
+			continue
+		}
 		commands++
 		command, printed, _ := strings.Cut(session, "\n")
+		if strings.HasPrefix(command, webhookProgram) {
+			webhook = startWebhook(t, exec.CommandContext(t.Context(), "sh", "-c", export+"\n"+buildWebhook(t, command)))
+			webhook.await(printed)
+			continue
+		}
 		want := elidedOutput(printed)
 		eventually(t, command+" prints\n"+printed, func() (string, bool) {
 			shell := exec.CommandContext(t.Context(), "sh", "-c", export+"\n"+localize.Replace(command))
