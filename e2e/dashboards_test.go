@@ -51,8 +51,9 @@ func TestDashboardsAndTheStuckAlert(t *testing.T) {
 	beforeRelease(t, "TestPrometheusIsExactThroughATakeover, and make rules")
 	t.Parallel()
 	d := install(t)
+	d.createTopics("--notify")
 	zone, midnight := zoneAtTwo()
-	flags := []string{"--dimensions=region,service", "--stuck-after=2h", "--audit-interval=2s", "--time-zone=" + zone}
+	flags := []string{"--dimensions=region,service", "--stuck-after=2h", "--audit-interval=2s", "--notify", "--time-zone=" + zone}
 	one, two := d.serve("one", flags...), d.serve("two", flags...)
 	counts := d.serve("counts", append(flags, "--roles=counts")...)
 	waitReady(t, one, two, counts)

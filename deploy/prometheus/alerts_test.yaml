@@ -900,3 +900,48 @@ tests:
       - expr: ALERTS{alertname="DeliverystatRegionStuck",alertstate="firing"}
         eval_time: 20m
         exp_samples: []
+  - name: 'DeliverystatNotificationsBehind fires: a clock that stands still through a failover, and no writer'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="held",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="held",instance="b"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="held",instance="a"}', values: '60+60x25 stale'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="held",instance="b"}', values: '_x26 1620+60x14'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="unwritten",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="unwritten",instance="a"}', values: '62x9 stale'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatNotificationsBehind",alertstate="firing"}
+        eval_time: 31m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatNotificationsBehind",alertstate="firing",job="unwritten",namespace="shop",severity="warning",writer="missing"}', value: 1}]
+    alert_rule_test:
+      - alertname: DeliverystatNotificationsBehind
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {namespace: shop, job: held, severity: warning}
+            exp_annotations:
+              summary: Notifications of shop/held are behind
+              description: They are 32m 0s late, so consumers do not learn of newly stuck or overdue deliveries.
+              runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
+          - exp_labels: {namespace: shop, job: unwritten, severity: warning, writer: missing}
+            exp_annotations:
+              summary: Notifications of shop/unwritten are behind
+              description: No replica writes them, so consumers do not learn of newly stuck or overdue deliveries.
+              runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
+  - name: 'DeliverystatNotificationsBehind is quiet: new sources that hold the clock in turn, a long delay, a rollout, and no --notify'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="new",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="new",instance="a"}', values: '1265x40'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="long-delay",instance="a"}', values: '7200x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="long-delay",instance="a"}', values: '7203x40'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="rollout",instance="a"}', values: '_x30 60x10'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="rollout",instance="b"}', values: '_x39 60x1'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="rollout",instance="b"}', values: '_x39 62x1'}
+      - {series: 'deliverystat_abandoned_total{namespace="shop",job="off",instance="a"}', values: '0x40'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatNotificationsBehind",alertstate="firing"}
+        eval_time: 38m
+        exp_samples: []
+      - expr: ALERTS{alertname="DeliverystatNotificationsBehind"}
+        eval_time: 40m
+        exp_samples: []

@@ -81,13 +81,15 @@ func healthRows() []row {
 				"sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
 		}},
 		{"Freshness", list{
-			lines("Staleness by replica", "Upper bound on the age of each replica's counts.", units.Seconds, 8,
+			lines("Staleness by replica", "Upper bound on the age of each replica's counts.", units.Seconds, 6,
 				"max by (namespace, job, instance) (deliverystat_staleness_seconds{"+replicas+"})", "{{instance}}"),
-			lines("Lag", "Committed input offsets not yet reflected in the counts.", units.Short, 8,
+			lines("Lag", "Committed input offsets not yet reflected in the counts.", units.Short, 6,
 				"max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
-			lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 8,
+			lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 6,
 				"histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p50",
 				"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
+			lines("Notification lag", "How far the clock of notifications is behind, including --notify-delay. Empty without --notify.", units.Seconds, 6,
+				"max by (namespace, job) (deliverystat_notification_lag_seconds{"+installs+"})", "lag"),
 		}},
 		{"Sources and audit", list{
 			lines("Lag by source", "Offsets that the counts are not known to reflect. A gap means that the lag is unknown.", units.Short, 12,

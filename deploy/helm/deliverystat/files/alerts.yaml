@@ -311,6 +311,22 @@ groups:
           summary: The API of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is returning errors
           description: "{{ $value | humanizePercentage }} of requests return a 5xx status."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAPIErrors.md
+      - alert: DeliverystatNotificationsBehind
+        # A source without a usable past holds the clock back for up to 20 minutes.
+        # Every processor with --notify exports the delay, and only the writer the lag.
+        # A rollout that adds the flag has no writer until it reaches the owner of the counts.
+        expr: |
+          max by (namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
+            or label_replace(
+              group by (namespace, job) (deliverystat_notification_delay_seconds) unless on (namespace, job) deliverystat_notification_lag_seconds,
+              "writer", "missing", "", ""
+            )
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Notifications of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
+          description: "{{ if $labels.writer }}No replica writes them{{ else }}They are {{ $value | humanizeDuration }} late{{ end }}, so consumers do not learn of newly stuck or overdue deliveries."
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
       - alert: DeliverystatArchiveBehind
         # Finished jobs export no metrics, so this uses kube-state-metrics. A job
         # that has never succeeded is measured from its creation.
