@@ -261,7 +261,9 @@ func TestManifestsFitTheBinary(t *testing.T) {
 			c := podCommand(t, m, w)
 			require.Equal(t, w.Metadata.Name+"-0", c.Name())
 			for _, role := range c.Roles {
-				roles[role]++
+				if role != config.RoleAPI || w.Spec.Template.Metadata.Labels["deliverystat/api"] != "" {
+					roles[role]++ // with notifications, processors have the role api without getting requests
+				}
 			}
 			if w.Kind == "Deployment" {
 				require.Equal(t, []string{config.RoleAPI}, c.Roles, "a processor needs a name that stays")
@@ -516,7 +518,8 @@ func TestStrimziMakesTheSameTopicsAndPermissions(t *testing.T) {
 			got[o.Spec.TopicName] = o
 		}
 		window := topics.Window{Lateness: c.AllowedLateness, AbandonAfter: c.AbandonAfter}
-		for _, spec := range topics.Specs(c.Topics(), window, 3) {
+		require.True(t, c.Notify)
+		for _, spec := range topics.WithNotifications(topics.Specs(c.Topics(), window, 3), c.Topics()) {
 			want[spec.Name] = spec
 			require.Contains(t, got, spec.Name)
 			require.Equal(t, spec.Settings, got[spec.Name].Spec.Config, spec.Name)
@@ -535,7 +538,7 @@ func TestStrimziMakesTheSameTopicsAndPermissions(t *testing.T) {
 				allowed = append(allowed, operation+" on "+access.Resource{Kind: kinds[a.Resource.Type], Name: a.Resource.Name}.String())
 			}
 		}
-		d := access.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Archive: len(m.kind("CronJob")) > 0}
+		d := access.Deployment{Topics: c.Topics(), Processors: true, API: true, Corrections: true, Notify: true, Archive: len(m.kind("CronJob")) > 0}
 		for _, source := range c.SourceList() {
 			d.Sources = append(d.Sources, source.Topic)
 		}

@@ -85,7 +85,7 @@ class ChartTest(unittest.TestCase):
 
     def test_no_tool_prunes_topics(self):
         topics = [o for (kind, _), o in render(EVERYTHING).items() if kind == "KafkaTopic"]
-        self.assertEqual(9, len(topics))
+        self.assertEqual(11, len(topics))
         for topic in topics:
             self.assertEqual(
                 {
@@ -238,6 +238,27 @@ class ChartTest(unittest.TestCase):
         found = pods(render(DEFAULT, api={"separate": True, "stuckHistory": True}))
         self.assertIn("--roles=processors,api", found["StatefulSet"]["spec"]["containers"][0]["args"])
         self.assertEqual(["Deployment"], [kind for kind, pod in found.items() if "deliverystat/api" in pod["metadata"]["labels"]])
+
+    def test_notifications_change_only_the_roles_of_processors(self):
+        for notify, processors in ((True, "processors,api"), (False, "processors")):
+            objects = render(EVERYTHING, config={"notify": notify}, counts={"replicas": 1})
+            templates = {name: o["spec"]["template"] for (kind, name), o in objects.items() if kind in ("StatefulSet", "Deployment")}
+            self.assertEqual(
+                {"deliverystat": f"--roles={processors}", "deliverystat-api": "--roles=api", "deliverystat-counts": "--roles=counts"},
+                {name: pod["spec"]["containers"][0]["args"][2] for name, pod in templates.items()},
+            )
+            self.assertEqual(["deliverystat-api"], [name for name, pod in templates.items() if "deliverystat/api" in pod["metadata"]["labels"]])
+
+    def test_strimzi_has_the_topics_and_acls_of_notifications_only_with_them(self):
+        def resources(notify):
+            objects = render(EVERYTHING, config={"notify": notify})
+            acls = objects["KafkaUser", "deliverystat"]["spec"]["authorization"]["acls"]
+            return {name for kind, name in objects if kind == "KafkaTopic"} | {"ACL " + acl["resource"]["name"] for acl in acls}
+
+        topics = {"parcel-delivery-notifications", "parcel-delivery-notifications-open"}
+        self.assertEqual(topics | {"ACL " + name for name in (*topics, "parcel-delivery-notifications/")}, resources(True) ^ resources(False))
+        with self.assertRaises(subprocess.CalledProcessError):  # a template would take this string for true
+            resources("false")
 
     def test_counts_pods_get_only_the_requests_of_their_own_service(self):
         before = render(DEFAULT, api={"separate": True})

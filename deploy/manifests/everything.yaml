@@ -147,6 +147,8 @@ data:
     kafka-tls-cert-file: /etc/deliverystat/secrets/kafka-client/tls.crt
     kafka-tls-key-file: /etc/deliverystat/secrets/kafka-client/tls.key
     log-format: json
+    notify: true
+    notify-delay: 2m
     profile: /etc/deliverystat/profiles/acme.yaml
     schema-registry-ca-file: /etc/deliverystat/secrets/schema-registry-ca/ca.crt
     schema-registry-cert-file: /etc/deliverystat/secrets/schema-registry-client/tls.crt
@@ -2879,7 +2881,7 @@ data:
           },
           "gridPos": {
             "h": 8,
-            "w": 8,
+            "w": 6,
             "x": 0,
             "y": 24
           },
@@ -2935,8 +2937,8 @@ data:
           },
           "gridPos": {
             "h": 8,
-            "w": 8,
-            "x": 8,
+            "w": 6,
+            "x": 6,
             "y": 24
           },
           "repeatDirection": "h",
@@ -3005,8 +3007,64 @@ data:
           },
           "gridPos": {
             "h": 8,
-            "w": 8,
-            "x": 16,
+            "w": 6,
+            "x": 12,
+            "y": 24
+          },
+          "repeatDirection": "h",
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true,
+              "calcs": []
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0,
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "showPoints": "never"
+              }
+            },
+            "overrides": []
+          }
+        },
+        {
+          "type": "timeseries",
+          "id": 14,
+          "targets": [
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "max by (namespace, job) (deliverystat_notification_lag_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
+              "instant": false,
+              "legendFormat": "lag",
+              "range": true,
+              "refId": "A"
+            }
+          ],
+          "title": "Notification lag",
+          "description": "How far the clock of notifications is behind, including --notify-delay. Empty without --notify.",
+          "transparent": false,
+          "datasource": {
+            "type": "prometheus",
+            "uid": "$datasource"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 18,
             "y": 24
           },
           "repeatDirection": "h",
@@ -3046,12 +3104,12 @@ data:
             "x": 0,
             "y": 32
           },
-          "id": 14,
+          "id": 15,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 15,
+          "id": 16,
           "targets": [
             {
               "datasource": {
@@ -3108,7 +3166,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 16,
+          "id": 17,
           "targets": [
             {
               "datasource": {
@@ -3164,7 +3222,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 17,
+          "id": 18,
           "targets": [
             {
               "datasource": {
@@ -3221,7 +3279,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 18,
+          "id": 19,
           "targets": [
             {
               "datasource": {
@@ -3286,12 +3344,12 @@ data:
             "x": 0,
             "y": 49
           },
-          "id": 19,
+          "id": 20,
           "panels": []
         },
         {
           "type": "state-timeline",
-          "id": 20,
+          "id": 21,
           "targets": [
             {
               "datasource": {
@@ -3372,7 +3430,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 21,
+          "id": 22,
           "targets": [
             {
               "datasource": {
@@ -3429,7 +3487,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 22,
+          "id": 23,
           "targets": [
             {
               "datasource": {
@@ -3507,12 +3565,12 @@ data:
             "x": 0,
             "y": 58
           },
-          "id": 23,
+          "id": 24,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 24,
+          "id": 25,
           "targets": [
             {
               "datasource": {
@@ -3569,7 +3627,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 25,
+          "id": 26,
           "targets": [
             {
               "datasource": {
@@ -3626,7 +3684,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 26,
+          "id": 27,
           "targets": [
             {
               "datasource": {
@@ -3691,12 +3749,12 @@ data:
             "x": 0,
             "y": 67
           },
-          "id": 27,
+          "id": 28,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 28,
+          "id": 29,
           "targets": [
             {
               "datasource": {
@@ -3753,7 +3811,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 29,
+          "id": 30,
           "targets": [
             {
               "datasource": {
@@ -3818,12 +3876,12 @@ data:
             "x": 0,
             "y": 76
           },
-          "id": 30,
+          "id": 31,
           "panels": []
         },
         {
           "type": "timeseries",
-          "id": 31,
+          "id": 32,
           "targets": [
             {
               "datasource": {
@@ -3880,7 +3938,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 32,
+          "id": 33,
           "targets": [
             {
               "datasource": {
@@ -3936,7 +3994,7 @@ data:
         },
         {
           "type": "timeseries",
-          "id": 33,
+          "id": 34,
           "targets": [
             {
               "datasource": {
@@ -4227,7 +4285,7 @@ spec:
         deliverystat/api: "true"
         team: delivery
       annotations:
-        checksum/config: 4ae8616bdcf3ee9b9c522f07fd02c460c2c9707fe0d270c7a710a2e28e920b40
+        checksum/config: 7212dc129dc8ea24d63fcf01ba225554956d3c58a436ce2b03e22fff34d592f4
         example.com/owner: delivery
     spec:
       serviceAccountName: deliverystat
@@ -4391,7 +4449,7 @@ spec:
         app.kubernetes.io/component: processors
         team: delivery
       annotations:
-        checksum/config: 4ae8616bdcf3ee9b9c522f07fd02c460c2c9707fe0d270c7a710a2e28e920b40
+        checksum/config: 7212dc129dc8ea24d63fcf01ba225554956d3c58a436ce2b03e22fff34d592f4
         example.com/owner: delivery
     spec:
       serviceAccountName: deliverystat
@@ -4441,7 +4499,7 @@ spec:
           args:
             - serve
             - --config=/etc/deliverystat/config/deliverystat.yaml
-            - --roles=processors
+            - --roles=processors,api
             - --instance-id=$(POD_NAME)
           env:
             - name: POD_NAME
@@ -4922,6 +4980,66 @@ spec:
 ---
 # Source: deliverystat/templates/strimzi.yaml
 apiVersion: kafka.strimzi.io/v1
+kind: KafkaTopic
+metadata:
+  name: parcel-delivery-notifications
+  namespace: kafka
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.5.0-dev
+    strimzi.io/cluster: main
+  annotations:
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  topicName: parcel-delivery-notifications
+  partitions: 8
+  replicas: 3
+  config:
+    min.insync.replicas: 2
+    unclean.leader.election.enable: false
+    cleanup.policy: delete
+    retention.ms: 604800000
+---
+# Source: deliverystat/templates/strimzi.yaml
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaTopic
+metadata:
+  name: parcel-delivery-notifications-open
+  namespace: kafka
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.5.0-dev
+    strimzi.io/cluster: main
+  annotations:
+    # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  topicName: parcel-delivery-notifications-open
+  partitions: 1
+  replicas: 3
+  config:
+    min.insync.replicas: 2
+    unclean.leader.election.enable: false
+    cleanup.policy: compact
+    delete.retention.ms: 604800000
+    min.compaction.lag.ms: 7200000
+    segment.bytes: 16777216
+---
+# Source: deliverystat/templates/strimzi.yaml
+apiVersion: kafka.strimzi.io/v1
 kind: KafkaUser
 metadata:
   name: deliverystat
@@ -4957,6 +5075,12 @@ spec:
       - resource: {type: topic, name: parcel-counts-history, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       - resource: {type: transactionalId, name: parcel-delivery-desk/, patternType: prefix}
+        operations: [Write]
+      - resource: {type: topic, name: parcel-delivery-notifications, patternType: literal}
+        operations: [Write, DescribeConfigs]
+      - resource: {type: topic, name: parcel-delivery-notifications-open, patternType: literal}
+        operations: [Read, Write, DescribeConfigs]
+      - resource: {type: transactionalId, name: parcel-delivery-notifications/, patternType: prefix}
         operations: [Write]
       - resource: {type: topic, name: acme-orders, patternType: literal}
         operations: [Read]
@@ -5373,6 +5497,23 @@ spec:
         for: 5m
         labels:
           severity: critical
+      - alert: DeliverystatNotificationsBehind
+        annotations:
+          description: '{{ if $labels.writer }}No replica writes them{{ else }}They are
+            {{ $value | humanizeDuration }} late{{ end }}, so consumers do not learn of
+            newly stuck or overdue deliveries.'
+          runbook_url: https://runbooks.example/DeliverystatNotificationsBehind.md
+          summary: Notifications of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} are behind
+        expr: |
+          max by (namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
+            or label_replace(
+              group by (namespace, job) (deliverystat_notification_delay_seconds) unless on (namespace, job) deliverystat_notification_lag_seconds,
+              "writer", "missing", "", ""
+            )
+        for: 10m
+        labels:
+          severity: warning
       - alert: DeliverystatArchiveBehind
         annotations:
           description: The last successful run was {{ $value | humanizeDuration }} ago.

@@ -67,7 +67,8 @@ schemaRegistry:
 api:
   # -- Serve the API from separate pods (`--roles=api`) that scale independently of the processors.
   separate: false
-  # -- With `separate`, record stuck counts and durations in the history. Each processor then stores and indexes all partitions.
+  # -- With `separate`, record stuck counts and durations in the history. Each processor then stores and indexes all partitions,
+  # as it does with `config.notify`.
   stuckHistory: false
   # -- Number of separate API pods.
   replicas: 2

@@ -1,5 +1,5 @@
 # Every option: Strimzi, SCRAM over TLS, separate API pods, TLS
-# and tokens, profiles, sources, an archive in S3, monitoring.
+# and tokens, profiles, sources, notifications, an archive in S3, monitoring.
 config:
   kafka-brokers: [main-kafka-bootstrap.kafka:9093]
   topic-prefix: parcel-
@@ -9,6 +9,8 @@ config:
   schema-registry-url: https://registry.schemas:8081
   standby: true
   stuck-after: WAITING=10m,ON_THE_WAY=40m
+  notify: true
+  notify-delay: 2m
 profiles:
   acme.yaml: |
     name: acme

@@ -1,4 +1,6 @@
 {{- $volume := dict "name" "state" "emptyDir" (dict "sizeLimit" .Values.persistence.size) -}}
+{{- /* Any processor may come to write the history and the notifications, for which it needs the rows of the role api. */ -}}
+{{- $allRows := or (not .Values.api.separate) .Values.api.stuckHistory .Values.config.notify -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -16,7 +18,7 @@ spec:
       app.kubernetes.io/component: processors
   template:
     {{- include "deliverystat.pod" (dict "root" . "component" "processors" "resources" .Values.resources
-        "roles" (ternary "processors" "processors,api" (and .Values.api.separate (not .Values.api.stuckHistory)))
+        "roles" (ternary "processors" "processors,api" (not $allRows))
         "serves" (not .Values.api.separate)
         "state" (ternary nil (list $volume) .Values.persistence.enabled)) | nindent 4 }}
   {{- if .Values.persistence.enabled }}

@@ -18,6 +18,11 @@
   (dict "name" (print $prefix "delivery-summaries") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 168 $hour)))
   (dict "name" $desk "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))
   (dict "name" $history "partitions" 1 "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 864 $hour) "message.timestamp.type" "LogAppendTime")) -}}
+{{- if .Values.config.notify -}}
+{{- $topics = concat $topics (list
+  (dict "name" (print $prefix "delivery-notifications") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 168 $hour)))
+  (dict "name" (print $prefix "delivery-notifications-open") "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))) -}}
+{{- end -}}
 {{- if $s.input -}}
 {{- $config := dict "cleanup.policy" "delete" "retention.ms" (mul $inputHours $hour) "message.timestamp.after.max.ms" $hour -}}
 {{- $topics = prepend $topics (dict "name" $input "partitions" $s.partitions "config" $config) -}}
@@ -81,6 +86,14 @@ spec:
       {{- end }}
       - resource: {type: transactionalId, name: {{ $desk }}/, patternType: prefix}
         operations: [Write]
+      {{- if .Values.config.notify }}
+      - resource: {type: topic, name: {{ $prefix }}delivery-notifications, patternType: literal}
+        operations: [Write, DescribeConfigs]
+      - resource: {type: topic, name: {{ $prefix }}delivery-notifications-open, patternType: literal}
+        operations: [Read, Write, DescribeConfigs]
+      - resource: {type: transactionalId, name: {{ $prefix }}delivery-notifications/, patternType: prefix}
+        operations: [Write]
+      {{- end }}
       {{- range $sources }}
       - resource: {type: topic, name: {{ . }}, patternType: literal}
         operations: [Read]
