@@ -55,7 +55,7 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 				bySequence := map[string]codecs.Event{}
 				var ignored, rejected int
 				for i := range f.Records {
-					out := decodeOld(t, decoder, f.Records[i].Input())
+					out := decodeOld(t, decoder, inputOf(&f.Records[i]))
 					switch out.Outcome {
 					case codecs.IsIgnored:
 						ignored++
@@ -110,7 +110,7 @@ func TestCapturedEventsAreTheSameInEveryShape(t *testing.T) {
 	for _, f := range codecstest.Fixtures() {
 		decoder := decoderOf(t, codecs.FormatAuto, &f)
 		for i := range f.Records {
-			out := decodeOld(t, decoder, f.Records[i].Input())
+			out := decodeOld(t, decoder, inputOf(&f.Records[i]))
 			if out.Outcome != codecs.IsEvent || f.Name == "mariadb-f-resnapshot.subset" && i == updatedRow(t, &f) {
 				continue
 			}
@@ -148,8 +148,8 @@ func TestCapturedRecordsWithOtherKeysAreRejected(t *testing.T) {
 		require.NoError(t, err)
 		for i := range f.Records {
 			var out, anyKey codecs.Decoded
-			direct.Decode(f.Records[i].Input(), &out)
-			direct.AnyKey().Decode(f.Records[i].Input(), &anyKey)
+			direct.Decode(inputOf(&f.Records[i]), &out)
+			direct.AnyKey().Decode(inputOf(&f.Records[i]), &anyKey)
 			if anyKey.Outcome == codecs.IsEvent {
 				require.Equal(t, codecs.KeyMismatch, out.Reason, out.Detail)
 				strays++
@@ -171,11 +171,21 @@ func TestCapturedDuplicatesAreEqualEvents(t *testing.T) {
 		hashes := map[uint64]bool{}
 		for i := range f.Records {
 			var out codecs.Decoded
-			decoder.Decode(f.Records[i].Input(), &out)
+			decoder.Decode(inputOf(&f.Records[i]), &out)
 			require.Equal(t, codecs.IsEvent, out.Outcome)
 			hashes[out.Event.Hash] = true
 		}
 		require.Len(t, f.Records, 70)
 		require.Len(t, hashes, 60)
+	}
+}
+
+// inputOf returns r as input for a decoder.
+func inputOf(r *codecstest.Record) *codecs.Record {
+	return &codecs.Record{
+		Key:       string(r.Key),
+		Value:     r.Value,
+		Headers:   func() []codecs.Header { return r.Headers },
+		Timestamp: r.Timestamp.UnixNano(),
 	}
 }

@@ -18,7 +18,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
@@ -564,11 +563,11 @@ func TestSummariesAreEncodedBesideTheNextEpoch(t *testing.T) {
 	f.endEpoch()
 	var w exactlyonce.Writer
 	require.NoError(t, f.frozen.epoch.Write(&w))
-	encoded := make(chan []exactlyoncetest.Emitted)
-	go func() { encoded <- exactlyoncetest.Records(&w) }()
+	encoded := make(chan []emittedRecord)
+	go func() { encoded <- emittedBy(&w) }()
 	f.consume(1)
 
-	for _, records := range [][]exactlyoncetest.Emitted{<-encoded, exactlyoncetest.Records(&w)} {
+	for _, records := range [][]emittedRecord{<-encoded, emittedBy(&w)} {
 		require.Contains(t, string(records[len(records)-1].Value), `"outcome":"DELIVERED","status":"DELIVERED","region":"seoul"`)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/kafka"
 )
 
@@ -119,14 +118,14 @@ func (p *deployment) forward() *codecs.Counts {
 	return p.second.snapshot()
 }
 
-func (p *deployment) fresh(r *fakeRuntime, topic string) []exactlyoncetest.Emitted {
+func (p *deployment) fresh(r *fakeRuntime, topic string) []emittedRecord {
 	all := r.to(topic)
 	from := p.passed[r]
 	p.passed[r] = len(all)
 	return all[from:]
 }
 
-func (p *deployment) recordOf(e exactlyoncetest.Emitted) fakeRecord {
+func (p *deployment) recordOf(e emittedRecord) fakeRecord {
 	r := fakeRecord{key: e.Key, value: e.Value, timestamp: p.now}
 	for i := range e.All {
 		r.more = append(r.more, &e.All[i])

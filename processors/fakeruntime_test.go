@@ -11,7 +11,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
@@ -76,7 +75,7 @@ type fakeRuntime struct {
 	table     map[string][]byte
 	side      map[string][]byte // the side table
 	sideStart int64             // its log start offset
-	emitted   []exactlyoncetest.Emitted
+	emitted   []emittedRecord
 	committed int64
 	ours      bool                // it was committed with an epoch
 	goal      int64               // of the last assignment
@@ -123,8 +122,8 @@ func (r *fakeRuntime) tryAssign() error {
 	r.state, err = r.newState()
 	require.NoError(r.t, err)
 	// The state reads the table while it is written: it must see commits.
-	a := exactlyoncetest.NewAssignment(r.partition, r.partitions, []*exactlyonce.Input{in}, r.table)
-	exactlyoncetest.WithSideTable(a, r.side).SideLogStart = r.sideStart
+	a := newAssignment(r.partition, r.partitions, []*exactlyonce.Input{in}, r.table)
+	withSideTable(a, r.side).SideLogStart = r.sideStart
 	if r.adjust != nil {
 		r.adjust(a)
 	}
@@ -186,7 +185,7 @@ func (r *fakeRuntime) makeDurable() {
 	r.log = append(r.log, w.Rows...)
 	applyChanges(r.table, w.Rows)
 	applyChanges(r.side, w.SideRows)
-	r.emitted = append(r.emitted, exactlyoncetest.Records(&w)...)
+	r.emitted = append(r.emitted, emittedBy(&w)...)
 	r.committed, r.ours = r.frozen.next, true
 	r.frozen = nil
 }
@@ -243,8 +242,8 @@ func (r *fakeRuntime) crashAfterCommit() {
 }
 
 // to returns the records emitted to topic.
-func (r *fakeRuntime) to(topic string) []exactlyoncetest.Emitted {
-	var records []exactlyoncetest.Emitted
+func (r *fakeRuntime) to(topic string) []emittedRecord {
+	var records []emittedRecord
 	for _, rec := range r.emitted {
 		if rec.Topic == topic {
 			records = append(records, rec)

@@ -72,7 +72,7 @@ func (r *reader) read(records ...processorstest.Record) []processors.Verdict {
 
 // readCovered reads and returns the records of which the reference model says that nothing is lost.
 func (r *reader) readCovered(rules referencemodel.Rules, records []processorstest.Record) (read []processorstest.Record) {
-	model, coverage := referencemodel.New(rules), processorstest.Coverage{}
+	model, coverage := referencemodel.New(rules), modelCoverage{}
 	for i, e := range processorstest.Entries(r.decoder, records) {
 		if coverage.Admit(model, e) {
 			model.Apply(e)
@@ -135,7 +135,7 @@ var byArrival = cmp.Options{
 
 // unambiguous returns the events that a history orders as the events themselves are ordered.
 func unambiguous(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
-	model, coverage := referencemodel.New(versionOf(s)), processorstest.Coverage{}
+	model, coverage := referencemodel.New(versionOf(s)), modelCoverage{}
 	return slices.DeleteFunc(events, func(e *codecs.Event) bool { return !coverage.Admit(model, referencemodel.Entry{Event: e}) })
 }
 

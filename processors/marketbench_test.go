@@ -10,7 +10,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 )
@@ -79,7 +78,7 @@ func benchmarkMarket(b *testing.B, promised float64) {
 			require.NoError(b, err)
 			in := &exactlyonce.Input{Topic: cfg.Topics.Events, TopicID: "events", Committed: -1}
 			a := &exactlyonce.Assignment{Partition: int32(p), Partitions: int32(len(states)), Inputs: []*exactlyonce.Input{in}, Table: &tables[p]}
-			require.NoError(b, states[p].Recover(exactlyoncetest.WithSideTable(a, map[string][]byte{})))
+			require.NoError(b, states[p].Recover(withSideTable(a, map[string][]byte{})))
 		}
 		b.StartTimer()
 		var at [len(records)]int

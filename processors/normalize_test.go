@@ -17,7 +17,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 )
 
 // source is a fake runtime that republishes one partition of a source.
@@ -44,8 +43,8 @@ func newSource(t failer, records ...fakeRecord) *source {
 }
 
 // events returns what was republished, without the reports.
-func (s *source) events() []exactlyoncetest.Emitted {
-	return slices.DeleteFunc(s.to("delivery-events"), func(e exactlyoncetest.Emitted) bool { return e.Value == nil })
+func (s *source) events() []emittedRecord {
+	return slices.DeleteFunc(s.to("delivery-events"), func(e emittedRecord) bool { return e.Value == nil })
 }
 
 func TestNormalizeRepublishesByDeliveryID(t *testing.T) {

@@ -15,7 +15,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
-	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -210,7 +209,7 @@ func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
 
 // keepCovered removes the records from the input after which the model would know more than a table with endings.
 func (f *firstStage) keepCovered() {
-	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), processorstest.Coverage{}
+	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), modelCoverage{}
 	f.input.records = slices.DeleteFunc(f.input.records, func(rec fakeRecord) bool {
 		entry := entryOf(f.t, f, rec)
 		if !coverage.Admit(m, entry) {

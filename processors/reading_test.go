@@ -11,7 +11,6 @@ import (
 	"deliverystat/internal/domain/closings"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/views"
 )
@@ -131,7 +130,7 @@ func (f *firstStage) tallies() []*codecs.Tally {
 }
 
 // letters are the dead letters that were committed.
-func (f *firstStage) letters() []exactlyoncetest.Emitted { return f.to(f.cfg.Topics.DeadLetters) }
+func (f *firstStage) letters() []emittedRecord { return f.to(f.cfg.Topics.DeadLetters) }
 
 // reasons are the reasons of the dead letters, in order.
 func (f *firstStage) reasons() []codecs.Reason {

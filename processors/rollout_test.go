@@ -13,7 +13,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
-	"deliverystat/processors/exactlyonce/exactlyoncetest"
 )
 
 // fleet is a group of replicas with one partition each, at first, and the second stage that reads their tallies.
@@ -83,7 +82,7 @@ func (f *fleet) restart(r int, s *processors.Settings, accept bool) (started boo
 func (f *fleet) recover(r int) {
 	f.tables = nil
 	for _, p := range f.partitions {
-		f.tables = append(f.tables, exactlyoncetest.NewAssignment(0, 0, nil, maps.Clone(p.table)).Table)
+		f.tables = append(f.tables, newAssignment(0, 0, nil, maps.Clone(p.table)).Table)
 	}
 	for _, p := range f.owned(r) {
 		stage, replica := f.partitions[p], f.replicas[r]

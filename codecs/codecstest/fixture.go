@@ -47,16 +47,6 @@ type Record struct {
 	Headers   []codecs.Header
 }
 
-// Input returns r as input for a decoder.
-func (r *Record) Input() *codecs.Record {
-	return &codecs.Record{
-		Key:       string(r.Key),
-		Value:     r.Value,
-		Headers:   func() []codecs.Header { return r.Headers },
-		Timestamp: r.Timestamp.UnixNano(),
-	}
-}
-
 // shape returns the format of a file, and whether its keys differ from the delivery IDs.
 func shape(name string) (format string, otherKeys bool) {
 	switch {

@@ -1,4 +1,4 @@
-package processorstest
+package processors_test
 
 import (
 	"slices"
@@ -7,17 +7,17 @@ import (
 	"deliverystat/processors/referencemodel"
 )
 
-// Coverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
+// modelCoverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
 // and row exactly. Without endings, those are all. The model keeps the events that an ending reduces to
 // times and dimensions, so with endings it is exact about more than counts only for these. The zero value is
 // ready to use.
-type Coverage struct {
+type modelCoverage struct {
 	admitted map[string][]codecs.Event
 	recalled map[string]bool
 }
 
 // Admit reports whether e may be the next record of m.
-func (c *Coverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bool {
+func (c *modelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bool {
 	e := entry.Event
 	if e == nil || m.Rules.Version < codecs.Rules4 {
 		return true
