@@ -3,12 +3,12 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
-	"strconv"
 	"time"
 
+	"deliverystat/internal/base/plural"
 	"deliverystat/internal/commands/archive"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
 )
 
 type archiveCommand struct {
@@ -64,44 +64,18 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	a := &archive.Archive{Log: log, Store: store, Now: time.Now(), Since: c.since, AcceptOtherTopic: c.AcceptOtherTopic}
-	line := &progressLine{}
-	if isTerminal(p.stderr) {
-		a.Progress = func(d archive.Day, done, of int64) { line.show(p.stderr, d, done, of) }
+	line := p.progress()
+	if line != nil {
+		a.Progress = func(d archive.Day, done, of int64) { showArchiving(line, d, done, of) }
 	}
 	a.Say = func(format string, args ...any) {
-		line.clear(p.stderr)
+		line.Clear()
 		_, _ = fmt.Fprintf(p.stdout, format+"\n", args...) // a failed print must not fail the archive
 	}
-	defer line.clear(p.stderr)
+	defer line.Clear()
 	return a.Run(ctx)
 }
 
-// progressLine is a terminal line that is overwritten in place.
-type progressLine struct {
-	at    time.Time
-	shown bool
-}
-
-func (l *progressLine) show(w io.Writer, d archive.Day, done, of int64) {
-	if time.Since(l.at) < 100*time.Millisecond {
-		return
-	}
-	l.at, l.shown = time.Now(), true
-	_, _ = fmt.Fprintf(w, "\r%s: %s of %s records, %d%%\x1b[K", d, withCommas(done), withCommas(of), 100*done/max(1, of)) // best effort
-}
-
-func (l *progressLine) clear(w io.Writer) {
-	if l.shown {
-		_, _ = fmt.Fprint(w, "\r\x1b[K") // as above
-	}
-	l.shown = false
-}
-
-// withCommas formats 1234567 as 1,234,567.
-func withCommas(n int64) string {
-	text := strconv.FormatInt(n, 10)
-	for i := len(text) - 3; i > 0; i -= 3 {
-		text = text[:i] + "," + text[i:]
-	}
-	return text
+func showArchiving(line *corrections.Progress, d archive.Day, done, of int64) {
+	line.Show("%s: %s of %s records, %d%%", d, plural.Thousands(done), plural.Thousands(of), 100*done/max(1, of))
 }

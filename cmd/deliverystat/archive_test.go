@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/internal/commands/archive"
+	"deliverystat/internal/commands/corrections"
 )
 
 func TestArchiveWritesFinishedDays(t *testing.T) {
@@ -74,13 +75,13 @@ func TestArchiveNamesWhatIsWrong(t *testing.T) {
 // A line on a terminal gives way to what is printed for good.
 func TestProgressIsOneLine(t *testing.T) {
 	var out buffer
-	line := &progressLine{}
-	line.show(&out, 0, 1_234_567, 2_000_000)
-	line.show(&out, 0, 1_234_568, 2_000_000) // too soon to be read
-	line.clear(&out)
-	line.clear(&out)
+	line := &corrections.Progress{Terminal: &out}
+	showArchiving(line, 0, 1_234_567, 2_000_000)
+	showArchiving(line, 0, 1_234_568, 2_000_000) // too soon to be read
+	line.Clear()
+	line.Clear()
 
-	require.Equal(t, "\r1970-01-01: 1,234,567 of 2,000,000 records, 61%\x1b[K\r\x1b[K", out.String())
+	require.Equal(t, "\r\x1b[K1970-01-01: 1,234,567 of 2,000,000 records, 61%\r\x1b[K", out.String())
 }
 
 // The binary accepts the arguments of the chart's CronJob, and no Service, budget or

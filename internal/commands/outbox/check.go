@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"deliverystat/internal/base/plural"
 )
 
 // Topic describes the checked topic.
@@ -133,7 +135,7 @@ func (t *Tail) onePartition(connectors []Connector) Link {
 		l.add(fmt.Sprintf("%d of %d records are not in the partition of their key: %s; another producer writes to the topic, or partitions were added",
 			t.misplaced.count, t.records, t.misplaced.first))
 	default:
-		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", thousands(t.records), thousands(len(t.keys)), t.hasher)
+		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", plural.Thousands(t.records), plural.Thousands(len(t.keys)), t.hasher)
 	}
 	for _, c := range connectors {
 		for _, text := range c.placementProblems() {
@@ -155,9 +157,9 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		l.State = NotSeen
 		l.Text = fmt.Sprintf("%s of %s records could not be compared with earlier records of their key (first: %s): "+
 			"the log position is missing, or from another log, as after a failover; no other record is out of order",
-			thousands(t.uncompared.count), thousands(t.records), t.uncompared.first)
+			plural.Thousands(t.uncompared.count), plural.Thousands(t.records), t.uncompared.first)
 	default:
-		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", thousands(t.placed))
+		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", plural.Thousands(t.placed))
 	}
 	for _, c := range connectors {
 		for _, text := range c.orderProblems() {
@@ -165,7 +167,7 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		}
 	}
 	if t.repeated > 0 {
-		l.Text += fmt.Sprintf("; %s repeated, as after a restart", thousands(t.repeated))
+		l.Text += fmt.Sprintf("; %s repeated, as after a restart", plural.Thousands(t.repeated))
 	}
 	return l
 }
@@ -202,13 +204,4 @@ func round(d time.Duration) time.Duration {
 		return d.Round(time.Second)
 	}
 	return d.Round(time.Millisecond)
-}
-
-// thousands writes n with a comma between groups of three digits.
-func thousands(n int) string {
-	digits := fmt.Sprint(n)
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
-	return digits
 }

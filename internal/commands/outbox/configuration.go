@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"deliverystat/internal/base/plural"
 )
 
 // defaultMaxRequest is Kafka's max.request.size for producers that set none.
@@ -33,7 +35,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 		largest = min(largest, topic.MaxMessageBytes)
 	}
 	if l.State == OK {
-		l.Text = fmt.Sprintf("an event that cannot be sent stops its connector, as would an event of more than %s bytes", thousands(largest))
+		l.Text = fmt.Sprintf("an event that cannot be sent stops its connector, as would an event of more than %s bytes", plural.Thousands(largest))
 	}
 	return l
 }
