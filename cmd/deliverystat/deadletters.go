@@ -145,7 +145,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	replay := &deadletters.Replay{
 		Topics: append([]string{names.Events}, c.Names()...), AcceptLate: c.AcceptLate, Decoder: decoder, Lifecycle: c.Lifecycle(),
 	}
-	if replay.Sources, err = (&config.Serve{Format: c.Format, Sourcing: c.Sourcing}).SourceDecoders(); err != nil {
+	if replay.Sources, err = serve.SourceDecoders(); err != nil {
 		return exit.With(exit.Usage, err)
 	}
 	cluster, err := p.connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), append(replay.Topics, names.DeadLetters)...)

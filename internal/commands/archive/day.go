@@ -10,11 +10,7 @@ type Day int64
 
 // DayOf returns the day of an instant.
 func DayOf(t time.Time) Day {
-	d := t.Unix() / 86400
-	if t.Unix()%86400 < 0 {
-		d--
-	}
-	return Day(d)
+	return Day(t.Truncate(24*time.Hour).Unix() / 86400)
 }
 
 // ParseDay parses the format of [Day.String].

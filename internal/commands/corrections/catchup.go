@@ -30,7 +30,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 		return err
 	}
 	for _, source := range sources {
-		switch err := t.awaitSource(ctx, source); {
+		switch err := t.AwaitSource(ctx, source); {
 		case errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrGroupAuthorizationFailed):
 			return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections --sources=%s prints the ACLs", err, source))
 		case errors.As(err, new(*kafka.TopicError)):
@@ -61,16 +61,7 @@ func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visi
 	if err := t.awaitRows(ctx, target, visit); err != nil {
 		return err
 	}
-	return t.await(ctx, t.Topics.CountsGroup, target, func() ([]int64, error) {
-		counted, err := t.audit().CountedPartitions(ctx)
-		offsets := make([]int64, len(at.Next))
-		for _, c := range counted {
-			if c.TopicID == t.topicID && int(c.Partition) < len(offsets) {
-				offsets[c.Partition] = c.Position
-			}
-		}
-		return offsets, err
-	})
+	return t.awaitCounts(ctx, t.Topics.CountsGroup, target)
 }
 
 func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, visit Visitor) error {
@@ -95,7 +86,8 @@ func (d *Deployment) audit() *audit.Source {
 	return &audit.Source{Client: d.Client, Topics: d.Topics, Profiles: d.Profiles}
 }
 
-func (t *Table) awaitSource(ctx context.Context, topic string) error {
+// AwaitSource waits until everything that a source holds now is republished to the input.
+func (t *Table) AwaitSource(ctx context.Context, topic string) error {
 	source := sourceprogress.Reader{Client: t.Client, Topic: topic, Group: t.Topics.NormalizeGroup(topic), AwaitOpen: true}
 	identity, ranges, err := source.Ranges(ctx)
 	if err != nil {

@@ -41,7 +41,7 @@ func TestCatchingUpWaitsForAProcessorAfterAnOffsetReset(t *testing.T) {
 		table := &Table{Deployment: Deployment{Client: cluster, Progress: &Progress{Terminal: cancelOnWrite(cancel)}}}
 		offsets := kadm.Offsets{topic: {0: {Topic: topic, At: 2, Metadata: metadata}}}
 		require.NoError(t, kadm.NewClient(client).CommitAllOffsets(ctx, table.Topics.NormalizeGroup(topic), offsets))
-		return table.awaitSource(ctx, topic)
+		return table.AwaitSource(ctx, topic)
 	}
 	require.ErrorContains(t, awaitAfterCommit(""), "which is 2 records behind")
 	require.NoError(t, awaitAfterCommit("epoch "+identity.ID+" 1f"))

@@ -73,28 +73,22 @@ func (r *Report) Err() error {
 }
 
 // Remaining returns how many differences were not corrected.
-func (r *Report) Remaining() (n int) {
-	for i := range r.Differences {
-		if !r.Differences[i].Corrected {
-			n++
-		}
-	}
-	return n
+func (r *Report) Remaining() int {
+	return r.countWhere(func(d *Difference) bool { return !d.Corrected })
 }
 
-func (r *Report) count(kind verdict) (n int) {
-	for i := range r.Differences {
-		if r.Differences[i].kind == kind {
-			n++
-		}
-	}
-	return n
+func (r *Report) count(kind verdict) int {
+	return r.countWhere(func(d *Difference) bool { return d.kind == kind })
 }
 
 // absent counts the uncorrected differences of a kind whose deliveries the export does not even mark as removed.
-func (r *Report) absent(kind verdict) (n int) {
+func (r *Report) absent(kind verdict) int {
+	return r.countWhere(func(d *Difference) bool { return d.kind == kind && d.line == 0 && !d.Corrected })
+}
+
+func (r *Report) countWhere(is func(*Difference) bool) (n int) {
 	for i := range r.Differences {
-		if d := &r.Differences[i]; d.kind == kind && d.line == 0 && !d.Corrected {
+		if is(&r.Differences[i]) {
 			n++
 		}
 	}
