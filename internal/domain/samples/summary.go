@@ -12,16 +12,17 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/plural"
 )
 
 // Summary reports the outcomes of a file's records, with one line per reason. The zero value is
 // ready for use.
 type Summary struct {
-	rejected map[codecs.Reason]*count
-	unknown  map[string]*count // statuses, by the name that was sent
+	rejected counts[codecs.Reason]
+	unknown  counts[string] // statuses, by the name that was sent
 
-	repaired  map[string]*count // optional fields, by name and action
-	shortened count             // delivery IDs that lost digits
+	repaired  counts[string] // optional fields, by name and action
+	shortened count          // delivery IDs that lost digits
 }
 
 // count is the number of occurrences, and the first of them.
@@ -37,15 +38,22 @@ func (c *count) add(at Place, detail string) {
 	}
 }
 
+// counts holds a count for each key. The zero value is ready for use.
+type counts[K cmp.Ordered] map[K]*count
+
+func (m *counts[K]) add(key K, at Place, detail string) {
+	if *m == nil {
+		*m = counts[K]{}
+	}
+	if (*m)[key] == nil {
+		(*m)[key] = &count{}
+	}
+	(*m)[key].add(at, detail)
+}
+
 // Refuse records a rejected record and its reason.
 func (s *Summary) Refuse(reason codecs.Reason, at Place, detail string) {
-	if s.rejected == nil {
-		s.rejected = map[codecs.Reason]*count{}
-	}
-	if s.rejected[reason] == nil {
-		s.rejected[reason] = &count{}
-	}
-	s.rejected[reason].add(at, detail)
+	s.rejected.add(reason, at, detail)
 }
 
 // maxUnknown limits the distinct status names, in case the mapped field is unique per event.
@@ -53,16 +61,11 @@ const maxUnknown = 10_000
 
 // Unknown notes an event whose status the profile does not know.
 func (s *Summary) Unknown(status string, at Place) {
-	if s.unknown == nil {
-		s.unknown = map[string]*count{}
+	if known := s.unknown[status]; known != nil {
+		known.add(at, "")
+	} else if len(s.unknown) < maxUnknown {
+		s.unknown.add(strings.Clone(status), at, "")
 	}
-	if s.unknown[status] == nil {
-		if len(s.unknown) == maxUnknown {
-			return
-		}
-		s.unknown[strings.Clone(status)] = &count{}
-	}
-	s.unknown[status].add(at, "")
 }
 
 // Delivery notes the delivery of an event, to warn of IDs that a spreadsheet shortened.
@@ -79,14 +82,7 @@ func (s *Summary) Event(out *codecs.Decoded, at Place) {
 		s.Unknown(out.Event.RawStatus, at)
 	}
 	for field, action := range out.Repairs.All() {
-		what := field + " was " + action
-		if s.repaired == nil {
-			s.repaired = map[string]*count{}
-		}
-		if s.repaired[what] == nil {
-			s.repaired[what] = &count{}
-		}
-		s.repaired[what].add(at, whyRepaired(out, field, action))
+		s.repaired.add(field+" was "+action, at, whyRepaired(out, field, action))
 	}
 }
 
@@ -135,21 +131,14 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 	}
 	for _, what := range byCount(s.repaired) {
 		c := s.repaired[what]
-		fmt.Fprintf(&b, "Note: %s in %s, the first in %s: %s.\n", what, c.events(), c.first, c.detail)
+		fmt.Fprintf(&b, "Note: %s in %s, the first in %s: %s.\n", what, plural.Count(c.n, "event"), c.first, c.detail)
 	}
 	if c := s.shortened; c.n > 0 {
 		fmt.Fprintf(&b, "Warning: the delivery IDs of %s were shortened by a spreadsheet, the first in %s to %q. Different deliveries with the same short ID are counted as one. %s.\n",
-			c.events(), c.first, c.detail, UnshortenAdvice)
+			plural.Count(c.n, "event"), c.first, c.detail, UnshortenAdvice)
 	}
 	n, err := io.WriteString(w, b.String())
 	return int64(n), err
-}
-
-func (c *count) events() string {
-	if c.n == 1 {
-		return "1 event"
-	}
-	return fmt.Sprintf("%d events", c.n)
 }
 
 func byCount[K cmp.Ordered](counts map[K]*count) []K {

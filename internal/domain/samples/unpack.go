@@ -44,10 +44,9 @@ func signatures() []signature {
 
 // unpack decompresses up to maxLayers layers, and names unsupported binary formats in its error.
 func unpack(from io.Reader, gaps *gaps) (io.Reader, error) {
-	const header = 262 // up to the signature of tar
 	for layers := 0; ; layers++ {
 		b := bufio.NewReaderSize(gaps.watch(from), 64<<10)
-		found, err := signatureOf(b, header)
+		found, err := signatureOf(b)
 		switch {
 		case err != nil:
 			return nil, err
@@ -70,7 +69,8 @@ func unpack(from io.Reader, gaps *gaps) (io.Reader, error) {
 
 // signatureOf reads as few bytes as possible, because a pipe may be slow. It waits for the full
 // header only if the start looks like tar: a name followed by zeros.
-func signatureOf(b *bufio.Reader, header int) (*signature, error) {
+func signatureOf(b *bufio.Reader) (*signature, error) {
+	const header = 262 // up to the signature of tar
 	begin, err := b.Peek(1)
 	if err != nil {
 		return nil, readError(err)

@@ -54,7 +54,7 @@ func findRows(object gjson.Result, depth int) (best rowsAt) {
 			event = event || !requestID.MatchString(key.Str) && slices.ContainsFunc(keysOf(v), idName.MatchString)
 			found = findRows(v, depth-1)
 		case first.Type == gjson.JSON:
-			if found = findRows(elementOf(v, 0), depth-1); found.open != "" && !v.Get("1").Exists() {
+			if found = findRows(first, depth-1); found.open != "" && !v.Get("1").Exists() {
 				found.open = "[" + found.open
 			} else {
 				found = rowsAt{list: v}
@@ -91,17 +91,6 @@ func keysOf(object gjson.Result) (keys []string) {
 		})
 	}
 	return keys
-}
-
-// elementOf returns an element of a list, with its offset in the text.
-func elementOf(list gjson.Result, n int) (element gjson.Result) {
-	list.ForEach(func(_, v gjson.Result) bool {
-		if n--; n < 0 {
-			element = v
-		}
-		return n >= 0
-	})
-	return element
 }
 
 // unwrapRows returns the source of the rows if the file is one object around them, and otherwise v.
