@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -202,13 +203,7 @@ func validStatusName(s string) bool {
 	if s == "" || len(s) > maxText || s[0] < 'A' || s[0] > 'Z' {
 		return false
 	}
-	for i := range len(s) {
-		c := s[i]
-		if (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '_' {
-			return false
-		}
-	}
-	return true
+	return strings.Trim(s, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == ""
 }
 
 // Len returns the number of statuses, UNKNOWN and ABANDONED included.

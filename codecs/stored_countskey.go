@@ -1,7 +1,6 @@
 package codecs
 
 import (
-	"math"
 	"strconv"
 	"strings"
 )
@@ -35,7 +34,7 @@ func ParseCountsKey(key string) (partition int32, scope string, total, ok bool) 
 		return 0, "", false, false
 	}
 	n, err := parseDigits(number, 31)
-	if err != nil || n > math.MaxInt32 || strconv.FormatInt(n, 10) != number {
+	if err != nil || strconv.FormatInt(n, 10) != number {
 		return 0, "", false, false
 	}
 	return int32(n), scope, false, true

@@ -136,24 +136,11 @@ func readTimeParts(text string, c Parser) (nanos int64, problem string) {
 	if parts[6] < 1000 {
 		parts[6] *= int(time.Millisecond)
 	}
-	return calendar{
+	t := timeText{
+		parser: c, yearKnown: true,
 		year: parts[0], month: parts[1], day: parts[2], hour: parts[3], minute: parts[4], second: parts[5], nanos: parts[6],
-	}.unixNano(c)
-}
-
-type calendar struct {
-	year, month, day, hour, minute, second, nanos int
-
-	offset    int64
-	hasOffset bool
-}
-
-func (t calendar) unixNano(c Parser) (nanos int64, problem string) {
-	text := timeText{
-		parser: c, year: t.year, yearKnown: true, month: t.month, day: t.day, hour: t.hour, minute: t.minute, second: t.second,
-		nanos: t.nanos, offset: t.offset, hasOffset: t.hasOffset,
 	}
-	return text.unixNano()
+	return t.unixNano()
 }
 
 // readTimeObject reads a time that was written as an object:
@@ -164,7 +151,7 @@ func (t calendar) unixNano(c Parser) (nanos int64, problem string) {
 //	{"year":2026,"monthValue":12,"dayOfMonth":24,"hour":10,…}                 Jackson without its module for times
 //	{"date":{"year":2026,"month":12,"day":24},"time":{"hour":10,…}}           Gson
 func readTimeObject(text string, c Parser) (nanos int64, problem string) {
-	var o timeObject
+	o := timeObject{calendar: timeText{parser: c, yearKnown: true}}
 	o.scan(gjson.Parse(text), 0)
 	switch {
 	case !o.date.Absent():
@@ -177,7 +164,7 @@ func readTimeObject(text string, c Parser) (nanos int64, problem string) {
 	case o.calendar.year != 0 && !o.hasHour:
 		return c.date(o.calendar.year, o.calendar.month, o.calendar.day)
 	case o.calendar.year != 0:
-		return o.calendar.unixNano(c)
+		return o.calendar.unixNano()
 	}
 	return 0, notTime
 }
@@ -186,7 +173,7 @@ type timeObject struct {
 	date       jsonvalue.Value // of {"$date":…}
 	seconds    int64
 	hasSeconds bool
-	calendar   calendar
+	calendar   timeText
 	hasHour    bool
 }
 
