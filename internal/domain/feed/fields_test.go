@@ -226,8 +226,8 @@ func TestAnIncidentEndsAfterNinetyDaysEvenIfNoDeliveryExpires(t *testing.T) {
 	counts := newTable()
 	orders(t, 0, 1, zoneless, counts.add)
 	end := time.Unix(0, counts.commit().Fields[0].Clock)
-	for days := range time.Duration(91) {
-		counts.send(end.Add(days*day), 0, 100)
+	for days := range 91 {
+		counts.send(end.Add(time.Duration(days)*day), 0, 100)
 		require.Len(t, counts.commit().Fields, 1, days)
 	}
 	counts.send(end.Add(90*day+time.Minute), 0, 1)
