@@ -155,7 +155,8 @@ func TestAFailedRequestIsRepeatedUnchanged(t *testing.T) {
 			r.consume(r.to, "D-1 stuck raised: time_in_status")
 
 			require.GreaterOrEqual(t, len(r.requests), 2)
-			require.Equal(t, <-r.requests, <-r.requests)
+			first, second := <-r.requests, <-r.requests
+			require.Equal(t, first, second)
 		})
 	}
 }

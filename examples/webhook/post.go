@@ -6,8 +6,8 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"log"
 	"net/http"
+	"os"
 	"time"
 
 	"deliverystat/codecs"
@@ -27,7 +27,7 @@ func (r receiver) deliver(n *codecs.Notification) {
 		if err == nil {
 			return
 		}
-		log.Printf("posting %q: %v; retrying in %s", n.ID, err, pause)
+		fmt.Fprintf(os.Stderr, "webhook: posting %q: %v; retrying in %s\n", n.ID, err, pause)
 		<-time.After(pause)
 	}
 }
