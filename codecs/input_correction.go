@@ -66,6 +66,9 @@ func readCorrection(object string) (*Correction, bool) {
 			return nil, false
 		}
 	}
+	if c.DeletedRow != "" && c.DeletedRow != DeletedComplete { // it is written again without escaping
+		c.DeletedRow = DeletedKey
+	}
 	c.AsOf, c.ClosedAt, c.LastEventAt = c.AsOf.UTC(), c.ClosedAt.UTC(), c.LastEventAt.UTC()
 	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
 }
@@ -83,6 +86,9 @@ func appendCorrection(b []byte, name string, c *Correction) []byte {
 	}
 	if !c.LastEventAt.IsZero() {
 		b = c.LastEventAt.UTC().AppendFormat(append(b, `","last_event_at":"`...), time.RFC3339Nano)
+	}
+	if c.DeletedRow != "" {
+		b = append(append(b, `","deleted_row":"`...), c.DeletedRow...)
 	}
 	if c.Estimated {
 		return append(b, `","estimated":true},`...)

@@ -2,6 +2,7 @@ package codecs
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -20,6 +21,15 @@ const (
 	// CorrectionImport marks the user's own events from a file. They count like the originals, so
 	// only the input record has the mark.
 	CorrectionImport = "import"
+	// CorrectionDelete marks the status that a profile gives to the deleted row of a change stream. Only the input record
+	// has the mark. Release 0.4.0 reads it as an event with that status, where it would take CorrectionRemove for a removal.
+	CorrectionDelete = "delete"
+)
+
+// The values of [Correction.DeletedRow].
+const (
+	DeletedKey      = "key"      // the delete counts nothing unless it follows a live event
+	DeletedComplete = "complete" // the row itself shows that the delivery was live
 )
 
 // Correction says who published an event in place of the system of record, and why.
@@ -38,10 +48,21 @@ type Correction struct {
 	// LastEventAt, unless it is zero, is the last known event time of a delivery whose live status the correction
 	// repeats. Its silence still counts from then. It is not after the event time.
 	LastEventAt time.Time `json:"last_event_at,omitzero"`
+	// DeletedRow, unless it is empty, makes the event the delete of a change stream, and says how much of the row that had.
+	// A delete yields to an earlier closing.
+	DeletedRow string `json:"deleted_row,omitempty"`
 }
 
 // Recorded reports whether rows and summaries show c. It is false for nil.
-func (c *Correction) Recorded() bool { return c != nil && c.Kind != CorrectionImport }
+func (c *Correction) Recorded() bool {
+	return c != nil && c.Kind != CorrectionImport && c.Kind != CorrectionDelete
+}
+
+// FromStream reports whether c marks the delete of a change stream, which the system of record has sent. Release 0.4.0
+// shows that only by its reason. It is false for nil.
+func (c *Correction) FromStream() bool {
+	return c != nil && (c.DeletedRow != "" || c.Kind == CorrectionRemove && c.Reason == rowDeleted)
+}
 
 // Corrections holds the latest correction of each status of a row. It stays encoded, because
 // nearly all rows have none and every event copies its row. The zero value is empty.
@@ -54,6 +75,27 @@ type CorrectedEvent struct {
 	OccurredAt int64
 	Hash       uint64
 	Terminal   bool
+	Sequence   int64
+	Sequenced  bool // false too if release 0.4.0 or an earlier one has stored it
+}
+
+// CorrectedEventOf returns the entry of an event that has a correction.
+func CorrectedEventOf(l *Lifecycle, e *Event) CorrectedEvent {
+	return CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash, l.Terminal(e.Status), e.Sequence, e.Sequenced}
+}
+
+// compare orders entries as they are stored: by status name, and then the latest first. Among those of one time, that has to
+// be the one which the order of events prefers, or a row would lack the correction of its latest event.
+func (e *CorrectedEvent) compare(other *CorrectedEvent) int {
+	return cmp.Or(cmp.Compare(e.Status, other.Status), cmp.Compare(other.OccurredAt, e.OccurredAt),
+		cmp.Compare(other.rank(), e.rank()), cmp.Compare(other.Hash, e.Hash))
+}
+
+func (e *CorrectedEvent) rank() int64 {
+	if !e.Sequenced {
+		return math.MinInt64
+	}
+	return e.Sequence
 }
 
 func (e *CorrectedEvent) fields(c *wire.Coder) {
@@ -78,6 +120,9 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	optional(9, &e.ClosedAt)
 	c.Bool(10, &e.Estimated)
 	optional(11, &e.LastEventAt)
+	c.Int(12, &e.Sequence)
+	c.Bool(13, &e.Sequenced)
+	c.Text(14, &e.DeletedRow)
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 
@@ -106,29 +151,28 @@ func (c Corrections) All() []CorrectedEvent {
 // With returns c with the correction that e carries, unless c has a later one of that status.
 func (c Corrections) With(l *Lifecycle, e *Event) Corrections {
 	all := c.All()
-	added := CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash, l.Terminal(e.Status)}
-	i, found := slices.BinarySearchFunc(all, added, func(a, b CorrectedEvent) int { return cmp.Compare(a.Status, b.Status) })
-	switch {
-	case !found:
-		all = slices.Insert(all, i, added)
-	case cmp.Or(cmp.Compare(added.OccurredAt, all[i].OccurredAt), cmp.Compare(added.Hash, all[i].Hash)) > 0:
-		all[i] = added
-	default:
+	if slices.ContainsFunc(all, func(known CorrectedEvent) bool { return known.Hash == e.Hash }) {
 		return c
 	}
-	return encodeCorrections(all)
+	return CorrectionsOf(append(all, CorrectedEventOf(l, e))).Latest()
+}
+
+// Latest returns c with only the latest entry of each status, as a row has it. A [History] may have more.
+func (c Corrections) Latest() Corrections {
+	return CorrectionsOf(slices.CompactFunc(c.All(), func(a, b CorrectedEvent) bool { return a.Status == b.Status }))
 }
 
 // Since returns c without the corrections that are stamped before t.
 func (c Corrections) Since(t int64) Corrections {
-	all := slices.DeleteFunc(c.All(), func(e CorrectedEvent) bool { return e.OccurredAt < t })
+	return CorrectionsOf(slices.DeleteFunc(c.All(), func(e CorrectedEvent) bool { return e.OccurredAt < t }))
+}
+
+// CorrectionsOf sorts and encodes entries.
+func CorrectionsOf(all []CorrectedEvent) Corrections {
 	if len(all) == 0 {
 		return ""
 	}
-	return encodeCorrections(all)
-}
-
-func encodeCorrections(all []CorrectedEvent) Corrections {
+	slices.SortFunc(all, func(a, b CorrectedEvent) int { return a.compare(&b) })
 	return Corrections(wire.AppendFields(nil, correctedEvents(&all)))
 }
 
@@ -143,11 +187,12 @@ func (r *Row) Correction() *Correction {
 }
 
 // StatedClosing returns the closing time that a correction to the current status of r has stated, unless that
-// correction is stamped before since.
+// correction is stamped before since, or has only estimated a later time than that.
 func (l *Lifecycle) StatedClosing(r *Row, since int64) (closedAt int64, stated bool) {
 	c := r.Corrections.find(func(e CorrectedEvent) bool {
 		status, _ := l.Parse(e.Status) // it may have been renamed
-		return status == r.Winner.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero()
+		return status == r.Winner.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero() &&
+			!(e.Estimated && since != None && since < e.ClosedAt.UnixNano())
 	})
 	if c == nil {
 		return 0, false

@@ -13,7 +13,7 @@ type History struct {
 	Attributes []CarriedAttribute
 
 	Schedule    Schedule    // in a row, only that of earlier deliveries
-	Corrections Corrections // only in an ending
+	Corrections Corrections // those of an ending, or those of a row together with the ones that it does not show
 }
 
 // CarriedAttribute is the value of an attribute in one of [History.Events].
