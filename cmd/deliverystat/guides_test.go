@@ -36,6 +36,16 @@ func (a *acme) renameStatusField() {
 	a.current("8080", "")
 }
 
+// stopFeed opens the deployment with a busy source whose producer stopped three hours ago.
+func (a *acme) stopFeed() {
+	a.t.Helper()
+	a.now = a.now.Add(-3 * time.Hour)
+	for n := range 3 * 24 * 30 { // an event every two minutes
+		a.change("my-events", 2000+n, "DELIVERED", time.Duration(n)*2*time.Minute)
+	}
+	a.open()
+}
+
 func TestGuideCompareWithTheDatabase(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/compare-with-the-database.md")
@@ -227,12 +237,34 @@ func TestGuideCountsStandStill(t *testing.T) {
 func TestGuideAFeedHasStopped(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/a-feed-has-stopped.md")
-	a.now = a.now.Add(-3 * time.Hour) // when the producer stopped
-	for n := range 3 * 24 * 30 {      // an event every two minutes
-		a.change("my-events", 2000+n, "DELIVERED", time.Duration(n)*2*time.Minute)
-	}
-	a.open()
+	a.stopFeed()
 	a.follow("diagnose", "acknowledge")
+	a.finish()
+}
+
+// Notifications are first off for lack of their topics, and then held back by a silent source.
+func TestRunbookNotificationsBehind(t *testing.T) {
+	t.Parallel()
+	a := newAcme(t, "../deploy/runbooks/DeliverystatNotificationsBehind.md")
+	a.stopFeed()
+	a.do(acmeServe + " --notify")
+	a.do("export BROKERS=$DELIVERYSTAT_KAFKA_BROKERS SOURCE=my-events")
+	requireDiagnosis := func(want string) {
+		eventually(t, "the check says "+want, func() (string, bool) {
+			check := a.do(strings.ReplaceAll(a.example("diagnose"), "$REPLICA", "127.0.0.1"))
+			return check, strings.Contains(check, want)
+		})
+	}
+
+	requireDiagnosis("topics create")
+	a.follow("topics")
+	requireDiagnosis("wait for topic my-events")
+	a.follow("acknowledge")
+	requireDiagnosis(`"ok": true`)
+	eventually(t, "all live deliveries are raised", func() (string, bool) {
+		_, metrics := a.get("8081", "/metrics")
+		return metrics, strings.Contains(metrics, "\n"+`deliverystat_notifications_open{kind="stuck"} 200`+"\n")
+	})
 	a.finish()
 }
 
