@@ -13,9 +13,10 @@ import (
 )
 
 func TestEachBrokenRuleIsCaught(t *testing.T) {
+	testedIn := strings.NewReplacer(rules, counts, awaited, "internal/domain/feed/")
 	for _, c := range controls {
 		t.Run(c.name, func(t *testing.T) {
-			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(strings.Replace(c.edits[0].file, rules, counts, 1))
+			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(testedIn.Replace(c.edits[0].file))
 			requireBuilt(t, c.edits, "test", "-c", "-tags", "e2e,slow", "-o", binary, "./"+folder)
 			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", c.pattern())
 			test.Dir = filepath.Join("../..", folder)

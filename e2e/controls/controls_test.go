@@ -19,7 +19,8 @@ type control struct {
 	name  string
 	edits []edit
 	// caughtBy is the cheapest test that must fail, and says is what it must say.
-	// It is in the package of the first edit; the tests of the rules are in processors, which runs them.
+	// It is in the package of the first edit; the tests of the rules are in processors, which runs them,
+	// and those of the awaited sources in feed, which simulates them.
 	caughtBy, says string
 }
 
@@ -31,6 +32,8 @@ const (
 	stores  = "processors/tablestore/"
 	counts  = "processors/"
 	rules   = "internal/domain/counting/"
+	writer  = "internal/app/notifier/"
+	awaited = "internal/domain/warnings/awaited.go"
 )
 
 // The three rules of the design, each broken where it is decided. A goka/tester test and the chaos suite must
@@ -221,6 +224,26 @@ var controls = []control{
 		[]edit{{"processors/kafka/emptyfetch.go", "\t\t\temptyUpTo = end\n", "\t\t\tif !repeated {\n\t\t\t\treturn fetchResult{block, pos + 1, wait}, nil\n\t\t\t}\n"}},
 		"TestAnEmptyFetchIsRepeated/no_batch", `expected: []string{"0", "1", "2"}`,
 	},
+	{
+		"each notification writer has its own transactional ID",
+		[]edit{{writer + "log.go", `topics.Notifications+"/writer"`, `topics.Notifications+"/"+client.ClientID`}},
+		"TestAZombieCannotRepeatANotification", `actual  : []string{"D-2 raised"}`,
+	},
+	{
+		"a new notification writer does not wait until it has caught up",
+		[]edit{{writer + "writer.go", "for caughtUp := false;", "for caughtUp := true;"}},
+		"TestANewWriterThatIsBehindUndoesNothing", `expected: "notifications are paused`,
+	},
+	{
+		"the notification clock ignores the newest event time of sources",
+		[]edit{{awaited, "until, awaited = newest, t", "awaited = t"}},
+		"TestWhichFeedsHoldTheClockBack", "Max difference between",
+	},
+	{
+		"the notification clock follows an event before the other partitions are processed",
+		[]edit{{"internal/domain/notify/clock.go", " && !s.observed[0].seen.After(f.ReadUntil)", ""}},
+		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
+	},
 }
 
 // silences make or hide a wrong result in the binary. The chaos suite must notice each.
@@ -264,7 +287,7 @@ func TestControlsFollowTheSource(t *testing.T) {
 			}
 		}
 	}
-	requireBuilt(t, all, "build", "./processors/...")
+	requireBuilt(t, all, "build", "./processors/...", "./"+writer)
 }
 
 // requireBuilt runs a go command that compiles the source with edits.
