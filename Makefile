@@ -247,6 +247,10 @@ vuln: ## Scan for known vulnerabilities
 generate: ## Regenerate the generated files
 	go generate ./...
 
+.PHONY: zones
+zones: ## Refresh the embedded time zone database (needs python3 with pip)
+	codecs/internal/timeparse/zoneinfo/refresh
+
 .PHONY: check-generate
 check-generate: ## Fail if a generated file or go.mod is not current
 	.ci/check-generated

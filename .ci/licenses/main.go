@@ -51,6 +51,7 @@ func main() {
 	}
 	var out strings.Builder
 	out.WriteString("deliverystat is licensed under Apache-2.0. In its binary there are also:\n\n" + list)
+	out.WriteString("\nIt also embeds the IANA time zone database, which is in the public domain.\n")
 	for _, n := range notices {
 		fmt.Fprintf(&out, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 80), strings.Join(n.of, "\n"), n.text)
 	}

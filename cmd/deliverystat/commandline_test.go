@@ -238,7 +238,7 @@ func TestVersionNamesTheLibraries(t *testing.T) {
 
 	require.Equal(t, 0, got.code)
 	require.Empty(t, got.stderr)
-	require.Regexp(t, `^deliverystat .+ \(revision .+\)\ngo go1\.\d+.*\ngoka .+\nsarama .+\n$`, got.stdout)
+	require.Regexp(t, `^deliverystat .+ \(revision .+\)\ngo go1\.\d+.*\ngoka .+\nsarama .+\ntzdata 20\d\d[a-z]+\n$`, got.stdout)
 }
 
 // The image has no file but the binary, so that has to bring the texts that its

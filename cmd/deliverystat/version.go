@@ -8,6 +8,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+
+	"deliverystat/codecs"
 )
 
 //go:generate go -C ../../.ci/licenses run . ../../cmd/deliverystat
@@ -30,8 +32,8 @@ func (c *versionCommand) run(_ context.Context, p *process) error {
 		return nil
 	}
 	b := readBuild()
-	_, err := fmt.Fprintf(p.stdout, "deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\n",
-		b.version, b.revision, b.goVersion, b.goka, b.sarama)
+	_, err := fmt.Fprintf(p.stdout, "deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
+		b.version, b.revision, b.goVersion, b.goka, b.sarama, codecs.ZoneDatabase)
 	if err != nil {
 		return fmt.Errorf("printing version: %w", err)
 	}

@@ -10,15 +10,15 @@ import (
 	"time"
 )
 
-// zoneinfo is release 2025c of the IANA time zone database, from Go's lib/time/zoneinfo.zip. The
-// host's database is never used, because all replicas must convert a local time identically. The
-// release is part of semantics versions 2 and 3: updating it requires a new version.
+// zoneinfo is the IANA time zone database, which is in the public domain; `make zones` refreshes it. The
+// host's database is never used, because all replicas must convert a local time identically. It applies
+// to every semantics version, because an outdated rule reads the producers' local times wrongly.
 //
-//go:embed zoneinfo/2025c.zip
+//go:embed zoneinfo/iana.zip
 var zoneinfo []byte
 
 // ZoneDatabase is the release of the embedded time zone database.
-const ZoneDatabase = "2025c"
+const ZoneDatabase = "2026f"
 
 // zones caches loaded zones. Events can name any zone, as in "[Asia/Seoul]".
 var zones sync.Map //nolint:gochecknoglobals // a cache of constant data
@@ -94,7 +94,10 @@ func offsetAt(unix int64, in *time.Location) int64 {
 // Riyadh, EET in Amman, GST in Dubai, BST in Bougainville, WAT in Windhoek.
 func abbreviated(name string, wall int64, in *time.Location) (seconds int64, ok bool) {
 	if in != nil {
-		for _, at := range []int64{wall - 200*24*60*60, wall - 24*60*60, wall + 24*60*60, wall + 200*24*60*60} {
+		// A producer with older rules still prints what a zone has given up since 2026, such as PST in Vancouver.
+		const day, january2026, july2026 = 24 * 60 * 60, 1768435200, 1784073600
+		earlier := wall - 200*day
+		for _, at := range []int64{earlier, wall - day, wall + day, wall + 200*day, min(earlier, january2026), min(earlier, july2026)} {
 			if known, offset := time.Unix(at, 0).In(in).Zone(); known == name {
 				return int64(offset), true
 			}
