@@ -70,13 +70,20 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 		err = f(ctx, table)
 	}
 	if _, exceeded := errors.AsType[*memory.ExceededError](err); exceeded {
-		return exit.With(exit.Usage, fmt.Errorf("%w: allow about 500 MB per million rows of the file and the table, "+
-			"or use a smaller file: import it in parts, or reconcile them with --partial", err))
+		return exit.With(exit.Usage, fmt.Errorf("%w: %s", err, memoryAdvice(name)))
 	}
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")
 	}
 	return err
+}
+
+// memoryAdvice says how a command gets enough memory.
+func memoryAdvice(command string) string {
+	if command == "import" { // it keeps only the table's rows of its own deliveries
+		return "raise it to about 500 MB per million rows of the file, or import the file in parts"
+	}
+	return "raise it to about 500 MB per million rows of the table, or of the file if that has more; the whole table is held, however small the file is"
 }
 
 // fileOptions are the argument and the flags that describe a file of rows.
@@ -109,8 +116,8 @@ func (o *fileOptions) overrides() (all corrections.Overrides) {
 	return all
 }
 
-// read returns all rows of the file, and prints the invalid ones.
-func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *processors.Settings, d *corrections.Deployment) (*corrections.File, error) {
+// read returns all rows of the file, and prints the invalid ones. imports is corrections.Format.Import.
+func (o *fileOptions) read(ctx context.Context, p *process, profile string, imports bool, s *processors.Settings, d *corrections.Deployment) (*corrections.File, error) {
 	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
@@ -125,7 +132,7 @@ func (o *fileOptions) read(ctx context.Context, p *process, profile string, s *p
 	}
 	p.keepHeapCompact()
 	defer from.Close() //nolint:errcheck // only read
-	file, err := corrections.ReadFile(ctx, from, corrections.Format{Profile: columns, Zone: o.Zone}, s, d.Progress, d.Memory)
+	file, err := corrections.ReadFile(ctx, from, corrections.Format{Profile: columns, Zone: o.Zone, Import: imports}, s, d.Progress, d.Memory)
 	if d.Progress.Clear(); errors.As(err, new(*memory.ExceededError)) {
 		return nil, fmt.Errorf("reading %s: %w", o.File, err)
 	} else if err != nil {

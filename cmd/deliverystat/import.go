@@ -30,7 +30,7 @@ func (c *importCommand) Check(problems *config.Problems) {
 
 func (c *importCommand) run(ctx context.Context, p *process) error {
 	return c.withTable(ctx, p, "import", c.Settings(c.Lifecycle()), func(ctx context.Context, table *corrections.Table) error {
-		file, err := c.read(ctx, p, c.Profile, table.Settings, &table.Deployment)
+		file, err := c.read(ctx, p, c.Profile, true, table.Settings, &table.Deployment)
 		if err != nil {
 			return err
 		}

@@ -86,7 +86,7 @@ func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 		}
 		settings := *table.Settings
 		settings.OrderBy = processors.ByEventTime // an export needs no sequence
-		export, err := c.read(ctx, p, c.Profile, &settings, &table.Deployment)
+		export, err := c.read(ctx, p, c.Profile, false, &settings, &table.Deployment)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package corrections
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -42,13 +43,21 @@ func columnNames() (names [numColumns]string) {
 // columns holds the recognized fields of one row at a time.
 type columns struct {
 	names  [numColumns]string
-	byName map[string]column // names as written; -1 for other fields
+	byName map[string]meaning // names as written
 	object gjson.Result
 	values [numColumns]gjson.Result
 	exact  [numColumns]bool // the row has the field under its native name
 }
 
-func newColumns() columns { return columns{names: columnNames(), byName: map[string]column{}} }
+// meaning is what the name of a field says.
+type meaning struct {
+	folded    string
+	column    column // -1 for other fields
+	anyStatus bool   // see timeName
+	subject   string
+}
+
+func newColumns() columns { return columns{names: columnNames(), byName: map[string]meaning{}} }
 
 // read replaces the row. A null is like an absent field.
 func (c *columns) read(value []byte) {
@@ -57,29 +66,37 @@ func (c *columns) read(value []byte) {
 		return
 	}
 	c.object.ForEach(func(name, v gjson.Result) bool {
-		if i := c.named(name.Str); i >= 0 && v.Type != gjson.Null && !c.exact[i] {
+		if i := c.named(name.Str).column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
 			c.values[i], c.exact[i] = v, name.Str == c.names[i]
 		}
 		return true
 	})
 }
 
-func (c *columns) named(name string) column {
+func (c *columns) named(name string) meaning {
 	const maxNames = 10_000 // IDs may be used as names
 	found, known := c.byName[name]
 	if known {
 		return found
 	}
-	found, folded := column(-1), samples.Fold(name)
-	for i, native := range c.names {
-		if samples.Fold(native) == folded {
-			found = column(i)
-		}
+	found.folded = samples.Fold(strings.Clone(name))
+	found.column = column(slices.IndexFunc(c.names[:], func(native string) bool { return samples.Fold(native) == found.folded }))
+	if m := timeName.FindStringSubmatch(found.folded); m != nil && found.folded != "status" && found.folded != "state" {
+		found.anyStatus, found.subject = m[1] != "", m[2]
 	}
 	if len(c.byName) < maxNames {
 		c.byName[strings.Clone(name)] = found
 	}
 	return found
+}
+
+// quoteNumbers turns numeric attributes into text, as a table or a profile would; a native event has none.
+func (c *columns) quoteNumbers() {
+	for i := columnAttributes; i < columnUpdatedAt; i++ {
+		if c.values[i].Type == gjson.Number {
+			c.values[i], c.exact[i] = gjson.Parse(`"`+c.values[i].Raw+`"`), false
+		}
+	}
 }
 
 func (c *columns) has(i column) bool { return c.values[i].Exists() }

@@ -62,6 +62,8 @@ type File struct {
 	Notes   []string // how the file was read
 	// TwoIDs is not nil if the profile and the column delivery_id name different deliveries.
 	TwoIDs *Refusal
+	// Unread has, by delivery ID, the optional columns of an export whose value could not be read.
+	Unread map[string][]string
 
 	damaged map[string]int32 // see TextCheck
 }
@@ -70,6 +72,7 @@ type File struct {
 type Format struct {
 	Profile *codecs.Profile
 	Zone    string // of times without one; "" is that of the profile
+	Import  bool   // the rows are events to publish, not an export that has to prove something
 }
 
 // bytesPerRow is the memory that a command needs for a row after it has read the file, if nothing differs.
@@ -108,7 +111,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *proce
 	if err != nil {
 		return nil, err
 	}
-	return reader.finish(from.Notes()), nil
+	return reader.finish(from.Notes())
 }
 
 type batch struct {

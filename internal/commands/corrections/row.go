@@ -16,7 +16,7 @@ type Row struct {
 	Line       int32
 	Status     codecs.Status
 	Sequenced  bool
-	Updated    bool // OccurredAt is the row's last update, which need not be its status change
+	Updated    bool // OccurredAt may be the row's last update, which need not be its status change
 	Removed    bool // the column removed says that the delivery must not be counted
 }
 

@@ -33,6 +33,9 @@ type rowReader struct {
 	dropped  Problems // promised_by or starts_at that is invalid
 	unused   int      // rows with a schedule that the table cannot keep
 
+	readable   [numColumns]bool  // an optional column has had a value
+	unreadable [numColumns]error // the first that could not be read
+
 	// Sets of attributes, as bits. An empty cell is like an absent one, so only the end of the file shows
 	// whether it has a field of the profile.
 	mapped    uint8   // those that the profile has found in any row
@@ -62,7 +65,7 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 	}
 	p := format.Profile
 	f := &rowReader{
-		File: &File{damaged: map[string]int32{}}, settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
+		File: &File{Unread: map[string][]string{}, damaged: map[string]int32{}}, settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
 		own: decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -72,8 +75,13 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 	return f, nil
 }
 
-// finish returns the file.
-func (f *rowReader) finish(notes []string) *File {
+// finish returns the file. An export with a column of which no value can be read would seem to agree, so that is an error.
+func (f *rowReader) finish(notes []string) (*File, error) {
+	for i, err := range f.unreadable {
+		if err != nil && !f.readable[i] {
+			return nil, err
+		}
+	}
 	f.Rows, f.Notes = slices.Concat(append(f.full, f.Rows)...), notes
 	f.preferMapped()
 	if zone := f.format.Profile.Zone(); f.zoneless && f.format.Zone == "" && zone != "" {
@@ -91,7 +99,7 @@ func (f *rowReader) finish(notes []string) *File {
 	if f.unused > 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("promised_by and starts_at were ignored in %d rows, because they need semantics version 4: %s", f.unused, UpgradeStep))
 	}
-	return f.File
+	return f.File, nil
 }
 
 // add decodes a record, which may hold several events. aliased is as in batch.
@@ -106,7 +114,9 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 	d := &f.decoded
 	f.own.DecodeAll(&record, d, func(e codecs.Element) {
 		element := codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers, Zoneless: &f.zoneless}
-		f.columns.read(element.Value)
+		if f.columns.read(element.Value); !f.format.Import {
+			f.columns.quoteNumbers()
+		}
 		var native bool
 		switch {
 		case d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime:
@@ -116,17 +126,13 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 		case d.Outcome == codecs.IsEvent:
 			f.checkID(d.Event.DeliveryID, r.Place.Line())
 		}
-		updated := aliased && f.timeField == "occurredat" || strings.HasPrefix(f.timeField, "updat") || strings.Contains(f.timeField, "modif")
-		if native {
-			updated = aliased || !f.columns.has(columnOccurredAt)
-		}
 		if f.validate(r, d) {
 			var completed uint8
 			if !native {
 				completed = f.complete(d)
 			}
 			f.checkSchedule(d, r.Place.Line())
-			f.keep(&d.Event, r.Place.Line(), updated, completed)
+			f.keep(d, r.Place.Line(), f.updated(&d.Event, native, aliased), completed)
 		}
 	})
 }
@@ -148,12 +154,13 @@ func (f *rowReader) complete(d *codecs.Decoded) (completed uint8) {
 			f.mapped |= 1 << a
 		}
 	}
-	if fields == nil || !f.format.Profile.Maps() {
+	if fields == nil || f.format.Import && !f.format.Profile.Maps() {
 		return 0
 	}
 	var other codecs.Decoded
 	f.native.Decode(&codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q%s}`, Instant(e.OccurredAt), fields)}, &other)
 	e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
+	d.Repairs |= other.Repairs
 	for a, value := range other.Event.Attributes {
 		if value != "" {
 			e.Attributes[a], completed = value, completed|1<<a
@@ -181,12 +188,16 @@ func (f *rowReader) preferMapped() {
 // checkSchedule notes a promised or start time that is ignored.
 func (f *rowReader) checkSchedule(d *codecs.Decoded, line int64) {
 	e := &d.Event
+	if counting.Legacy(f.settings.Rules) {
+		d.Repairs &^= codecs.ScheduleRepairs
+	}
 	switch {
 	case counting.Legacy(f.settings.Rules) && (e.PromisedBy != 0 || e.StartsAt != 0):
 		e.PromisedBy, e.StartsAt = 0, 0
 		f.unused++
 	case d.Detail != "" && cmp.Or(f.format.Zone, f.format.Profile.Zone()) == "":
-		f.dropped.Add(line, "%s; --zone sets the zone of the file alone", d.Detail)
+		d.Detail += "; --zone sets the zone of the file alone"
+		fallthrough
 	case d.Detail != "":
 		f.dropped.Add(line, "%s", d.Detail)
 	}
@@ -267,9 +278,10 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 	return false
 }
 
-// keep adds the row of e, with the columns that events do not have.
-func (f *rowReader) keep(e *codecs.Event, line int64, updated bool, completed uint8) {
+// keep adds the row of an event, with the columns that events do not have.
+func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed uint8) {
 	const blockRows, blockBytes, maxRowBytes = 1 << 14, 256 << 10, 2 << 10
+	e := &d.Event
 	removed, valid := f.flag(f.columns.values[columnRemoved])
 	if !valid {
 		f.Invalid.Add(line, "removed is %.64s: want true, false, 1, 0, a time, or nothing", f.columns.values[columnRemoved].Raw)
@@ -287,13 +299,15 @@ func (f *rowReader) keep(e *codecs.Event, line int64, updated bool, completed ui
 	}
 	row := NewRow(&f.texts, e, line)
 	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
-	// A column of this name may mean something else, and was no reason to reject the file in earlier releases.
 	if v := f.columns.values[columnClosedAt]; v.String() != "" && f.settings.Lifecycle.Terminal(e.Status) {
 		if row.ClosedAt = f.time(v); row.ClosedAt == 0 {
-			f.unclear.Add(line, "%.64s is no past date with a time of day, or has no zone", v.Raw)
+			why := fmt.Sprintf("%.64s is no past date with a time of day, or has no zone (--zone)", v.Raw)
+			f.unclear.Add(line, "%s", why)
+			f.noteUnread(&row, columnClosedAt, why)
 		}
 		row.OccurredAt = max(row.OccurredAt, row.ClosedAt)
 	}
+	f.checkOptional(d, &row)
 	f.Rows, f.completed = append(f.Rows, row), append(f.completed, completed)
 	if !row.Removed && looksDamaged(row.text) {
 		for _, text := range append(e.Attributes[:], e.DeliveryID, e.RawStatus) {
@@ -301,6 +315,33 @@ func (f *rowReader) keep(e *codecs.Event, line int64, updated bool, completed ui
 				f.damaged[strings.Clone(text)] = row.Line
 			}
 		}
+	}
+}
+
+// checkOptional records which optional columns of a row have a value, and which have one that the decoder has dropped.
+func (f *rowReader) checkOptional(d *codecs.Decoded, row *Row) {
+	has := [numColumns]bool{columnPromisedBy: d.Event.PromisedBy != 0, columnStartsAt: d.Event.StartsAt != 0, columnClosedAt: row.ClosedAt != 0}
+	for a, value := range d.Event.Attributes {
+		has[columnAttributes+column(a)] = value != ""
+	}
+	for i := range has {
+		f.readable[i] = f.readable[i] || has[i]
+	}
+	for field, action := range d.Repairs.All() {
+		if i := f.columns.named(field).column; action == "dropped" && i != columnEventID && !has[i] {
+			f.noteUnread(row, i, cmp.Or(d.Detail, "the value is no text"))
+		}
+	}
+}
+
+// noteUnread records a value of an export that cannot be read.
+func (f *rowReader) noteUnread(row *Row, i column, why string) {
+	if f.format.Import {
+		return
+	}
+	name := f.columns.names[i]
+	if f.Unread[row.ID()] = append(f.Unread[row.ID()], name); f.unreadable[i] == nil {
+		f.unreadable[i] = fmt.Errorf("no value of %s can be read, such as in line %d: %s; correct the column, or leave it out", name, row.Line, codecs.Printable(why))
 	}
 }
 

@@ -39,7 +39,6 @@ type comparer struct {
 	asOf      int64
 	snapshot  int64 // the earliest time at which the export's query may have begun
 	inFlight  time.Duration
-	reuse     counting.ReuseRule
 
 	filtered     bool   // see filtersOutcomes
 	beforeOldest string // see whyAbsent
@@ -50,7 +49,6 @@ const maxQueryDuration = 15 * time.Minute
 
 func newComparer(l *ledger, times corrections.StreamTimes, asOf int64, inFlight time.Duration) *comparer {
 	c := &comparer{ledger: l, times: times, reach: times.Reach(), asOf: asOf, inFlight: inFlight}
-	c.reuse = counting.ReuseRule{Lifecycle: l.settings.Lifecycle, Lateness: l.settings.Lateness}
 	c.eventTime, c.watermark = times.Newest()
 	if c.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(maxQueryDuration) {
 		c.snapshot = l.newest

@@ -200,15 +200,21 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	return []codecs.Event{c.repeat(e)}
 }
 
-// nearlyAbandoned reports whether a delivery whose last event is at last is abandoned by now, or nearly.
+// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that is six hours
+// late. A short --abandon-after limits it, because a repeat must be older than the events in flight.
+func (c *comparer) keptFor() time.Duration {
+	return min(30*time.Hour, c.settings.AbandonAfter-time.Duration(margin(c.settings.AbandonAfter)))
+}
+
+// nearlyAbandoned reports whether a delivery whose last event is at last needs a repeat to stay live for keptFor.
 func (c *comparer) nearlyAbandoned(status codecs.Status, last int64) bool {
-	return !c.settings.Lifecycle.Terminal(status) && c.abandoned(last-margin(c.settings.AbandonAfter), max(c.eventTime, c.asOf))
+	return !c.settings.Lifecycle.Terminal(status) && last < c.repeatTime() && c.abandoned(last, max(c.eventTime, c.asOf)+int64(c.keptFor()))
 }
 
 // repeatTime is recent enough to keep a delivery live, and old enough to lose to the events that
 // may still arrive.
 func (c *comparer) repeatTime() int64 {
-	return c.asOf - int64(min(c.settings.Lateness, c.settings.AbandonAfter/2))
+	return c.asOf - int64(min(c.settings.Lateness, c.settings.AbandonAfter/2, c.settings.AbandonAfter-c.keptFor()))
 }
 
 // repeat returns e at the repeat time. That does not change when the delivery entered its status, or since when it is silent.

@@ -118,7 +118,7 @@ func (g gaps) add(c *comparer, d *delivery, v verdict, st processors.RowState) {
 	terminal := c.settings.Lifecycle.Terminal(d.status)
 	switch {
 	case v == undatedClosing && c.counts(d.export.OccurredAt):
-		g["the closing times of %d rows that the table lacks, so they were not added (add closed_at)"]++
+		g["the closing times of %d rows that the table lacks, so they were not added"+howToDate]++
 	case v == notCompared && d.export != nil && c.counts(exportedClosing(d.export)):
 		g["%d closed rows that the table lacks, and may have evicted"]++
 	case v == notCompared && d.export == nil && !c.partial && st.Closed && !st.Removed && !st.Forgotten && c.counts(st.ClosedAt) && st.ClosedAt <= c.asOf:
@@ -130,6 +130,14 @@ func (g gaps) add(c *comparer, d *delivery, v verdict, st processors.RowState) {
 			g[undatedGap]++
 		}
 	}
+	if e := d.export; e != nil && (!c.settings.Lifecycle.Terminal(e.Status) || c.counts(exportedClosing(e))) {
+		for _, column := range slices.Compact(slices.Sorted(slices.Values(c.unread[d.id]))) {
+			g[column+" of %d deliveries (the value cannot be read)"]++
+		}
+	}
+	if v == equal && c.later[d.id] != nil {
+		g["whether %d IDs were used again (a row follows a final status, but none has the first status)"]++
+	}
 	if v != equal || terminal && !c.counts(d.closedAt) {
 		return
 	}
@@ -137,13 +145,16 @@ func (g gaps) add(c *comparer, d *delivery, v verdict, st processors.RowState) {
 		g.addSchedule(c, d)
 	}
 	for _, a := range c.settings.Dimensions {
-		if c.columns[a] && d.export.Event().Attributes[a] == "" {
+		if c.columns[a] && d.export.Event().Attributes[a] == "" && !slices.Contains(c.unread[d.id], a.String()) {
 			g[a.String()+" of %d deliveries (the cell is empty)"]++
 		}
 	}
 }
 
-const undatedGap = "the closing times of %d deliveries (a row's time may be that of a later update; add closed_at)"
+const (
+	howToDate  = " (a row's time may be that of a later update; add closed_at, or if that time is the closing's, export it once more AS closed_at)"
+	undatedGap = "the closing times of %d deliveries" + howToDate
+)
 
 // list returns all that the export has not proved.
 func (g gaps) list(c *comparer) []string {

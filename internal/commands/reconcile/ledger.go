@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -17,10 +18,13 @@ type attributes = [codecs.NumAttributes]string
 // and as much for each other row of the table.
 type ledger struct {
 	settings *processors.Settings
+	reuse    counting.ReuseRule
 	exported []corrections.Row // the latest row of each delivery
 	tableRow []tableRow        // at the same index
 	index    *corrections.Index
 	texts    *corrections.TextCheck
+	unread   map[string][]string          // see corrections.File
+	later    map[string][]corrections.Row // by ID: the rows long after a final status that start no delivery by themselves
 	// attributes are those of the table, by index, where the export has other ones or another outcome.
 	attributes map[int32]*attributes
 	others     map[string]other // not in the export
@@ -67,11 +71,13 @@ type groupState struct {
 func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 	l := &ledger{
 		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]other{}, groups: map[group]*groupState{},
+		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
 	}
 	l.index = corrections.NewIndex(len(file.Rows), func(i int32) *corrections.Row { return &l.exported[i] })
 	l.texts = corrections.NewTextCheck(file, l.index)
 	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
+	repeats := map[int32][]corrections.Row{}
 	for _, row := range file.Rows {
 		e := row.Event()
 		l.newest = max(l.newest, row.OccurredAt)
@@ -86,12 +92,14 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		for a, value := range e.Attributes {
 			l.columns[a] = l.columns[a] || value != ""
 		}
-		i, repeated := l.index.Add(e.DeliveryID, int32(len(l.exported)))
-		if !repeated {
+		if i, repeated := l.index.Add(e.DeliveryID, int32(len(l.exported))); repeated {
+			repeats[i] = append(repeats[i], row)
+		} else {
 			l.exported = append(l.exported, row)
-		} else if s.Compare(new(processors.KeyOf(&e)), new(processors.KeyOf(new(l.exported[i].Event())))) > 0 {
-			l.exported[i] = row
 		}
+	}
+	for i, rows := range repeats {
+		l.choose(i, slices.Insert(rows, 0, l.exported[i]))
 	}
 	l.tableRow, l.precision = make([]tableRow, len(l.exported)), units[0]
 	return l
@@ -152,6 +160,7 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 		return
 	}
 	l.tableRow[i] = tableRowOf(l.settings, partition, row)
+	l.followReuse(i)
 	e := l.exported[i].Event()
 	keep := l.settings.Lifecycle.Terminal(row.Winner.Status) && row.Winner.Status != e.Status
 	for a, value := range e.Attributes {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
@@ -22,7 +23,7 @@ type Report struct {
 	Moved       int     `json:"moved"`
 	TooRecent   int     `json:"too_recent"`
 	NotCompared int     `json:"not_compared"` // rows of deliveries that ended too long ago for the table to know
-	KeptLive    int     `json:"kept_live"`    // equal deliveries that were about to be abandoned
+	KeptLive    int     `json:"kept_live"`    // equal deliveries that would be abandoned before the next night
 
 	// NotProved lists the parts of the counts that this export says nothing about.
 	NotProved   []string     `json:"not_proved"`
@@ -147,6 +148,9 @@ func (c *comparer) report(at codecs.Position) *Report {
 	if r.NotProved = unproved.list(c); c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
+	}
+	if c.settings.AbandonAfter > 0 && c.keptFor() <= 24*time.Hour {
+		r.Notes = append(r.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", c.keptFor()))
 	}
 	if len(c.exported) == 0 {
 		r.Notes = append(r.Notes, "the export has no rows")

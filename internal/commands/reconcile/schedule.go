@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
@@ -60,7 +61,7 @@ func (c *comparer) describeSchedule(d *delivery) (details []string) {
 // addSchedule notes the times that a live delivery has only in the table. A start that has passed matters no more.
 func (g gaps) addSchedule(c *comparer, d *delivery) {
 	for i, here := range d.schedule {
-		if here != 0 && scheduleOf(d.export)[i] == 0 && (i == promisedBy || here > c.asOf) {
+		if here != 0 && scheduleOf(d.export)[i] == 0 && (i == promisedBy || here > c.asOf) && !slices.Contains(c.unread[d.id], scheduleColumn(i)) {
 			g[scheduleColumn(i)+" of %d live deliveries (it has no value)"]++
 		}
 	}

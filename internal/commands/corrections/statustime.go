@@ -1,0 +1,40 @@
+package corrections
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs"
+)
+
+// timeName matches the whole folded name of a time. Its first group is set if that is the time of any status, and
+// otherwise its second is what it is the time of. Any further word, as in payment_status_at, may change the meaning.
+var timeName = regexp.MustCompile(`^(?:date|time)?(?:last|current|delivery)?` +
+	`(?:((?:status|state)(?:changed?|updated?|modified)?|occurred|closed|completed|delivered|ended|finished)|(.+?))(?:at|on|since|date|time|stamp|ts|dt|utc)*$`)
+
+// updated returns [Row.Updated]. native means that the row was read by the native names, and aliased is as in batch.
+func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
+	switch {
+	case native:
+		return aliased || !f.columns.has(columnOccurredAt)
+	case f.format.Import: // its rows are events, unless the name of their time says otherwise
+		return aliased && f.timeField == "occurredat" || strings.HasPrefix(f.timeField, "updat") || strings.Contains(f.timeField, "modif")
+	}
+	return !f.settings.Lifecycle.Terminal(e.Status) || !f.datesStatus(f.columns.object, e, aliased)
+}
+
+// datesStatus reports whether v has the time of the closed row e under a name which says that it is the time of its status.
+// The values decide, because a profile may fall back from such a field to another.
+func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased bool) (found bool) {
+	v.ForEach(func(key, member gjson.Result) bool {
+		name := f.columns.named(key.Str)
+		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject, codecs.LatestRules) == e.Status ||
+			key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
+		found = says && (!aliased || name.column != columnOccurredAt) && member.String() != "" && (name.folded == f.timeField || f.time(member) == e.OccurredAt) ||
+			member.IsObject() && f.datesStatus(member, e, aliased)
+		return !found
+	})
+	return found
+}

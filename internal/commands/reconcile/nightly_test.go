@@ -1,0 +1,47 @@
+package reconcile
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+)
+
+func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
+	// The value is how long after a run the next one may be.
+	for abandonAfter, next := range map[int64]int64{7 * day: 30 * hour, 2 * day: 30 * hour, 36 * hour: 30 * hour, 27 * hour: 26 * hour, day: 23 * hour, 12 * hour: 11 * hour} {
+		rapid.Check(t, func(t *rapid.T) {
+			p := emptyShop(t, epoch+7*day)
+			p.settings.AbandonAfter = time.Duration(abandonAfter)
+			var rows []codecs.Event
+			for i, silent := range []int64{abandonAfter - hour/2, abandonAfter - 10*hour, rapid.Int64Range(0, abandonAfter).Draw(t, "silence"), 0} {
+				rows = append(rows, codecs.Event{DeliveryID: fmt.Sprint("D-", i), Status: 1, OccurredAt: p.now - silent})
+				p.publish(t, new(rows[i]))
+			}
+			for range 3 {
+				x := &export{at: p.now}
+				for _, e := range rows {
+					x.add(e)
+				}
+				x.add(codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+				report, _ := p.reconcile(t, x)
+				if next < day {
+					require.Contains(t, report.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", time.Duration(next)))
+				}
+				sent := len(p.published)
+				p.reconcile(t, x)
+				require.Len(t, p.published, sent, "a second run publishes nothing")
+
+				p.now += next
+				p.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+				for _, e := range rows {
+					require.Equal(t, "CREATED", p.liveStatus(e.DeliveryID), "%s with --abandon-after=%v", e.DeliveryID, p.settings.AbandonAfter)
+				}
+			}
+		})
+	}
+}
