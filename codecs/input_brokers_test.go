@@ -189,7 +189,9 @@ func TestNumericColumnsOfPostgreSQL(t *testing.T) {
 			DeliveryID: "7", Status: 4, OccurredAt: 1798138992345978000, Sequence: 33201296, Sequenced: true,
 			Attributes: [codecs.NumAttributes]string{codecs.OrderID: "123456", codecs.StoreID: "7", codecs.Region: "seoul"},
 		},
-		{DeliveryID: "7", Status: 8, OccurredAt: 1798138992897694000, Sequence: 33201512, Sequenced: true},
+		{DeliveryID: "7", Status: 8, OccurredAt: 1798138992897694000, Sequence: 33201512, Sequenced: true, Correction: &codecs.Correction{
+			Kind: codecs.CorrectionDelete, By: "Debezium", Reason: "the row was deleted", AsOf: time.Unix(0, 1798138992897694000).UTC(), DeletedRow: codecs.DeletedKey,
+		}},
 	}, events)
 }
 

@@ -23,10 +23,12 @@ type change struct {
 	untimed bool // the row has no event time but, perhaps, updated_at
 
 	closes    bool  // the previous row had another status than this terminal one
+	keyOnly   bool  // the record names deleted rows, and does not show what they held
 	sequence  int64 // replaces a missing log position, if sequenced
 	sequenced bool
 	removal   string // why the event removes its delivery; "" if it does not
-	former    *Event // removes the delivery whose ID the update has changed; may be nil
+	repeatAt  int64  // the commit time of a closing that keeps its own time; see changeTime
+	second    *Event // a further event that the change stands for; may be nil
 }
 
 // changeIn returns the change event that object is, or nil. own holds the fields that the profile
@@ -35,17 +37,21 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 	if f.mapping == nil && (own.isEvent() || in&changes == 0) || f.change != nil {
 		return nil
 	}
-	found := f.readEnvelope(object)
+	found := f.readEnvelope(object, own)
 	if found == nil || !f.knows(found, object) {
 		return nil
 	}
 	c := &change{Change: *found}
 	paths, isEvent := f.mapping.hasPaths(), own.isEvent()
 	switch {
+	case c.Tool == "": // an event may have the members of a notice, but not the status of a transaction marker
+		if c.inRow = in&changes != 0 && (!isEvent && !(paths && f.mapping.statusOutside) || own.status.Text == "BEGIN" || own.status.Text == "END"); !c.inRow {
+			return nil
+		}
 	case c.Tool == changeevent.Flattened && c.Op != changeevent.Delete && !isEvent:
 		return nil // an outbox row, for example
 	case c.Tool == changeevent.Flattened:
-	case c.Tool == changeevent.Debezium && in&changes != 0 && !isEvent:
+	case c.Tool == changeevent.Debezium && in&changes != 0 && !isEvent && (!c.Partial || !f.mapping.entersRow(found)):
 		c.inRow = true
 	case f.semantics >= Rules4 && f.mapping.entersRow(found):
 	case in&changes != 0 && f.semantics >= Rules4 && c.Tool != changeevent.Debezium &&
@@ -59,8 +65,9 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 
 // readEnvelope returns the change in object, or nil. A CloudEvent of Debezium has the operation in
 // an extension attribute, or not at all.
-func (f *fields) readEnvelope(object gjson.Result) *changeevent.Change {
-	if marks := changeevent.Marks(); f.cloud.op == "" && !f.cloud.debezium && f.index.Lacks(object, marks[:]...) {
+func (f *fields) readEnvelope(object gjson.Result, own *fields) *changeevent.Change {
+	if marks := changeevent.Marks(); f.cloud.op == "" && !f.cloud.debezium && f.index.Lacks(object, marks[:]...) &&
+		(!own.status.Absent() || f.index.Lacks(object, "ts_ms")) {
 		return nil
 	}
 	e := changeevent.Envelope{
@@ -68,19 +75,14 @@ func (f *fields) readEnvelope(object gjson.Result) *changeevent.Change {
 		Inner:  f.index.Member,
 		Valid:  func(text string) bool { return f.index.Validate(text) == "" },
 	}
-	if c := e.Read(object.Raw); c != nil || f.cloud.op == "" && (!f.cloud.debezium || f.semantics < Rules2) {
-		return c
+	c := e.Read(object.Raw)
+	if c == nil && (f.cloud.op != "" || f.cloud.debezium && f.semantics >= Rules2) {
+		c = e.CloudEventData(f.cloud.op)
 	}
-	op := "u"
-	if e.Member("after").Type == gjson.Null {
-		op = "d"
-	} else if e.Member("before").Type == gjson.Null {
-		op = "c"
+	if c != nil && f.semantics >= Rules4 {
+		e.Describe(c)
 	}
-	if !rowOf(jsonvalue.Of(e.Member("before"))).IsObject() && !rowOf(jsonvalue.Of(e.Member("after"))).IsObject() {
-		return nil
-	}
-	return e.Debezium(cmp.Or(f.cloud.op, op))
+	return c
 }
 
 // entersRow reports whether m finds the delivery ID or the status by a path from the envelope of c
@@ -114,11 +116,15 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 	switch {
 	case c.Op == changeevent.Invalid && c.inRow:
 		return opened{is: unknownShape, problem: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", c.OpName)}
-	case c.Op == changeevent.Other && (c.inRow || own.status.Absent()), own.unwanted && !c.inRow:
+	case c.Op == changeevent.Truncate && f.semantics >= Rules4 && f.mapping.followsDeletes():
+		f.change = c
+		return opened{is: event}
+	case c.Op >= changeevent.Truncate && (c.inRow || own.status.Absent()), own.unwanted && !c.inRow && (c.Op != changeevent.Delete || f.semantics < Rules4):
 		return opened{is: nothing}
 	case c.Op == changeevent.Delete && f.semantics < Rules4:
 		return f.openDeleted3(c, own)
 	case c.inRow && c.Tool == changeevent.Canal:
+		own.deliveryID = jsonvalue.Value{} // its id numbers the messages
 		f.override(own)
 		f.change, f.list = c, c.Row
 		return opened{is: eventList}
@@ -128,13 +134,10 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 		}
 		return opened{is: event}
 	case !c.inRow:
-		if f.change = c; c.Partial {
-			f.addRow(c, c.Row)
-		}
 		return f.addEnvelope(c, object, own)
 	case c.Row == "":
 		return opened{is: unknownShape, problem: fmt.Sprintf("the %s field of a change event with op %s is %s, not an object",
-			c.Field, c.OpName, rowOf(jsonvalue.Of(object.Get(c.Field))).KindName())}
+			c.Field, c.OpName, jsonvalue.Of(object.Get(c.Field)).KindName())}
 	case c.Tool != changeevent.Debezium:
 		f.override(own) // such as a time in the envelope
 	}
@@ -143,7 +146,9 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 
 // addEnvelope adds the fields of a change event whose profile has paths from the envelope.
 func (f *fields) addEnvelope(c *change, object gjson.Result, own *fields) opened {
-	if c.Tool == changeevent.Canal { // paths such as data.0.id, which suit only a message with one row
+	f.change = c
+	switch {
+	case c.Tool == changeevent.Canal: // paths such as data.0.id, which suit only a message with one row
 		if n, _ := elements(c.Row); n != 1 {
 			f.change = nil
 		}
@@ -151,11 +156,18 @@ func (f *fields) addEnvelope(c *change, object gjson.Result, own *fields) opened
 			c.Change = row
 			break
 		}
-	}
-	if c.Tool == changeevent.Flattened {
+	case c.Tool != changeevent.Flattened:
+	case f.mapping.followsDeletes() || f.mapping.readsCommit() || own.status.Absent():
 		own.useUpdatedAt(c, object)
+	default:
+		f.change = nil // the profile reads it as an ordinary event
 	}
-	return f.addContent(own)
+	f.wallTimes = own.markWallTimes(c, object)
+	result := f.addContent(own)
+	if c.Partial {
+		f.addRow(c, c.Row)
+	}
+	return result
 }
 
 // openRow unwraps the new row of c.
@@ -233,18 +245,11 @@ func (f *fields) addRow(c *change, text string) {
 	if !c.inRow || f.mapping.entersRow(&c.Change) {
 		wrapped, inEnvelope := c.Wrap(text), f.blank()
 		inEnvelope.scan(gjson.Parse(wrapped))
+		inEnvelope.markWallTimes(c, gjson.Parse(wrapped))
 		row.override(&inEnvelope)
 		f.addLayer(wrapped, plainLayer)
 		f.addLayer(wrapped, wholeValue)
 	}
 	row.useUpdatedAt(c, object)
 	f.override(&row)
-}
-
-// rowOf returns a row that may be sent as text, as MongoDB's connector does.
-func rowOf(v jsonvalue.Value) jsonvalue.Value {
-	if v.Kind == gjson.String && jsonvalue.Validate(v.Text) == "" {
-		return jsonvalue.Of(gjson.Parse(v.Text))
-	}
-	return v
 }

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/base/changeevent"
 )
 
 // check validates the fields of record r, and sets out to an event or a rejection.
@@ -54,7 +55,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if !f.schedule.absent() && f.semantics >= Rules4 && !f.deleted {
 		f.checkSchedule(out)
 	}
-	if f.deleted && f.change.removal != "" {
+	if f.deleted && f.semantics >= Rules4 {
 		e.Correction = f.change.correction(f.change.removal, at)
 	}
 	if !r.SkipHash {
@@ -106,6 +107,9 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 		f.deliveryID.Note = noteOfKey(key, f.semantics)
 	case f.deliveryID.Absent() && f.deleted:
 		out.reject(MissingField, "delivery_id is missing in the deleted row: "+f.change.adviceOnDeletes())
+		if f.semantics >= Rules4 {
+			out.Cause = changeevent.NoID
+		}
 		return "", false
 	case f.deliveryID.Absent():
 		detail := f.missing("delivery_id")
@@ -161,7 +165,7 @@ func (f *fields) keyIsID(key string) bool {
 
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
-	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Partial:
+	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Op == changeevent.Update:
 		out.reject(MissingField, "status is missing in an update of promised_by or starts_at: "+f.change.adviceOnUpdates())
 		return "", false
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":

@@ -18,7 +18,7 @@ const (
 	// less than the accuracy with which a wrong time zone is recognized.
 	maxCommitDelay = int64(time.Minute)
 
-	// In commit order, a closed row keeps its own time if that is older than this. An insert is then a
+	// In commit order, a closed row keeps its own time if that is older than this. An insert may then be a
 	// migration, and an update without the previous row is maintenance. A repeat of a more recent
 	// closing is harmless, because the table remembers it.
 	maxInsertDelay = int64(time.Hour)
@@ -58,10 +58,16 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		}
 		*out = Decoded{}
 	}
+	if committed && ordered && c.ByConnector && (hasOwn || f.deleted) { // its clock orders, and dates only what has no earlier time
+		r, own, committed = &Record{Timestamp: commit}, min(own, commit), false
+		c.orderByRecord(r)
+	}
 	if committed {
 		c.orderByRow(own, commit)
 	}
 	switch {
+	case !committed && !f.deleted:
+		return own, true
 	case !committed:
 		return f.deleteTime(r, own, out)
 	case !hasOwn:
@@ -70,9 +76,15 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		return max(own, commit), true
 	case !ordered:
 		return max(own, min(commit, own+maxCommitDelay)), true
+	case own-commit > maxCommitDelay && own <= r.Timestamp && c.Op == changeevent.Update && c.IsDocument():
+		return own, true // the document was looked up after a later change
 	case !closed || f.deleted || c.closes:
 		return commit, true
-	case c.Op == changeevent.Insert && commit-own > maxInsertDelay, commit-own > maxUpdateDelay:
+	case commit-own > maxUpdateDelay:
+		return own, true
+	case c.Op == changeevent.Insert && commit-own > maxInsertDelay:
+		// It may also be an update that has moved the row, or is flattened. The repeat then wins over the earlier commits.
+		c.repeatAt = commit
 		return own, true
 	}
 	return commit, true

@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/base/changeevent"
 )
 
 // The input formats that NewDecoder knows.
@@ -110,8 +111,12 @@ func (d *Decoder) Format() string { return d.format }
 // ID, record key, status, event time, sequence, event ID, attributes. If a JSON object repeats a
 // key, in any spelling, the last one counts.
 func (d *Decoder) Decode(r *Record, out *Decoded) {
-	if list, f := d.decode(r, out); list != "" {
-		d.decodeOnly(r, f, out)
+	list, f := d.decode(r, out)
+	if list != "" {
+		f = d.decodeOnly(r, f, out)
+	}
+	if f != nil && f.change != nil && f.change.second != nil && !d.sampled { // the record of a sample has been split
+		d.foldSecond(f.change, out)
 	}
 }
 
@@ -119,7 +124,9 @@ func (d *Decoder) Decode(r *Record, out *Decoded) {
 // it. For an event that stands for further ones, it returns only its fields.
 func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) {
 	if r.Value == nil {
-		*out = Decoded{Outcome: IsIgnored}
+		if *out = (Decoded{Outcome: IsIgnored}); d.mapping.followsDeletes() && d.semantics >= Rules4 && !d.sampled && !d.excludesRecord(r, &fields{semantics: d.semantics, mapping: d.mapping}) {
+			out.Cause = changeevent.Tombstone
+		}
 		return "", nil
 	}
 	*out = Decoded{}
@@ -127,7 +134,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		d.decodeCorrection(r, out)
 		return "", nil
 	}
-	if d.mapping.isFlat() {
+	if d.mapping.isFlat() && !(d.mapping.knowsZone() && strings.Contains(textOf(r.Value), `"__`)) { // the zone applies to a flattened row
 		var f fields // a composite literal would be built elsewhere and copied
 		f.semantics, f.mapping = d.semantics, d.mapping
 		if f.scanFlat(textOf(r.Value)) && (f.isPlain() || d.allowed == 0 && d.semantics < Rules2) {

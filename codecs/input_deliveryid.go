@@ -35,10 +35,10 @@ func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
 	if is != event && (d.mapping == nil || !d.mapping.idOutside) {
 		return "", false
 	}
-	if f.isDelete() && d.semantics >= Rules4 {
-		f.addRow(f.change, f.change.Row)
+	s := &scope{d: d, f: &f, r: r}
+	if s.resolve(); f.isDelete() && d.semantics >= Rules4 {
+		s.readDeletedRow()
 	}
-	(&scope{d: d, f: &f, r: r}).resolve()
 	if d.semantics >= Rules2 {
 		f.deliveryID = f.onlyID(f.deliveryID).AsText()
 		if note := f.deliveryID.Note; note == jsonvalue.LoneSurrogate || note == jsonvalue.BinaryDecimal {

@@ -13,7 +13,7 @@ import (
 // A record may hold several events: a JSON array, or an object with an array at the profile's path
 // "events". Fields that an event lacks may come from around the array. Each event is applied or
 // rejected separately, so replaying one repeats no other. So is each delivery of an event whose ID is an
-// array (input_idlist.go), and the removal of the ID that an update has replaced. Only a source can have such records,
+// array (input_idlist.go), and the second event of a change (input_previous.go). Only a source can have such records,
 // because an input record belongs to one delivery.
 
 // maxEvents limits the events of a record, usually a few hundred. Each can become a separate dead
@@ -118,8 +118,8 @@ func (x *expansion) add(f *fields, e Element) {
 		x.addDeliveries(f.deliveryID.Text, e)
 	default:
 		x.report(e)
-		*x.out = Decoded{Event: *f.change.former}
-		x.report(Element{record: EncodeNative(f.change.former, x.d.lifecycle)})
+		*x.out = Decoded{Event: *f.change.second}
+		x.report(Element{record: EncodeNative(f.change.second, x.d.lifecycle)})
 	}
 }
 
@@ -181,18 +181,19 @@ func (f *fields) listIn(object gjson.Result) string {
 	return ""
 }
 
-// decodeOnly decodes a list in an input record, which may hold at most one event.
-func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) {
+// decodeOnly decodes a list in an input record, which may hold at most one event. It returns what decodeElement does.
+func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) *fields {
 	switch n, _ := elements(f.list); n {
 	case 0:
 		*out = Decoded{Outcome: IsIgnored}
 	case 1:
 		for lists, c := range f.elements() {
-			d.decodeElement(r, f, lists[0].element, c, out)
+			return d.decodeElement(r, f, lists[0].element, c, out)
 		}
 	default:
 		out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d events, %s", n, needsSource))
 	}
+	return nil
 }
 
 const needsSource = "but an input record must belong to one delivery: read its topic with --sources"
@@ -226,7 +227,7 @@ func (d *Decoder) decodeElement(r *Record, around *fields, element string, c *ch
 
 // ifExpands returns a copy of f if its outcome stands for further events, and otherwise nil.
 func (f *fields) ifExpands(out *Decoded) *fields {
-	if out.Outcome == IsIgnored || !f.namesSeveral() && (f.change == nil || f.change.former == nil) {
+	if out.Outcome == IsIgnored || !f.namesSeveral() && (f.change == nil || f.change.second == nil) {
 		return nil
 	}
 	kept := *f // so that f escapes to the heap only here

@@ -13,6 +13,7 @@ type fields struct {
 	unwanted  bool     // a filter excludes this object, which may still contain an event
 	row       bool     // the object is a database row
 	unixOnly  bool     // a schema identified the time columns, so numeric times are UTC
+	wallTimes bool     // see markWallTimes
 
 	marksDefaults bool             // see Record.MarksDefaults
 	index         *jsonvalue.Index // of the record that is being read; may be nil

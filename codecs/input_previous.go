@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -16,10 +17,12 @@ import (
 // headerNewKey is on the delete with which Debezium starts the update of a primary key.
 const headerNewKey = "__debezium.newkey"
 
-// The reasons of removals, which rows and summaries show.
+// The reasons of corrections, which rows and summaries show.
 const (
 	rowDeleted = "the row was deleted"
 	idChanged  = "the row has another delivery ID now"
+
+	closedEarlier = "the row had closed before it was written"
 )
 
 // checkChange is checkMapped for the row of a delivery, from semantics version 4.
@@ -31,21 +34,26 @@ func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 			d.checkMapped(r, f, out)
 			return
 		}
-		f.addRow(c, c.Row)
+		s.readDeletedRow()
 	}
+	c.keyOnly = c.keyOnly || c.Op == changeevent.Truncate
 	excluded, undecided := s.applyFilters()
-	if excluded {
+	if c.Op != changeevent.Delete {
+		s.resolve()
+	}
+	if excluded || c.Op == changeevent.Delete && !s.applyDelete() || c.Op == changeevent.Update && s.changesNothing() {
 		*out = Decoded{Outcome: IsIgnored}
 		return
 	}
-	s.resolve()
-	if c.Op == changeevent.Delete && !s.applyDelete() || c.Op == changeevent.Update && s.changesNothing() {
-		*out = Decoded{Outcome: IsIgnored}
+	if c.Op == changeevent.Truncate {
+		*out = Decoded{Outcome: IsIgnored, Cause: changeevent.Truncated}
 		return
 	}
-	s.check(undecided, out)
-	if out.Outcome == IsEvent && c.Op == changeevent.Update && f.mapping.followsDeletes() {
-		c.former = s.removeFormerID(&out.Event)
+	if c.Op == changeevent.Update && f.deliveryID.Absent() { // it has only the changed columns
+		f.deliveryID = cmp.Or(s.idIn(c.Before(), ""), s.idWithKey(s.key()))
+	}
+	if s.check(undecided, out); out.Outcome == IsEvent {
+		c.second = s.secondEvent(out.Event)
 	}
 }
 
@@ -60,19 +68,62 @@ func (s *scope) statusIsOperation() bool {
 	return status != Unknown || !c.inRow && !f.mapping.followsDeletes()
 }
 
+// readDeletedRow adds the fields of a deleted row. If its columns may be invented, only those of the key count.
+func (s *scope) readDeletedRow() {
+	f, c := s.f, s.f.change
+	f.addRow(c, c.Row)
+	s.resolve()
+	c.keyOnly = f.status.Text == ""
+	if f.deliveryID = f.deliveryID.AsText(); c.FillsColumns() {
+		s.dropInventedColumns()
+	}
+	if f.deliveryID.Text == "" {
+		f.deliveryID = s.idWithKey(s.key())
+	}
+}
+
+// dropInventedColumns reduces a deleted row to its key, unless another column has a value that is no default: a real
+// event time or, in a row that has none, the delivery ID.
+func (s *scope) dropInventedColumns() {
+	f, c := s.f, s.f.change
+	key, keyed := f.keyColumns(unwrapText(s.key())), false
+	isOther := func(name string) bool {
+		return !f.index.Member(key, name).Exists() && (c.Field != "" || c.HoldsRow(name))
+	}
+	others := changeevent.Columns(c.Row, func(name string, value gjson.Result) bool {
+		keyed = keyed || f.index.Member(key, name).Exists() && !isZero(value.String())
+		return isOther(name)
+	})
+	row := s.versionAlone(others)
+	if _, dated := row.checkTime(&Record{}, &Decoded{}); dated ||
+		row.occurredAt.Absent() && keyed && !isZero(row.deliveryID.AsText().Text) && !strings.Contains(others, `"1970-01-01T`) {
+		return
+	}
+	known := changeevent.Columns(c.Row, func(name string, _ gjson.Result) bool { return !isOther(name) })
+	layers := make([]layer, len(f.layers))
+	for i, l := range f.layers {
+		layers[i] = layer{raw: strings.Replace(l.raw, c.Row, known, 1), kind: l.kind}
+	}
+	f.layers, f.status, c.keyOnly = layers, s.versionAlone(known).status, true
+	// A key that has no real column of the row is not the one by which the log names it, and the ID may be.
+	if keyed && f.deliveryID.Note != jsonvalue.BinaryDecimal || isZero(f.deliveryID.Text) {
+		f.deliveryID = s.idIn(known, s.key())
+	}
+}
+
+// isZero reports whether text is what Debezium sends for a string, a number or a UUID without a default.
+func isZero(text string) bool { return strings.Trim(text, "0.-") == "" }
+
 // applyDelete turns a deleted row into an event, and returns false if the record is ignored.
 func (s *scope) applyDelete() bool {
 	f, c, l := s.f, s.f.change, s.d.lifecycle
-	if f.status.Text == "" { // PostgreSQL sends the columns beside the key as null or empty
+	if c.keyOnly {
 		f.attributes, f.occurredAt, f.sequence = [NumAttributes]jsonvalue.Value{}, jsonvalue.Value{}, jsonvalue.Value{}
 	}
 	was, _ := s.d.resolveStatus(f.status.Text)
 	newKey, keyChanged := s.header(headerNewKey)
 	if !keyChanged && (!f.mapping.followsDeletes() || l.Terminal(was)) {
 		return false // a cleanup
-	}
-	if f.deliveryID = f.deliveryID.AsText(); f.deliveryID.Text == "" {
-		f.deliveryID = s.idWithKey(s.key())
 	}
 	switch {
 	case keyChanged:
@@ -125,15 +176,20 @@ func (f *fields) version(row string, around []layer) fields {
 	return other
 }
 
+// versionAlone returns the fields that a row has itself: the key and the headers may describe another version.
+func (s *scope) versionAlone(row string) *fields {
+	other := s.f.version(row, nil)
+	(&scope{d: s.d, f: &other, r: &Record{}}).resolve()
+	return &other
+}
+
 // previousStatus returns the status before an update. It is UNKNOWN unless the record proves it.
 func (s *scope) previousStatus() Status {
 	row := s.f.change.Previous()
 	if row == "" {
 		return Unknown
 	}
-	previous := s.f.version(row, nil)
-	(&scope{d: s.d, f: &previous, r: &Record{}}).resolve() // the key and the headers describe the new row
-	status, _ := s.d.resolveStatus(previous.status.Text)
+	status, _ := s.d.resolveStatus(s.versionAlone(row).status.Text)
 	return status
 }
 
@@ -142,11 +198,11 @@ func (s *scope) previousStatus() Status {
 func (s *scope) changesNothing() bool {
 	c := s.f.change
 	if s.f.status.Absent() {
-		return c.Partial && !s.f.revisesSchedule() // that update is rejected, so that it is not lost unnoticed
+		return !s.f.revisesSchedule() // that update is rejected, so that it is not lost unnoticed
 	}
 	status, _ := s.d.resolveStatus(s.f.status.Text)
 	if !s.d.lifecycle.Terminal(status) {
-		return false
+		return c.Overtaken && s.previousStatus() == status // which may be that of a later change
 	}
 	was := s.previousStatus()
 	if c.closes = was != Unknown && was != status; was != status || !s.d.Filters() {
@@ -157,25 +213,52 @@ func (s *scope) changesNothing() bool {
 	return !excluded // otherwise this is the first version of the row that counts
 }
 
-// removeFormerID returns the removal of the ID that the row of e had before an update, or nil.
-func (s *scope) removeFormerID(e *Event) *Event {
-	row := s.f.change.Previous()
-	if row == "" {
+// secondEvent returns the event that follows e, the first one of a change, or nil. It repeats a closing at its commit
+// time, or removes the ID that the row had before an update.
+func (s *scope) secondEvent(e Event) *Event {
+	c, l := s.f.change, s.d.lifecycle
+	switch {
+	case c.repeatAt != 0: // the mark makes a native event readable under any profile
+		e.OccurredAt, e.Correction = c.repeatAt, &Correction{Kind: CorrectionImport, By: string(c.Tool), Reason: closedEarlier, AsOf: time.Unix(0, c.repeatAt).UTC()}
+	case !s.f.mapping.followsDeletes() || c.Previous() == "":
 		return nil
+	default:
+		id := s.idIn(c.Previous(), "").Text
+		if id == e.DeliveryID || !ValidID(id) {
+			return nil
+		}
+		e = Event{DeliveryID: id, Status: l.orFirst(s.previousStatus()), OccurredAt: e.OccurredAt, Sequence: e.Sequence, Sequenced: e.Sequenced}
+		e.Correction = c.correction(idChanged, e.OccurredAt)
 	}
-	id := s.idIn(row, "").Text
-	if id == e.DeliveryID || !ValidID(id) {
-		return nil
-	}
-	l := s.d.lifecycle
-	former := &Event{DeliveryID: id, Status: l.orFirst(s.previousStatus()), OccurredAt: e.OccurredAt, Sequence: e.Sequence, Sequenced: e.Sequenced}
-	former.Correction = s.f.change.correction(idChanged, e.OccurredAt)
-	former.Hash = l.HashEvent(former)
-	return former
+	e.Hash = l.HashEvent(&e)
+	return new(e)
 }
 
+// foldSecond is for a record of the input, which can be only one event of one delivery. out has the first event of c.
+func (d *Decoder) foldSecond(c *change, out *Decoded) {
+	if c.repeatAt == 0 {
+		if !d.anyKey {
+			out.Cause = changeevent.IDOnlyAdded
+		}
+		return
+	}
+	c.second.Correction.Kind, c.second.Correction.ClosedAt = CorrectionClose, time.Unix(0, out.Event.OccurredAt).UTC()
+	out.Event = *c.second
+	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
+}
+
+// correction returns the mark of a removal for that reason or, without one, of the status that a deleted row gets.
 func (c *change) correction(reason string, at int64) *Correction {
-	return &Correction{Kind: CorrectionRemove, By: string(c.Tool), Reason: reason, AsOf: time.Unix(0, at).UTC()}
+	mark := &Correction{Kind: CorrectionRemove, By: string(c.Tool), Reason: cmp.Or(reason, rowDeleted), AsOf: time.Unix(0, at).UTC()}
+	if reason == "" {
+		mark.Kind = CorrectionDelete
+	}
+	if reason != idChanged {
+		if mark.DeletedRow = DeletedComplete; c.keyOnly {
+			mark.DeletedRow = DeletedKey
+		}
+	}
+	return mark
 }
 
 // adviceOnDeletes says how to make the tool send the whole of a deleted row.

@@ -73,6 +73,8 @@ type Decoded struct {
 	Repairs Repairs
 	// More is the number of events beyond the first, if a list is rejected as a whole.
 	More int
+	// Cause, whatever the outcome, says why the counts may now differ from the table that a change stream follows.
+	Cause Cause
 }
 
 func (d *Decoded) reject(reason Reason, detail string) {

@@ -1,10 +1,13 @@
 package codecs
 
 import (
+	"slices"
+
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/base/changeevent"
 )
 
 // This file reads the columns and keys of database rows as Debezium encodes them.
@@ -51,6 +54,22 @@ func (f *fields) wallTime(v jsonvalue.Value) jsonvalue.Value {
 		v.Note = jsonvalue.WallClock
 	}
 	return v
+}
+
+// markWallTimes applies wallTime to the columns that f has from object, the envelope or the flattened row of c, and
+// reports whether that tool has local times in numbers. A time that the tool has added is in UTC.
+func (f *fields) markWallTimes(c *change, object gjson.Result) bool {
+	if f.semantics < Rules4 || !f.mapping.knowsZone() || c.Tool != changeevent.Debezium && c.Tool != changeevent.Flattened || c.IsDocument() {
+		return false
+	}
+	for _, field := range []string{"occurred_at", fieldPromisedBy, fieldStartsAt} {
+		v, rule := f.named(field), f.mapping.rule(field)
+		added := func(p jsonpath.Path) bool { return !c.HoldsRow(p[:1].Name()) && f.find(p, &object) == *v }
+		if rule == nil || !slices.ContainsFunc(rule.paths, added) {
+			*v = f.wallTime(*v)
+		}
+	}
+	return true
 }
 
 func (e *envelope) isOutboxRow(row *fields) bool {

@@ -132,7 +132,7 @@ func (s *scope) firstSchedule(r *mappingRule) jsonvalue.Value {
 		case isUnset(v):
 		case r.times != nil:
 			return timeparse.JoinOptional(v, s.first(&mappingRule{paths: r.times}, jsonvalue.Value{}), f.seen&changes != 0 && !f.unixOnly)
-		case f.seen&changes != 0 && !isRooted(p):
+		case (f.seen&changes != 0 || f.wallTimes && !strings.HasPrefix(p[:1].Name(), "__")) && !isRooted(p):
 			return f.wallTime(v)
 		default:
 			return v

@@ -62,9 +62,10 @@ func (m *mapping) valuePaths() (found []jsonpath.Path) {
 
 // DecodeSelected is [Decoder.DecodeAll] for a value that has only the members of [Decoder.Selection].
 // It returns false if the record stands for several events: they repeat the value, so it is needed whole.
+// So is that of a delete, whose columns are compared with its key.
 func (d *Decoder) DecodeSelected(r *Record, out *Decoded) bool {
 	_, several := d.decode(r, out)
-	return several == nil
+	return several == nil && !out.Event.Correction.FromStream() && out.Cause == ""
 }
 
 // Members returns the selection of each member that is needed of an object with these names, or nil if the
@@ -81,7 +82,7 @@ func (s *Selection) Members(names []string, mayHave func(member, inner string) b
 		case ends,
 			s.role != inMember && (plainName(name) != "" || strings.HasPrefix(name, "__")),
 			s.role == inRow && (name == "scale" || name == "value" || mayHave(name, "scale")), // see HasBinaryDecimals
-			change && (name == "op" || name == "source" || name == "ts_ms"):
+			change && (name == "op" || name == "source" || name == "ts_ms" || name == "updateDescription"):
 			members[name] = nil
 		case change && (name == "before" || name == "after"):
 			// A deleted or previous row is read as if it were the new one.
@@ -122,6 +123,8 @@ func mayBeOtherEnvelope(names []string, mayHave func(member, inner string) bool)
 			return false
 		case "schema":
 			return slices.Contains(names, "payload")
+		case "ts_ms": // a heartbeat
+			return !slices.ContainsFunc(names, func(other string) bool { return !strings.HasPrefix(other, "ts_") })
 		case "metadata":
 			return mayHave(name, "operation")
 		}

@@ -22,7 +22,7 @@ func (f *fields) knows(c *changeevent.Change, object gjson.Result) bool {
 	case c.Tool == changeevent.Debezium:
 		return true
 	case c.Tool == changeevent.Flattened && f.semantics >= Rules4:
-		return f.mapping.followsDeletes() || f.mapping.readsCommit() // otherwise the flat scan reads such rows
+		return !f.mapping.isFlat() || f.mapping.knowsZone() // otherwise the flat scan reads such rows
 	case c.Tool == changeevent.Flattened:
 		return f.semantics >= Rules2 && f.mapping.followsDeletes() && c.Op == changeevent.Delete
 	}

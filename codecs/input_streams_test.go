@@ -197,7 +197,7 @@ func FuzzChangeEventsAndLists(f *testing.F) {
 	f.Fuzz(func(t *testing.T, value string) {
 		var out, alone codecs.Decoded
 		d.AnyKey().DecodeAll(record("", []byte(value)), &out, func(e codecs.Element) {
-			if d.AnyKey().Decode(record("", e.Value()), &alone); out.Outcome == codecs.IsEvent && !strings.Contains(value, `\`) {
+			if d.AnyKey().ForSamples().Decode(record("", e.Value()), &alone); out.Outcome == codecs.IsEvent && !strings.Contains(value, `\`) {
 				require.Equal(t, out, alone)
 			}
 		})

@@ -118,7 +118,7 @@ func (s *scope) applyFilters() (excluded, undecided bool) {
 			v = s.f.status // from another of its paths, or a native name in another spelling
 		}
 		switch {
-		case (v.Absent() || v.Text == "" && s.f.semantics >= Rules4) && filter.statuses != nil && s.f.isDelete(): // only the key columns were sent
+		case v.Absent() && filter.statuses != nil && s.f.isDelete(), v.Text == "" && s.f.change != nil && s.f.change.keyOnly: // only the key columns were sent
 		case plainOnly && (v.Absent() || v.Kind == gjson.JSON): // such as source, of the envelope
 			undecided = undecided || !filter.null
 		case s.excludes(filter, v):

@@ -27,7 +27,8 @@ func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 	}}
 	var d codecs.Decoded
 	decoder.DecodeAll(&keyless, &d, func(e codecs.Element) {
-		// The key supplies only the delivery ID, so it cannot help a value that has one.
+		// The key tells which columns of a deleted row are real. Otherwise it supplies only the delivery ID.
+		needed = needed || d.Event.Correction.FromStream()
 		if !needed && d.Reason == codecs.MissingField {
 			one := keyless
 			one.Value = e.Value()

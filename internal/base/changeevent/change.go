@@ -4,9 +4,14 @@ package changeevent
 
 import (
 	"iter"
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
+
+	"deliverystat/internal/base/logposition"
 )
 
 // Tool is the name of the software that wrote a change event.
@@ -34,7 +39,19 @@ const (
 	Update
 	Delete
 	Snapshot // the row was read from the table, so its commit time is unknown
-	Other    // no row has changed: a schema change, a truncation or a marker
+	Truncate // all rows were deleted, and none is named
+	Other    // no row has changed: a statement, a schema change, a heartbeat or a marker
+)
+
+// opOf returns the operation of that name. names are the tool's, in the order of the constants from Insert.
+func opOf(name string, names ...string) Op { return Op(1 + slices.Index(names, name)) } //nolint:gosec // there are at most six
+
+// The causes for which the counts can differ from the table, although no record is missing.
+const (
+	Truncated   = "table_truncated"
+	NoID        = "delete_without_id"
+	Tombstone   = "delete_as_tombstone"
+	IDOnlyAdded = "id_changed"
 )
 
 // Change is one change event.
@@ -46,21 +63,24 @@ type Change struct {
 	// Row is the JSON of the new row or, for a delete, of the old one. It is "" if none was sent.
 	// Canal sends an array; see [Change.Rows].
 	Row string
-	// Partial says that Row may lack the columns that an update has not changed.
+	// Partial says that Row may lack the columns that an update has not changed, and is not in the envelope as it is.
 	Partial bool
+	// Overtaken says that the document was looked up after a later change.
+	Overtaken bool
 
 	Field     string // the path of the new row in the envelope; "" if there is no envelope
 	TablePath string // the path of the table's name
 
 	// Committed is the commit time as sent, if the tool has one. GoldenGate's has no zone.
 	Committed gjson.Result
+	// ByConnector says that Committed is only the time at which the tool read the change.
+	ByConnector bool
 	// Source is the JSON of Debezium's source block, or "".
 	Source string
 
-	before      string // the previous row as sent
-	changedOnly bool   // before has only the columns that have changed
-	position    func(*Change) (int64, bool)
-	mark        gjson.Result // the member that holds the position
+	before      string       // the previous row as sent
+	changedOnly bool         // before has only the columns that have changed
+	position    gjson.Result // the member that holds the log position
 }
 
 // Rows yields c, or one change for each row of a Canal message.
@@ -91,18 +111,35 @@ func (c *Change) Previous() string {
 	switch {
 	case c.Op != Update || !isObject(c.before):
 		return ""
-	case c.changedOnly:
-		return merge(c.Row, c.before)
+	case !c.changedOnly:
+		return c.before
+	case members(c.before) == "": // a minimal row image does not say what has changed
+		return ""
 	}
-	return c.before
+	return merge(c.Row, c.before)
 }
 
 // Sequence returns the log position as an integer that keeps the order of the changes of a row.
 func (c *Change) Sequence() (int64, bool) {
-	if c.position == nil {
-		return 0, false
+	var p logposition.Position
+	switch c.Tool {
+	case Debezium:
+		p = logposition.Parse(c.Source)
+	case Flattened:
+		p = logposition.ParseFlattened(c.Row)
+	case DMS: // the format of stream-position depends on the database, so this is when DMS wrote the message
+		written, err := time.Parse(time.RFC3339Nano, c.position.Str)
+		return written.UnixMicro(), err == nil
+	case GoldenGate: // the number of the trail file, then the offset in it
+		n, err := strconv.ParseInt(c.position.Str, 10, 64)
+		return n, err == nil
+	case MongoDB: // the seconds of the cluster time, and the operation's number within them
+		seconds, n := c.position.Get("$timestamp.t").Int(), c.position.Get("$timestamp.i").Int()
+		return seconds<<31 | n, seconds > 0 && seconds>>32 == 0 && n>>31 == 0
+	default:
+		p = logposition.ParseBinlog(c.position.Str)
 	}
-	return c.position(c)
+	return p.Sequence()
 }
 
 // Wrap returns an envelope that has nothing but row, at the place of the new row.
@@ -116,8 +153,11 @@ func (c *Change) Wrap(row string) string {
 	return `{"` + strings.ReplaceAll(c.Field, ".", `":{"`) + `":` + row + strings.Repeat("}", 1+strings.Count(c.Field, "."))
 }
 
-// HoldsRow reports whether a member of the envelope has columns of the row.
+// HoldsRow reports whether a member of the envelope has columns of the row, or is a column of a flattened one.
 func (c *Change) HoldsRow(member string) bool {
+	if c.Tool == Flattened {
+		return !strings.HasPrefix(member, "__")
+	}
 	switch member {
 	case "before", "after":
 		return c.Field == "after"
@@ -130,34 +170,36 @@ func (c *Change) HoldsRow(member string) bool {
 	return member == first
 }
 
-// IsDocument reports whether the row is a MongoDB document.
-func (c *Change) IsDocument() bool {
-	return c.Tool == MongoDB || gjson.Get(c.Source, "connector").Str == "mongodb"
+// FillsColumns reports whether a deleted row may have invented values. For each NOT NULL column that the log lacks,
+// as PostgreSQL's does by default, Debezium sends the column's default, or else 0, "" or 1970.
+func (c *Change) FillsColumns() bool {
+	return (c.Tool == Debezium || c.Tool == Flattened) && !c.IsDocument() &&
+		!slices.Contains([]string{"mysql", "mariadb", "sqlserver"}, gjson.Get(c.Source, "connector").Str)
 }
 
-// KeyRow returns the columns of a record key as a row. Debezium's MongoDB connector calls _id "id"
-// there, and sends it as JSON in a string.
-func (c *Change) KeyRow(columns gjson.Result) string {
-	id := columns.Get("id")
-	switch {
-	case c.Tool != Debezium || id.Type != gjson.String || !c.IsDocument():
-		return columns.Raw
-	case gjson.Valid(id.Str):
-		return `{"_id":` + id.Str + `}`
+// Columns returns an object with the members of row that keep selects.
+func Columns(row string, keep func(name string, value gjson.Result) bool) string {
+	var kept []string
+	for name, value := range gjson.Parse(row).ForEach {
+		if keep(name.Str, value) {
+			kept = append(kept, name.Raw+":"+value.Raw)
+		}
 	}
-	return `{"_id":` + id.Raw + `}`
+	return "{" + strings.Join(kept, ",") + "}"
 }
 
 func isObject(text string) bool { return strings.HasPrefix(text, "{") }
 
+// members returns the text between the braces of an object, or "".
+func members(object string) string {
+	if !isObject(object) {
+		return ""
+	}
+	return strings.TrimSpace(object[1:strings.LastIndexByte(object, '}')])
+}
+
 // merge returns an object with the members of a and then those of b. Either may be "".
 func merge(a, b string) string {
-	members := func(object string) string {
-		if !isObject(object) {
-			return ""
-		}
-		return strings.TrimSpace(object[1:strings.LastIndexByte(object, '}')])
-	}
 	switch first, second := members(a), members(b); {
 	case first == "" && isObject(b):
 		return b

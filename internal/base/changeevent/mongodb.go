@@ -2,6 +2,9 @@ package changeevent
 
 import (
 	"encoding/json"
+	"maps"
+	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -14,92 +17,107 @@ import (
 //
 // https://www.mongodb.com/docs/manual/reference/change-events/
 func (e Envelope) mongoDB(name string) *Change {
-	key, op := e.row(e.Member("documentKey")), sqlOp(name)
-	switch name {
-	case "replace":
-		op = Update
-	case "drop", "dropDatabase", "rename", "invalidate":
-		if e.Member("clusterTime").Exists() {
-			op = Other
-		}
-	}
-	document := e.row(e.Member("fullDocument"))
-	if op == Invalid || op != Other && key == "" && document == "" {
+	key, document := e.row(e.Member("documentKey")), e.row(e.Member("fullDocument"))
+	c := &Change{Tool: MongoDB, Op: sqlOp(name), OpName: name, Field: "fullDocument", TablePath: "ns.coll"}
+	c.Committed, c.position = e.first("wallTime", "clusterTime"), e.Member("clusterTime")
+	switch hasRow := key != "" || document != ""; {
+	case name == "drop" && c.position.Exists():
+		c.Op = Truncate
+	case !hasRow && c.position.Exists():
+		c.Op = Other
+	case !hasRow || c.Op == Invalid && name != "replace":
 		return nil
-	}
-	c := &Change{Tool: MongoDB, Op: op, OpName: name, Field: "fullDocument", TablePath: "ns.coll", Committed: e.first("wallTime", "clusterTime")}
-	c.mark, c.position = e.Member("clusterTime"), clusterPosition
-	if e.Member("_id").Get("copyingData").Exists() { // startup.mode=copy_existing of the Kafka connector
+	case e.Member("_id").Get("copyingData").Exists(): // startup.mode=copy_existing of the Kafka connector
 		c.Op = Snapshot
+	case name == "replace":
+		c.Op = Update
 	}
-	c.set(e.row(e.Member("fullDocumentBeforeChange")), document)
-	switch description := e.Member("updateDescription"); {
-	case op == Delete:
+	if c.set(e.row(e.Member("fullDocumentBeforeChange")), document); c.Op == Delete {
 		c.Row = merge(key, c.Row)
-	case op == Update && description.IsObject():
-		c.describeUpdate(key, e.row(description.Get("updatedFields")), description.Get("removedFields"))
 	}
 	return c
 }
 
-// describeUpdate completes c from the fields that an update has set or removed.
-func (c *Change) describeUpdate(key, updated string, removed gjson.Result) {
-	if updated == "" {
+// Describe completes the update of a document from the fields that it has set or removed, which MongoDB and Debezium
+// both send in updateDescription. The document itself is looked up when the change is read, so it may be gone, or newer.
+func (e Envelope) Describe(c *Change) {
+	description := e.Member("updateDescription")
+	if c.Op != Update || !description.IsObject() {
 		return
 	}
-	if c.Row == "" {
-		c.Row, c.Partial = merge(merge(c.before, key), nested(updated)), true
-		return
+	absent, set, unknown, touched := c.Row == "", map[string]any{}, map[string]any{}, map[string]bool{}
+	for path, value := range gjson.Parse(e.row(description.Get("updatedFields"))).ForEach {
+		now := gjson.Parse(c.Row)
+		for name := range strings.SplitSeq(path.Str, ".") {
+			now = e.Inner(now, name)
+		}
+		if unknown[path.Str] = nil; absent || now.Exists() && !reflect.DeepEqual(now.Value(), value.Value()) {
+			set[path.Str] = json.RawMessage(value.Raw)
+		}
 	}
-	if c.before != "" {
-		return
+	for _, path := range description.Get("removedFields").Array() {
+		unknown[path.Str] = nil
 	}
-	// The other fields are as before. The old values of these are unknown.
-	unknown := map[string]any{}
-	forget := func(path string) {
+	for path := range unknown {
 		name, _, _ := strings.Cut(path, ".")
-		unknown[name] = nil
+		touched[name] = true
 	}
-	gjson.Parse(updated).ForEach(func(path, _ gjson.Result) bool {
-		forget(path.Str)
-		return true
-	})
-	for _, path := range removed.Array() {
-		forget(path.Str)
+	switch c.Overtaken = !absent && len(set) > 0; {
+	case absent:
+		c.Row = merge(c.before, e.row(e.Member("documentKey")))
+	case c.before != "": // the pre-image has the other fields as they were
+		c.Row = merge(c.Row, Columns(c.before, func(name string, _ gjson.Result) bool { return !touched[name] }))
+	default: // the other fields are as before, and the old values of these are unknown
+		c.before = with(c.Row, unknown)
 	}
-	c.before, c.changedOnly = marshal(unknown), true
+	c.Row, c.Partial = with(c.Row, set), true
 }
 
 // maxDepth is the deepest nesting of a MongoDB document.
 const maxDepth = 100
 
-// nested returns updated fields as a document: "to.city" becomes a member of "to".
-func nested(updated string) string {
-	document := map[string]any{}
-	gjson.Parse(updated).ForEach(func(path, value gjson.Result) bool {
-		at, names := document, strings.SplitN(path.Str, ".", maxDepth)
-		for _, name := range names[:len(names)-1] {
-			inner, ok := at[name].(map[string]any)
-			if !ok {
-				inner = map[string]any{}
-				at[name] = inner
-			}
-			at = inner
+// with returns a document with other values at some paths: "to.city" is a member of "to".
+func with(document string, values map[string]any) string {
+	open := func(text string) map[string]any {
+		object := map[string]any{}
+		for name, value := range gjson.Parse("{" + members(text) + "}").ForEach {
+			object[name.Str] = json.RawMessage(value.Raw)
 		}
-		at[names[len(names)-1]] = json.RawMessage(value.Raw)
-		return true
-	})
-	return marshal(document)
-}
-
-func marshal(object map[string]any) string {
-	text, _ := json.Marshal(object) //nolint:errchkjson // its values are valid JSON
+		return object
+	}
+	root := open(document)
+	for _, path := range slices.Sorted(maps.Keys(values)) {
+		at, names := root, strings.SplitN(path, ".", maxDepth)
+		for _, name := range names[:len(names)-1] {
+			if _, opened := at[name].(map[string]any); !opened {
+				text, _ := at[name].(json.RawMessage)
+				at[name] = open(string(text))
+			}
+			at = at[name].(map[string]any)
+		}
+		at[names[len(names)-1]] = values[path]
+	}
+	text, _ := json.Marshal(root) //nolint:errchkjson // its values are valid JSON
 	return string(text)
 }
 
-// clusterPosition returns the seconds of the cluster time and the operation's number within them.
-func clusterPosition(c *Change) (int64, bool) {
-	stamp := c.mark.Get("$timestamp")
-	seconds, n := stamp.Get("t").Int(), stamp.Get("i").Int()
-	return seconds<<31 | n, seconds > 0 && seconds>>32 == 0 && n>>31 == 0
+// IsDocument reports whether the row is a MongoDB document. A flattened delete of one has no field at all.
+func (c *Change) IsDocument() bool {
+	if c.Tool == Flattened {
+		return gjson.Get(c.Row, "_id").Exists() || Columns(c.Row, func(name string, _ gjson.Result) bool { return c.HoldsRow(name) }) == "{}"
+	}
+	return c.Tool == MongoDB || gjson.Get(c.Source, "connector").Str == "mongodb"
+}
+
+// KeyRow returns the columns of a record key as a row. Debezium's MongoDB connector calls _id "id"
+// there, and sends it as JSON in a string unless the document is flattened.
+func (c *Change) KeyRow(columns gjson.Result) string {
+	switch id := columns.Get("id"); {
+	case !id.Exists() || !c.IsDocument():
+		return columns.Raw
+	case strings.ContainsAny(id.Str, `"{`) && gjson.Valid(id.Str):
+		return merge(columns.Raw, `{"_id":`+id.Str+`}`)
+	default:
+		return merge(columns.Raw, `{"_id":`+id.Raw+`}`)
+	}
 }

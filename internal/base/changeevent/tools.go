@@ -2,13 +2,9 @@ package changeevent
 
 import (
 	"cmp"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tidwall/gjson"
-
-	"deliverystat/internal/base/logposition"
 )
 
 // Envelope is a valid JSON object that may be a change event.
@@ -23,22 +19,22 @@ func Of(object gjson.Result) (Change, bool) {
 	if !object.IsObject() {
 		return Change{}, false
 	}
-	members := map[string]gjson.Result{}
-	object.ForEach(func(key, value gjson.Result) bool {
-		members[key.Str] = value
-		return true
-	})
-	e := Envelope{Member: func(name string) gjson.Result { return members[name] }, Inner: gjson.Result.Get, Valid: gjson.Valid}
+	all := map[string]gjson.Result{}
+	for name, value := range object.ForEach {
+		all[name.Str] = value
+	}
+	e := Envelope{Member: func(name string) gjson.Result { return all[name] }, Inner: gjson.Result.Get, Valid: gjson.Valid}
 	c := e.Read(object.Raw)
 	if c == nil {
 		return Change{}, false
 	}
+	e.Describe(c)
 	return *c, true
 }
 
-// Marks returns the members of which every envelope that [Envelope.Read] recognizes has one.
-func Marks() [7]string {
-	return [...]string{"op", "operationType", "op_type", "metadata", "table", "__deleted", "__op"}
+// Marks returns the members of which every envelope that [Envelope.Read] recognizes has one, except for a heartbeat.
+func Marks() [10]string {
+	return [...]string{"op", "operationType", "op_type", "metadata", "table", "__deleted", "__op", "event_count", "ddl", "sql"}
 }
 
 // Read returns the change in e, whose JSON is raw, or nil if no tool writes such an envelope.
@@ -71,7 +67,18 @@ func (e Envelope) Read(raw string) *Change {
 	case table.IsObject():
 		return e.hasura()
 	}
-	return e.flattened(raw)
+	if c := e.flattened(raw); c != nil || !e.isNotice(raw) {
+		return c
+	}
+	return &Change{Op: Other}
+}
+
+// isNotice reports whether e is a message about no table: Debezium's heartbeat, transaction marker or schema change,
+// or a statement that Maxwell or Canal forwards.
+func (e Envelope) isNotice(raw string) bool {
+	has := func(name string) bool { return e.Member(name).Exists() }
+	return has("event_count") && has("data_collections") || has("ddl") && has("source") || has("sql") && has("database") && e.Member("data").Type == gjson.Null ||
+		has("ts_ms") && Columns(raw, func(name string, _ gjson.Result) bool { return !strings.HasPrefix(name, "ts_") }) == "{}"
 }
 
 // row returns the JSON of an object, which may be sent in a string, or "".
@@ -93,34 +100,15 @@ func (c *Change) set(before, after string) *Change {
 	return c
 }
 
-// sqlOp returns the operation for the name of an SQL statement.
+// sqlOp returns the operation for the name of an SQL statement, or for a tool's name of a snapshot row.
 func sqlOp(name string) Op {
-	switch {
-	case strings.EqualFold(name, "insert"):
-		return Insert
-	case strings.EqualFold(name, "update"):
-		return Update
-	case strings.EqualFold(name, "delete"):
-		return Delete
+	if name == "bootstrap-insert" || name == "MANUAL" {
+		return Snapshot
 	}
-	return Invalid
+	return opOf(strings.ToLower(name), "insert", "update", "delete", "load", "truncate")
 }
 
-func debeziumOp(name string) Op {
-	switch name {
-	case "c":
-		return Insert
-	case "u":
-		return Update
-	case "d":
-		return Delete
-	case "r":
-		return Snapshot
-	case "t", "m":
-		return Other
-	}
-	return Invalid
-}
+func debeziumOp(name string) Op { return opOf(name, "c", "u", "d", "r", "t", "m") }
 
 // Debezium reads e with an operation that may come from an enclosing CloudEvent. It returns nil if
 // e has neither a row nor a source block.
@@ -133,39 +121,45 @@ func (e Envelope) Debezium(op string) *Change {
 	if before == "" && after == "" && !source.IsObject() {
 		return nil
 	}
-	c := &Change{Tool: Debezium, Op: debeziumOp(op), OpName: op, Field: "after", TablePath: "source.table", Committed: e.Member("ts_ms")}
-	if source.IsObject() {
-		c.Source, c.position = source.Raw, sourcePosition
+	c := &Change{Tool: Debezium, Op: debeziumOp(op), OpName: op, Field: "after", TablePath: "source.table"}
+	if c.setTime(gjson.Result{}, e.Member("ts_ms")); source.IsObject() {
 		e.readSource(c, source)
 	}
-	if c.Op == Snapshot || c.Op == Insert && source.IsObject() && inSnapshot(e.Inner(source, "snapshot")) {
+	if c.Op == Snapshot {
 		c.Committed = gjson.Result{}
 	}
 	return c.set(before, after)
 }
 
-// inSnapshot reads source.snapshot, which remains when ReadToInsertEvent has turned a snapshot row into an insert.
-// Its values are "false", or else "true", "first", "last", "incremental" and so on.
-func inSnapshot(v gjson.Result) bool {
-	return v.Type == gjson.True || v.Str != "" && v.Str != "false"
+// CloudEventData reads the data of Debezium's CloudEvent. If that has no op, its rows tell the operation.
+func (e Envelope) CloudEventData(op string) *Change {
+	switch before, after := e.Member("before"), e.Member("after"); {
+	case e.row(before) == "" && e.row(after) == "":
+		return nil
+	case after.Type == gjson.Null:
+		return e.Debezium(cmp.Or(op, "d"))
+	case before.Type == gjson.Null:
+		return e.Debezium(cmp.Or(op, "c"))
+	}
+	return e.Debezium(cmp.Or(op, "u"))
 }
 
 // readSource takes the most precise commit time from a source block.
 func (e Envelope) readSource(c *Change, source gjson.Result) {
-	if e.Inner(source, "collection").Exists() {
+	if c.Source = source.Raw; e.Inner(source, "collection").Exists() {
 		c.TablePath = "source.collection"
+	}
+	// This remains when ReadToInsertEvent has turned a snapshot row into an insert. It is "false", or else "true", "first", "last" and so on.
+	if v := e.Inner(source, "snapshot"); c.Op == Insert && (v.Type == gjson.True || v.Str != "" && v.Str != "false") {
+		c.Committed = gjson.Result{}
+		return
 	}
 	for _, name := range []string{"ts_ns", "ts_us", "ts_ms"} {
 		if at := e.Inner(source, name); at.Type == gjson.Number && at.Raw != "0" {
-			c.Committed = at
+			c.Committed, c.ByConnector = at, false
 			return
 		}
 	}
-}
-
-func sourcePosition(c *Change) (int64, bool) {
-	p := logposition.Parse(c.Source)
-	return p.Sequence()
 }
 
 // flattened reads a row that Debezium's ExtractNewRecordState has taken out of its envelope.
@@ -183,13 +177,16 @@ func (e Envelope) flattened(raw string) *Change {
 		c.Op = Other
 	}
 	if c.Op != Snapshot {
-		c.Committed = e.first("__source_ts_ms", "__ts_ms")
-	}
-	c.position = func(c *Change) (int64, bool) {
-		p := logposition.ParseFlattened(c.Row)
-		return p.Sequence()
+		c.setTime(e.Member("__source_ts_ms"), e.Member("__ts_ms"))
 	}
 	return c
+}
+
+// setTime stores the commit time, or else the time at which the tool read the change.
+func (c *Change) setTime(committed, read gjson.Result) {
+	if c.Committed = committed; committed.Type == gjson.Null {
+		c.Committed, c.ByConnector = read, read.Type != gjson.Null
+	}
 }
 
 // first returns the first of these members that is not null.
@@ -211,40 +208,30 @@ func (e Envelope) first(names ...string) gjson.Result {
 // https://maxwells-daemon.io/dataformat/
 func (e Envelope) binlog() *Change {
 	name, data := e.Member("type").Str, e.Member("data")
-	op := sqlOp(name)
-	switch {
-	case name == "bootstrap-insert":
-		op = Snapshot
-	case name == "bootstrap-start", name == "bootstrap-complete", e.Member("isDdl").Type == gjson.True,
-		strings.HasPrefix(name, "table-") && e.Member("sql").Exists():
-		op = Other
-	}
-	if op == Invalid || op != Other && data.Type != gjson.JSON {
-		return nil
-	}
-	c := &Change{Tool: Maxwell, Op: op, OpName: name, Field: "data", TablePath: "table", changedOnly: true}
+	c := &Change{Tool: Maxwell, Op: sqlOp(name), OpName: name, Field: "data", TablePath: "table", changedOnly: true}
 	if data.IsArray() || e.Member("isDdl").Exists() {
 		c.Tool = Canal
 	}
-	if op == Other {
+	switch {
+	case c.Op == Truncate:
 		return c
+	case data.Type != gjson.JSON && e.first("isDdl", "sql").Exists(), e.Member("isDdl").Type == gjson.True, name == "bootstrap-start", name == "bootstrap-complete":
+		c.Op = Other
+		return c
+	case c.Op == Invalid || data.Type != gjson.JSON:
+		return nil
 	}
 	if old := e.Member("old"); old.Type == gjson.JSON {
 		c.before = old.Raw
 	}
-	if c.Row = data.Raw; op != Snapshot {
+	if c.Row, c.position = data.Raw, e.Member("position"); c.Op != Snapshot {
 		c.Committed = e.first("es", "ts") // Canal's ts is when it read the log
-	}
-	c.mark, c.position = e.Member("position"), func(c *Change) (int64, bool) {
-		p := logposition.ParseBinlog(c.mark.Str)
-		return p.Sequence()
 	}
 	return c
 }
 
 // dms reads a message of AWS DMS. The name of its before image is a setting; these are the ones in
-// the manual. The format of stream-position depends on the database, so the time at which DMS wrote
-// the message orders the changes of one commit time.
+// the manual. It sends the commit time only with IncludeTransactionDetails.
 //
 //	{"data":{…},"before-image":{…},"metadata":{"record-type":"data","operation":"update","timestamp":…,"commit-timestamp":…}}
 func (e Envelope) dms(metadata gjson.Result) *Change {
@@ -252,28 +239,15 @@ func (e Envelope) dms(metadata gjson.Result) *Change {
 	if name == "" || !kind.Exists() && !metadata.Get("table-name").Exists() {
 		return nil
 	}
-	op, data := sqlOp(name), e.Member("data")
-	switch {
-	case kind.Str == "control":
+	op, data := sqlOp(strings.TrimSuffix(name, "-table")), e.Member("data")
+	if kind.Str == "control" && op != Truncate {
 		op = Other
-	case data.Type != gjson.JSON:
-		return nil
-	case name == "load":
-		op = Snapshot
-	case op == Invalid:
+	} else if op == Invalid || op != Truncate && data.Type != gjson.JSON {
 		return nil
 	}
-	c := &Change{Tool: DMS, Op: op, OpName: name, Row: e.row(data), Field: "data", TablePath: "metadata.table-name"}
-	c.before = e.row(e.first("before-image", "BeforeImage"))
-	c.mark, c.position = metadata.Get("timestamp"), func(c *Change) (int64, bool) {
-		written, err := time.Parse(time.RFC3339Nano, c.mark.Str)
-		return written.UnixMicro(), err == nil
-	}
-	if op == Snapshot {
-		return c
-	}
-	if c.Committed = metadata.Get("commit-timestamp"); c.Committed.Type == gjson.Null {
-		c.Committed = c.mark
+	c := &Change{Tool: DMS, Op: op, OpName: name, Row: e.row(data), Field: "data", TablePath: "metadata.table-name", position: metadata.Get("timestamp")}
+	if c.before = e.row(e.first("before-image", "BeforeImage")); op != Snapshot {
+		c.setTime(metadata.Get("commit-timestamp"), c.position)
 	}
 	return c
 }
@@ -283,26 +257,15 @@ func (e Envelope) dms(metadata gjson.Result) *Change {
 //
 //	{"table":…,"op_type":"U","op_ts":"2026-12-22 09:00:00.000000","pos":"00000000020000001444","before":{…},"after":{…}}
 func (e Envelope) goldenGate(name string) *Change {
-	before, after := e.row(e.Member("before")), e.row(e.Member("after"))
-	var op Op
-	switch {
-	case name == "T" && e.Member("table").Exists():
-		op = Other
-	case before == "" && after == "":
-		return nil
-	case name == "I":
-		op = Insert
-	case name == "U":
-		op, after = Update, merge(before, after)
-	case name == "D":
-		op = Delete
-	default:
+	before, after, op := e.row(e.Member("before")), e.row(e.Member("after")), opOf(name, "I", "U", "D")
+	if name == "T" && e.Member("table").Exists() {
+		op = Truncate
+	} else if op == Invalid || before == "" && after == "" {
 		return nil
 	}
-	c := &Change{Tool: GoldenGate, Op: op, OpName: name, Partial: op == Update, Field: "after", TablePath: "table", Committed: e.Member("op_ts")}
-	c.mark, c.position = e.Member("pos"), func(c *Change) (int64, bool) {
-		n, err := strconv.ParseInt(c.mark.Str, 10, 64) // the number of the trail file, then the offset in it
-		return n, err == nil
+	c := &Change{Tool: GoldenGate, Op: op, OpName: name, Field: "after", TablePath: "table", Committed: e.Member("op_ts"), position: e.Member("pos")}
+	if op == Update {
+		after, c.Partial = merge(before, after), true
 	}
 	return c.set(before, after)
 }
@@ -312,10 +275,10 @@ func (e Envelope) goldenGate(name string) *Change {
 //	{"type":"UPDATE","table":…,"record":{…},"old_record":{…}}
 func (e Envelope) supabase() *Change {
 	name := e.Member("type").Str
-	if sqlOp(name) == Invalid {
+	c := &Change{Tool: Webhook, Op: sqlOp(name), OpName: name, Field: "record", TablePath: "table", Committed: e.Member("commit_timestamp")}
+	if c.Op == Invalid {
 		return nil
 	}
-	c := &Change{Tool: Webhook, Op: sqlOp(name), OpName: name, Field: "record", TablePath: "table", Committed: e.Member("commit_timestamp")}
 	return c.set(e.row(e.Member("old_record")), e.row(e.Member("record")))
 }
 
@@ -326,13 +289,9 @@ func (e Envelope) supabase() *Change {
 func (e Envelope) hasura() *Change {
 	event := e.Member("event")
 	name, data := event.Get("op").Str, event.Get("data")
-	op := sqlOp(name)
-	if name == "MANUAL" {
-		op = Snapshot
-	}
-	if op == Invalid || !data.IsObject() {
+	if sqlOp(name) == Invalid || !data.IsObject() {
 		return nil
 	}
-	c := &Change{Tool: Webhook, Op: op, OpName: name, Field: "event.data.new", TablePath: "table.name"}
+	c := &Change{Tool: Webhook, Op: sqlOp(name), OpName: name, Field: "event.data.new", TablePath: "table.name"}
 	return c.set(e.row(data.Get("old")), e.row(data.Get("new")))
 }

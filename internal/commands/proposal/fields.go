@@ -2,6 +2,7 @@ package proposal
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -419,7 +420,7 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 
 // change notes a change event in r, and returns its rows unless they were deleted.
 func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
-	s.tool, r.op, r.sparse, r.blind = c.Tool, c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before() == ""
+	s.tool, r.op, r.sparse, r.blind = cmp.Or(c.Tool, s.tool), c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before() == ""
 	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
 		r.sent = at
 	}
@@ -429,7 +430,7 @@ func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (r
 	for one := range c.Rows() {
 		if c.Op == changeevent.Delete {
 			s.deleted++
-		} else if c.Op != changeevent.Other {
+		} else if c.Op < changeevent.Truncate {
 			rows = append(rows, gjson.Parse(one.Row))
 		}
 	}

@@ -41,7 +41,7 @@ func (m *Meter) Event(source string, at int64, e Event) {
 		a.Zoneless++
 		a.Shift = vote(a.Shift, ShiftOf(Millis(e.Event.OccurredAt), at))
 	}
-	if a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled; e.Replayed || e.Event.Correction != nil {
+	if a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled; e.Replayed || e.Event.Correction != nil && !e.Event.Correction.FromStream() {
 		a.Arrivals.Published += n // an operator's work must not hide a dead feed
 	} else {
 		feed.Count(&a.Arrivals, at, e.Decoded, e.Reason == "")

@@ -60,7 +60,7 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
 	if v.Reason == "" {
-		if e := &in.Decoded.Event; gained != 0 && e.Correction == nil && !replayed {
+		if e := &in.Decoded.Event; gained != 0 && (e.Correction == nil || e.Correction.FromStream()) && !replayed {
 			if a.source != string(source) {
 				a.source = string(source)
 			}

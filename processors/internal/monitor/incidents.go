@@ -32,6 +32,12 @@ func (all incidents) covers(cause codecs.Cause, r *kafka.Record) bool {
 	return in != nil && in.From <= r.Offset && r.Offset < in.To
 }
 
+// Merge returns the incidents with a further occurrence.
+func Merge(all []codecs.Incident, in codecs.Incident) []codecs.Incident {
+	(*incidents)(&all).add(in)
+	return all
+}
+
 // add records occurrences.
 func (all *incidents) add(occurred ...codecs.Incident) {
 	for _, in := range occurred {

@@ -101,6 +101,9 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		m.readReport(r)
 	}
 	ticket := m.account(r, in, v, gained, first)
+	if found, ok := in.Incident(r, "", m.cfg.Now); ok && first {
+		m.incidents.add(found)
+	}
 	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && !records.IsReread(r) && (r.Offset >= position || !m.incidents.covers(cause, r)) {
 		at := in.Record.Timestamp
 		if at == codecs.None {

@@ -1,10 +1,13 @@
 package records
 
 import (
+	"bytes"
 	"math"
+	"slices"
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/base/changeevent"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/kafka"
@@ -16,6 +19,8 @@ type Decoded struct {
 	Decoded  codecs.Decoded
 	headers  []*kafka.Header
 	Zoneless bool // see codecs.Record
+
+	afterRow int64 // the offset after the last event that is not a delete; 0 if there was none
 }
 
 // Init prepares in for the records of a topic. in must not be copied afterwards.
@@ -40,6 +45,28 @@ func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *codecs
 	d := &in.Decoded
 	scheduled := d.Event.StartsAt != 0 || d.Outcome == codecs.IsRefused && decoder.MayHaveStart(in.Record.Value)
 	return ledger.Event{Decoded: d, Reason: v.Reason, Zoneless: in.Zoneless, Replayed: replayed, Scheduled: scheduled}
+}
+
+// Incident returns what the decoded event of r shows about a change stream of that source, if anything.
+// It must be called for each event.
+func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time) (codecs.Incident, bool) {
+	d, afterRow := &in.Decoded, in.afterRow
+	if d.Outcome == codecs.IsEvent && d.Event.Correction == nil {
+		in.afterRow = r.Offset + 1
+	}
+	// A tombstone normally follows its delete directly. The reports of sources have no value either.
+	if d.Cause == "" || d.Cause == changeevent.Tombstone && (r.Offset != afterRow || afterRow == 0 || isOwn(r)) {
+		return codecs.Incident{}, false
+	}
+	at := in.Record.Timestamp
+	if at == codecs.None || at > now().UnixNano() {
+		at = now().UnixNano()
+	}
+	return codecs.Incident{Cause: d.Cause, Source: source, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at}, true
+}
+
+func isOwn(r *kafka.Record) bool {
+	return slices.ContainsFunc(r.Headers, func(h *kafka.Header) bool { return bytes.HasPrefix(h.Key, []byte("deliverystat.")) })
 }
 
 // Reject records the decoded event, or all of a rejected list, in a book. It returns their series and their ticket.

@@ -8,6 +8,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
+	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
@@ -20,6 +21,8 @@ type accounts struct {
 	open    ledger.Book           // the series of this assignment
 	changed map[int32]ledger.Book // since the last report, by the source partition that rejected the events
 	meter   ledger.Meter
+
+	incidents []codecs.Incident // since the last report
 
 	// Ignored records matter only if a filter matches nothing, so they are reported sparingly.
 	ignored         int64 // during this assignment
@@ -36,6 +39,9 @@ const ignoredReportEvery = int64(5 * time.Minute / time.Millisecond)
 func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	a, source, at := &n.accounts, n.cfg.Source, n.accounts.clock.Millis(n.current.in.Record.Timestamp, n.cfg.Now)
 	in, replayed := &n.current.in, a.replayed != nil
+	if found, ok := in.Incident(r, source, n.cfg.Now); ok && !replayed {
+		a.incidents = monitor.Merge(a.incidents, found)
+	}
 	if ticket := a.replayed; replayed {
 		if a.replayed = nil; v.Reason != "" {
 			return nil // it is still outstanding
@@ -81,12 +87,14 @@ type sourceReport struct {
 // unless events were rejected: their number and their balance must arrive together.
 func (n *State) addReports() {
 	a, ep := &n.accounts, n.running
-	if _, own := a.changed[n.partition]; own || len(ep.events) == 0 && a.ignoredDue {
+	_, own := a.changed[n.partition]
+	if own = own || len(a.incidents) > 0; own || len(ep.events) == 0 && a.ignoredDue {
 		report := sourceReport{partition: n.partition, Report: codecs.Report{
 			Activity: a.meter.Take(), Series: a.changed[n.partition], SourcesHash: n.cfg.SourcesHash,
 		}}
 		if own {
 			report.checkpoint = n.linkedCheckpoint()
+			report.checkpoint.Incidents, a.incidents = a.incidents, nil
 		}
 		ep.reports = append(ep.reports, report)
 		delete(a.changed, n.partition)
