@@ -165,7 +165,7 @@ linters:
               desc: Kafka is behind exactlyonce
         exactlyonce:
           list-mode: lax
-          files: ["**/processors/exactlyonce/*.go", "**/exactlyoncetest/*.go", "!$test"]
+          files: ["**/processors/exactlyonce/*.go", "!$test"]
           allow:
             - deliverystat/processors/exactlyonce$
             - deliverystat/internal/base/backoff
