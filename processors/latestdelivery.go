@@ -55,6 +55,7 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	if !l.admit(known, in) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
 	}
+	l.settings.NoteYielding(&l.stream, in.event)
 	in.gained = feed.Gained(known, in.event)
 	order := l.settings.CompareToLatest(known, in.event)
 	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
@@ -141,7 +142,7 @@ func (l *latestDelivery) summarizeChange(ctx goka.Context, old *delivery, known 
 
 // reopens reports whether next, which is live or removed, had an outcome before. A new delivery of a reused ID had none.
 func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *delivery) bool {
-	if next.row.History == "" {
+	if known == nil || next.row.History == "" {
 		return old != nil && old.Closed && !old.Removed
 	}
 	was := l.settings.RowState(known, l.stream)

@@ -110,19 +110,13 @@ func (r *Rules) delivery(events []codecs.Event, streamTime int64) codecs.Deliver
 	return d
 }
 
-// removed reports whether the newest event of the current delivery is a removal. Only [Unbounded] models that.
-func (r *Rules) removed(events []codecs.Event) bool {
-	c := r.newest(r.current(events), every).Correction
-	return r.hasEndings() && c != nil && c.Kind == codecs.CorrectionRemove
-}
-
 // statedClosing returns the closing time of a delivery that has had a terminal status since a time. The latest
 // correction within that stay may state another one.
 func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since int64) int64 {
 	e := r.newest(events, func(e *codecs.Event) bool {
 		return e.Status == status && e.OccurredAt >= since && e.Correction.Recorded()
 	})
-	if e == nil || e.Correction.ClosedAt.IsZero() {
+	if e == nil || e.Correction.ClosedAt.IsZero() || e.Correction.Estimated && since < e.Correction.ClosedAt.UnixNano() {
 		return since
 	}
 	return e.Correction.ClosedAt.UnixNano()
@@ -147,7 +141,7 @@ func (r *Rules) interrupts(other, e *codecs.Event) bool {
 		return false
 	case !r.hasEndings():
 		return other.OccurredAt > e.OccurredAt
-	case r.final(e.Status) && !r.final(other.Status):
+	case r.final(e.Status) && !r.final(other.Status), other.Correction.Recorded() && r.Lifecycle.Terminal(other.Status):
 		return false
 	}
 	return r.orderTime(other) > r.orderTime(e)

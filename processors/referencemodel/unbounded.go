@@ -20,7 +20,8 @@ type Unbounded struct {
 // eventSet holds the distinct events of one delivery ID.
 type eventSet struct {
 	partition int32
-	events    []codecs.Event
+	all       []codecs.Event
+	events    []codecs.Event // those that do not yield
 }
 
 // NewUnbounded returns the model without any event.
@@ -40,8 +41,9 @@ func (u *Unbounded) Add(partition int32, e Entry) {
 		set = &eventSet{partition: partition}
 		u.ids[e.Event.DeliveryID] = set
 	}
-	if !slices.ContainsFunc(set.events, func(known codecs.Event) bool { return u.Rules.compare(&known, e.Event) == 0 }) {
-		set.events = append(set.events, *e.Event)
+	if !slices.ContainsFunc(set.all, func(known codecs.Event) bool { return u.Rules.compare(&known, e.Event) == 0 }) {
+		set.all = append(set.all, *e.Event)
+		set.events = u.Rules.withoutYielding(set.all)
 	}
 }
 

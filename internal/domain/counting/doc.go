@@ -6,6 +6,7 @@
 //	order.go        which of two events is the later one
 //	transition.go   merges an event into the usual row, with timeline.go, since.go and schedule.go
 //	history.go      derives any other row from a list of its events
+//	yielding.go     when a delete or a guessed closing has no effect
 //	reuse.go        when an event starts a new delivery under the same ID
 //	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
 //	ending.go       what remains of an evicted row

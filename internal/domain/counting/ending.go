@@ -28,6 +28,14 @@ func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
 	}
 }
 
+// NoteYielding makes the events that can change whether e yields look up the ending that its row will leave. The eviction
+// cannot do that, because it does not read the row.
+func (s *Settings) NoteYielding(at *StreamTime, e *codecs.Event) {
+	if e.Correction != nil && s.HasEndings() {
+		at.EndingsUntil = max(at.EndingsUntil, refutableUntil(new(codecs.CorrectedEventOf(s.Lifecycle, e))))
+	}
+}
+
 // LeavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or
 // removed one has kept its row instead, because any event can continue it.
 func (s *Settings) LeavesEnding(st RowState) bool {
@@ -52,7 +60,7 @@ func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime
 // CanBegin reports whether e starts a new delivery after any ending, if it is stamped late enough. It saves lookups
 // that [ReuseRule.StartsDelivery] would make useless, so it must follow a change of that rule.
 func (s *Settings) CanBegin(e *codecs.Event) bool {
-	return !s.Lifecycle.Terminal(e.Status) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
+	return !s.Lifecycle.Terminal(e.Status) && !isDelete(e.Correction) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
 }
 
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
@@ -117,10 +125,13 @@ func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
 	h := &history{settings: s}
 	h.addRow(ending)
-	h.sort()
+	events, _ := h.counted()
 	until := s.GreatestOrderTime(ending)
-	if _, closing := h.current(); closing != nil {
+	if _, closing := h.current(events); closing != nil {
 		until = max(until, AddDuration(closing.OccurredAt, s.Lateness))
+	}
+	for i := range h.corrections {
+		until = max(until, refutableUntil(&h.corrections[i]))
 	}
 	return until
 }
@@ -152,7 +163,7 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 		kept = append(kept, e)
 	}
 	h.events = kept
-	return h.appendTo(b, row.Corrections)
+	return h.appendTo(b, h.kept(row.Corrections))
 }
 
 // bridged reports whether e decides nothing that its neighbors do not: wherever a late closing falls

@@ -2,6 +2,7 @@ package counting
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"deliverystat/codecs"
@@ -23,7 +24,7 @@ type history struct {
 	events      []codecs.OrderKey // after sort: by order time and rank, one for each time and status
 	attributes  []carried
 	rawStatuses []carried
-	corrections codecs.Corrections
+	corrections []codecs.CorrectedEvent
 	schedule    codecs.Schedule
 	thinned     int64                // as codecs.Row.ThinnedUntil
 	partial     int64                // as codecs.Row.PartialUntil
@@ -71,9 +72,15 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	return closing != codecs.Unknown && lastLive > closedAt
 }
 
-// mergeHistory returns row after e, or row itself if e adds nothing.
-func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event) *codecs.Row {
+// mergeHistory returns row after e, or row itself if e adds nothing. row may be nil.
+func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime) *codecs.Row {
 	h := &history{settings: s}
+	if row == nil {
+		h.addEvent(e)
+		row = h.row()
+		row.Horizon = at.Horizon
+		return row
+	}
 	h.addRow(row)
 	if e.OccurredAt <= h.thinned && h.interruptedBy(e) {
 		h.partial = max(h.partial, h.thinned)
@@ -124,7 +131,7 @@ func sameKeys(a, b *codecs.Row) bool {
 }
 
 func (h *history) reset() {
-	h.events, h.attributes, h.rawStatuses, h.corrections = h.events[:0], h.attributes[:0], h.rawStatuses[:0], ""
+	h.events, h.attributes, h.rawStatuses, h.corrections = h.events[:0], h.attributes[:0], h.rawStatuses[:0], h.corrections[:0]
 	h.schedule, h.thinned, h.partial = h.schedule[:0], 0, 0
 }
 
@@ -133,26 +140,19 @@ func (h *history) addStored(encoded string) error {
 	if err := h.settings.Lifecycle.ReadHistory(encoded, &h.stored); err != nil {
 		return err //nolint:wrapcheck // callers name the row or the ending
 	}
-	if h.stored.Corrections != "" {
-		h.addCorrections()
+	for _, c := range h.stored.Corrections.All() { // a row recognizes their events by the hash, which a history lacks
+		h.addCorrections(c)
+		for i := range h.stored.Events {
+			if e := &h.stored.Events[i]; h.isEventOf(&c, e) {
+				e.Hash = c.Hash
+			}
+		}
 	}
 	h.events, h.schedule = append(h.events, h.stored.Events...), append(h.schedule, h.stored.Schedule...)
 	for _, a := range h.stored.Attributes {
 		h.attributes = append(h.attributes, carried{a.Attribute, a.Value, h.stored.Events[a.Event]})
 	}
 	return nil
-}
-
-// addCorrections adds those of a stored ending. A row recognizes their events by the hash, which a history lacks.
-func (h *history) addCorrections() {
-	h.corrections = h.stored.Corrections
-	for _, c := range h.corrections.All() {
-		for i := range h.stored.Events {
-			if e := &h.stored.Events[i]; e.OccurredAt == c.OccurredAt && h.settings.Lifecycle.Name(e.Status) == c.Status {
-				e.Hash = c.Hash
-			}
-		}
-	}
 }
 
 func (h *history) addRow(row *codecs.Row) {
@@ -177,7 +177,7 @@ func (h *history) addRow(row *codecs.Row) {
 			}
 		}
 	}
-	h.corrections = cmp.Or(h.corrections, row.Corrections) // those of an ending belong to an earlier delivery
+	h.addCorrections(row.Corrections.All()...)
 }
 
 func (h *history) addEvent(e *codecs.Event) {
@@ -192,8 +192,8 @@ func (h *history) addEvent(e *codecs.Event) {
 	if scheduled, some := scheduledBy(e); some {
 		h.schedule = append(h.schedule, scheduled)
 	}
-	if e.Correction.Recorded() {
-		h.corrections = h.corrections.With(h.settings.Lifecycle, e)
+	if e.Correction.Recorded() || isDelete(e.Correction) {
+		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
 	}
 }
 
@@ -205,24 +205,26 @@ func sameTimeAndStatus(a, b *codecs.OrderKey) bool {
 	return a.OccurredAt == b.OccurredAt && a.Status == b.Status
 }
 
-// sort orders the events by time alone, because the sequences of a reused ID begin again. Of several with
-// one time and status, it keeps the latest.
+// sort orders the events. Of several with one time and status, it keeps the latest.
 func (h *history) sort() {
-	slices.SortFunc(h.events, func(a, b codecs.OrderKey) int {
-		if c := cmp.Or(cmp.Compare(h.orderTime(&a), h.orderTime(&b)), cmp.Compare(a.Status, b.Status)); c != 0 {
-			return c
-		}
-		return h.settings.Compare(&b, &a)
-	})
+	slices.SortFunc(h.events, h.compare)
 	h.events = slices.CompactFunc(h.events, func(a, b codecs.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
 }
 
-// current returns the index of the first event of the ID's current delivery. closing is the event from which
-// the start of the next one is measured, or nil.
-func (h *history) current() (start int, closing *codecs.OrderKey) {
+// compare orders by time alone, because the sequences of a reused ID begin again.
+func (h *history) compare(a, b codecs.OrderKey) int {
+	if c := cmp.Or(cmp.Compare(h.orderTime(&a), h.orderTime(&b)), cmp.Compare(a.Status, b.Status)); c != 0 {
+		return c
+	}
+	return h.settings.Compare(&b, &a)
+}
+
+// current returns the index of the first of the sorted events of the ID's current delivery. closing is the event from
+// which the start of the next one is measured, or nil.
+func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.OrderKey) {
 	l, reuse := h.settings.Lifecycle, ReuseRule{h.settings.Lifecycle, h.settings.Lateness}
-	for i := range h.events {
-		e := &h.events[i]
+	for i := range events {
+		e := &events[i]
 		if closing != nil && reuse.StartsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
 			start, closing = i, nil
 		}
@@ -234,7 +236,7 @@ func (h *history) current() (start int, closing *codecs.OrderKey) {
 			closing = nil
 		}
 	}
-	for start > 0 && h.orderTime(&h.events[start-1]) == h.orderTime(&h.events[start]) {
+	for start > 0 && h.orderTime(&events[start-1]) == h.orderTime(&events[start]) {
 		start--
 	}
 	return start, closing
@@ -242,12 +244,13 @@ func (h *history) current() (start int, closing *codecs.OrderKey) {
 
 // row derives the row of the current delivery. Its strings point into what was added.
 func (h *history) row() *codecs.Row {
-	h.sort()
-	first, _ := h.current()
-	events := h.events[first:]
-	start := h.orderTime(&events[0])
-	row := &codecs.Row{Horizon: codecs.None}
-	row.Winner = slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return h.settings.Compare(&a, &b) })
+	events, shown := h.counted()
+	first, _ := h.current(events)
+	start := int64(math.MinInt64) // an event that yields still has its attributes, and may be the first
+	if events = events[first:]; first > 0 {
+		start = h.orderTime(&events[0])
+	}
+	row := &codecs.Row{Horizon: codecs.None, Winner: h.latest(events)}
 	for _, raw := range h.rawStatuses {
 		if raw.by == row.Winner {
 			row.RawStatus = raw.value
@@ -261,7 +264,7 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	row.Corrections = h.corrections.Since(row.OpenedAt())
+	row.Corrections = codecs.CorrectionsOf(shown).Latest().Since(row.OpenedAt())
 	row.Since = h.since(events, row)
 
 	h.keepCandidates()
@@ -276,7 +279,11 @@ func (h *history) row() *codecs.Row {
 	h.attributes, row.Schedule = others, h.splitSchedule(start)
 	h.limit(row)
 	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
-	row.History = string(h.appendTo(nil, ""))
+	kept := h.kept(row.Corrections)
+	if kept == row.Corrections {
+		kept = ""
+	}
+	row.History = string(h.appendTo(nil, kept))
 	return row
 }
 
@@ -323,7 +330,7 @@ func (h *history) limit(row *codecs.Row) {
 	if len(h.events) <= maxHistory {
 		return
 	}
-	if start, _ := h.current(); start > 0 {
+	if start, _ := h.current(h.events); start > 0 {
 		h.events, h.attributes, h.schedule = h.events[start:], nil, nil
 	}
 	l := h.settings.Lifecycle
@@ -348,7 +355,7 @@ func (h *history) limit(row *codecs.Row) {
 	}
 }
 
-// appendTo appends the encoded events and attributes, with corrections that no row holds.
+// appendTo appends the encoded events and attributes, with corrections unless a row holds them all.
 func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 	h.stored.Attributes = h.stored.Attributes[:0]
 	for i := range h.attributes {

@@ -96,21 +96,20 @@ func (s *Settings) Reused(row *codecs.Row) bool {
 	}
 	h := &history{settings: s}
 	h.addRow(row)
-	h.sort()
-	start, _ := h.current()
+	events, _ := h.counted()
+	start, _ := h.current(events)
 	return start > 0
 }
 
-// retract removes and returns the events at the given times, with all that they carried. Corrections stay: no profile has read them.
+// retract removes and returns the events at the given times, with all that they carried. Corrections stay, because no
+// profile has read them, unlike the deletes of a change stream.
 func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
-	corrections := h.corrections.All()
-	retracted := func(e codecs.OrderKey) bool {
-		_, named := slices.BinarySearch(times, e.OccurredAt)
-		return named && !slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
-			status, _ := h.settings.Lifecycle.Parse(c.Status)
-			return c.OccurredAt == e.OccurredAt && status == e.Status && (e.Hash == 0 || e.Hash == c.Hash) // a timeline has no hashes
-		})
+	named := func(at int64) bool {
+		_, found := slices.BinarySearch(times, at)
+		return found
 	}
+	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return c.FromStream() && named(c.OccurredAt) })
+	retracted := func(e codecs.OrderKey) bool { return named(e.OccurredAt) && h.correctionOf(&e) == nil }
 	removed = slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool { return !retracted(e) })
 	h.events = slices.DeleteFunc(h.events, retracted)
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return retracted(a.by) })

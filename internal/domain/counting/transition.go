@@ -113,14 +113,14 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 		return s.legacyMerge(row, e, order, at, buffer)
 	}
 	var merged *codecs.Row
-	simple := row == nil || !s.needsHistory(row, e)
+	simple := !s.mayYield(row, e) && (row == nil || !s.needsHistory(row, e))
 	if simple {
 		merged = s.mergeSimple(row, e, order, at, buffer)
 		// The repeats have no status of their own, so they need statuses that follow each other.
 		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
-		if merged, order = s.mergeHistory(row, e), Stale; merged.Winner == KeyOf(e) {
+		if merged, order = s.mergeHistory(row, e, at), Stale; merged.Winner == KeyOf(e) {
 			order = Applied // also if it starts a new delivery after a final status
 		}
 	}

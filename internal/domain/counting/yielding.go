@@ -1,0 +1,187 @@
+package counting
+
+import (
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// Two kinds of events yield to others: the delete of a change stream to an earlier closing, and a closing that reconcile
+// has guessed to the real one. A history keeps them even then, because a late event can change that.
+
+const (
+	// maxYielding bounds them in a history. It is more than a row moves between the partitions of a table.
+	maxYielding = 8
+	// guessSlack is how much later than an export an event may be stamped that the export already reflects. Any later one
+	// only repeats the closing, as a rating does.
+	guessSlack = time.Hour
+)
+
+func isDelete(c *codecs.Correction) bool { return c != nil && c.DeletedRow != "" }
+
+// isGuess reports whether c, which has a terminal status, lacks the true closing time.
+func isGuess(c *codecs.Correction) bool {
+	return c != nil && c.Kind == codecs.CorrectionReconcile && (c.ClosedAt.IsZero() || c.Estimated)
+}
+
+// mayYield reports whether e may yield to an event of row, or the other way round. row may be nil.
+func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
+	switch {
+	case isDelete(e.Correction):
+		return true
+	case row == nil:
+		return false
+	case isGuess(e.Correction) && s.Lifecycle.Terminal(e.Status) && e.OccurredAt < MaxEventTime(row):
+		return true
+	}
+	return row.Corrections != "" && s.Lifecycle.Terminal(e.Status) && s.Lifecycle.Terminal(row.Winner.Status)
+}
+
+// addCorrections adds entries. A row repeats those of its history, without the mark of a delete.
+func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
+	for _, c := range all {
+		if i := slices.IndexFunc(h.corrections, func(known codecs.CorrectedEvent) bool { return known.Hash == c.Hash }); i < 0 {
+			h.corrections = append(h.corrections, c)
+		} else if isDelete(&c.Correction) {
+			h.corrections[i] = c
+		}
+	}
+}
+
+func (h *history) keyOf(c *codecs.CorrectedEvent) codecs.OrderKey {
+	status, _ := h.settings.Lifecycle.Parse(c.Status) // it may have been renamed
+	return KeyOf(&codecs.Event{OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash})
+}
+
+// isEventOf reports whether e is the event of a correction. A history has no hashes, and a timeline no sequences either.
+func (h *history) isEventOf(c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
+	return e.OccurredAt == c.OccurredAt && e.Status == h.keyOf(c).Status &&
+		(e.Hash == c.Hash || e.Hash == 0 && (!e.Sequenced() || !c.Sequenced || e.Sequence == c.Sequence))
+}
+
+// correctionOf returns the correction of an event, or nil.
+func (h *history) correctionOf(e *codecs.OrderKey) *codecs.CorrectedEvent {
+	if i := slices.IndexFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return h.isEventOf(&c, e) }); i >= 0 {
+		return &h.corrections[i]
+	}
+	return nil
+}
+
+// counted sorts the events, and returns those that do not yield, with the corrections that a row shows of them.
+func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedEvent) {
+	if len(h.corrections) == 0 {
+		h.sort()
+		return h.events, nil
+	}
+	var deletes []codecs.CorrectedEvent
+	for _, c := range h.corrections {
+		if isDelete(&c.Correction) {
+			deletes, h.events = append(deletes, c), slices.DeleteFunc(h.events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
+		}
+	}
+	h.sort()
+	events = slices.Clone(h.events)
+	for _, c := range h.corrections {
+		switch {
+		case isDelete(&c.Correction):
+		case c.Terminal && isGuess(&c.Correction) && h.refutes(&c):
+			events = slices.DeleteFunc(events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
+		default:
+			shown = append(shown, c)
+		}
+	}
+	slices.SortFunc(deletes, func(a, b codecs.CorrectedEvent) int {
+		return h.settings.compareOccurrence(new(h.keyOf(&a)), new(h.keyOf(&b)))
+	})
+	for _, c := range deletes {
+		key := h.keyOf(&c)
+		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool {
+			return e.OccurredAt >= key.OccurredAt && h.settings.compareOccurrence(&e, &key) > 0
+		})
+		if len(before) > 0 && h.hasEnded(before) {
+			continue
+		}
+		if len(before) == 0 && c.DeletedRow == codecs.DeletedKey { // the row may have been filtered out, or closed long ago
+			c.Kind = codecs.CorrectionRemove
+		}
+		if c.DeletedRow = ""; c.Recorded() {
+			shown = append(shown, c)
+		}
+		events, h.events = append(events, key), append(h.events, key)
+		slices.SortFunc(events, h.compare)
+	}
+	slices.SortFunc(h.events, h.compare)
+	return events, shown
+}
+
+// hasEnded reports whether sorted events leave their delivery closed or removed.
+func (h *history) hasEnded(events []codecs.OrderKey) bool {
+	start, _ := h.current(events)
+	latest := h.latest(events[start:])
+	c := h.correctionOf(&latest)
+	return h.settings.Lifecycle.Terminal(latest.Status) || c != nil && c.Kind == codecs.CorrectionRemove
+}
+
+// latest returns the event that sets the status of a delivery. A removal holds against every older event, so neither a final
+// status nor the terminal skew outranks it. That does not apply to a delete, which yields to them.
+func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
+	if len(h.corrections) > 0 {
+		unskewed := *h.settings
+		unskewed.TerminalSkew = 0
+		last := slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return unskewed.compareOccurrence(&a, &b) })
+		if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
+			last.Hash = c.Hash
+			return last
+		}
+	}
+	return slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return h.settings.Compare(&a, &b) })
+}
+
+// refutes reports whether a real event that the export of a guess reflects shows that the delivery closed later: it is
+// the closing, or is so much later that the guess would make it another delivery.
+func (h *history) refutes(guess *codecs.CorrectedEvent) bool {
+	l, outcome := h.settings.Lifecycle, h.keyOf(guess).Status
+	for _, e := range h.byEventTime() {
+		if e.OccurredAt <= guess.OccurredAt || h.correctionOf(&e) != nil {
+			continue
+		}
+		starts := ReuseRule{l, h.settings.Lateness}.StartsDelivery(outcome, guess.OccurredAt, e.Status, e.OccurredAt)
+		if e.OccurredAt > refutableUntil(guess) || starts && e.Status == l.First() {
+			break
+		}
+		if starts || l.Terminal(e.Status) {
+			return true
+		}
+	}
+	return false
+}
+
+// refutableUntil returns the latest time of an event that can change whether c yields.
+func refutableUntil(c *codecs.CorrectedEvent) int64 {
+	switch {
+	case isDelete(&c.Correction):
+		return c.OccurredAt
+	case c.Terminal && isGuess(&c.Correction):
+		return AddDuration(c.AsOf.UnixNano(), guessSlack)
+	}
+	return codecs.None
+}
+
+// kept returns the corrections that a history must store: those that a row shows, and the latest that may yield.
+func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
+	if len(h.corrections) == 0 {
+		return ""
+	}
+	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int {
+		return h.settings.compareOccurrence(new(h.keyOf(&b)), new(h.keyOf(&a)))
+	})
+	visible, yielding := shown.All(), 0
+	return codecs.CorrectionsOf(slices.DeleteFunc(slices.Clone(h.corrections), func(c codecs.CorrectedEvent) bool {
+		if refutableUntil(&c) != codecs.None && yielding < maxYielding {
+			yielding++
+			return false
+		}
+		return !slices.ContainsFunc(visible, func(v codecs.CorrectedEvent) bool { return v.Hash == c.Hash })
+	}))
+}

@@ -1,0 +1,55 @@
+package referencemodel
+
+import (
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// Only [Unbounded] models the rules in this file.
+
+// removed reports whether the current delivery ends with a removal. Unless a stream has sent that, only later events outrank it.
+func (r *Rules) removed(events []codecs.Event) bool {
+	events = r.current(events)
+	isRemoval := func(e *codecs.Event) bool { return e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove }
+	unskewed := *r
+	unskewed.TerminalSkew = 0
+	last := slices.MaxFunc(events, func(a, b codecs.Event) int { return unskewed.compareOccurrence(new(keyOf(&a)), new(keyOf(&b))) })
+	return r.hasEndings() && (isRemoval(r.newest(events, every)) || isRemoval(&last) && !last.Correction.FromStream())
+}
+
+// withoutYielding replays events, and leaves out the guessed closings that a real event refutes, and the deletes of
+// deliveries that had ended.
+func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
+	if !r.hasEndings() || !slices.ContainsFunc(all, func(e codecs.Event) bool { return e.Correction != nil }) {
+		return all
+	}
+	all = slices.SortedFunc(slices.Values(all), func(a, b codecs.Event) int {
+		a.OccurredAt, b.OccurredAt = 2*a.OccurredAt-r.orderTime(&a), 2*b.OccurredAt-r.orderTime(&b) // cancels the skew
+		return r.compareOccurrence(new(keyOf(&a)), new(keyOf(&b)))
+	})
+	for i, e := range all {
+		switch c := e.Correction; {
+		case c == nil:
+		case c.DeletedRow == codecs.DeletedKey && kept == nil:
+			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
+		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)),
+			c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated) && r.refuted(&e, all[i:]):
+			continue
+		}
+		kept = append(kept, e)
+	}
+	return kept
+}
+
+// refuted reports whether the first real event after a guess that closes or begins a delivery belongs to that of the guess.
+func (r *Rules) refuted(guess *codecs.Event, later []codecs.Event) bool {
+	for _, e := range later {
+		starts := r.startsDelivery(guess.Status, guess.OccurredAt, e.Status, e.OccurredAt)
+		if e.Correction == nil && e.OccurredAt > guess.OccurredAt && (starts || r.Lifecycle.Terminal(e.Status)) {
+			return !(starts && e.Status == firstStatus) && e.OccurredAt <= guess.Correction.AsOf.Add(time.Hour).UnixNano()
+		}
+	}
+	return false
+}

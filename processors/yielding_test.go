@@ -1,0 +1,199 @@
+package processors_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// deleted is the delete of a change stream under deleted: remove, or with the status of the profile.
+func deleted(status, row string, at float64, fields ...string) fakeRecord {
+	kind := codecs.CorrectionDelete
+	if status == "" {
+		kind, status = codecs.CorrectionRemove, "CREATED"
+	}
+	r := wire("a", status, at, fields...)
+	r.value = append([]byte(`{"deliverystat_correction":{"kind":"`+kind+`","by":"Debezium","reason":"the row was deleted","as_of":"2026-11-30T01:00:00Z","deleted_row":"`+row+`"},`), r.value[1:]...)
+	return r
+}
+
+func (r fakeRecord) sequenced(n int) fakeRecord {
+	r.value = fmt.Appendf(slices.Clone(r.value[:len(r.value)-1]), `,"sequence":%d}`, n)
+	return r
+}
+
+// guessed is a closing by reconcile at the time of the last known event, by an export of a later second.
+func guessed(status string, at, asOf float64, fields ...string) fakeRecord {
+	r := wire("a", status, at, fields...)
+	r.value = append([]byte(`{"deliverystat_correction":{"kind":"reconcile","by":"desk","reason":"test","as_of":"`+stamp(asOf)+
+		`","closed_at":"`+stamp(at)+`","estimated":true},`), r.value[1:]...)
+	return r
+}
+
+func permutations(records []fakeRecord) (all [][]fakeRecord) {
+	if len(records) == 1 {
+		return [][]fakeRecord{records}
+	}
+	for i := range records {
+		for _, rest := range permutations(slices.Delete(slices.Clone(records), i, i+1)) {
+			all = append(all, append(rest, records[i]))
+		}
+	}
+	return all
+}
+
+// The allowed lateness is 5 seconds.
+func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
+	t.Parallel()
+	const key, complete = codecs.DeletedKey, codecs.DeletedComplete
+	created, delivered := wire("a", "CREATED", 1, "region", "seoul"), wire("a", "DELIVERED", 2)
+	for name, tt := range map[string]struct {
+		records []fakeRecord
+		final   bool
+		want    string // the status, the second of the closing, and the region; "" if it is in no count
+	}{
+		"a live row is removed":          {records: []fakeRecord{created, deleted("", key, 3)}},
+		"a live row gets the status":     {records: []fakeRecord{created, deleted("CANCELLED", key, 3)}, want: "CANCELLED 3 seoul"},
+		"a cleanup":                      {records: []fakeRecord{created, delivered, deleted("", key, 3)}, want: "DELIVERED 2 seoul"},
+		"a cleanup is no cancellation":   {records: []fakeRecord{created, delivered, deleted("CANCELLED", key, 3)}, want: "DELIVERED 2 seoul"},
+		"a cleanup that is sent again":   {records: []fakeRecord{created, delivered, deleted("", key, 3), deleted("", key, 4)}, want: "DELIVERED 2 seoul"},
+		"a reopened row is removed":      {records: []fakeRecord{created, delivered, wire("a", "RETURNING", 3), deleted("", key, 4)}},
+		"a key that was never counted":   {records: []fakeRecord{deleted("CANCELLED", key, 3), deleted("CANCELLED", key, 4)}},
+		"a complete row counts alone":    {records: []fakeRecord{deleted("CANCELLED", complete, 3, "region", "seoul")}, want: "CANCELLED 3 seoul"},
+		"a removed test order":           {records: []fakeRecord{created, removal("CREATED", 2), deleted("CANCELLED", key, 3)}},
+		"moved and closed":               {records: []fakeRecord{created, deleted("CANCELLED", complete, 3), delivered}, want: "DELIVERED 2 seoul"},
+		"moved":                          {records: []fakeRecord{created, deleted("", key, 3).sequenced(1), wire("a", "CREATED", 3).sequenced(2)}, want: "CREATED seoul"},
+		"reopened and deleted at a time": {records: []fakeRecord{delivered, wire("a", "CREATED", 3).sequenced(1), deleted("", key, 3).sequenced(2)}},
+		"deleted, inserted and deleted": {records: []fakeRecord{
+			created, deleted("", key, 3).sequenced(1), wire("a", "CREATED", 3).sequenced(2), deleted("", key, 3).sequenced(3),
+		}},
+		"two removals at one time": {records: []fakeRecord{
+			removal("CREATED", 3).sequenced(1), removal("CREATED", 3).sequenced(2), removal("CREATED", 3).sequenced(3), removal("CREATED", 3).sequenced(4),
+		}},
+
+		"a removal holds against a final status": {final: true, records: []fakeRecord{created, delivered, removal("CREATED", 3)}},
+		"but not against a later event":          {final: true, records: []fakeRecord{created, delivered, removal("CREATED", 3), wire("a", "ASSIGNED", 4)}, want: "DELIVERED 2 seoul"},
+
+		"the real closing beats a guess":        {records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 seoul"},
+		"with the events before it":             {records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "DELIVERING", 27), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 seoul"},
+		"with another outcome":                  {final: true, records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "CANCELLED", 28)}, want: "CANCELLED 28 seoul"},
+		"and beats two guesses":                 {records: []fakeRecord{guessed("DELIVERED", 1, 30), guessed("DELIVERED", 1.5, 31, "region", "busan"), wire("a", "DELIVERED", 4)}, want: "DELIVERED 4 busan"},
+		"an earlier real closing":               {records: []fakeRecord{created, delivered, guessed("DELIVERED", 4, 30)}, want: "DELIVERED 2 seoul"},
+		"a rating long after the export":        {records: []fakeRecord{created, guessed("DELIVERED", 1, -4000), wire("a", "DELIVERED", 4)}, want: "DELIVERED 1 seoul"},
+		"a reuse of the ID is another delivery": {records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "CREATED", 27), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := rememberingSettings()
+			if tt.final {
+				p, err := codecs.ParseProfile([]byte("name: p\nfinal: [DELIVERED]"))
+				require.NoError(t, err)
+				s.Lifecycle = p.Lifecycle()
+			}
+			for _, records := range permutations(tt.records) {
+				var order string
+				for i := range records {
+					records[i] = records[i].arriving(30) // which evicts nothing
+					order += string(records[i].value) + "\n"
+				}
+				f := run(t, s, slices.Concat(records, records)...)
+				for range 2 {
+					got := f.statuses()["a"]
+					if d := f.deliveries()["a"]; got != "" && d.Closed {
+						got += fmt.Sprint(" ", time.Unix(0, d.ClosedAt).Sub(epochStart).Seconds(), " ", d.Attributes[codecs.Region])
+					} else if got != "" {
+						got += " " + d.Attributes[codecs.Region]
+					}
+					require.Equal(t, tt.want, got, order)
+					f.runAudit()
+					f.crash()
+					f.drain()
+				}
+			}
+		})
+	}
+}
+
+func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
+	t.Parallel()
+	later := wire("Z", "CREATED", 50)
+	for name, tt := range map[string]struct {
+		records  []fakeRecord
+		status   string // of a; "" if it has no row
+		outcomes []string
+	}{
+		"a cleanup sends no summary":  {[]fakeRecord{wire("a", "DELIVERED", 1), deleted("", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED"}},
+		"nor after the eviction":      {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("CANCELLED", codecs.DeletedKey, 50)}, "", []string{"DELIVERED"}},
+		"the ending remembers it":     {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", codecs.DeletedKey, 50), wire("a", "CREATED", 40).arriving(50)}, "", []string{"DELIVERED"}},
+		"a later reuse is not hidden": {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", codecs.DeletedKey, 50), wire("a", "CREATED", 51)}, "CREATED", []string{"DELIVERED"}},
+		"the real closing counts":     {[]fakeRecord{wire("a", "CREATED", 1), guessed("DELIVERED", 1, 50), later, wire("a", "DELIVERED", 48).arriving(50)}, "DELIVERED", []string{"DELIVERED", "DELIVERED"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := run(t, rememberingSettings(), tt.records...)
+			require.Equal(t, tt.status, f.statuses()["a"])
+			require.Equal(t, tt.outcomes, f.outcomesOfA())
+		})
+	}
+}
+
+// Deletes, removals at equal times and guessed closings count as in the unbounded model, in any order of arrival and through crashes.
+func TestYieldingEventsCountAsInTheUnboundedModel(t *testing.T) {
+	t.Parallel()
+	reached := paths{}
+	for seed := range *scenarios / 2 {
+		g := newGenerator(seed)
+		sc := g.scenario()
+		var added []step
+		for range 6 {
+			added = append(added, g.yielding(sc)...)
+		}
+		sc.steps = append(sc.steps, added...)
+		requireScenario(t, seed, g.withActions(sc), reached, func(t failer, sc scenario, reached paths) {
+			r := newRehearsal(t, sc, paths{})
+			r.play()
+			for _, st := range sc.steps {
+				if e := st.event; e.Correction != nil {
+					counts := slices.ContainsFunc(r.model.Events(e.DeliveryID), func(other codecs.Event) bool { return other.Hash == e.Hash })
+					reached.count(e.Correction.Kind+" counts", counts)
+					reached.count(e.Correction.Kind+" yields", !counts)
+				}
+			}
+		})
+	}
+	for _, path := range []string{"remove counts", "remove yields", "delete counts", "delete yields", "reconcile counts", "reconcile yields"} {
+		require.GreaterOrEqual(t, reached[path], 20, "times that the scenarios reach the path %q", path)
+	}
+}
+
+// yielding draws a delete, two at one time, or a guessed closing, after some event.
+func (g generator) yielding(sc scenario) (all []step) {
+	st := g.correction(sc)
+	e := st.event
+	e.RawStatus, e.Status = "", status("CREATED")
+	e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: epochStart, DeletedRow: codecs.DeletedKey}
+	switch g.IntN(4) {
+	case 0:
+		e.Status, e.Correction.Kind, e.Correction.DeletedRow = status("CANCELLED"), codecs.CorrectionDelete, oneOf(g, codecs.DeletedKey, codecs.DeletedComplete)
+	case 1:
+		e.Status, e.OccurredAt = status("DELIVERED"), e.OccurredAt+1
+		e.Correction = &codecs.Correction{
+			Kind: codecs.CorrectionReconcile, By: "desk", Reason: "test", AsOf: time.Unix(0, e.OccurredAt).Add(oneOf(g, 0, 40*time.Hour, week*time.Hour)).UTC(),
+			ClosedAt: time.Unix(0, e.OccurredAt).UTC(), Estimated: true,
+		}
+	case 2:
+		if again := *e; sc.settings.OrderBy != processors.BySequence { // where sequences must agree with the times
+			again.Sequence, again.Sequenced = e.Sequence+1, true
+			again.Hash = sc.settings.Lifecycle.HashEvent(&again)
+			all = append(all, step{event: &again, arrives: st.arrives + g.IntN(3) - 1})
+		}
+	}
+	e.Hash = sc.settings.Lifecycle.HashEvent(e)
+	return append(all, st)
+}
