@@ -149,14 +149,15 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	h.addRow(row)
 	h.sort()
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return !slices.Contains(s.Dimensions, a.attribute) })
-	kept := h.events[:0]
+	// Whether a delete yields depends on the event just before it.
+	kept, deleted := h.events[:0], slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return isDelete(&c.Correction) })
 	for i, e := range h.events {
 		compared := sameTimeAndStatus(&e, &row.Winner) || slices.ContainsFunc(h.attributes, func(a carried) bool { return sameTimeAndStatus(&e, &a.by) })
-		if !compared {
+		if !compared && !deleted {
 			if i > 0 && i+1 < len(h.events) && s.bridged(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue
 			}
-			if h.orderTime(&e) < h.orderTime(&row.Winner) { // else a new delivery can make it the latest event
+			if s.OrderBy != BySequence && h.orderTime(&e) < h.orderTime(&row.Winner) { // else it can become the latest of a new delivery, or before a delete
 				e.Sequence, e.ZeroSequence = 0, false
 			}
 		}

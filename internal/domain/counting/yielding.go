@@ -74,6 +74,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		h.sort()
 		return h.events, nil
 	}
+	h.sortCorrections()
 	var deletes []codecs.CorrectedEvent
 	for _, c := range h.corrections {
 		if isDelete(&c.Correction) {
@@ -91,14 +92,9 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 			shown = append(shown, c)
 		}
 	}
-	slices.SortFunc(deletes, func(a, b codecs.CorrectedEvent) int {
-		return h.settings.compareOccurrence(new(h.keyOf(&a)), new(h.keyOf(&b)))
-	})
 	for _, c := range deletes {
 		key := h.keyOf(&c)
-		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool {
-			return e.OccurredAt >= key.OccurredAt && h.settings.compareOccurrence(&e, &key) > 0
-		})
+		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 })
 		if len(before) > 0 && h.hasEnded(before) {
 			continue
 		}
@@ -127,9 +123,7 @@ func (h *history) hasEnded(events []codecs.OrderKey) bool {
 // status nor the terminal skew outranks it. That does not apply to a delete, which yields to them.
 func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	if len(h.corrections) > 0 {
-		unskewed := *h.settings
-		unskewed.TerminalSkew = 0
-		last := slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return unskewed.compareOccurrence(&a, &b) })
+		last := slices.MaxFunc(events, h.compareUnskewed)
 		if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
 			last.Hash = c.Hash
 			return last
@@ -173,15 +167,25 @@ func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 	if len(h.corrections) == 0 {
 		return ""
 	}
-	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int {
-		return h.settings.compareOccurrence(new(h.keyOf(&b)), new(h.keyOf(&a)))
-	})
+	h.sortCorrections()
+	var kept []codecs.CorrectedEvent
 	visible, yielding := shown.All(), 0
-	return codecs.CorrectionsOf(slices.DeleteFunc(slices.Clone(h.corrections), func(c codecs.CorrectedEvent) bool {
+	for _, c := range slices.Backward(h.corrections) {
 		if refutableUntil(&c) != codecs.None && yielding < maxYielding {
-			yielding++
-			return false
+			yielding, kept = yielding+1, append(kept, c)
+		} else if slices.ContainsFunc(visible, func(v codecs.CorrectedEvent) bool { return v.Hash == c.Hash }) {
+			kept = append(kept, c)
 		}
-		return !slices.ContainsFunc(visible, func(v codecs.CorrectedEvent) bool { return v.Hash == c.Hash })
-	}))
+	}
+	return codecs.CorrectionsOf(kept)
+}
+
+func (h *history) sortCorrections() {
+	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int { return h.compareUnskewed(h.keyOf(&a), h.keyOf(&b)) })
+}
+
+// compareUnskewed orders events as they happened: without the terminal skew, and without the precedence of final statuses.
+func (h *history) compareUnskewed(a, b codecs.OrderKey) int {
+	unskewed := Settings{Lifecycle: h.settings.Lifecycle, Rules: h.settings.Rules, OrderBy: h.settings.OrderBy}
+	return unskewed.compareOccurrence(&a, &b)
 }
