@@ -132,6 +132,12 @@ func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
 		"nor after the eviction":      {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("CANCELLED", codecs.DeletedKey, 50)}, "", []string{"DELIVERED"}},
 		"the ending remembers it":     {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", codecs.DeletedKey, 50), wire("a", "CREATED", 40).arriving(50)}, "", []string{"DELIVERED"}},
 		"a later reuse is not hidden": {[]fakeRecord{wire("a", "DELIVERED", 1), later, deleted("", codecs.DeletedKey, 50), wire("a", "CREATED", 51)}, "CREATED", []string{"DELIVERED"}},
+		"a delete of 0.4.0 that is read again": {
+			[]fakeRecord{wire("a", "DELIVERED", 1), removal("CREATED", 2), deleted("", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "REOPENED", "DELIVERED"},
+		},
+		"and one with a status": {
+			[]fakeRecord{wire("a", "DELIVERED", 1), wire("a", "CANCELLED", 2), deleted("CANCELLED", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "CANCELLED", "DELIVERED"},
+		},
 		"the real closing counts":     {[]fakeRecord{wire("a", "CREATED", 1), guessed("DELIVERED", 1, 50), later, wire("a", "DELIVERED", 48).arriving(50)}, "DELIVERED", []string{"DELIVERED", "DELIVERED"}},
 	} {
 		t.Run(name, func(t *testing.T) {

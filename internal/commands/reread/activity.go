@@ -32,7 +32,7 @@ type activity struct {
 // add records a valid event, whose record has a timestamp in milliseconds.
 func (a *activity) add(d *codecs.Decoded, timestamp int64) {
 	e := &d.Event
-	if a.eventTime = max(a.eventTime, e.OccurredAt); e.Correction != nil {
+	if a.eventTime = max(a.eventTime, e.OccurredAt); e.Correction != nil && !e.Correction.FromStream() {
 		return
 	}
 	a.newest = max(a.newest, timestamp)

@@ -211,7 +211,7 @@ func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *cod
 // undoes it. A correction is stamped just after the latest event that the table had, which a wrong zone has made too early.
 func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, outranked bool) {
 	c, w := before.Correction(), &before.Winner
-	if c == nil || after.Winner == *w || after.Winner.OccurredAt > c.AsOf.UnixNano() || after.Winner.Status == w.Status && c.Kind != codecs.CorrectionRemove {
+	if c == nil || c.FromStream() || after.Winner == *w || after.Winner.OccurredAt > c.AsOf.UnixNano() || after.Winner.Status == w.Status && c.Kind != codecs.CorrectionRemove {
 		return e, false
 	}
 	e = codecs.Event{DeliveryID: id, Status: w.Status, OccurredAt: w.OccurredAt, Sequence: w.Sequence, Sequenced: w.Sequenced(), Correction: c}

@@ -33,7 +33,7 @@ func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
 		}
 	}
 	if x.after.Corrections != "" && len(x.Retract) > 0 { // if its events have gone to another ID, that lacks the correction
-		return counted || !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil })
+		return counted || !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() })
 	}
 	// An event that the input has lost keeps its old reading, also beside a new one.
 	replaced := func(t int64) bool {

@@ -107,7 +107,7 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // the result of [Settings.CompareToLatest].
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	switch {
-	case order == Duplicate:
+	case order == Duplicate && (Legacy(s.Rules) || !isDelete(e.Correction)): // release 0.4.0 may have merged a delete as an event
 		return Transition{Duplicate, row}
 	case Legacy(s.Rules):
 		return s.legacyMerge(row, e, order, at, buffer)
@@ -120,7 +120,9 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
-		if merged, order = s.mergeHistory(row, e, at), Stale; merged.Winner == KeyOf(e) {
+		if merged = s.mergeHistory(row, e, at); merged.Winner != KeyOf(e) {
+			order = Stale
+		} else if order != Duplicate {
 			order = Applied // also if it starts a new delivery after a final status
 		}
 	}
@@ -173,6 +175,9 @@ func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buf
 		all = row.Corrections
 	}
 	if e.Correction.Recorded() {
+		if Legacy(s.Rules) { // their rows order corrections without sequences
+			e = &codecs.Event{Status: e.Status, OccurredAt: e.OccurredAt, Hash: e.Hash, Correction: e.Correction}
+		}
 		all = all.With(s.Lifecycle, e)
 	}
 	if all == merged.Corrections {
