@@ -57,7 +57,7 @@ func (r *Row) EventTimes(events []StatusStart) []StatusStart {
 // status of the latest event, and ends at the closing, if there is one. Later events of other statuses, such as scans after a
 // final one, start no stay, and neither does a closing by a correction that was superseded.
 func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []StatusStart {
-	events, corrections := buffer[:0], row.Corrections.All()
+	events := buffer[:0]
 	if row.History == "" {
 		events = row.EventTimes(events)
 		slices.SortFunc(events, StatusStart.compare)
@@ -70,25 +70,25 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 			}
 			return StatusStart{a.Status, a.OccurredAt}.compare(StatusStart{b.Status, b.OccurredAt})
 		})
-		opened := row.OpenedAt()
-		corrections = append(corrections, h.Corrections.All()...)
+		opened, shown := row.OpenedAt(), row.Corrections.All()
+		yielded := slices.DeleteFunc(h.Corrections.All(), func(c CorrectedEvent) bool { return c.DeletedRow != "" || slices.Contains(shown, c) })
 		for _, e := range h.Events {
-			if e.OccurredAt >= opened {
+			if e.OccurredAt >= opened && !slices.ContainsFunc(yielded, func(c CorrectedEvent) bool { return c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status) }) {
 				events = append(events, StatusStart{e.Status, e.OccurredAt})
 			}
 		}
 	}
-	since := row.StatusSince()
+	since, corrections := row.StatusSince(), row.Corrections.All()
 	current := StatusStart{row.Winner.Status, since}
 	if at, stated := l.StatedClosing(row, None); stated && at == closing.ClosedAt {
 		current.Since = at
 	}
 	events = slices.DeleteFunc(events, func(e StatusStart) bool {
-		if e.Since > current.Since || e.Status == current.Status && e.Since >= min(since, current.Since) {
-			return true
+		if e.Status == current.Status {
+			return e.Since >= min(since, current.Since)
 		}
-		return slices.ContainsFunc(corrections, func(c CorrectedEvent) bool {
-			return c.Terminal && c.DeletedRow == "" && c.OccurredAt == e.Since && c.Status == l.Name(e.Status)
+		return e.Since > current.Since || slices.ContainsFunc(corrections, func(c CorrectedEvent) bool {
+			return c.Terminal && c.OccurredAt == e.Since && c.Status == l.Name(e.Status)
 		})
 	})
 	return append(slices.CompactFunc(events, func(a, b StatusStart) bool { return a.Status == b.Status }), current)

@@ -149,6 +149,16 @@ func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
 	}
 }
 
+func TestAGuessThatYieldsLeavesNoTrace(t *testing.T) {
+	t.Parallel()
+	events := []fakeRecord{wire("a", "CREATED", 1, "promised_by", stamp(3)), wire("a", "DELIVERING", 2), wire("a", "DELIVERED", 4)}
+	without, with := run(t, rememberingSettings(), events...), run(t, rememberingSettings(), slices.Insert(slices.Clone(events), 1, guessed("DELIVERED", 1.5, 5))...)
+
+	want, got := without.summaries()["a"], with.summaries()["a"]
+	require.Contains(t, want[0], `"delay_seconds":1`)
+	require.Equal(t, want[0], got[len(got)-1])
+}
+
 // Deletes, removals at equal times and guessed closings count as in the unbounded model, in any order of arrival and through crashes.
 func TestYieldingEventsCountAsInTheUnboundedModel(t *testing.T) {
 	t.Parallel()
