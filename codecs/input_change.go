@@ -117,7 +117,7 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 	case c.Op == changeevent.Invalid && c.inRow:
 		return opened{is: unknownShape, problem: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", c.OpName)}
 	case c.Op == changeevent.Truncate && f.semantics >= Rules4 && f.mapping.followsDeletes():
-		f.change = c
+		f.change, c.keyOnly = c, true
 		return opened{is: event}
 	case c.Op >= changeevent.Truncate && (c.inRow || own.status.Absent()), own.unwanted && !c.inRow && (c.Op != changeevent.Delete || f.semantics < Rules4):
 		return opened{is: nothing}
@@ -187,7 +187,7 @@ func (f *fields) openRow(c *change) opened {
 	columns.scanColumns(f.index, object, f.semantics)
 	switch {
 	case !columns.isOutboxRow(&row):
-		row.setUpdatedAt(c, columns.updatedAt)
+		row.useUpdatedAt(c, object)
 		f.change = c
 		return f.addContent(&row)
 	case c.Op == changeevent.Update:
@@ -221,13 +221,7 @@ func (f *fields) useUpdatedAt(c *change, row gjson.Result) {
 	if !f.mapping.hasPaths() && f.occurredAt.Absent() {
 		var columns envelope
 		columns.scanColumns(f.index, row, f.semantics)
-		f.setUpdatedAt(c, columns.updatedAt)
-	}
-}
-
-func (f *fields) setUpdatedAt(c *change, updatedAt jsonvalue.Value) {
-	if !f.mapping.hasPaths() && f.occurredAt.Absent() {
-		f.occurredAt, c.untimed = f.wallTime(updatedAt), true
+		f.occurredAt, c.untimed = f.wallTime(columns.updatedAt), true
 	}
 }
 

@@ -56,7 +56,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 		f.checkSchedule(out)
 	}
 	if f.deleted && f.semantics >= Rules4 {
-		e.Correction = f.change.correction(f.change.removal, at)
+		e.Correction = f.change.correction(at)
 	}
 	if !r.SkipHash {
 		e.Hash = d.lifecycle.HashEvent(e)
@@ -108,7 +108,7 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	case f.deliveryID.Absent() && f.deleted:
 		out.reject(MissingField, "delivery_id is missing in the deleted row: "+f.change.adviceOnDeletes())
 		if f.semantics >= Rules4 {
-			out.Cause = changeevent.NoID
+			out.Cause = CauseDeleteWithoutID
 		}
 		return "", false
 	case f.deliveryID.Absent():
@@ -166,7 +166,8 @@ func (f *fields) keyIsID(key string) bool {
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
 	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Op == changeevent.Update:
-		out.reject(MissingField, "status is missing in an update of promised_by or starts_at: "+f.change.adviceOnUpdates())
+		out.reject(MissingField, "status is missing in an update of promised_by or starts_at: "+
+			"have the database log all columns of updates, or the connector send the full document")
 		return "", false
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
 		out.reject(MissingField, f.missing("status"))

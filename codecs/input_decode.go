@@ -6,7 +6,6 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/base/changeevent"
 )
 
 // The input formats that NewDecoder knows.
@@ -125,7 +124,7 @@ func (d *Decoder) Decode(r *Record, out *Decoded) {
 func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) {
 	if r.Value == nil {
 		if *out = (Decoded{Outcome: IsIgnored}); d.mapping.followsDeletes() && d.semantics >= Rules4 && !d.sampled && !d.excludesRecord(r, &fields{semantics: d.semantics, mapping: d.mapping}) {
-			out.Cause = changeevent.Tombstone
+			out.Cause = CauseDeleteAsTombstone
 		}
 		return "", nil
 	}

@@ -3,6 +3,7 @@ package codecs
 import (
 	"fmt"
 	"iter"
+	"time"
 	"unsafe"
 
 	"github.com/tidwall/gjson"
@@ -146,8 +147,8 @@ func (f *fields) elements() iter.Seq2[[2]excerpt, *change] {
 		if c := f.change; c != nil && f.list == c.Row {
 			for row := range c.Rows() {
 				lists := [2]excerpt{{f.list, row.Row}}
-				if row.Before() != "" {
-					lists[1] = excerpt{c.Before(), row.Before()}
+				if row.Before != "" {
+					lists[1] = excerpt{c.Before, row.Before}
 				}
 				if !yield(lists, &change{Change: row, inRow: true}) {
 					return
@@ -194,6 +195,17 @@ func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) *fields {
 		out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d events, %s", n, needsSource))
 	}
 	return nil
+}
+
+// foldSecond is for a change in an input record, which can be only one event of one delivery. out has the first event of c.
+func (d *Decoder) foldSecond(c *change, out *Decoded) {
+	if c.repeatAt != 0 {
+		c.second.Correction.Kind, c.second.Correction.ClosedAt = CorrectionClose, time.Unix(0, out.Event.OccurredAt).UTC()
+		out.Event = *c.second
+		out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
+	} else if !d.anyKey {
+		out.Cause = CauseIDChanged
+	}
 }
 
 const needsSource = "but an input record must belong to one delivery: read its topic with --sources"

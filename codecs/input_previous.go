@@ -19,9 +19,8 @@ const headerNewKey = "__debezium.newkey"
 
 // The reasons of corrections, which rows and summaries show.
 const (
-	rowDeleted = "the row was deleted"
-	idChanged  = "the row has another delivery ID now"
-
+	rowDeleted    = "the row was deleted"
+	idChanged     = "the row has another delivery ID now"
 	closedEarlier = "the row had closed before it was written"
 )
 
@@ -36,7 +35,6 @@ func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 		}
 		s.readDeletedRow()
 	}
-	c.keyOnly = c.keyOnly || c.Op == changeevent.Truncate
 	excluded, undecided := s.applyFilters()
 	if c.Op != changeevent.Delete {
 		s.resolve()
@@ -46,11 +44,11 @@ func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	if c.Op == changeevent.Truncate {
-		*out = Decoded{Outcome: IsIgnored, Cause: changeevent.Truncated}
+		*out = Decoded{Outcome: IsIgnored, Cause: CauseTruncated}
 		return
 	}
 	if c.Op == changeevent.Update && f.deliveryID.Absent() { // it has only the changed columns
-		f.deliveryID = cmp.Or(s.idIn(c.Before(), ""), s.idWithKey(s.key()))
+		f.deliveryID = cmp.Or(s.idIn(c.Before, ""), s.idWithKey(s.key()))
 	}
 	if s.check(undecided, out); out.Outcome == IsEvent {
 		c.second = s.secondEvent(out.Event)
@@ -134,27 +132,17 @@ func (s *scope) applyDelete() bool {
 	case f.mapping.removesDeleted:
 		c.removal = rowDeleted
 	}
-	if f.deleted, f.eventID = true, (jsonvalue.Value{}); c.removal != "" {
-		f.status = textValue(l.Name(l.orFirst(was)))
-	} else {
+	f.deleted, f.eventID = true, jsonvalue.Value{}
+	f.status = textValue(l.Name(cmp.Or(was, l.First()))) // a removal needs a status, although its delivery is not counted under it
+	if c.removal == "" {
 		f.status = textValue(f.mapping.deleted)
 	}
 	return true
 }
 
-// orFirst replaces UNKNOWN. A removal needs a status, although its delivery is not counted under it.
-func (l *Lifecycle) orFirst(s Status) Status {
-	if s == Unknown {
-		return l.First()
-	}
-	return s
-}
-
-// idWithKey returns the delivery ID that the row has under this record key, or null if the key
-// has no part of it.
+// idWithKey returns the delivery ID that the row has under this record key, or null if the key has no part of it.
 func (s *scope) idWithKey(key string) jsonvalue.Value {
-	c := s.f.change
-	return s.idIn(c.KeyRow(s.f.keyColumns(unwrapText(key))), key)
+	return s.idIn(s.f.change.KeyRow(s.f.keyColumns(unwrapText(key))), key)
 }
 
 // idIn returns the delivery ID in another version of the row, or null.
@@ -185,11 +173,7 @@ func (s *scope) versionAlone(row string) *fields {
 
 // previousStatus returns the status before an update. It is UNKNOWN unless the record proves it.
 func (s *scope) previousStatus() Status {
-	row := s.f.change.Previous()
-	if row == "" {
-		return Unknown
-	}
-	status, _ := s.d.resolveStatus(s.versionAlone(row).status.Text)
+	status, _ := s.d.resolveStatus(s.versionAlone(s.f.change.Previous()).status.Text)
 	return status
 }
 
@@ -227,33 +211,21 @@ func (s *scope) secondEvent(e Event) *Event {
 		if id == e.DeliveryID || !ValidID(id) {
 			return nil
 		}
-		e = Event{DeliveryID: id, Status: l.orFirst(s.previousStatus()), OccurredAt: e.OccurredAt, Sequence: e.Sequence, Sequenced: e.Sequenced}
-		e.Correction = c.correction(idChanged, e.OccurredAt)
+		e = Event{DeliveryID: id, Status: cmp.Or(s.previousStatus(), l.First()), OccurredAt: e.OccurredAt, Sequence: e.Sequence, Sequenced: e.Sequenced}
+		c.removal = idChanged
+		e.Correction = c.correction(e.OccurredAt)
 	}
 	e.Hash = l.HashEvent(&e)
 	return new(e)
 }
 
-// foldSecond is for a record of the input, which can be only one event of one delivery. out has the first event of c.
-func (d *Decoder) foldSecond(c *change, out *Decoded) {
-	if c.repeatAt == 0 {
-		if !d.anyKey {
-			out.Cause = changeevent.IDOnlyAdded
-		}
-		return
-	}
-	c.second.Correction.Kind, c.second.Correction.ClosedAt = CorrectionClose, time.Unix(0, out.Event.OccurredAt).UTC()
-	out.Event = *c.second
-	out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
-}
-
-// correction returns the mark of a removal for that reason or, without one, of the status that a deleted row gets.
-func (c *change) correction(reason string, at int64) *Correction {
-	mark := &Correction{Kind: CorrectionRemove, By: string(c.Tool), Reason: cmp.Or(reason, rowDeleted), AsOf: time.Unix(0, at).UTC()}
-	if reason == "" {
+// correction returns the mark of a removal, or of the status that a deleted row gets.
+func (c *change) correction(at int64) *Correction {
+	mark := &Correction{Kind: CorrectionRemove, By: string(c.Tool), Reason: cmp.Or(c.removal, rowDeleted), AsOf: time.Unix(0, at).UTC()}
+	if c.removal == "" {
 		mark.Kind = CorrectionDelete
 	}
-	if reason != idChanged {
+	if c.removal != idChanged {
 		if mark.DeletedRow = DeletedComplete; c.keyOnly {
 			mark.DeletedRow = DeletedKey
 		}
@@ -267,12 +239,4 @@ func (c *change) adviceOnDeletes() string {
 		return "enable changeStreamPreAndPostImages on the collection, and pre-images in the connector"
 	}
 	return "on PostgreSQL, set REPLICA IDENTITY FULL on the table"
-}
-
-// adviceOnUpdates says how to make the tool send the whole of an updated row.
-func (c *change) adviceOnUpdates() string {
-	if c.IsDocument() {
-		return "have the connector send the full document of updates"
-	}
-	return "have the database log all columns of updates"
 }

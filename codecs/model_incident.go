@@ -24,6 +24,14 @@ const (
 	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
 )
 
+// The causes of a change stream that does not say which deliveries have left its table.
+const (
+	CauseTruncated         Cause = "table_truncated"
+	CauseDeleteWithoutID   Cause = "delete_without_id"
+	CauseDeleteAsTombstone Cause = "delete_as_tombstone" // only if no delete precedes the tombstone
+	CauseIDChanged         Cause = "id_changed"          // a record of the input cannot remove the former ID
+)
+
 // Only releases up to 0.3.0 record these causes. Late events now count in the ledger of rejections.
 const (
 	CauseLate    Cause = Cause(TooLate) // skipped records were read again too late

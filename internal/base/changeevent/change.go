@@ -5,9 +5,7 @@ package changeevent
 import (
 	"iter"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -46,14 +44,6 @@ const (
 // opOf returns the operation of that name. names are the tool's, in the order of the constants from Insert.
 func opOf(name string, names ...string) Op { return Op(1 + slices.Index(names, name)) } //nolint:gosec // there are at most six
 
-// The causes for which the counts can differ from the table, although no record is missing.
-const (
-	Truncated   = "table_truncated"
-	NoID        = "delete_without_id"
-	Tombstone   = "delete_as_tombstone"
-	IDOnlyAdded = "id_changed"
-)
-
 // Change is one change event.
 type Change struct {
 	Tool   Tool
@@ -63,6 +53,8 @@ type Change struct {
 	// Row is the JSON of the new row or, for a delete, of the old one. It is "" if none was sent.
 	// Canal sends an array; see [Change.Rows].
 	Row string
+	// Before is the previous row as it was sent, or "". It is a substring of the envelope, unless that has it in a string.
+	Before string
 	// Partial says that Row may lack the columns that an update has not changed, and is not in the envelope as it is.
 	Partial bool
 	// Overtaken says that the document was looked up after a later change.
@@ -78,9 +70,7 @@ type Change struct {
 	// Source is the JSON of Debezium's source block, or "".
 	Source string
 
-	before      string       // the previous row as sent
-	changedOnly bool         // before has only the columns that have changed
-	position    gjson.Result // the member that holds the log position
+	position gjson.Result // the member that holds the log position
 }
 
 // Rows yields c, or one change for each row of a Canal message.
@@ -90,54 +80,38 @@ func (c *Change) Rows() iter.Seq[Change] {
 			yield(*c)
 			return
 		}
-		olds := gjson.Parse(c.before).Array()
+		olds := gjson.Parse(c.Before).Array()
 		one := *c
-		gjson.Parse(c.Row).ForEach(func(_, row gjson.Result) bool {
-			if one.Row, one.before = row.Raw, ""; len(olds) > 0 {
-				one.before, olds = olds[0].Raw, olds[1:]
+		for _, row := range gjson.Parse(c.Row).ForEach {
+			if one.Row, one.Before = row.Raw, ""; len(olds) > 0 {
+				one.Before, olds = olds[0].Raw, olds[1:]
 			}
-			return yield(one)
-		})
+			if !yield(one) {
+				return
+			}
+		}
 	}
 }
-
-// Before returns the previous row as it was sent, or "". It is a substring of the envelope, unless
-// that has it in a string.
-func (c *Change) Before() string { return c.before }
 
 // Previous returns the JSON of the row before an update, or "" if it is unknown. It may lack
 // columns, and if it repeats one, the last value counts.
 func (c *Change) Previous() string {
 	switch {
-	case c.Op != Update || !isObject(c.before):
+	case c.Op != Update || !isObject(c.Before):
 		return ""
-	case !c.changedOnly:
-		return c.before
-	case members(c.before) == "": // a minimal row image does not say what has changed
+	case c.Tool != Maxwell && c.Tool != Canal: // those send only the columns that have changed
+		return c.Before
+	case members(c.Before) == "": // a minimal row image does not say what has changed
 		return ""
 	}
-	return merge(c.Row, c.before)
+	return merge(c.Row, c.Before)
 }
 
 // Sequence returns the log position as an integer that keeps the order of the changes of a row.
 func (c *Change) Sequence() (int64, bool) {
-	var p logposition.Position
-	switch c.Tool {
-	case Debezium:
-		p = logposition.Parse(c.Source)
-	case Flattened:
+	p := logposition.ParseMember(c.position)
+	if c.Tool == Flattened {
 		p = logposition.ParseFlattened(c.Row)
-	case DMS: // the format of stream-position depends on the database, so this is when DMS wrote the message
-		written, err := time.Parse(time.RFC3339Nano, c.position.Str)
-		return written.UnixMicro(), err == nil
-	case GoldenGate: // the number of the trail file, then the offset in it
-		n, err := strconv.ParseInt(c.position.Str, 10, 64)
-		return n, err == nil
-	case MongoDB: // the seconds of the cluster time, and the operation's number within them
-		seconds, n := c.position.Get("$timestamp.t").Int(), c.position.Get("$timestamp.i").Int()
-		return seconds<<31 | n, seconds > 0 && seconds>>32 == 0 && n>>31 == 0
-	default:
-		p = logposition.ParseBinlog(c.position.Str)
 	}
 	return p.Sequence()
 }

@@ -10,34 +10,6 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// mongoDB reads a change stream event. By default, an update has only the key and the changed fields.
-//
-//	{"operationType":"update","clusterTime":{"$timestamp":{"t":…,"i":…}},"wallTime":{"$date":…},
-//	 "documentKey":{"_id":…},"updateDescription":{"updatedFields":{…}},"fullDocument":…,"fullDocumentBeforeChange":…}
-//
-// https://www.mongodb.com/docs/manual/reference/change-events/
-func (e Envelope) mongoDB(name string) *Change {
-	key, document := e.row(e.Member("documentKey")), e.row(e.Member("fullDocument"))
-	c := &Change{Tool: MongoDB, Op: sqlOp(name), OpName: name, Field: "fullDocument", TablePath: "ns.coll"}
-	c.Committed, c.position = e.first("wallTime", "clusterTime"), e.Member("clusterTime")
-	switch hasRow := key != "" || document != ""; {
-	case name == "drop" && c.position.Exists():
-		c.Op = Truncate
-	case !hasRow && c.position.Exists():
-		c.Op = Other
-	case !hasRow || c.Op == Invalid && name != "replace":
-		return nil
-	case e.Member("_id").Get("copyingData").Exists(): // startup.mode=copy_existing of the Kafka connector
-		c.Op = Snapshot
-	case name == "replace":
-		c.Op = Update
-	}
-	if c.set(e.row(e.Member("fullDocumentBeforeChange")), document); c.Op == Delete {
-		c.Row = merge(key, c.Row)
-	}
-	return c
-}
-
 // Describe completes the update of a document from the fields that it has set or removed, which MongoDB and Debezium
 // both send in updateDescription. The document itself is looked up when the change is read, so it may be gone, or newer.
 func (e Envelope) Describe(c *Change) {
@@ -64,11 +36,11 @@ func (e Envelope) Describe(c *Change) {
 	}
 	switch c.Overtaken = !absent && len(set) > 0; {
 	case absent:
-		c.Row = merge(c.before, e.row(e.Member("documentKey")))
-	case c.before != "": // the pre-image has the other fields as they were
-		c.Row = merge(c.Row, Columns(c.before, func(name string, _ gjson.Result) bool { return !touched[name] }))
+		c.Row = merge(c.Before, e.row(e.Member("documentKey")))
+	case c.Before != "": // the pre-image has the other fields as they were
+		c.Row = merge(c.Row, Columns(c.Before, func(name string, _ gjson.Result) bool { return !touched[name] }))
 	default: // the other fields are as before, and the old values of these are unknown
-		c.before = with(c.Row, unknown)
+		c.Before = with(c.Row, unknown)
 	}
 	c.Row, c.Partial = with(c.Row, set), true
 }

@@ -16,16 +16,9 @@ type Envelope struct {
 
 // Of reads a valid JSON object, and returns false if it is not a change event.
 func Of(object gjson.Result) (Change, bool) {
-	if !object.IsObject() {
-		return Change{}, false
-	}
-	all := map[string]gjson.Result{}
-	for name, value := range object.ForEach {
-		all[name.Str] = value
-	}
-	e := Envelope{Member: func(name string) gjson.Result { return all[name] }, Inner: gjson.Result.Get, Valid: gjson.Valid}
+	e := Envelope{Member: object.Get, Inner: gjson.Result.Get, Valid: gjson.Valid}
 	c := e.Read(object.Raw)
-	if c == nil {
+	if c == nil || !object.IsObject() {
 		return Change{}, false
 	}
 	e.Describe(c)
@@ -44,28 +37,10 @@ func (e Envelope) Read(raw string) *Change {
 			return c
 		}
 	}
-	if op := e.Member("operationType"); op.Type == gjson.String {
-		return e.mongoDB(op.Str)
-	}
-	if op := e.Member("op_type"); op.Type == gjson.String {
-		return e.goldenGate(op.Str)
-	}
-	if metadata := e.Member("metadata"); metadata.IsObject() {
-		if c := e.dms(metadata); c != nil {
+	for i := range layouts {
+		if c := e.readAs(&layouts[i]); c != nil {
 			return c
 		}
-	}
-	switch table := e.Member("table"); {
-	case table.Type == gjson.String && e.Member("data").Type != gjson.JSON && e.first("record", "old_record").Exists():
-		if c := e.supabase(); c != nil {
-			return c
-		}
-	case table.Type == gjson.String && !e.Member("specversion").Exists(): // a CloudEvent has a type and data too
-		if c := e.binlog(); c != nil {
-			return c
-		}
-	case table.IsObject():
-		return e.hasura()
 	}
 	if c := e.flattened(raw); c != nil || !e.isNotice(raw) {
 		return c
@@ -92,22 +67,6 @@ func (e Envelope) row(v gjson.Result) string {
 	return v.Raw
 }
 
-// set stores the row of c's operation, and the previous one.
-func (c *Change) set(before, after string) *Change {
-	if c.Row, c.before = after, before; c.Op == Delete {
-		c.Row = before
-	}
-	return c
-}
-
-// sqlOp returns the operation for the name of an SQL statement, or for a tool's name of a snapshot row.
-func sqlOp(name string) Op {
-	if name == "bootstrap-insert" || name == "MANUAL" {
-		return Snapshot
-	}
-	return opOf(strings.ToLower(name), "insert", "update", "delete", "load", "truncate")
-}
-
 func debeziumOp(name string) Op { return opOf(name, "c", "u", "d", "r", "t", "m") }
 
 // Debezium reads e with an operation that may come from an enclosing CloudEvent. It returns nil if
@@ -128,7 +87,10 @@ func (e Envelope) Debezium(op string) *Change {
 	if c.Op == Snapshot {
 		c.Committed = gjson.Result{}
 	}
-	return c.set(before, after)
+	if c.Row, c.Before = after, before; c.Op == Delete {
+		c.Row = before
+	}
+	return c
 }
 
 // CloudEventData reads the data of Debezium's CloudEvent. If that has no op, its rows tell the operation.
@@ -146,7 +108,7 @@ func (e Envelope) CloudEventData(op string) *Change {
 
 // readSource takes the most precise commit time from a source block.
 func (e Envelope) readSource(c *Change, source gjson.Result) {
-	if c.Source = source.Raw; e.Inner(source, "collection").Exists() {
+	if c.Source, c.position = source.Raw, source; e.Inner(source, "collection").Exists() {
 		c.TablePath = "source.collection"
 	}
 	// This remains when ReadToInsertEvent has turned a snapshot row into an insert. It is "false", or else "true", "first", "last" and so on.
@@ -189,109 +151,93 @@ func (c *Change) setTime(committed, read gjson.Result) {
 	}
 }
 
-// first returns the first of these members that is not null.
-func (e Envelope) first(names ...string) gjson.Result {
-	for _, name := range names {
-		if v := e.Member(name); v.Type != gjson.Null {
+// at returns the first value that is not null at these paths, which are separated by spaces.
+func (e Envelope) at(paths string) gjson.Result {
+	for path := range strings.FieldsSeq(paths) {
+		name, rest, nested := strings.Cut(path, ".")
+		v := e.Member(name)
+		if nested {
+			v = v.Get(rest)
+		}
+		if v.Type != gjson.Null {
 			return v
 		}
 	}
 	return gjson.Result{}
 }
 
-// binlog reads the messages of Maxwell and Canal. Both send a deleted row like any other, and of
-// the previous row only the columns that have changed.
-//
-//	{"table":…,"type":"update","ts":…,"position":"bin.000006:800911","data":{…},"old":{…}}
-//	{"table":…,"type":"UPDATE","es":…,"ts":…,"isDdl":false,"data":[{…}],"old":[{…}]}
-//
-// https://maxwells-daemon.io/dataformat/
-func (e Envelope) binlog() *Change {
-	name, data := e.Member("type").Str, e.Member("data")
-	c := &Change{Tool: Maxwell, Op: sqlOp(name), OpName: name, Field: "data", TablePath: "table", changedOnly: true}
-	if data.IsArray() || e.Member("isDdl").Exists() {
-		c.Tool = Canal
+// layout says where a tool other than Debezium has the parts of a change. Its paths are for [Envelope.at].
+type layout struct {
+	tool Tool
+	ops  []string // as for opOf, in lower case
+
+	op, needs   string // the operation, and a further text without which the message is not of this tool
+	notice      string // shows that a message without a row is of this tool
+	row, before string
+	table       string
+	committed   string
+	read        string // when the tool read the change
+	position    string
+}
+
+var layouts = []layout{ //nolint:gochecknoglobals // a fixed table
+	{ // By default, an update has only the key and the changed fields. https://www.mongodb.com/docs/manual/reference/change-events/
+		tool: MongoDB, ops: []string{"insert", "update", "delete", "", "drop"}, op: "operationType", needs: "operationType", notice: "clusterTime",
+		row: "fullDocument", before: "fullDocumentBeforeChange", table: "ns.coll", committed: "wallTime clusterTime", position: "clusterTime",
+	},
+	{ // The JSON formatter. By default, a trail has only the key and the changed columns of an update.
+		tool: GoldenGate, ops: []string{"i", "u", "d", "", "t"}, op: "op_type", needs: "op_type", notice: "table",
+		row: "after", before: "before", table: "table", committed: "op_ts", position: "pos",
+	},
+	{ // The name of the before image is a setting; these are the ones in the manual. The commit time needs IncludeTransactionDetails.
+		tool: DMS, ops: []string{"insert", "update", "delete", "load", "truncate-table"}, op: "metadata.operation",
+		needs: "metadata.record-type metadata.table-name", notice: "metadata.record-type", row: "data", before: "before-image BeforeImage",
+		table: "metadata.table-name", committed: "metadata.commit-timestamp", read: "metadata.timestamp", position: "metadata.timestamp",
+	},
+	{ // Also Canal, whose rows are in arrays, and whose ts is when it read the log. https://maxwells-daemon.io/dataformat/
+		tool: Maxwell, ops: []string{"insert", "update", "delete", "bootstrap-insert", "truncate"}, op: "type", needs: "table", notice: "isDdl sql data",
+		row: "data", before: "old", table: "table", committed: "es ts", position: "position",
+	},
+	{ // Supabase. Only Realtime has a commit time.
+		tool: Webhook, ops: []string{"insert", "update", "delete"}, op: "type", needs: "table",
+		row: "record", before: "old_record", table: "table", committed: "commit_timestamp",
+	},
+	{ // Hasura. Its created_at is the start of the transaction, not the commit time.
+		tool: Webhook, ops: []string{"insert", "update", "delete", "manual"}, op: "event.op", needs: "table.name",
+		row: "event.data.new", before: "event.data.old", table: "table.name",
+	},
+}
+
+// readAs returns the change in e, or nil if it has another layout.
+func (e Envelope) readAs(l *layout) *Change {
+	name := e.at(l.op).Str
+	if name == "" || e.at(l.needs).Type != gjson.String || l.tool == Maxwell && e.Member("specversion").Exists() { // a CloudEvent has a type and data too
+		return nil
 	}
+	c := &Change{Tool: l.tool, Op: opOf(strings.ToLower(name), l.ops...), OpName: name, Field: l.row, TablePath: l.table, position: e.at(l.position)}
+	row, before, key := e.at(l.row), e.at(l.before), e.row(e.Member("documentKey"))
+	c.Row, c.Before = e.row(row), e.row(before)
 	switch {
-	case c.Op == Truncate:
-		return c
-	case data.Type != gjson.JSON && e.first("isDdl", "sql").Exists(), e.Member("isDdl").Type == gjson.True, name == "bootstrap-start", name == "bootstrap-complete":
+	case l.row == "data" && row.Type == gjson.String:
+		return nil
+	case l.tool == Maxwell && (row.IsArray() || e.Member("isDdl").Exists()):
+		c.Tool, c.Row, c.Before = Canal, row.Raw, before.Raw
+	case l.tool == GoldenGate && c.Op == Update:
+		c.Row, c.Partial = merge(c.Before, c.Row), true
+	case l.tool == MongoDB && name == "replace":
+		c.Op = Update
+	case l.tool == MongoDB && e.Member("_id").Get("copyingData").Exists(): // startup.mode=copy_existing of the Kafka connector
+		c.Op = Snapshot
+	case l.row != "data" && c.Op == Delete: // the others send a deleted row like any other
+		c.Row = merge(key, c.Before)
+	}
+	switch rowless := strings.Trim(cmp.Or(c.Row, c.Before, key), "{[ ]}") == ""; {
+	case rowless && !e.at(l.notice).Exists(), !rowless && c.Op == Invalid:
+		return nil
+	case rowless && c.Op != Truncate:
 		c.Op = Other
-		return c
-	case c.Op == Invalid || data.Type != gjson.JSON:
-		return nil
-	}
-	if old := e.Member("old"); old.Type == gjson.JSON {
-		c.before = old.Raw
-	}
-	if c.Row, c.position = data.Raw, e.Member("position"); c.Op != Snapshot {
-		c.Committed = e.first("es", "ts") // Canal's ts is when it read the log
+	case c.Op != Snapshot:
+		c.setTime(e.at(l.committed), e.at(l.read))
 	}
 	return c
-}
-
-// dms reads a message of AWS DMS. The name of its before image is a setting; these are the ones in
-// the manual. It sends the commit time only with IncludeTransactionDetails.
-//
-//	{"data":{…},"before-image":{…},"metadata":{"record-type":"data","operation":"update","timestamp":…,"commit-timestamp":…}}
-func (e Envelope) dms(metadata gjson.Result) *Change {
-	name, kind := metadata.Get("operation").Str, metadata.Get("record-type")
-	if name == "" || !kind.Exists() && !metadata.Get("table-name").Exists() {
-		return nil
-	}
-	op, data := sqlOp(strings.TrimSuffix(name, "-table")), e.Member("data")
-	if kind.Str == "control" && op != Truncate {
-		op = Other
-	} else if op == Invalid || op != Truncate && data.Type != gjson.JSON {
-		return nil
-	}
-	c := &Change{Tool: DMS, Op: op, OpName: name, Row: e.row(data), Field: "data", TablePath: "metadata.table-name", position: metadata.Get("timestamp")}
-	if c.before = e.row(e.first("before-image", "BeforeImage")); op != Snapshot {
-		c.setTime(metadata.Get("commit-timestamp"), c.position)
-	}
-	return c
-}
-
-// goldenGate reads the JSON formatter's message. By default, a trail has only the key and the
-// changed columns of an update.
-//
-//	{"table":…,"op_type":"U","op_ts":"2026-12-22 09:00:00.000000","pos":"00000000020000001444","before":{…},"after":{…}}
-func (e Envelope) goldenGate(name string) *Change {
-	before, after, op := e.row(e.Member("before")), e.row(e.Member("after")), opOf(name, "I", "U", "D")
-	if name == "T" && e.Member("table").Exists() {
-		op = Truncate
-	} else if op == Invalid || before == "" && after == "" {
-		return nil
-	}
-	c := &Change{Tool: GoldenGate, Op: op, OpName: name, Field: "after", TablePath: "table", Committed: e.Member("op_ts"), position: e.Member("pos")}
-	if op == Update {
-		after, c.Partial = merge(before, after), true
-	}
-	return c.set(before, after)
-}
-
-// supabase reads the payload of a Supabase database webhook. Only Realtime has a commit time.
-//
-//	{"type":"UPDATE","table":…,"record":{…},"old_record":{…}}
-func (e Envelope) supabase() *Change {
-	name := e.Member("type").Str
-	c := &Change{Tool: Webhook, Op: sqlOp(name), OpName: name, Field: "record", TablePath: "table", Committed: e.Member("commit_timestamp")}
-	if c.Op == Invalid {
-		return nil
-	}
-	return c.set(e.row(e.Member("old_record")), e.row(e.Member("record")))
-}
-
-// hasura reads the payload of an event trigger. Its created_at is the start of the transaction,
-// not the commit time.
-//
-//	{"event":{"op":"UPDATE","data":{"old":{…},"new":{…}}},"table":{"name":…}}
-func (e Envelope) hasura() *Change {
-	event := e.Member("event")
-	name, data := event.Get("op").Str, event.Get("data")
-	if sqlOp(name) == Invalid || !data.IsObject() {
-		return nil
-	}
-	c := &Change{Tool: Webhook, Op: sqlOp(name), OpName: name, Field: "event.data.new", TablePath: "table.name"}
-	return c.set(e.row(data.Get("old")), e.row(data.Get("new")))
 }

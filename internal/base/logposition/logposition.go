@@ -5,13 +5,14 @@ package logposition
 import (
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tidwall/gjson"
 )
 
 // Position is the place of a change in the log of its database. The zero value is unknown.
 type Position struct {
-	lsn, scn             string // PostgreSQL; Oracle
+	lsn, number          string // PostgreSQL; Oracle's SCN, or any other integer
 	file, pos, row       string // MySQL and MariaDB
 	changeLSN, commitLSN string // SQL Server
 	order, timestamp     string // MongoDB
@@ -22,7 +23,7 @@ func (p *Position) set(name, value string) {
 	case "lsn":
 		p.lsn = value
 	case "scn":
-		p.scn = value
+		p.number = value
 	case "file":
 		p.file = value
 	case "pos":
@@ -76,10 +77,23 @@ func ParseFlattened(row string) (p Position) {
 	return p
 }
 
-// ParseBinlog reads a position in the form FILE:OFFSET.
-func ParseBinlog(text string) (p Position) {
-	p.file, p.pos, _ = strings.Cut(text, ":")
-	return p
+// ParseMember reads the member of a change event that has its position: a source block, the cluster time of MongoDB,
+// FILE:OFFSET of Maxwell, or the file number and offset of GoldenGate's trail. The position of AWS DMS depends on the
+// database, so the time at which it wrote the message stands in.
+func ParseMember(v gjson.Result) (p Position) {
+	if stamp := v.Get("$timestamp"); stamp.Get("t").Int() > 0 {
+		return Position{timestamp: stamp.Get("t").String() + "000", order: strconv.FormatInt(stamp.Get("i").Int(), 10)}
+	}
+	if v.IsObject() {
+		return Parse(v.Raw)
+	}
+	if written, err := time.Parse(time.RFC3339Nano, v.Str); err == nil {
+		return Position{number: strconv.FormatInt(written.UnixMicro(), 10)}
+	}
+	if file, pos, inBinlog := strings.Cut(v.Str, ":"); inBinlog {
+		return Position{file: file, pos: pos}
+	}
+	return Position{number: v.Str}
 }
 
 // Binlog is the position of a row in a binary log of MySQL or MariaDB.
@@ -104,8 +118,8 @@ func (p *Position) Sequence() (int64, bool) {
 	switch {
 	case p.lsn != "" && !strings.Contains(p.lsn, ":"):
 		return parseInteger(p.lsn)
-	case p.scn != "":
-		return parseInteger(p.scn)
+	case p.number != "":
+		return parseInteger(p.number)
 	case p.file != "":
 		b, ok := p.Binlog()
 		return pack([]int64{b.File, b.Pos, min(b.Row, 1<<10-1)}, []int{21, 32, 10}, ok)

@@ -420,7 +420,7 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 
 // change notes a change event in r, and returns its rows unless they were deleted.
 func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
-	s.tool, r.op, r.sparse, r.blind = cmp.Or(c.Tool, s.tool), c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before() == ""
+	s.tool, r.op, r.sparse, r.blind = cmp.Or(c.Tool, s.tool), c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before == ""
 	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
 		r.sent = at
 	}

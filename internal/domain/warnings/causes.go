@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/changeevent"
 	"deliverystat/internal/domain/feed"
 )
 
@@ -95,14 +94,14 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"so a delivery that ended or was removed may be counted again: set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
 		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
 	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Unread: true, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
-	{Type: EventsLost, Reason: changeevent.Truncated, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
+	{Type: EventsLost, Reason: codecs.CauseTruncated, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
 		"run deliverystat reconcile FILE --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge +
 		". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile"},
-	{Type: EventsLost, Reason: changeevent.NoID, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
-	{Type: EventsLost, Reason: changeevent.Tombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), so its delivery stays live: " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), so its delivery stays live: " +
 		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
-	{Type: EventsLost, Reason: changeevent.IDOnlyAdded, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
+	{Type: EventsLost, Reason: codecs.CauseIDChanged, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
 		"read this topic with --sources under a new --topic-prefix; or " + removeDeleted},
 
 	{Type: EventsMisplaced, Reason: codecs.CauseWrongPartition, Repair: RereadMisplaced, Text: "rejected ${records} because a producer uses " +

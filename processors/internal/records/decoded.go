@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/changeevent"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/kafka"
@@ -55,7 +54,7 @@ func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time
 		in.afterRow = r.Offset + 1
 	}
 	// A tombstone normally follows its delete directly. The reports of sources have no value either.
-	if d.Cause == "" || d.Cause == changeevent.Tombstone && (r.Offset != afterRow || afterRow == 0 || isOwn(r)) {
+	if d.Cause == "" || d.Cause == codecs.CauseDeleteAsTombstone && (r.Offset != afterRow || afterRow == 0 || isOwn(r)) {
 		return codecs.Incident{}, false
 	}
 	at := in.Record.Timestamp
