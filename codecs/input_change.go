@@ -44,8 +44,9 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 	c := &change{Change: *found}
 	paths, isEvent := f.mapping.hasPaths(), own.isEvent()
 	switch {
-	case c.Tool == "": // an event may have the members of a notice, but not the status of a transaction marker
-		if c.inRow = in&changes != 0 && (!isEvent && !(paths && f.mapping.statusOutside) || own.status.Text == "BEGIN" || own.status.Text == "END"); !c.inRow {
+	case c.Tool == "": // a notice, unless it has a status other than that of a transaction marker
+		noStatus := own.status.Absent() && (f.mapping == nil || !f.mapping.statusOutside)
+		if c.inRow = true; in&changes == 0 || !noStatus && own.status.Text != "BEGIN" && own.status.Text != "END" {
 			return nil
 		}
 	case c.Tool == changeevent.Flattened && c.Op != changeevent.Delete && !isEvent:

@@ -1,0 +1,70 @@
+//go:build e2e
+
+package e2e_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+)
+
+// In each case, one record says that something has left the table, but not that it is the delivery "gone".
+func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ reason, inCI, id, change string }{
+		{"table_truncated", "source", "gone", `"op":"t"`},
+		{"delete_without_id", "", "gone", `"op":"d","before":{"serial":1,"delivery_id":"","status":"CREATED","updated_at":0}`},
+		{"delete_as_tombstone", "", "gone", ""},
+		{"id_changed", "input", "kept", `"op":"u","before":{"delivery_id":"gone","status":"CREATED"},"after":{"delivery_id":"kept","status":"CREATED"}`},
+	} {
+		t.Run(tt.reason, func(t *testing.T) {
+			t.Parallel()
+			onSourceAndInput(t, tt.inCI, "TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired/table_truncated/source", func(t *testing.T, f *feed) {
+				t.Helper()
+				send := func(id string, ago time.Duration, change string) {
+					r := kafka.Record{Topic: f.written, Partition: kafka.JavaPartition([]byte(id), agedPartitions), Key: []byte(id)}
+					if change != "" {
+						r.Value = fmt.Appendf(nil, `{%s,"source":{"ts_ms":%d}}`, change, f.now.Add(-ago).UnixMilli())
+					}
+					f.produce(r)
+				}
+				insert := func(id string) {
+					send(id, time.Hour, fmt.Sprintf(`"op":"c","after":{"delivery_id":%q,"status":"CREATED"}`, id))
+				}
+				insert("kept")
+				insert("deleted")
+				send("deleted", 50*time.Minute, `"op":"d","before":{"delivery_id":"deleted"}`)
+				send("deleted", 0, "")
+				insert("gone")
+				f.startWith("event: {occurred_at: [$commit, updated_at], deleted: remove}")
+				f.expect()
+				live := view{"", "[live]"}
+				f.requireView(live, "[2]")
+
+				send(tt.id, 30*time.Minute, tt.change)
+				if tt.reason != "id_changed" || f.name == "" { // a source removes the former ID
+					warning := f.expect(replica.Warning{Type: "events_lost", Source: f.name, Reason: tt.reason, Count: 1})[0]
+					f.requireView(live, "[2]")
+					export := filepath.Join(f.dir, "export.csv")
+					require.NoError(t, os.WriteFile(export, []byte("delivery_id,status,updated_at\nkept,CREATED,"+f.ago(time.Hour)+"\n"), 0o600))
+					printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w-]+)+)`).FindStringSubmatch(warning.Detail)
+					require.NotNil(t, printed, warning.Detail)
+					f.mustRun(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
+					f.acknowledgeAsPrinted(&warning)
+				}
+
+				f.expect()
+				f.requireView(live, "[1]")
+			})
+		})
+	}
+}
