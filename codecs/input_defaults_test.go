@@ -212,3 +212,11 @@ func TestNumericColumnsAreLocalTimesInAnyLayout(t *testing.T) {
 		require.Equal(t, c.want, time.Unix(0, e.OccurredAt).UTC().Format("15:04 ")+time.Unix(0, e.PromisedBy).UTC().Format("15:04"), name)
 	}
 }
+
+func TestTheCheckOfASampleNotesATruncation(t *testing.T) {
+	d, err := profile(t, "name: p\n"+removing).NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	d, usage := d.Observed()
+	d.Decode(record("", []byte(`{"op":"t",`+commit10+`}`)), &codecs.Decoded{})
+	require.Contains(t, strings.Join(usage.Notes(), "\n"), "a table was truncated")
+}

@@ -44,7 +44,9 @@ func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	if c.Op == changeevent.Truncate {
-		*out = Decoded{Outcome: IsIgnored, Cause: CauseTruncated}
+		if *out = (Decoded{Outcome: IsIgnored, Cause: CauseTruncated}); d.usage != nil {
+			d.usage.used["truncated"] = true
+		}
 		return
 	}
 	if c.Op == changeevent.Update && f.deliveryID.Absent() { // it has only the changed columns

@@ -54,7 +54,7 @@ func (s *scope) useKeyAsID() {
 // Usage records which settings of a profile had an effect on a sample.
 type Usage struct {
 	mapping  *mapping
-	used     map[string]bool // fields, filters, "deleted" and "events"
+	used     map[string]bool // fields, filters, "deleted", "truncated" and "events"
 	keyedIDs int
 }
 
@@ -107,7 +107,9 @@ func (u *Usage) Notes() (notes []string) {
 	if m.events != nil && !u.used["events"] {
 		notes = append(notes, fmt.Sprintf("events had no effect: no record has an array of events at %s", m.events))
 	}
-	if m.followsDeletes() && !u.used["deleted"] {
+	if u.used["truncated"] {
+		notes = append(notes, "a table was truncated, which names no delivery, so its rows are still counted: serve warns of that")
+	} else if m.followsDeletes() && !u.used["deleted"] {
 		notes = append(notes, "deleted had no effect: no record is a change event that deletes a live delivery")
 	}
 	return notes

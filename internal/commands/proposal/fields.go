@@ -132,7 +132,9 @@ type Sample struct {
 	lists       map[string]*list // by path
 	timeDecoder *codecs.Decoder  // reads the times in lists
 	tool        changeevent.Tool // that wrote the changes, if there are any
-	deleted     int              // rows that were deleted
+	byConnector bool             // they have its clock, and no commit time
+	truncated   bool
+	deleted     int // rows that were deleted
 
 	each      string // the path of the list that gives a row for each element
 	nth, size int    // the element that is being collected, and the length of that list
@@ -421,6 +423,10 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 // change notes a change event in r, and returns its rows unless they were deleted.
 func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
 	s.tool, r.op, r.sparse, r.blind = cmp.Or(c.Tool, s.tool), c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before == ""
+	s.byConnector, s.truncated = s.byConnector || c.ByConnector, s.truncated || c.Op == changeevent.Truncate
+	if c.Partial && c.Tool == changeevent.Debezium && !gjson.Get(c.Row, "_id").Exists() { // the document is gone
+		return nil
+	}
 	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
 		r.sent = at
 	}

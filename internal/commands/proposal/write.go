@@ -282,6 +282,12 @@ func (w *writer) doubts() {
 		w.line("  # %s sent %d updates and %d deletes. Read its topic with --sources. A deleted row leaves the counts,\n"+
 			"  # as it leaves the table; name a status instead if a delete is an outcome.\n  deleted: remove", s.tool, r.updates, s.deleted)
 	}
+	if r.table && s.byConnector {
+		w.ask("The changes have no commit time, so the row's time orders and dates them. Can the tool send it (DMS: IncludeTransactionDetails; flattened rows: add.fields=source.ts_ms)?")
+	}
+	if r.table && s.truncated {
+		w.ask("A table was truncated. If it is this one, its former rows are still counted, and responses will have a warning.")
+	}
 	if r.table && r.updates == 0 {
 		w.ask("The sample has no update. Does the table have one row per delivery? If it is a history, remove deleted and $commit.")
 	}

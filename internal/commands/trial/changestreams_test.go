@@ -256,6 +256,7 @@ func TestAMovedRowIsNotCancelled(t *testing.T) {
 	records := []codecs.Record{
 		{Value: []byte(`{"op":"d","before":{"delivery_id":"P1","status":""},` + source + `10}}`)},
 		{Value: []byte(`{"op":"c","after":{"delivery_id":"P1","status":"ASSIGNED","updated_at":"2026-04-01T00:00:00Z"},` + source + `11}}`)},
+		{Value: []byte(`{"op":"c","after":{"delivery_id":"P2","status":"CREATED"},` + source + `9}}`)},
 		{Value: []byte(`{"op":"d","before":{"delivery_id":"P2"},` + source + `12}}`)},
 		{Value: []byte(`{"delivery_id":"P3","status":"","__deleted":"true","__source_ts_ms":1777881600000,"__source_lsn":13}`)},
 		{Value: []byte(`{"delivery_id":"P3","status":"CREATED","updated_at":"2026-04-01T00:00:00Z","__deleted":"false","__op":"c","__source_ts_ms":1777881600000,"__source_lsn":14}`)},
