@@ -70,20 +70,16 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 		err = f(ctx, table)
 	}
 	if _, exceeded := errors.AsType[*memory.ExceededError](err); exceeded {
-		return exit.With(exit.Usage, fmt.Errorf("%w: %s", err, memoryAdvice(name)))
+		rows := "the table, or of the file if that has more; the whole table is held, however small the file is"
+		if name == "import" { // it keeps only the table's rows of its own deliveries
+			rows = "the file, or import the file in parts"
+		}
+		return exit.With(exit.Usage, fmt.Errorf("%w: raise it to about 500 MB per million rows of %s", err, rows))
 	}
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")
 	}
 	return err
-}
-
-// memoryAdvice says how a command gets enough memory.
-func memoryAdvice(command string) string {
-	if command == "import" { // it keeps only the table's rows of its own deliveries
-		return "raise it to about 500 MB per million rows of the file, or import the file in parts"
-	}
-	return "raise it to about 500 MB per million rows of the table, or of the file if that has more; the whole table is held, however small the file is"
 }
 
 // fileOptions are the argument and the flags that describe a file of rows.

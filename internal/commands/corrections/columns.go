@@ -59,8 +59,8 @@ type meaning struct {
 
 func newColumns() columns { return columns{names: columnNames(), byName: map[string]meaning{}} }
 
-// read replaces the row. A null is like an absent field.
-func (c *columns) read(value []byte) {
+// read replaces the row. A null is like an absent field. numbers makes text of numeric attributes, which a native event drops.
+func (c *columns) read(value []byte, numbers bool) {
 	c.object, c.values, c.exact = gjson.ParseBytes(value), [numColumns]gjson.Result{}, [numColumns]bool{}
 	if !c.object.IsObject() {
 		return
@@ -68,6 +68,9 @@ func (c *columns) read(value []byte) {
 	c.object.ForEach(func(name, v gjson.Result) bool {
 		if i := c.named(name.Str).column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
 			c.values[i], c.exact[i] = v, name.Str == c.names[i]
+			if numbers && v.Type == gjson.Number && columnAttributes <= i && i < columnUpdatedAt {
+				c.values[i], c.exact[i] = gjson.Parse(`"`+v.Raw+`"`), false
+			}
 		}
 		return true
 	})
@@ -88,15 +91,6 @@ func (c *columns) named(name string) meaning {
 		c.byName[strings.Clone(name)] = found
 	}
 	return found
-}
-
-// quoteNumbers turns numeric attributes into text, as a table or a profile would; a native event has none.
-func (c *columns) quoteNumbers() {
-	for i := columnAttributes; i < columnUpdatedAt; i++ {
-		if c.values[i].Type == gjson.Number {
-			c.values[i], c.exact[i] = gjson.Parse(`"`+c.values[i].Raw+`"`), false
-		}
-	}
 }
 
 func (c *columns) has(i column) bool { return c.values[i].Exists() }

@@ -114,9 +114,7 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 	d := &f.decoded
 	f.own.DecodeAll(&record, d, func(e codecs.Element) {
 		element := codecs.Record{Key: record.Key, Value: e.Value(), Headers: record.Headers, Zoneless: &f.zoneless}
-		if f.columns.read(element.Value); !f.format.Import {
-			f.columns.quoteNumbers()
-		}
+		f.columns.read(element.Value, !f.format.Import)
 		var native bool
 		switch {
 		case d.Reason == codecs.MissingField || d.Reason == codecs.InvalidTime:
@@ -157,8 +155,7 @@ func (f *rowReader) complete(d *codecs.Decoded) (completed uint8) {
 	if fields == nil || f.format.Import && !f.format.Profile.Maps() {
 		return 0
 	}
-	var other codecs.Decoded
-	f.native.Decode(&codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q%s}`, Instant(e.OccurredAt), fields)}, &other)
+	other := decode(f.native, codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q%s}`, Instant(e.OccurredAt), fields)})
 	e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
 	d.Repairs |= other.Repairs
 	for a, value := range other.Event.Attributes {
@@ -222,8 +219,8 @@ func (f *rowReader) checkID(id string, line int64) {
 // decodeUnfiltered replaces d if the profile ignored a row with the native field names only because
 // it lacks the field that a filter tests.
 func (f *rowReader) decodeUnfiltered(r codecs.Record, d *codecs.Decoded) (replaced bool) {
-	var other codecs.Decoded
-	if f.strict.Decode(&r, &other); other.Reason != codecs.MissingField || !f.columns.has(columnID) || !f.columns.has(columnStatus) {
+	other := decode(f.strict, r)
+	if other.Reason != codecs.MissingField || !f.columns.has(columnID) || !f.columns.has(columnStatus) {
 		return false
 	}
 	replaced = f.decodeNative(r, &other)
@@ -235,13 +232,13 @@ func (f *rowReader) decodeUnfiltered(r codecs.Record, d *codecs.Decoded) (replac
 func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) (replaced bool) {
 	_, ownID := f.own.DeliveryID(r.Value)
 	r.Value = f.columns.native()
-	var other codecs.Decoded
-	if f.native.Decode(&r, &other); other.Outcome == codecs.IsEvent {
+	other := decode(f.native, r)
+	if other.Outcome == codecs.IsEvent {
 		*d = other
 		return true
 	}
 	_, nativeID := f.native.DeliveryID(r.Value)
-	if other.Reason == codecs.InvalidTime && decodes(f.utc, &r) {
+	if other.Reason == codecs.InvalidTime && decode(f.utc, r).Outcome == codecs.IsEvent {
 		other.Detail = "the time has no zone: set --zone to that of the database session, such as UTC or Asia/Seoul"
 	}
 	switch {
@@ -254,10 +251,9 @@ func (f *rowReader) decodeNative(r codecs.Record, d *codecs.Decoded) (replaced b
 	return false
 }
 
-func decodes(d *codecs.Decoder, r *codecs.Record) bool {
-	var out codecs.Decoded
-	d.Decode(r, &out)
-	return out.Outcome == codecs.IsEvent
+func decode(d *codecs.Decoder, r codecs.Record) (out codecs.Decoded) {
+	d.Decode(&r, &out)
+	return out
 }
 
 // validate reports whether d is a valid event, and accounts for it otherwise.
@@ -347,8 +343,7 @@ func (f *rowReader) noteUnread(row *Row, i column, why string) {
 
 // time returns the time in a column, or 0 unless it would be valid as an event time.
 func (f *rowReader) time(v gjson.Result) int64 {
-	var d codecs.Decoded
-	f.native.Decode(&codecs.Record{Value: []byte(`{"delivery_id":"-","status":"-","sequence":0,"occurred_at":` + v.Raw + "}")}, &d)
+	d := decode(f.native, codecs.Record{Value: []byte(`{"delivery_id":"-","status":"-","sequence":0,"occurred_at":` + v.Raw + "}")})
 	if f.settings.ValidateEvent(&d, time.Now().UnixNano(), false).Result != processors.Applied {
 		return 0
 	}

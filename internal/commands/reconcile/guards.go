@@ -87,12 +87,7 @@ func (s *shifts) zone() (time.Duration, int) {
 
 // checkCorrections returns the refusals of corrections that suggest a wrong export.
 func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusal {
-	newer := 0
-	for i := range r.Differences {
-		if d := &r.Differences[i]; d.tableTime > c.newest && d.kind <= otherStatus {
-			newer++
-		}
-	}
+	newer := r.having(func(d *Difference) bool { return d.tableTime > c.newest && d.kind <= otherStatus })
 	var all []*corrections.Refusal
 	added, absent := r.count(missing), r.absent(liveOnlyHere)
 	if added > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)) {

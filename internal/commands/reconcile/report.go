@@ -73,27 +73,26 @@ func (r *Report) Err() error {
 	}
 }
 
-// Remaining returns how many differences were not corrected.
-func (r *Report) Remaining() int {
-	return r.countWhere(func(d *Difference) bool { return !d.Corrected })
-}
-
-func (r *Report) count(kind verdict) int {
-	return r.countWhere(func(d *Difference) bool { return d.kind == kind })
-}
-
-// absent counts the uncorrected differences of a kind whose deliveries the export does not even mark as removed.
-func (r *Report) absent(kind verdict) int {
-	return r.countWhere(func(d *Difference) bool { return d.kind == kind && d.line == 0 && !d.Corrected })
-}
-
-func (r *Report) countWhere(is func(*Difference) bool) (n int) {
+// having counts the differences that match.
+func (r *Report) having(match func(*Difference) bool) (n int) {
 	for i := range r.Differences {
-		if is(&r.Differences[i]) {
+		if match(&r.Differences[i]) {
 			n++
 		}
 	}
 	return n
+}
+
+// Remaining returns how many differences were not corrected.
+func (r *Report) Remaining() int { return r.having(func(d *Difference) bool { return !d.Corrected }) }
+
+func (r *Report) count(kind verdict) int {
+	return r.having(func(d *Difference) bool { return d.kind == kind })
+}
+
+// absent counts the uncorrected differences of a kind whose deliveries the export does not even mark as removed.
+func (r *Report) absent(kind verdict) int {
+	return r.having(func(d *Difference) bool { return d.kind == kind && d.line == 0 && !d.Corrected })
 }
 
 func (c *comparer) report(at codecs.Position) *Report {
