@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/e2e/database"
 	"deliverystat/e2e/guide"
@@ -63,7 +64,7 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 				_, err := o.client.Produce(t.Context(), kafka.Record{Topic: o.events(), Partition: p, Key: []byte("start"), Timestamp: time.Now().Add(-c.topicAge)})
 				require.NoError(t, err)
 			}
-			r := o.serve("one", "--sources="+source, "--profile="+filepath.Join(o.dir, "acme.yaml"), "--dimensions=region")
+			r := o.serve("one", "--sources="+source, "--profile="+filepath.Join(o.dir, "acme.yaml"), "--dimensions=region", "--stuck-after=3h")
 			waitReady(t, r)
 			run("deliverystat import history.csv")
 			report := run(firstDayExamples(t, "export-"+c.dialect, "apply")).Stdout
@@ -74,6 +75,7 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 				require.Contains(t, summary, " "+cause+": ")
 			}
 			o.requireSelected(t, r)
+			requireScheduled(t, r)
 			metrics, err := r.Metrics(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, c.topicAge > 24*time.Hour, metrics[`deliverystat_transitions_total{from="DELIVERED",to="none"}`] > 1000, "evictions")
@@ -148,20 +150,37 @@ func (o *outbox) fillShop(t *testing.T, topic string, topicAge time.Duration) {
 			deleted = "'" + local(updated) + "'"
 		}
 		if i%150 != 2 { // else deleted for good
-			rows = append(rows, fmt.Sprintf("('%s', '%s', '%s', '%s', %s, %s)", id, status, region, local(updated), closed, deleted))
+			rows = append(rows, fmt.Sprintf("('%s', '%s', '%s', '%s', %s, %s, NULL, NULL)", id, status, region, local(updated), closed, deleted))
 		}
+	}
+	for i := range 13 { // older than the topic: 8 orders for tomorrow, and 5 overdue parcels
+		promised, starts := local(now.Add(day+time.Hour)), "'"+local(now.Add(day))+"'"
+		if i >= 8 {
+			promised, starts = local(now.Add(-day)), "NULL"
+		}
+		rows = append(rows, fmt.Sprintf("('S-%d', 'CREATED', 'scheduled', '%s', NULL, NULL, '%s', %s)", i, local(now.Add(-6*day)), promised, starts))
 	}
 	timestamp, names := "timestamp", ""
 	if o.dialect == "mysql" {
 		timestamp, names = "datetime", "SET NAMES utf8mb4;"
 	}
 	o.sql(t, fmt.Sprintf("%s DROP TABLE deliveries; CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99), region varchar(99), "+
-		"updated_at %[2]s, closed_at %[2]s, deleted_at %[2]s); INSERT INTO deliveries VALUES %s;", names, timestamp, strings.Join(rows, ",\n")))
+		"updated_at %[2]s, closed_at %[2]s, deleted_at %[2]s, promised_by %[2]s, starts_at %[2]s); INSERT INTO deliveries VALUES %s;", names, timestamp, strings.Join(rows, ",\n")))
 	require.NoError(t, os.WriteFile(filepath.Join(o.dir, "history.csv"), []byte(history), 0o600))
 	slices.SortFunc(records, func(a, b kafka.Record) int { return a.Timestamp.Compare(b.Timestamp) })
 	require.NoError(t, o.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 3}))
 	_, err := o.client.Produce(t.Context(), records...)
 	require.NoError(t, err)
+}
+
+// requireScheduled checks the deliveries whose promise and start only the export has.
+func requireScheduled(t *testing.T, r *replica.Replica) {
+	t.Helper()
+	eventually(t, "of 13 scheduled deliveries, only the 5 overdue ones are stuck", func() (string, bool) {
+		response, err := r.Get(t.Context(), "/v1/counts?region=scheduled&promises=true&stuck=true")
+		got := gjson.GetBytes(response.Body, "[live,promises.overdue,stuck_total]").Raw
+		return fmt.Sprint(err, string(response.Body)), got == "[13,5,5]"
+	})
 }
 
 // requireSelected compares the live deliveries, and the closings since midnight in Seoul and in New York, by region.

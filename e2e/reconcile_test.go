@@ -26,7 +26,7 @@ import (
 // application moves a random live delivery one step on, or creates one. While faults has a row, it drops one
 // event in a hundred.
 const application = `
-ALTER TABLE deliveries ADD region text, ADD deleted_at timestamptz;
+ALTER TABLE deliveries ADD region text, ADD deleted_at timestamptz, ADD promised_by timestamptz, ADD starts_at timestamptz;
 CREATE TABLE faults (dropping boolean);
 CREATE SEQUENCE numbers;
 CREATE SEQUENCE changes;
@@ -226,4 +226,37 @@ func (o *outbox) killApply(t *testing.T) {
 	require.True(t, apply.Running())
 	require.NoError(t, apply.Kill())
 	t.Logf("killed after about %d records", records()-start)
+}
+
+// The table is what does not fit, so only more memory helps.
+func TestTheAdviceOnMemoryHelps(t *testing.T) {
+	beforeRelease(t, "TestAFileBeyondTheMemoryLimitIsRefused in internal/commands/corrections")
+	t.Parallel()
+	const rows, header = 300_000, "delivery_id,status,occurred_at\n"
+	d := install(t)
+	var all strings.Builder
+	rest := ",CREATED," + time.Now().Add(-time.Hour).Format(time.RFC3339) + "\n"
+	for i := range rows {
+		fmt.Fprint(&all, "D-", i, rest)
+	}
+	history, export := filepath.Join(d.dir, "history.csv"), filepath.Join(d.dir, "export.csv")
+	require.NoError(t, os.WriteFile(history, []byte(header+all.String()), 0o600))
+	require.NoError(t, os.WriteFile(export, []byte(header+"D-1"+rest), 0o600))
+	waitReady(t, d.serve("one"))
+	d.mustRun([]string{"import", history})
+	within := func(limit string, args ...string) replica.Result {
+		result, err := binary.Run(t.Context(), []string{"GOMEMLIMIT=" + limit}, d.args(args...)...)
+		require.NoError(t, err)
+		return result
+	}
+
+	refused := within("40MiB", "reconcile", export, "--partial")
+	require.Equal(t, 2, refused.ExitCode)
+	require.Contains(t, refused.Stderr, "(GOMEMLIMIT) is too low: raise it to about 500 MB per million rows of the table")
+	raised := within(strconv.Itoa(rows*500), "reconcile", export, "--partial")
+	require.Zero(t, raised.ExitCode, raised.Stderr)
+
+	require.Contains(t, within("40MiB", "import", history).Stderr, "import the file in parts")
+	part := within("40MiB", "import", export)
+	require.Zero(t, part.ExitCode, part.Stderr)
 }
