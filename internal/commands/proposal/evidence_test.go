@@ -162,7 +162,7 @@ func TestNoAliasRepeatsASpelling(t *testing.T) {
 	require.Contains(t, text, "live: ON_THE_WAY 1; closed: DELIVERED 3")
 }
 
-func TestAChangeStreamThatLacksSomethingRaisesAQuestion(t *testing.T) {
+func TestAProposalSaysWhatAChangeStreamLacks(t *testing.T) {
 	const row, source = `{"parcel_id":#D,"status":"#S","updated_at":"#T"}`, `"source":{"ts_ms":#X,"lsn":#E}`
 	paths := repeat(3, "CREATED PICKED_UP DELIVERED", "CREATED")
 	dms := func(op string) string {
@@ -170,10 +170,7 @@ func TestAChangeStreamThatLacksSomethingRaisesAQuestion(t *testing.T) {
 	}
 	debezium := journeys(paths, `{"op":"c","after":`+row+`,`+source+`}`, `{"op":"u","after":`+row+`,`+source+`}`)
 	require.Empty(t, questionsOf(proposeForFile(t, debezium+`{"ts_ms":1774346400000}`+"\n")), "a heartbeat")
-	for question, file := range map[string]string{
-		"no commit time": journeys(paths, dms("insert"), dms("update")),
-		"was truncated":  debezium + `{"op":"t","source":{"ts_ms":1774346400000}}` + "\n",
-	} {
-		require.Contains(t, strings.Join(questionsOf(proposeForFile(t, file)), "\n"), question)
-	}
+	require.Contains(t, proposeForFile(t, journeys(paths, dms("insert"), dms("update"))), "no commit time")
+	truncated := proposeForFile(t, debezium+`{"op":"t","source":{"ts_ms":1774346400000}}`+"\n")
+	require.Contains(t, strings.Join(questionsOf(truncated), "\n"), "was truncated")
 }

@@ -283,7 +283,7 @@ func (w *writer) doubts() {
 			"  # as it leaves the table; name a status instead if a delete is an outcome.\n  deleted: remove", s.tool, r.updates, s.deleted)
 	}
 	if r.table && s.byConnector {
-		w.ask("The changes have no commit time, so the row's time orders and dates them. Can the tool send it (DMS: IncludeTransactionDetails; flattened rows: add.fields=source.ts_ms)?")
+		w.line("  # The changes have no commit time, so the row's time orders and dates them. To have it sent, see docs/reference/change-streams.md.")
 	}
 	if r.table && s.truncated {
 		w.ask("A table was truncated. If it is this one, its former rows are still counted, and responses will have a warning.")
