@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
+
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/internal/domain/ledger"
@@ -19,7 +21,8 @@ type Decoded struct {
 	headers  []*kafka.Header
 	Zoneless bool // see codecs.Record
 
-	afterRow int64 // the offset after the last event that is not a delete; 0 if there was none
+	next       int64  // the offset after the previous record; 0 if there was none
+	deletedKey uint64 // the hash of its key if it may have been a delete, or else 0
 }
 
 // Init prepares in for the records of a topic. in must not be copied afterwards.
@@ -49,12 +52,12 @@ func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *codecs
 // Incident returns what the decoded event of r shows about a change stream of that source, if anything.
 // It must be called for each event.
 func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time) (codecs.Incident, bool) {
-	d, afterRow := &in.Decoded, in.afterRow
-	if d.Outcome == codecs.IsEvent && d.Event.Correction == nil {
-		in.afterRow = r.Offset + 1
+	d, next, deletedKey := &in.Decoded, in.next, in.deletedKey
+	if in.next, in.deletedKey = r.Offset+1, 0; d.Outcome != codecs.IsEvent || d.Event.Correction != nil {
+		in.deletedKey = xxhash.Sum64(r.Key)
 	}
-	// A tombstone normally follows its delete directly. The reports of sources have no value either.
-	if d.Cause == "" || d.Cause == codecs.CauseDeleteAsTombstone && (r.Offset != afterRow || afterRow == 0 || isOwn(r)) {
+	// A tombstone normally follows its delete directly, but compaction may have removed that. The reports of sources have no value either.
+	if d.Cause == "" || d.Cause == codecs.CauseDeleteAsTombstone && (r.Offset != next || next == 0 || in.deletedKey == deletedKey || isOwn(r)) {
 		return codecs.Incident{}, false
 	}
 	at := in.Record.Timestamp
