@@ -31,9 +31,11 @@ type Feed struct {
 	Last, Newest int64 // as in Arrivals
 	// Current is what Last was when the events were last as recent as they usually are. So it identifies a silence.
 	Current int64
-	Past    []Arrivals // too large for each checkpoint row: see [AppendPasts]
-	Recent  []Arrivals // what was added since Past was written
-	Fields  []Incident // of fields that are absent or unreadable
+	// Unproved is by how much rejected events, which have no event time, have advanced Newest beyond the accepted ones.
+	Unproved int64
+	Past     []Arrivals // too large for each checkpoint row: see [AppendPasts]
+	Recent   []Arrivals // what was added since Past was written
+	Fields   []Incident // of fields that are absent or unreadable
 }
 
 // UnknownStatus counts the live deliveries of a partition whose status has a name that the profile does not list.

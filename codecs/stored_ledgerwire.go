@@ -91,6 +91,7 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	}
 	wire.Repeated(c, 16, &t.Feed.Recent, Arrivals{}, (*Arrivals).fields)
 	wire.Repeated(c, 17, &t.Feed.Fields, Incident{}, (*Incident).fields)
+	c.Int(18, &t.Feed.Unproved)
 }
 
 // Field 2 holds the estimates of older releases, which use the same header.

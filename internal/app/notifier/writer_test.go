@@ -175,6 +175,10 @@ func (t table) Get(id string) (_ codecs.Delivery, _ codecs.Reflected, found, rea
 	return codecs.Delivery{ID: id, ClosedAt: codecs.None}, codecs.Reflected{}, t[id] != nil, true
 }
 
+func (table) Row(string) (*codecs.Row, int32, *codecs.Progress, error) {
+	return &codecs.Row{}, 0, nil, nil
+}
+
 func TestAZombieCannotRepeatANotification(t *testing.T) {
 	c := newCluster(t).withTopics()
 	zombie, next := c.replica("zombie", "D-1"), c.replica("next", "D-1", "D-2")

@@ -134,3 +134,25 @@ func TestWhichFeedsHoldTheClockBack(t *testing.T) {
 		require.WithinDuration(t, want, until, 0, name)
 	}
 }
+
+func TestARejectedRecordDoesNotEndAnOutage(t *testing.T) {
+	t.Parallel()
+	table, stop := newTable(), time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	for at := stop.Add(-9 * day); !at.After(stop); at = at.Add(time.Minute) {
+		table.send(at, 0, 1)
+	}
+	now := stop.Add(40 * time.Minute)
+	completeUntil := func() time.Time {
+		stored, err := codecs.ReadCountsProgress(codecs.AppendCountsProgress(nil, &codecs.CountsProgress{Topics: []codecs.TopicLedger{{Feed: *table.commit()}}}))
+		require.NoError(t, err)
+		stored.Topics[0].Feed.Past = table.past
+		until, _ := warnings.CompleteUntil(&warnings.Facts{Counts: &codecs.Counts{Topics: stored.Topics}, Now: now})
+		return until.UTC()
+	}
+	rejected := codecs.Arrivals{Hour: now.Unix() / 3600}
+	feed.Count(&rejected, now.UnixMilli(), &codecs.Decoded{}, false)
+	table.recorder.Add(&rejected)
+	require.Equal(t, stop, completeUntil())
+	table.send(now, 30*time.Minute, 1) // the backlog begins
+	require.Equal(t, stop.Add(10*time.Minute), completeUntil())
+}

@@ -53,10 +53,11 @@ func (r *Recorder) Add(a *codecs.Arrivals) {
 	f := &r.feed
 	r.rewrite = r.rewrite || f.Last == 0 && a.Last != 0 // see Attach
 	if f.Last = max(f.Last, a.Last); a.Newest != 0 {
+		f.Unproved = max(0, min(f.Unproved, f.Newest-a.Newest))
 		f.Newest, r.accepted = max(f.Newest, a.Newest), max(r.accepted, a.Last)
 	} else if a.Last-r.accepted > slot {
 		// Rejected events have no event time. They show that the feed is alive, but not that a backlog among them has ended.
-		f.Newest = max(f.Newest, a.Last)
+		f.Newest, f.Unproved = max(f.Newest, a.Last), f.Unproved+max(0, a.Last-f.Newest)
 	}
 	if a.Events+a.Deliveries > 0 || a.Gained != [numFields]int64{} {
 		f.Past, r.recent, r.changed = addHour(f.Past, a), addHour(r.recent, a), true
@@ -124,7 +125,7 @@ func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) c
 	}
 	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < max(expired, f.Last-MaxIncidentAge) })
 	return codecs.Feed{
-		Last: f.Last, Newest: f.Newest, Current: f.Current,
+		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved,
 		Recent: append([]codecs.Arrivals(nil), r.recent...), Fields: append([]codecs.Incident(nil), f.Fields...),
 	}
 }

@@ -119,15 +119,18 @@ func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
 }
 
 // raise returns the condition that a live delivery has at the clock, or nil.
-func (s *State) raise(k kind, d *codecs.Delivery, now time.Time) *condition {
+func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
 	at, reason, holds := s.due(k, d, s.rules.limits)
 	if !holds {
 		return nil
 	}
-	// A margin may reach back to before the event that has put the delivery at risk, which is news all the same.
-	began := max(at, d.Since)
-	if k != stuck && d.PromisedBy != d.FirstPromisedBy {
-		began = max(began, d.LastEventAt)
+	// A promise or a margin may reach back to before the event that has brought it, which is news all the same.
+	began := at
+	if k != stuck {
+		began = max(began, promisedAt(f.Table, d))
+	}
+	if k == atRisk {
+		began = max(began, d.Since)
 	}
 	lowered := slices.ContainsFunc(s.former, func(r rules) bool {
 		before, _, _ := s.due(k, d, r.limits)
@@ -135,9 +138,25 @@ func (s *State) raise(k kind, d *codecs.Delivery, now time.Time) *condition {
 	})
 	return &condition{
 		// The clock would not do, because it may stand still while a notification is raised, cleared and raised again.
-		ID:     d.ID + "/" + Kinds()[k] + "/" + now.UTC().Format("2006-01-02T15:04:05.000Z"),
+		ID:     d.ID + "/" + Kinds()[k] + "/" + f.Now.UTC().Format("2006-01-02T15:04:05.000Z"),
 		Reason: reason, DueAt: time.Unix(0, at).UTC(),
 		Backdated: lowered || began < s.checkpoint.NewsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
 		Status:    s.lifecycle.Name(d.Status), From: from(reason, d), Dimensions: dimensionsOf(d),
 	}
+}
+
+// promisedAt returns the time of the event since which a delivery has had its promise, or 0 if its row has just gone.
+func promisedAt(table Table, d *codecs.Delivery) (at int64) {
+	row, _, _, err := table.Row(d.ID)
+	if err != nil {
+		return 0
+	}
+	for _, e := range slices.Backward(row.Schedule) {
+		if e.PromisedBy == d.PromisedBy {
+			at = e.OccurredAt
+		} else if e.PromisedBy != 0 {
+			break
+		}
+	}
+	return at
 }

@@ -17,6 +17,7 @@ import (
 type Table interface {
 	Attention(ctx context.Context, limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) (ready bool)
 	Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool)
+	Row(id string) (row *codecs.Row, partition int32, checkpoint *codecs.Progress, err error)
 }
 
 // Facts are the inputs of a round.
@@ -167,7 +168,7 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 		if !found || d.Closed {
 			continue
 		}
-		if c := s.raise(k, d, f.Now); c != nil {
+		if c := s.raise(k, d, f); c != nil {
 			s.set(id, k, c)
 			add(k, c, Raised, c.Reason, c)
 		}

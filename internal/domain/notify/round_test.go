@@ -141,10 +141,18 @@ func TestADeliveryThatAnEventPutsAtRiskIsNews(t *testing.T) {
 	w := enabled(t)
 	moved := w.event("moved", "CREATED", 0)
 	w.promise(moved, time.Hour)
+	w.event("promised later", "CREATED", 0)
+	reread := w.event("reread", "CREATED", 4*time.Hour)
+	w.promise(reread, -3*time.Hour)
+	delete(w.rows, "reread")
 	w.expect(10 * time.Minute)
 	w.promise(w.event("express", "CREATED", 0), 5*time.Minute)
 	w.promise(w.event("moved", "CREATED", 0), 2*time.Minute)
-	w.expect(time.Second, "express at_risk raised promise_near", "moved at_risk raised promise_near")
+	w.promise(w.event("promised later", "CREATED", 0), 5*time.Minute)
+	w.rows["reread"] = reread
+	w.promise(w.event("reread", "PICKED_UP", 20*time.Second), -190*time.Minute) // repeats it
+	w.expect(time.Second, "express at_risk raised promise_near", "moved at_risk raised promise_near",
+		"promised later at_risk raised promise_near", "reread overdue raised promise_passed backdated")
 }
 
 func TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed(t *testing.T) {

@@ -78,6 +78,8 @@ type world struct {
 	rules rules
 	rows  map[string]*codecs.Delivery
 
+	schedules map[*codecs.Delivery]codecs.Schedule
+
 	staleness    time.Duration // negative: unknown
 	awaitedSince time.Time     // the newest event time of an awaited source; zero if there is none
 	rowsMissing  bool
@@ -93,6 +95,7 @@ type world struct {
 
 func newWorld(t require.TestingT) *world {
 	w := &world{t: t, now: noon, rules: rules{stuck: 30 * time.Minute, margin: 10 * time.Minute}, rows: map[string]*codecs.Delivery{}, readable: -1, open: map[string][]byte{}}
+	w.schedules = map[*codecs.Delivery]codecs.Schedule{}
 	w.restart()
 	return w
 }
@@ -121,10 +124,16 @@ func (w *world) event(id, status string, age time.Duration) *codecs.Delivery {
 	return d
 }
 
+// promise gives the last event of a delivery a promise.
 func (w *world) promise(d *codecs.Delivery, in time.Duration) {
 	if d.PromisedBy = w.now.Add(in).UnixNano(); d.FirstPromisedBy == 0 {
 		d.FirstPromisedBy = d.PromisedBy
 	}
+	w.schedules[d] = append(w.schedules[d], codecs.Scheduled{PromisedBy: d.PromisedBy, OccurredAt: d.LastEventAt})
+}
+
+func (w *world) Row(id string) (*codecs.Row, int32, *codecs.Progress, error) {
+	return &codecs.Row{Schedule: w.schedules[w.rows[id]]}, 0, nil, nil
 }
 
 func (w *world) Attention(_ context.Context, _ *codecs.Limits, now int64, yield func([]byte, codecs.Status, bool, codecs.Punctuality)) bool {

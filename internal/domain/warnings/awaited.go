@@ -17,17 +17,17 @@ func CompleteUntil(f *Facts) (until time.Time, awaited *codecs.TopicLedger) {
 	until = f.Now
 	for i := range f.Counts.Topics {
 		t := &f.Counts.Topics[i]
-		if newest := time.UnixMilli(t.Feed.Newest); newest.Before(until) && isFeed(f.Counts, t) && isAwaited(f, t) {
+		if newest := time.UnixMilli(t.Feed.Newest - t.Feed.Unproved); newest.Before(until) && isFeed(f.Counts, t) && isAwaited(f, t, newest) {
 			until, awaited = newest, t
 		}
 	}
 	return until, awaited
 }
 
-func isAwaited(f *Facts, t *codecs.TopicLedger) bool {
+func isAwaited(f *Facts, t *codecs.TopicLedger, newest time.Time) bool {
 	switch {
 	case !feed.Known(&t.Feed):
-		return f.Now.Sub(time.UnixMilli(t.Feed.Newest)) < maxUnknownWait
+		return f.Now.Sub(newest) < maxUnknownWait
 	case feed.Silent(&t.Feed, f.Now, f.Calendar):
 		return f.Acknowledged == nil || !f.Acknowledged(new(silenceOf(t)))
 	}
