@@ -146,7 +146,8 @@ func (l *latestDelivery) reopens(old *delivery, known *codecs.Row, next *deliver
 		return old != nil && old.Closed && !old.Removed
 	}
 	was := l.settings.RowState(known, l.stream)
-	return was.Closed && !was.Removed && max(was.ClosedAt, known.StatusSince()) >= next.row.OpenedAt() || l.settings.Joins(known, next.row)
+	continued := max(was.ClosedAt, known.StatusSince()) >= next.row.OpenedAt() || known.Corrections != "" && !l.settings.Restarts(known, next.row)
+	return was.Closed && !was.Removed && continued || l.settings.Joins(known, next.row)
 }
 
 func (l *latestDelivery) emitSummary(ctx goka.Context, d *delivery) {

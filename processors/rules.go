@@ -144,3 +144,6 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row { return s.rules(
 
 // Absorbs reports whether a delivery stays ended although an event has changed its ending to merged.
 func (s *Settings) Absorbs(ending, merged *codecs.Row) bool { return s.rules().Absorbs(ending, merged) }
+
+// Restarts reports whether next is a later delivery of the ID than row, which may be nil.
+func (s *Settings) Restarts(row, next *codecs.Row) bool { return s.rules().Restarts(row, next) }

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
+	"deliverystat/processors/audit"
 )
 
 // deleted is the delete of a change stream under deleted: remove, or with the status of the profile.
@@ -77,9 +78,15 @@ func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 			removal("CREATED", 3).sequenced(1), removal("CREATED", 3).sequenced(2), removal("CREATED", 3).sequenced(3), removal("CREATED", 3).sequenced(4),
 		}},
 
+		"a final status for a moved row":         {final: true, records: []fakeRecord{created, deleted("DELIVERED", key, 3).sequenced(1), wire("a", "ASSIGNED", 3).sequenced(2)}, want: "ASSIGNED seoul"},
+		"or for a key that comes into use":       {final: true, records: []fakeRecord{deleted("DELIVERED", key, 0.5), created}, want: "CREATED seoul"},
 		"a removal holds against a final status": {final: true, records: []fakeRecord{created, delivered, removal("CREATED", 3)}},
 		"but not against a later event":          {final: true, records: []fakeRecord{created, delivered, removal("CREATED", 3), wire("a", "ASSIGNED", 4)}, want: "DELIVERED 2 seoul"},
 
+		"a delete beats a guess":                {records: []fakeRecord{created, guessed("CANCELLED", 1, 30), deleted("CANCELLED", key, 28)}, want: "CANCELLED 28 seoul"},
+		"and removes":                           {records: []fakeRecord{created, guessed("CANCELLED", 1, 30), deleted("", key, 28)}},
+		"but not after the export":              {records: []fakeRecord{created, guessed("DELIVERED", 1, 20), deleted("", key, 28)}, want: "DELIVERED 1 seoul"},
+		"a closing at the time of the guess":    {records: []fakeRecord{created, guessed("CANCELLED", 2, 30), delivered}, want: "DELIVERED 2 seoul"},
 		"the real closing beats a guess":        {records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 seoul"},
 		"with the events before it":             {records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "DELIVERING", 27), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 seoul"},
 		"with another outcome":                  {final: true, records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "CANCELLED", 28)}, want: "CANCELLED 28 seoul"},
@@ -138,7 +145,8 @@ func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
 		"and one with a status": {
 			[]fakeRecord{wire("a", "DELIVERED", 1), wire("a", "CANCELLED", 2), deleted("CANCELLED", codecs.DeletedKey, 2)}, "DELIVERED", []string{"DELIVERED", "CANCELLED", "DELIVERED"},
 		},
-		"the real closing counts":     {[]fakeRecord{wire("a", "CREATED", 1), guessed("DELIVERED", 1, 50), later, wire("a", "DELIVERED", 48).arriving(50)}, "DELIVERED", []string{"DELIVERED", "DELIVERED"}},
+		"a refuted guess is retracted": {[]fakeRecord{guessed("DELIVERED", 10, 30), wire("a", "DELIVERING", 20)}, "DELIVERING", []string{"DELIVERED", "REOPENED"}},
+		"the real closing counts":      {[]fakeRecord{wire("a", "CREATED", 1), guessed("DELIVERED", 1, 50), later, wire("a", "DELIVERED", 48).arriving(50)}, "DELIVERED", []string{"DELIVERED", "DELIVERED"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -157,6 +165,45 @@ func TestAGuessThatYieldsLeavesNoTrace(t *testing.T) {
 	want, got := without.summaries()["a"], with.summaries()["a"]
 	require.Contains(t, want[0], `"delay_seconds":1`)
 	require.Equal(t, want[0], got[len(got)-1])
+}
+
+func TestEventsThatYieldMoveNeitherTheOpeningNorTheTimeInStatus(t *testing.T) {
+	t.Parallel()
+	created, assigned := wire("a", "CREATED", 1), wire("a", "ASSIGNED", 2)
+	long := []fakeRecord{created, guessed("DELIVERED", 1, 90), assigned}
+	for i := range 70 {
+		long = append(long, wire("a", "ASSIGNED", 10+float64(i)/10))
+	}
+	for name, records := range map[string][]fakeRecord{
+		"a moved row":               {created, assigned, deleted("", codecs.DeletedKey, 20).sequenced(1), wire("a", "ASSIGNED", 20).sequenced(2)},
+		"a cleanup before a reuse":  {deleted("", codecs.DeletedKey, 0.5), created, assigned},
+		"a guess in a long history": long,
+	} {
+		d := run(t, rememberingSettings(), records...).deliveries()["a"]
+		require.Equal(t, codecs.StatusTimes{Status: status("CREATED"), First: sec(1), Last: sec(1)}, d.Timeline[0], name)
+		require.Equal(t, sec(2), d.Since, name)
+	}
+}
+
+func TestExplainSaysWhatYields(t *testing.T) {
+	t.Parallel()
+	const yields = "2026-11-30T10:00:04Z CANCELLED is the latest event, because a removal holds against older events, and deletes and guessed closings yield"
+	s := rememberingSettings()
+	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	require.NoError(t, err)
+	for why, records := range map[string][]fakeRecord{
+		"the delete yields, because the delivery was not live before it, or its row has only moved": {wire("a", "DELIVERED", 2), deleted("", codecs.DeletedKey, 3)},
+		"the correction yields to a real event, or belongs to an earlier delivery of the ID":        {wire("a", "DELIVERED", 4), guessed("DELIVERED", 2, 30)},
+		"2026-11-30T10:00:04Z DELIVERED orders after 2026-11-30T10:00:02Z DELIVERED by event time":  {guessed("DELIVERED", 2, 30), wire("a", "DELIVERED", 4)},
+		yields: {guessed("FAILED", 4, 30), wire("a", "CANCELLED", 4)},
+	} {
+		x := audit.NewExplanation(s, decoder.Under(s.Rules), "a")
+		for i, r := range records {
+			x.Record(int64(i), &codecs.Record{Key: "a", Value: r.value, Timestamp: processors.RecordTime(r.timestamp)}, false)
+		}
+		last := slices.IndexFunc(x.Steps, func(step audit.Step) bool { return step.Offset == 1 })
+		require.Equal(t, why, x.Steps[last].Why)
+	}
 }
 
 // Deletes, removals at equal times and guessed closings count as in the unbounded model, in any order of arrival and through crashes.

@@ -196,7 +196,7 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 	}
 	at := x.replay.StreamTime()
 	var was processors.RowState
-	if restarts(row, next) {
+	if x.settings.Restarts(row, next) {
 		x.addStep(offset, Restarted, x.whyRestarted(next))
 	} else if row != nil {
 		was = x.settings.RowState(row, at)
@@ -222,9 +222,6 @@ func (x *Explanation) addChange(offset int64, row, next *codecs.Row, ended bool)
 		x.addEviction(offset, next, at)
 	}
 }
-
-// restarts reports whether next is a later delivery of the ID than row, which may be nil.
-func restarts(row, next *codecs.Row) bool { return row != nil && next.OpenedAt() > row.OpenedAt() }
 
 func (x *Explanation) addStep(offset int64, what, why string) {
 	x.Steps = append(x.Steps, Step{Offset: offset, What: what, Why: why})

@@ -19,12 +19,18 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 	switch {
 	case row == nil:
 		return "it is the first event of the delivery" + note
-	case restarts(row, next) && e.OccurredAt >= next.OpenedAt():
+	case x.settings.Restarts(row, next) && e.OccurredAt >= next.OpenedAt():
 		return "it is stamped too long after the closing to continue that delivery" + note
+	case e.Correction.FromStream() && !hasEvent(next.Timeline, e.Status, e.OccurredAt):
+		return "the delete yields, because the delivery was not live before it, or its row has only moved" + note
+	case e.Correction.Recorded() && !hasEvent(next.Timeline, e.Status, e.OccurredAt) && !counting.Legacy(x.settings.Rules):
+		return "the correction yields to a real event, or belongs to an earlier delivery of the ID" + note
 	case e.OccurredAt < next.OpenedAt():
 		return "it belongs to an earlier delivery of the ID" + note
 	case v.Result == processors.Duplicate:
 		return "it is a duplicate of the newest event" + note
+	case (v.Result == processors.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
+		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Winner), note)
 	case v.Result == processors.Applied:
 		return fmt.Sprintf("%s orders after %s by %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), note)
 	}

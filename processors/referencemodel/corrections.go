@@ -32,10 +32,14 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 	for i, e := range all {
 		switch c := e.Correction; {
 		case c == nil:
+		case c.DeletedRow != "" && slices.ContainsFunc(all[i+1:], func(o codecs.Event) bool {
+			return !o.Correction.FromStream() && (o.OccurredAt == e.OccurredAt || c.DeletedRow == codecs.DeletedKey && kept == nil)
+		}):
+			continue // the row has moved, or the first delivery of the ID comes later
 		case c.DeletedRow == codecs.DeletedKey && kept == nil:
 			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
 		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)),
-			c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated) && r.refuted(&e, all[i:]):
+			c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated) && r.refuted(&e, all):
 			continue
 		}
 		kept = append(kept, e)
@@ -43,11 +47,17 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 	return kept
 }
 
-// refuted reports whether the first real event after a guess that closes or begins a delivery belongs to that of the guess.
-func (r *Rules) refuted(guess *codecs.Event, later []codecs.Event) bool {
-	for _, e := range later {
+// refuted reports whether the row was deleted before the export of a guess, or the first real event after the guess that
+// closes or begins a delivery belongs to that of the guess.
+func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
+	if slices.ContainsFunc(all, func(e codecs.Event) bool {
+		return e.Correction.FromStream() && guess.OccurredAt < e.OccurredAt && e.OccurredAt <= guess.Correction.AsOf.UnixNano()
+	}) {
+		return true
+	}
+	for _, e := range all {
 		starts := r.startsDelivery(guess.Status, guess.OccurredAt, e.Status, e.OccurredAt)
-		if e.Correction == nil && e.OccurredAt > guess.OccurredAt && (starts || r.Lifecycle.Terminal(e.Status)) {
+		if e.Correction == nil && e.OccurredAt >= guess.OccurredAt && (starts || r.Lifecycle.Terminal(e.Status)) {
 			return !(starts && e.Status == firstStatus) && e.OccurredAt <= guess.Correction.AsOf.Add(time.Hour).UnixNano()
 		}
 	}

@@ -111,10 +111,10 @@ func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row) {
 			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
 		}
 	}
-	corrections := row.Corrections.All()
+	corrections := append(row.Corrections.All(), history.Corrections.All()...)
 	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
 		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
-			return c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status)
+			return c.DeletedRow == "" && c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status)
 		})
 	})
 	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })

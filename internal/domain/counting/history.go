@@ -277,7 +277,7 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	h.attributes, row.Schedule = others, h.splitSchedule(start)
-	h.limit(row)
+	h.limit(row, start)
 	row.ThinnedUntil, row.PartialUntil = h.thinned, h.partial
 	kept := h.kept(row.Corrections)
 	if kept == row.Corrections {
@@ -325,13 +325,13 @@ func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
 }
 
 // limit drops events until maxHistory are left: the earlier deliveries of the ID, then the oldest
-// repeats within a stay, and then the oldest other events on which the state of row does not depend.
-func (h *history) limit(row *codecs.Row) {
+// repeats within a stay, and then the oldest other events on which the state of row does not depend. Its delivery has the order time start.
+func (h *history) limit(row *codecs.Row, start int64) {
 	if len(h.events) <= maxHistory {
 		return
 	}
-	if start, _ := h.current(h.events); start > 0 {
-		h.events, h.attributes, h.schedule = h.events[start:], nil, nil
+	if first := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start }); first > 0 {
+		h.events, h.attributes, h.schedule = h.events[first:], nil, nil
 	}
 	l := h.settings.Lifecycle
 	for len(h.events) > maxHistory {

@@ -32,7 +32,7 @@ func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
 		return true
 	case row == nil:
 		return false
-	case isGuess(e.Correction) && s.Lifecycle.Terminal(e.Status) && e.OccurredAt < MaxEventTime(row):
+	case isGuess(e.Correction) && s.Lifecycle.Terminal(e.Status) && (e.OccurredAt < MaxEventTime(row) || s.Lifecycle.Terminal(row.Winner.Status)):
 		return true
 	}
 	return row.Corrections != "" && s.Lifecycle.Terminal(e.Status) && s.Lifecycle.Terminal(row.Winner.Status)
@@ -86,7 +86,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	for _, c := range h.corrections {
 		switch {
 		case isDelete(&c.Correction):
-		case c.Terminal && isGuess(&c.Correction) && h.refutes(&c):
+		case c.Terminal && isGuess(&c.Correction) && h.refutes(&c, deletes):
 			events = slices.DeleteFunc(events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
 		default:
 			shown = append(shown, c)
@@ -95,10 +95,13 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	for _, c := range deletes {
 		key := h.keyOf(&c)
 		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 })
-		if len(before) > 0 && h.hasEnded(before) {
+		// A row that moves to another partition of its table is inserted again in the same transaction.
+		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return e.OccurredAt == key.OccurredAt && h.compareUnskewed(e, key) > 0 })
+		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey // the row may have been filtered out, or closed long ago
+		if moved || unknown && len(events) > 0 || len(before) > 0 && h.hasEnded(before) {
 			continue
 		}
-		if len(before) == 0 && c.DeletedRow == codecs.DeletedKey { // the row may have been filtered out, or closed long ago
+		if unknown { // the row of the ID needs an event, but is in no count
 			c.Kind = codecs.CorrectionRemove
 		}
 		if c.DeletedRow = ""; c.Recorded() {
@@ -133,11 +136,14 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 }
 
 // refutes reports whether a real event that the export of a guess reflects shows that the delivery closed later: it is
-// the closing, or is so much later that the guess would make it another delivery.
-func (h *history) refutes(guess *codecs.CorrectedEvent) bool {
+// the closing or a delete, or is so much later that the guess would make it another delivery.
+func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
+	if slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool { return guess.OccurredAt < d.OccurredAt && d.OccurredAt <= guess.AsOf.UnixNano() }) {
+		return true // without slack, because a later one is a cleanup
+	}
 	l, outcome := h.settings.Lifecycle, h.keyOf(guess).Status
 	for _, e := range h.byEventTime() {
-		if e.OccurredAt <= guess.OccurredAt || h.correctionOf(&e) != nil {
+		if e.OccurredAt < guess.OccurredAt || h.correctionOf(&e) != nil {
 			continue
 		}
 		starts := ReuseRule{l, h.settings.Lateness}.StartsDelivery(outcome, guess.OccurredAt, e.Status, e.OccurredAt)
@@ -188,4 +194,10 @@ func (h *history) sortCorrections() {
 func (h *history) compareUnskewed(a, b codecs.OrderKey) int {
 	unskewed := Settings{Lifecycle: h.settings.Lifecycle, Rules: h.settings.Rules, OrderBy: h.settings.OrderBy}
 	return unskewed.compareOccurrence(&a, &b)
+}
+
+// Restarts reports whether next is a later delivery of the ID than row, which may be nil. A delivery also opens later
+// once its first event yields.
+func (s *Settings) Restarts(row, next *codecs.Row) bool {
+	return row != nil && next.OpenedAt() > row.OpenedAt() && (row.Corrections == "" || s.Reused(next))
 }
