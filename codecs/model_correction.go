@@ -187,12 +187,11 @@ func (r *Row) Correction() *Correction {
 }
 
 // StatedClosing returns the closing time that a correction to the current status of r has stated, unless that
-// correction is stamped before since, or has only estimated a later time than that.
+// correction is stamped before since.
 func (l *Lifecycle) StatedClosing(r *Row, since int64) (closedAt int64, stated bool) {
 	c := r.Corrections.find(func(e CorrectedEvent) bool {
 		status, _ := l.Parse(e.Status) // it may have been renamed
-		return status == r.Winner.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero() &&
-			!(e.Estimated && since != None && since < e.ClosedAt.UnixNano())
+		return status == r.Winner.Status && e.OccurredAt >= since && !e.ClosedAt.IsZero()
 	})
 	if c == nil {
 		return 0, false

@@ -2,6 +2,7 @@ package processors_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -34,6 +35,12 @@ func guessed(status string, at, asOf float64, fields ...string) fakeRecord {
 	r := wire("a", status, at, fields...)
 	r.value = append([]byte(`{"deliverystat_correction":{"kind":"reconcile","by":"desk","reason":"test","as_of":"`+stamp(asOf)+
 		`","closed_at":"`+stamp(at)+`","estimated":true},`), r.value[1:]...)
+	return r
+}
+
+// stamped returns the record with another event time.
+func (r fakeRecord) stamped(at float64) fakeRecord {
+	r.value = regexp.MustCompile(`"occurred_at":"[^"]*"`).ReplaceAll(r.value, []byte(`"occurred_at":"`+stamp(at)+`"`))
 	return r
 }
 
@@ -83,6 +90,10 @@ func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 		"a removal holds against a final status": {final: true, records: []fakeRecord{created, delivered, removal("CREATED", 3)}},
 		"but not against a later event":          {final: true, records: []fakeRecord{created, delivered, removal("CREATED", 3), wire("a", "ASSIGNED", 4)}, want: "DELIVERED 2 seoul"},
 
+		"a guess at the last change of the row": {records: []fakeRecord{created, guessed("DELIVERED", 1, 30).stamped(29), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 seoul"},
+		"which is the closing":                  {records: []fakeRecord{created, guessed("DELIVERED", 1, 30).stamped(28), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 seoul"},
+		"or follows a scan":                     {final: true, records: []fakeRecord{created, guessed("DELIVERED", 1, 30).stamped(29), wire("a", "DELIVERED", 27), wire("a", "ASSIGNED", 28)}, want: "DELIVERED 27 seoul"},
+		"a guess corrects an earlier outcome":   {records: []fakeRecord{created, wire("a", "CANCELLED", 2), guessed("DELIVERED", 2, 30).stamped(4)}, want: "DELIVERED 2 seoul"},
 		"a delete beats a guess":                {records: []fakeRecord{created, guessed("CANCELLED", 1, 30), deleted("CANCELLED", key, 28)}, want: "CANCELLED 28 seoul"},
 		"and removes":                           {records: []fakeRecord{created, guessed("CANCELLED", 1, 30), deleted("", key, 28)}},
 		"but not after the export":              {records: []fakeRecord{created, guessed("DELIVERED", 1, 20), deleted("", key, 28)}, want: "DELIVERED 1 seoul"},
@@ -248,7 +259,7 @@ func (g generator) yielding(sc scenario) (all []step) {
 		e.Status, e.OccurredAt = status("DELIVERED"), e.OccurredAt+1
 		e.Correction = &codecs.Correction{
 			Kind: codecs.CorrectionReconcile, By: "desk", Reason: "test", AsOf: time.Unix(0, e.OccurredAt).Add(oneOf(g, 0, 40*time.Hour, week*time.Hour)).UTC(),
-			ClosedAt: time.Unix(0, e.OccurredAt).UTC(), Estimated: true,
+			ClosedAt: time.Unix(0, e.OccurredAt).Add(-oneOf(g, 0, 30*time.Hour)).UTC(), Estimated: true,
 		}
 	case 2:
 		if again := *e; sc.settings.OrderBy != processors.BySequence { // where sequences must agree with the times

@@ -39,7 +39,7 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 		case c.DeletedRow == codecs.DeletedKey && kept == nil:
 			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
 		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)),
-			c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated) && r.refuted(&e, all):
+			r.isGuess(&e) && r.refuted(&e, all):
 			continue
 		}
 		kept = append(kept, e)
@@ -47,19 +47,31 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 	return kept
 }
 
-// refuted reports whether the row was deleted before the export of a guess, or the first real event after the guess that
-// closes or begins a delivery belongs to that of the guess.
+func (r *Rules) isGuess(e *codecs.Event) bool {
+	c := e.Correction
+	return c != nil && c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated)
+}
+
+// refuted reports whether the row was deleted before the export of a guess, or a real event had already given the delivery its
+// outcome, or the first real event after the guess that closes or begins a delivery belongs to that of the guess.
 func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
-	if slices.ContainsFunc(all, func(e codecs.Event) bool {
-		return e.Correction.FromStream() && guess.OccurredAt < e.OccurredAt && e.OccurredAt <= guess.Correction.AsOf.UnixNano()
-	}) {
-		return true
+	closed, asOf := false, guess.Correction.AsOf
+	for _, e := range all {
+		switch {
+		case e.Correction.FromStream():
+			if guess.OccurredAt < e.OccurredAt && e.OccurredAt <= asOf.UnixNano() {
+				return true
+			}
+		case e.OccurredAt > guess.OccurredAt, r.isGuess(&e):
+		case e.Correction != nil || !r.final(guess.Status) || r.final(e.Status) || e.Status == firstStatus:
+			closed = e.Correction == nil && e.Status == guess.Status
+		}
 	}
 	for _, e := range all {
 		starts := r.startsDelivery(guess.Status, guess.OccurredAt, e.Status, e.OccurredAt)
 		if e.Correction == nil && e.OccurredAt >= guess.OccurredAt && (starts || r.Lifecycle.Terminal(e.Status)) {
-			return !(starts && e.Status == firstStatus) && e.OccurredAt <= guess.Correction.AsOf.Add(time.Hour).UnixNano()
+			return closed || (!starts || e.Status != firstStatus) && e.OccurredAt <= asOf.Add(time.Hour).UnixNano()
 		}
 	}
-	return false
+	return closed
 }

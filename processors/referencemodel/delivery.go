@@ -116,7 +116,7 @@ func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since
 	e := r.newest(events, func(e *codecs.Event) bool {
 		return e.Status == status && e.OccurredAt >= since && e.Correction.Recorded()
 	})
-	if e == nil || e.Correction.ClosedAt.IsZero() || e.Correction.Estimated && since < e.Correction.ClosedAt.UnixNano() {
+	if e == nil || e.Correction.ClosedAt.IsZero() {
 		return since
 	}
 	return e.Correction.ClosedAt.UnixNano()

@@ -181,6 +181,7 @@ func (h *history) addRow(row *codecs.Row) {
 }
 
 func (h *history) addEvent(e *codecs.Event) {
+	h.addCorrectionOf(e)
 	key := KeyOf(e)
 	h.events = append(h.events, key)
 	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
@@ -191,9 +192,6 @@ func (h *history) addEvent(e *codecs.Event) {
 	}
 	if scheduled, some := scheduledBy(e); some {
 		h.schedule = append(h.schedule, scheduled)
-	}
-	if e.Correction.Recorded() || isDelete(e.Correction) {
-		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
 	}
 }
 

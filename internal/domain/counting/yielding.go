@@ -49,6 +49,22 @@ func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
 	}
 }
 
+// addCorrectionOf adds the correction of e, if it has one, before e itself is added. A guess and a real event with the same time
+// and status become one event of the history, which is then no guess.
+func (h *history) addCorrectionOf(e *codecs.Event) {
+	key := KeyOf(e)
+	isReal := func(other codecs.OrderKey) bool { return sameTimeAndStatus(&other, &key) && h.correctionOf(&other) == nil }
+	switch terminal := h.settings.Lifecycle.Terminal(e.Status); {
+	case terminal && isGuess(e.Correction) && slices.ContainsFunc(h.events, isReal):
+	case e.Correction.Recorded() || isDelete(e.Correction):
+		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
+	case terminal:
+		h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
+			return isGuess(&c.Correction) && sameTimeAndStatus(new(h.keyOf(&c)), &key)
+		})
+	}
+}
+
 func (h *history) keyOf(c *codecs.CorrectedEvent) codecs.OrderKey {
 	status, _ := h.settings.Lifecycle.Parse(c.Status) // it may have been renamed
 	return KeyOf(&codecs.Event{OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash})
@@ -135,14 +151,27 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	return slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return h.settings.Compare(&a, &b) })
 }
 
-// refutes reports whether a real event that the export of a guess reflects shows that the delivery closed later: it is
+// refutes reports whether a real event that the export of a guess reflects shows when the delivery really closed: it is
 // the closing or a delete, or is so much later that the guess would make it another delivery.
 func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
 	if slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool { return guess.OccurredAt < d.OccurredAt && d.OccurredAt <= guess.AsOf.UnixNano() }) {
 		return true // without slack, because a later one is a cleanup
 	}
 	l, outcome := h.settings.Lifecycle, h.keyOf(guess).Status
-	for _, e := range h.byEventTime() {
+	events := h.byEventTime()
+	for _, e := range slices.Backward(events) { // a guess has the time of the row's last change, which may be after the closing
+		c := h.correctionOf(&e)
+		if e.OccurredAt > guess.OccurredAt || c != nil && c.Terminal && isGuess(&c.Correction) {
+			continue
+		}
+		if c == nil && e.Status == outcome {
+			return true
+		}
+		if c != nil || !l.Final(outcome) || l.Final(e.Status) || e.Status == l.First() { // else it is a scan
+			break
+		}
+	}
+	for _, e := range events {
 		if e.OccurredAt < guess.OccurredAt || h.correctionOf(&e) != nil {
 			continue
 		}
