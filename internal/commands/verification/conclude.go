@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"deliverystat/processors/audit"
 )
@@ -22,6 +23,9 @@ func Conclude(w io.Writer, r *audit.Report, losses []string) (failure error) {
 	}
 	for _, finding := range r.Findings {
 		fmt.Fprintln(&b, finding)
+	}
+	if slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return strings.HasSuffix(f.Where, "against its events") }) {
+		fmt.Fprintln(&b, "an older release may have counted these events differently: deliverystat reread --dry-run lists the deliveries, and deliverystat reread repairs them")
 	}
 	switch {
 	case len(r.Findings) > 0:
