@@ -1,0 +1,41 @@
+package reconcile
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+)
+
+// A parcel was picked up 30 hours ago and delivered 2 hours ago, and the connector is behind.
+func TestTheRealClosingReplacesTheGuessOfACorrection(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+30*hour)
+		pickedUp, _ := p.settings.Lifecycle.Lookup("PICKED_UP")
+		delivered, _ := p.settings.Lifecycle.Lookup("DELIVERED")
+		closing, traffic := codecs.Event{DeliveryID: "a", Status: delivered, OccurredAt: p.now - 2*hour}, codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now}
+		p.publish(t, &codecs.Event{DeliveryID: "a", Status: pickedUp, OccurredAt: epoch})
+		p.publish(t, new(traffic))
+		x := &export{at: p.now}
+		if x.add(traffic); rapid.Bool().Draw(t, "exported") {
+			row := closing
+			row.OccurredAt += rapid.SampledFrom([]int64{0, hour}).Draw(t, "rated after")
+			x.add(row)
+			x.rows[1].Updated = true
+		}
+		c := p.comparer(x)
+		for e := range c.corrections(c.report(codecs.Position{}), &delivered, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, p.now)}) {
+			p.publish(t, &e)
+		}
+		require.Equal(t, map[string]counted{"traffic": {status: "CREATED"}}, p.board())
+
+		p.publish(t, &closing)
+
+		require.Equal(t, counted{status: "DELIVERED", closedAt: closing.OccurredAt}, p.board()["a"])
+		_, after := p.reconcile(t, x)
+		require.Empty(t, after.Differences)
+	})
+}
