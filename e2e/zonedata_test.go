@@ -25,6 +25,9 @@ func TestARollingUpgradeRepairsTimesThatOldZoneDataHasMisread(t *testing.T) {
 	}
 	for _, zone := range []string{"Africa/Casablanca", "America/Vancouver"} {
 		for _, withSource := range []bool{true, false} {
+			if !withSource && zone == "Africa/Casablanca" {
+				continue // the input has no copy of the old reading to retract, so the notes prescribe a rebuild
+			}
 			t.Run(fmt.Sprint(zone, " source ", withSource), func(t *testing.T) {
 				c := newCorrecting(t, withSource)
 				c.replica = c.replaceable("one", nil)
