@@ -45,10 +45,8 @@ func NewAdmin(options AdminOptions) http.Handler {
 	r := chi.NewRouter()
 	a := &API{options: Options{Logger: options.Logger}, router: r}
 	r.Use(recordStatus, setHeaders, a.recoverPanics, middleware.GetHead)
-	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
-		fail(w, r, problemNotFound, "path not found on the admin address")
-	})
-	r.MethodNotAllowed(a.methodNotAllowed)
+	r.NotFound(problemNotFound.with("path not found on the admin address").respond)
+	r.MethodNotAllowed(handle(a.methodNotAllowed))
 
 	// Liveness does not check Kafka: an outage would restart every replica, although each can still
 	// serve reads.

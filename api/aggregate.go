@@ -56,7 +56,7 @@ type indexedGroups struct {
 }
 
 // getAggregate serves an aggregate.
-func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) {
+func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) *problemError {
 	values := maps.Clone(q.values)
 	for _, name := range consistencyParams() {
 		values.Del(name)
@@ -64,24 +64,22 @@ func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codec
 	key := aggregateKey{path: r.URL.Path, query: values.Encode()}
 	var current func(*reading) bool
 	if q.needsIndex() || q.combined() {
-		if !a.awaitRows(w, r, q) {
-			return
+		if problem := a.awaitRows(r, q); problem != nil {
+			return problem
 		}
 		key.thresholds, current = a.thresholds(), a.currentInIndex()
 	} else {
-		snapshot, ok := a.readCounts(w, r, newest, *q)
-		if !ok {
-			return
+		snapshot, problem := a.readCounts(r, newest, *q)
+		if problem != nil {
+			return problem
 		}
 		current = func(got *reading) bool { return got.snapshot == snapshot || got.snapshot == a.completeCounts() }
 	}
 	result, err := a.shareAggregate(r.Context(), key, q, current)
-	if err == nil {
-		err = a.respondAggregate(w, r, q, result)
-	}
 	if err != nil {
-		aggregateProblem(err).respond(w, r)
+		return aggregateProblem(err)
 	}
+	return a.respondAggregate(w, r, q, result)
 }
 
 // shareAggregate returns an earlier result that current accepts, or one that is computed after this call began.
@@ -95,7 +93,7 @@ func aggregateProblem(err error) *problemError {
 	if problem, ok := errors.AsType[*problemError](err); ok {
 		return problem
 	}
-	return &problemError{why: problemOverloaded, detail: "the request ended while it waited for its turn"}
+	return problemOverloaded.with("the request ended while it waited for its turn")
 }
 
 // currentInIndex returns the test of whether an earlier reading of the index may serve a request that
@@ -155,7 +153,7 @@ func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, erro
 	now := time.Now()
 	page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Status: q.status, Where: q.where})
 	if !ready {
-		return nil, &problemError{why: problemRecovering, detail: detailNoLists}
+		return nil, problemRecovering.with(detailNoLists)
 	}
 	head := []byte{'{'}
 	if q.status != nil {
@@ -175,7 +173,7 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 		return nil, err
 	}
 	if q.promises && found.Window == nil {
-		return nil, &problemError{why: problemPromisesUnavailable, detail: detailPromises}
+		return nil, problemPromisesUnavailable.with(detailPromises)
 	}
 	if problem := windowProblem(found.Window, q.closedSince); problem != nil {
 		return nil, problem
@@ -211,35 +209,34 @@ func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits
 		}
 		found, ready := a.options.Groups(ctx, &groupQuery)
 		if !ready {
-			return nil, &problemError{why: problemRecovering, detail: detailNoLists}
+			return nil, problemRecovering.with(detailNoLists)
 		}
 		return &indexedGroups{reading{at: found.At, now: now}, found}, nil
 	})
 }
 
-// respondAggregate completes a shared result with the warnings and the as_of of this request. If it returns an
-// error, it has not responded.
-func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) error {
+// respondAggregate completes a shared result with the warnings and the as_of of this request.
+func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query, result *aggregate) *problemError {
 	head := result.head
 	sendsLarge := len(head.bytes) > largeContent &&
 		(r.Header.Get("If-None-Match") == "" || !notModified(r, etagOf(result.tag, a.aggregateWarnings(q, result))))
 	if sendsLarge {
 		if !a.sending.acquire(head) {
-			return &problemError{why: problemOverloaded, detail: detailSending}
+			return problemOverloaded.with(detailSending)
 		}
 		defer a.sending.release(head)
 	}
 	// Compression comes first, because as_of must not be older than the wait for it.
 	if sendsLarge && !head.compressed.Load() && acceptsGzip(r) {
 		if err := a.encodingTurns.acquire(r.Context()); err != nil {
-			return err
+			return aggregateProblem(err)
 		}
 		head.once.Do(head.compress)
 		a.encodingTurns.release()
 	}
 	f := a.freshnessWith(result.at.Position, cmp.Or(result.snapshot, a.completeCounts()))
-	if failStale(w, r, *q, f) {
-		return nil
+	if problem := staleProblem(w, *q, f); problem != nil {
+		return problem
 	}
 	warnings := a.aggregateWarnings(q, result)
 	tail := buffers.Get().(*bytes.Buffer)

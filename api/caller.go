@@ -109,17 +109,16 @@ func bearer(header string) (token string, given bool) {
 // authenticate requires the permission to read.
 func (a *API) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if sender := a.caller(r); !sender.rejected(w, r) {
+		if sender := a.caller(r); sender.Read {
 			next.ServeHTTP(w, r)
+		} else {
+			sender.rejection(w).respond(w, r)
 		}
 	})
 }
 
-// rejected responds with a problem if the caller may not read, and reports whether it did.
-func (sender caller) rejected(w http.ResponseWriter, r *http.Request) bool {
-	if sender.Read {
-		return false
-	}
+// rejection returns the problem of a caller that may not read, and sets its challenge.
+func (sender caller) rejection(w http.ResponseWriter) *problemError {
 	if sender.problem.Status == http.StatusUnauthorized {
 		challenge := `Bearer realm="deliverystat"`
 		if sender.credential != noCredential {
@@ -127,8 +126,7 @@ func (sender caller) rejected(w http.ResponseWriter, r *http.Request) bool {
 		}
 		w.Header().Set("WWW-Authenticate", challenge)
 	}
-	fail(w, r, sender.problem, sender.detail)
-	return true
+	return sender.problem.with(sender.detail)
 }
 
 // writeDenied returns why the caller cannot change thresholds and claims, or "".

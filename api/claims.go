@@ -1,7 +1,6 @@
 package api
 
 import (
-	"errors"
 	"net/http"
 	"net/url"
 	"time"
@@ -27,22 +26,15 @@ func showClaim(t *desk.Taken) *codecs.DeliveryClaim {
 	return out
 }
 
-// errNotLive and errRecovering abort the change for a delivery that cannot be claimed.
-var (
-	errNotLive    = errors.New("only a live delivery can be claimed")
-	errRecovering = errors.New("deliveries are still being recovered")
-)
-
 // changeClaim serves PUT and DELETE of /v1/deliveries/{id}/taken.
-func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) {
-	sender, ok := a.authorizeChange(w, r)
-	if !ok {
-		return
+func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError {
+	sender, problem := a.authorizeChange(w, r)
+	if problem != nil {
+		return problem
 	}
 	id, err := url.PathUnescape(chi.URLParam(r, "id"))
 	if err != nil || !codecs.ValidID(id) {
-		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
-		return
+		return problemInvalidDeliveryID.with(detailDeliveryID)
 	}
 	var errs []paramError
 	var c change
@@ -54,8 +46,8 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) {
 	}
 	now := time.Now()
 	terms, more := a.terms(&c, now)
-	if failInvalid(w, r, append(errs, more...)...) {
-		return
+	if errs = append(errs, more...); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	request := desk.Taking{ID: id, From: codecs.Printable(c.From), KeepNote: c.given["note"] == nil, KeepUntil: c.given["until"] == nil}
 	if request.By, err = sender.author(c.By); err == nil {
@@ -70,29 +62,22 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) {
 			}
 			switch d := a.deliveryState(id); {
 			case d.Unknown:
-				return nil, errRecovering
+				return nil, problemRecovering.with(detailRecovering)
 			case !d.Live:
-				return nil, errNotLive
+				return nil, problemDeliveryNotFound.with("not live: only a live delivery can be claimed")
 			}
 			return state.Take(&request, now, a.deliveryState)
 		})
 	}
-	switch {
-	case errors.Is(err, errRecovering):
-		failRecovering(w, r)
-	case errors.Is(err, desk.ErrStale):
-		fail(w, r, problemTooStale, err.Error())
-	case errors.Is(err, errNotLive):
-		fail(w, r, problemDeliveryNotFound, "not live: only a live delivery can be claimed")
-	case err != nil:
-		failChange(w, r, err)
-	default:
-		out := claimResponse{ID: id}
-		if t, ok := a.inForce().State.Taken[id]; ok && r.Method == http.MethodPut {
-			out.Taken = showClaim(&t)
-		}
-		respondChanged(w, r, &out)
+	if err != nil {
+		return changeProblem(r, err)
 	}
+	out := claimResponse{ID: id}
+	if t, ok := a.inForce().State.Taken[id]; ok && r.Method == http.MethodPut {
+		out.Taken = showClaim(&t)
+	}
+	respondChanged(w, r, &out)
+	return nil
 }
 
 // deliveryState returns the state of a delivery on this replica.

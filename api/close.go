@@ -49,39 +49,38 @@ func (a *API) closeDenied(sender caller) string {
 }
 
 // closeDelivery serves PUT /v1/deliveries/{id}/closed.
-func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) {
+func (a *API) closeDelivery(w http.ResponseWriter, r *http.Request) *problemError {
 	sender := a.caller(r)
-	if sender.rejected(w, r) { // its JWT has just expired
-		return
+	if !sender.Read { // its JWT has just expired
+		return sender.rejection(w)
 	}
 	if why := a.closeDenied(sender); why != "" {
-		fail(w, r, problemForbidden, why)
-		return
+		return problemForbidden.with(why)
 	}
 	id, err := url.PathUnescape(chi.URLParam(r, "id"))
 	if err != nil || !codecs.ValidID(id) {
-		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
-		return
+		return problemInvalidDeliveryID.with(detailDeliveryID)
 	}
 	status, mark, errs := a.readClosing(w, r, sender)
-	if failInvalid(w, r, errs...) {
-		return
+	if len(errs) > 0 {
+		return invalid(errs...)
 	}
 	lifecycle := a.options.Lifecycle
 	d, at, found, ready := a.options.Deliveries.Get(id)
 	switch {
 	case !ready:
-		failRecovering(w, r)
+		return problemRecovering.with(detailRecovering)
 	case a.freshnessOf(at.Position).stale: // the real final event may be waiting, and would lose to the correction
-		fail(w, r, problemTooStale, "this replica is behind, so the delivery may have ended already; retry when the counts are current")
+		return problemTooStale.with("this replica is behind, so the delivery may have ended already; retry when the counts are current")
 	case !found:
-		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window)
+		return problemDeliveryNotFound.with("not live, and not closed within the window of " + a.window)
 	case d.Status == status:
 		respondChanged(w, r, &closed{id, lifecycle.Name(status), d.Correction, at.String()})
+		return nil
 	case d.Closed && d.Status != lifecycle.Abandoned():
-		fail(w, r, problemStatusConflict, "the delivery is already closed as "+lifecycle.Name(d.Status))
+		return problemStatusConflict.with("the delivery is already closed as " + lifecycle.Name(d.Status))
 	default:
-		a.publishClosing(w, r, id, status, mark)
+		return a.publishClosing(w, r, id, status, mark)
 	}
 }
 
@@ -106,7 +105,7 @@ func (a *API) readClosing(w http.ResponseWriter, r *http.Request, sender caller)
 }
 
 // publishClosing responds once this replica has counted the event.
-func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, status codecs.Status, mark *codecs.Correction) {
+func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, status codecs.Status, mark *codecs.Correction) *problemError {
 	var position codecs.Position
 	err := a.await(r.Context(), closeTimeout, func(ctx context.Context) (err error) {
 		if position, err = a.options.Closer.Close(ctx, id, status, mark); err != nil {
@@ -120,14 +119,15 @@ func (a *API) publishClosing(w http.ResponseWriter, r *http.Request, id string, 
 	name := a.options.Lifecycle.Name
 	switch d, _, found, _ := a.options.Deliveries.Get(id); {
 	case errors.Is(err, ErrCloseDenied):
-		fail(w, r, problemFeatureOff, err.Error())
+		return problemFeatureOff.with(err.Error())
 	case err != nil:
-		fail(w, r, problemNotSaved, fmt.Sprintf("the delivery may or may not have been closed, and the request can be repeated: %v", err))
+		return problemNotSaved.with(fmt.Sprintf("the delivery may or may not have been closed, and the request can be repeated: %v", err))
 	case found && d.Status != status:
-		fail(w, r, problemStatusConflict, "a newer event has made the delivery "+name(d.Status))
+		return problemStatusConflict.with("a newer event has made the delivery " + name(d.Status))
 	default:
 		// The position finds the event. Delivery IDs are not logged at this level.
 		a.options.Logger.Info("closed a delivery by hand", "position", position.String(), "status", name(status), "by", mark.By)
 		respondChanged(w, r, &closed{id, name(status), d.Correction, position.String()})
+		return nil
 	}
 }

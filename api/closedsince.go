@@ -3,7 +3,6 @@ package api
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/deliveryjson"
@@ -41,20 +40,11 @@ func windowProblem(w *codecs.ClosedWindow, since int64) *problemError {
 	switch {
 	case since == 0:
 	case w == nil:
-		return &problemError{why: problemWindowUnavailable, detail: detailWindow}
+		return problemWindowUnavailable.with(detailWindow)
 	case since < w.Since:
-		return &problemError{problemInvalidParameters, "is before the window, which starts at " + deliveryjson.Time(w.Since), paramClosedSince}
+		return invalid(paramError{paramClosedSince, "is before the window, which starts at " + deliveryjson.Time(w.Since)})
 	case since%int64(w.Step) != 0:
-		return &problemError{problemInvalidParameters, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step), paramClosedSince}
+		return invalid(paramError{paramClosedSince, fmt.Sprintf("must be a multiple of %s, such as a full hour", w.Step)})
 	}
 	return nil
-}
-
-// failWindow rejects a closed_since that the window cannot serve, and reports whether it did.
-func failWindow(w http.ResponseWriter, r *http.Request, window *codecs.ClosedWindow, since int64) bool {
-	problem := windowProblem(window, since)
-	if problem != nil {
-		problem.respond(w, r)
-	}
-	return problem != nil
 }

@@ -19,35 +19,36 @@ const typeJSON = "application/json"
 const detailGroups = "the table does not count by this dimension, because it has other settings than this replica: a new dimension is available once all processors have restarted with it"
 
 // getCounts serves GET /v1/counts.
-func (a *API) getCounts(w http.ResponseWriter, r *http.Request) {
-	snapshot, q, ok := a.queryCounts(w, r, querySpec{multiDimension: true, groups: true, lifecycle: a.options.Lifecycle, params: a.countsParams})
+func (a *API) getCounts(w http.ResponseWriter, r *http.Request) *problemError {
+	snapshot, q, problem := a.queryCounts(r, querySpec{multiDimension: true, groups: true, lifecycle: a.options.Lifecycle, params: a.countsParams})
 	switch {
-	case !ok:
+	case problem != nil:
+		return problem
 	case !q.at.IsZero():
-		a.getPastCounts(w, r, &q)
+		return a.getPastCounts(w, r, &q)
 	case q.aggregate():
-		a.getAggregate(w, r, snapshot, &q)
+		return a.getAggregate(w, r, snapshot, &q)
 	default:
-		a.respondCounts(w, r, snapshot, q, q.countsKey())
+		return a.respondCounts(w, r, snapshot, q, q.countsKey())
 	}
 }
 
 // getCount serves GET /v1/counts/{status}.
-func (a *API) getCount(w http.ResponseWriter, r *http.Request) {
+func (a *API) getCount(w http.ResponseWriter, r *http.Request) *problemError {
 	name, err := url.PathUnescape(chi.URLParam(r, "status"))
 	status, known := a.options.Lifecycle.Lookup(name)
 	if err != nil || !known {
-		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
-		return
+		return problemUnknownStatus.with(fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
 	}
-	snapshot, q, ok := a.queryCounts(w, r, querySpec{multiDimension: !a.options.Lifecycle.Terminal(status), params: append([]string{paramClosedSince}, consistencyParams()...)})
+	snapshot, q, problem := a.queryCounts(r, querySpec{multiDimension: !a.options.Lifecycle.Terminal(status), params: append([]string{paramClosedSince}, consistencyParams()...)})
 	switch {
-	case !ok:
+	case problem != nil:
+		return problem
 	case q.combined():
 		q.status = &status
-		a.getAggregate(w, r, snapshot, &q)
+		return a.getAggregate(w, r, snapshot, &q)
 	default:
-		a.respondCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, scope: q.scope(), status: status, closedSince: q.closedSince})
+		return a.respondCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, scope: q.scope(), status: status, closedSince: q.closedSince})
 	}
 }
 
@@ -69,13 +70,16 @@ func (a *API) liveCounts(page *codecs.LivePage) statusCounts {
 	return counts
 }
 
-// queryCounts parses a request for counts, and returns it with the newest counts. If the request is
-// invalid or needs rows that this replica lacks, it responds with a problem and returns false.
-func (a *API) queryCounts(w http.ResponseWriter, r *http.Request, spec querySpec) (*codecs.Counts, query, bool) {
+// queryCounts parses a request for counts, and returns it with the newest counts. It has a problem
+// if it is invalid, or needs rows that this replica lacks.
+func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, query, *problemError) {
 	spec.dimensions, spec.filters = a.options.Dimensions, true
 	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(snapshot), spec)
-	return snapshot, q, !failInvalid(w, r, errs...) && !a.failNeedsRows(w, r, &q)
+	if len(errs) > 0 {
+		return nil, q, invalid(errs...)
+	}
+	return snapshot, q, a.rowsProblem(&q)
 }
 
 // partitionsOf returns the partition count of the input, or 0 before the first recovery.
@@ -87,45 +91,40 @@ func partitionsOf(snapshot *codecs.Counts) int {
 }
 
 // readCounts returns a snapshot that satisfies q: the given one, or a later one if q waits for a
-// position. If there is none, it responds with a problem and returns false.
-func (a *API) readCounts(w http.ResponseWriter, r *http.Request, snapshot *codecs.Counts, q query) (*codecs.Counts, bool) {
+// position.
+func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*codecs.Counts, *problemError) {
 	if snapshot != nil && q.hasPosition && !snapshot.Position.Reaches(q.position) {
 		err := a.await(r.Context(), q.wait, func(ctx context.Context) (err error) {
 			snapshot, err = a.options.Counts.Wait(ctx, q.position)
 			return err
 		})
 		if err != nil {
-			failNotReached(w, r, q)
-			return nil, false
+			return nil, notReached(q)
 		}
 	}
-	if problem := countsProblem(snapshot, &q); problem != nil {
-		problem.respond(w, r)
-		return nil, false
-	}
-	return snapshot, true
+	return snapshot, countsProblem(snapshot, &q)
 }
 
 // countsProblem returns why a snapshot, which may be nil, cannot serve q; nil if it can.
 func countsProblem(snapshot *codecs.Counts, q *query) *problemError {
 	switch {
 	case snapshot == nil:
-		return &problemError{why: problemRecovering, detail: detailRecovering}
+		return problemRecovering.with(detailRecovering)
 	case !q.countedIn(snapshot):
-		return &problemError{why: problemGroupsUnavailable, detail: detailGroups}
+		return problemGroupsUnavailable.with(detailGroups)
 	}
 	return windowProblem(snapshot.Window, q.closedSince)
 }
 
 // respondCounts sends the cached body with this key, from a snapshot that satisfies q.
-func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q query, key bodyKey) {
-	snapshot, ok := a.readCounts(w, r, newest, q)
-	if !ok {
-		return
+func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q query, key bodyKey) *problemError {
+	snapshot, problem := a.readCounts(r, newest, q)
+	if problem != nil {
+		return problem
 	}
 	f := a.freshnessOfCounts(snapshot)
-	if failStale(w, r, q, f) {
-		return
+	if problem := staleProblem(w, q, f); problem != nil {
+		return problem
 	}
 	all := a.bodiesOf(snapshot)
 	b := all.get(a, key)
@@ -136,6 +135,7 @@ func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *code
 	out.Write(a.asOfTail(out.AvailableBuffer(), f))
 	out.WriteString("}\n")
 	b.head.respond(w, r, typeJSON, b.etag, out.Bytes())
+	return nil
 }
 
 // await calls wait with a context that ends after timeout, when the client disconnects, or when the API
@@ -149,27 +149,21 @@ func (a *API) await(ctx context.Context, timeout time.Duration, wait func(contex
 
 const detailRecovering = "this replica is still recovering its tables"
 
-func failRecovering(w http.ResponseWriter, r *http.Request) {
-	fail(w, r, problemRecovering, detailRecovering)
+func notReached(q query) *problemError {
+	return problemPositionNotReached.with(fmt.Sprintf("position %s was not reached within %s", q.position, q.wait))
 }
 
-func failNotReached(w http.ResponseWriter, r *http.Request, q query) {
-	fail(w, r, problemPositionNotReached, fmt.Sprintf("position %s was not reached within %s", q.position, q.wait))
-}
-
-// failStale sets the staleness header. It responds with a problem if f exceeds max_staleness, and
-// reports whether it did.
-func failStale(w http.ResponseWriter, r *http.Request, q query, f freshness) bool {
+// staleProblem sets the staleness header. It returns nil unless f exceeds max_staleness.
+func staleProblem(w http.ResponseWriter, q query, f freshness) *problemError {
 	if f.known {
 		w.Header().Set(headerStaleness, string(f.appendSeconds(nil)))
 	}
 	switch {
 	case q.maxStaleness < 0 || f.known && f.staleness <= q.maxStaleness:
-		return false
+		return nil
 	case f.known:
-		fail(w, r, problemTooStale, fmt.Sprintf("the response may be %ss old, which exceeds %s", f.appendSeconds(nil), q.maxStaleness))
+		return problemTooStale.with(fmt.Sprintf("the response may be %ss old, which exceeds %s", f.appendSeconds(nil), q.maxStaleness))
 	default:
-		fail(w, r, problemTooStale, "the staleness of the response is not known yet")
+		return problemTooStale.with("the staleness of the response is not known yet")
 	}
-	return true
 }

@@ -11,12 +11,13 @@ import (
 	"deliverystat/internal/domain/deliveryjson"
 )
 
+const detailDeliveryID = "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once"
+
 // getDelivery serves GET /v1/deliveries/{id}.
-func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
+func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError {
 	id, err := url.PathUnescape(chi.URLParam(r, "id"))
 	if err != nil || !codecs.ValidID(id) {
-		fail(w, r, problemInvalidDeliveryID, "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once")
-		return
+		return problemInvalidDeliveryID.with(detailDeliveryID)
 	}
 	d, at, found, ready := a.options.Deliveries.Get(id)
 	partitions := 0
@@ -24,35 +25,33 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) {
 		partitions = len(at.Next)
 	}
 	q, errs := parseQuery(r.URL.RawQuery, partitions, querySpec{params: consistencyParams()})
-	if failInvalid(w, r, errs...) {
-		return
+	if len(errs) > 0 {
+		return invalid(errs...)
 	}
 	if !ready {
-		failRecovering(w, r)
-		return
+		return problemRecovering.with(detailRecovering)
 	}
 	if q.hasPosition {
-		if !a.awaitRows(w, r, &q) {
-			return
+		if problem := a.awaitRows(r, &q); problem != nil {
+			return problem
 		}
 		// The first read may be older than the position.
 		if d, at, found, ready = a.options.Deliveries.Get(id); !ready {
-			failRecovering(w, r)
-			return
+			return problemRecovering.with(detailRecovering)
 		}
 	}
 	f := a.freshnessOf(at.Position)
-	if failStale(w, r, q, f) {
-		return
+	if problem := staleProblem(w, q, f); problem != nil {
+		return problem
 	}
 	position := at.String()
 	if !found {
 		asOf := a.asOfTail(asOfHead(nil, position, at.EventTime), f)
-		fail(w, r, problemDeliveryNotFound, "not live, and not closed within the window of "+a.window, func(p *problem) { p.AsOf = asOf })
-		return
+		return &problemError{problemType: problemDeliveryNotFound, Detail: "not live, and not closed within the window of " + a.window, AsOf: asOf}
 	}
 	row := mustMarshal(deliveryjson.Of(a.options.Lifecycle, &d, a.claims(), a.thresholds(), time.Now().UnixNano()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
 	respond(w, r, etag, a.appendAsOf(head, position, at.EventTime, f))
+	return nil
 }

@@ -59,21 +59,19 @@ type change struct {
 	given map[string]json.RawMessage // the fields of the body, including empty and null ones
 }
 
-// authorizeChange returns the caller if it may write to the desk. Otherwise it responds with a problem.
-func (a *API) authorizeChange(w http.ResponseWriter, r *http.Request) (caller, bool) {
+// authorizeChange returns the caller, with a problem unless it may write to the desk.
+func (a *API) authorizeChange(w http.ResponseWriter, r *http.Request) (caller, *problemError) {
 	sender := a.caller(r)
-	if sender.rejected(w, r) { // its JWT has just expired
-		return sender, false
+	if !sender.Read { // its JWT has just expired
+		return sender, sender.rejection(w)
 	}
 	if why := sender.writeDenied(); why != "" {
-		fail(w, r, problemForbidden, why)
-		return sender, false
+		return sender, problemForbidden.with(why)
 	}
 	if reason := a.deskDisabled(); reason != "" {
-		fail(w, r, problemFeatureOff, reason)
-		return sender, false
+		return sender, problemFeatureOff.with(reason)
 	}
-	return sender, true
+	return sender, nil
 }
 
 // deskDisabled returns why the desk accepts no changes, or "".
@@ -147,24 +145,29 @@ func (sender caller) author(by string) (string, error) {
 	return sender.Name, nil
 }
 
-// failChange responds with the problem for a failed change.
-func failChange(w http.ResponseWriter, r *http.Request, err error) {
+// changeProblem returns the problem for a failed change.
+func changeProblem(r *http.Request, err error) *problemError {
+	var problem *problemError
 	var rejection *desk.Refusal
 	var claimed *desk.TakenError
 	var unconfirmed *desk.UnconfirmedError
 	switch {
+	case errors.As(err, &problem):
+		return problem
+	case errors.Is(err, desk.ErrStale):
+		return problemTooStale.with(err.Error())
 	case errors.As(err, &rejection):
-		failInvalid(w, r, paramError{rejection.Field, rejection.Reason})
+		return invalid(paramError{rejection.Field, rejection.Reason})
 	case errors.As(err, &claimed):
 		hint := `: to take over the claim, send that name as "from"`
 		if r.Method == http.MethodDelete {
 			hint = fmt.Sprintf(": add ?by=%[1]s if that is you, or ?from=%[1]s to release another person's claim", url.QueryEscape(claimed.Taken.By))
 		}
-		fail(w, r, problemAlreadyTaken, claimed.Error()+hint, func(p *problem) { p.Taken = showClaim(&claimed.Taken) })
+		return &problemError{problemType: problemAlreadyTaken, Detail: claimed.Error() + hint, Taken: showClaim(&claimed.Taken)}
 	case errors.As(err, &unconfirmed):
-		fail(w, r, problemNotSaved, unconfirmed.Error())
+		return problemNotSaved.with(unconfirmed.Error())
 	default:
-		fail(w, r, problemNotSaved, "Kafka rejected the change; nothing was saved: "+err.Error())
+		return problemNotSaved.with("Kafka rejected the change; nothing was saved: " + err.Error())
 	}
 }
 

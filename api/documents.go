@@ -30,13 +30,14 @@ func newDocument(contentType string, body []byte) *document {
 	return &document{contentType: contentType, etag: etagOf(string(body)), body: &content{bytes: body}}
 }
 
-func (d *document) serve(w http.ResponseWriter, r *http.Request) {
+func (d *document) serve(w http.ResponseWriter, r *http.Request) *problemError {
 	if d.policy != "" {
 		w.Header().Set("Content-Security-Policy", d.policy)
-	} else if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
-		return
+	} else if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	d.body.respond(w, r, d.contentType, d.etag, nil)
+	return nil
 }
 
 // noParameters returns an error for each parameter, for routes that accept none.
@@ -56,18 +57,17 @@ func boardDocument() *document {
 
 // routeBoard adds the routes of the board's page and its assets.
 func routeBoard(r chi.Router) {
-	r.Get("/", boardDocument().serve)
+	r.Get("/", handle(boardDocument().serve))
 	loaded := map[string]*document{}
 	for _, f := range board.Files() {
 		loaded[f.Name] = newDocument(f.ContentType, f.Content)
 	}
-	r.Get("/board/{file}", func(w http.ResponseWriter, r *http.Request) {
+	r.Get("/board/{file}", handle(func(w http.ResponseWriter, r *http.Request) *problemError {
 		if d, ok := loaded[chi.URLParam(r, "file")]; ok {
-			d.serve(w, r)
-			return
+			return d.serve(w, r)
 		}
-		notFound(w, r)
-	})
+		return notFound()
+	}))
 }
 
 // statuses caches the response of GET /v1/statuses for one state of the desk.
@@ -80,7 +80,7 @@ type statuses struct {
 }
 
 // getStatuses serves GET /v1/statuses.
-func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) {
+func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) *problemError {
 	now := a.inForce()
 	known := a.statuses.Load()
 	dimensions := append([]string{}, a.options.Dimensions...)
@@ -92,7 +92,7 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) {
 		known = &statuses{statusesDocument(&a.options, dimensions, promises, now), now, dimensions, promises}
 		a.statuses.Store(known)
 	}
-	known.serve(w, r)
+	return known.serve(w, r)
 }
 
 func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.InForce) *document {

@@ -148,7 +148,7 @@ func (fr *frame) age() []byte {
 
 // unavailable returns the event that says why there are no counts.
 func (fr *frame) unavailable(t problemType, detail string) []byte {
-	data := mustMarshal(&problem{Type: t.Type, Title: t.Title, Status: t.Status, Detail: detail, AsOf: fr.asOf})
+	data := mustMarshal(&problemError{problemType: t, Detail: detail, AsOf: fr.asOf})
 	event := append([]byte("event: unavailable\ndata: "), data...)
 	return append(event, "\n\n"...)
 }

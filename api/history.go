@@ -31,19 +31,20 @@ const (
 )
 
 // getHistory serves GET /v1/counts/history.
-func (a *API) getHistory(w http.ResponseWriter, r *http.Request) {
+func (a *API) getHistory(w http.ResponseWriter, r *http.Request) *problemError {
 	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{
 		dimensions: a.options.Dimensions, filters: true, params: []string{paramFrom, paramTo, paramStep, paramDurations},
 	})
 	from, to, step, more := q.span(time.Now())
-	if failInvalid(w, r, sortErrors(append(errs, more...))...) {
-		return
+	if errs = sortErrors(append(errs, more...)); len(errs) > 0 {
+		return invalid(errs...)
 	}
-	if !a.acquireHistory(w, r) {
-		return
+	if problem := a.acquireHistory(r); problem != nil {
+		return problem
 	}
 	body := a.encodeHistory(&q, from, to, step)
 	respond(w, r, etagOfHead(body), body)
+	return nil
 }
 
 // encodeHistory returns the response of GET /v1/counts/history, and releases a.historySlot, which a slow client
@@ -77,21 +78,18 @@ func (a *API) appendPoint(out []byte, q *query, at time.Time, past *codecs.PastC
 }
 
 // acquireHistory waits for a.historySlot, which the caller releases by receiving from it. Reads are
-// serialized because one may unpack weeks of records. On failure it responds with a problem and returns
-// false.
-func (a *API) acquireHistory(w http.ResponseWriter, r *http.Request) bool {
+// serialized because one may unpack weeks of records.
+func (a *API) acquireHistory(r *http.Request) *problemError {
 	if a.options.History != nil && !a.options.History.Read() {
-		fail(w, r, problemRecovering, "this replica is still loading the history")
-		return false
+		return problemRecovering.with("this replica is still loading the history")
 	}
 	select {
 	case a.historySlot <- struct{}{}:
-		return true
+		return nil
 	case <-r.Context().Done():
 	case <-a.draining.Done():
 	}
-	fail(w, r, problemOverloaded, "too many concurrent history requests")
-	return false
+	return problemOverloaded.with("too many concurrent history requests")
 }
 
 // span returns the time range and step of a history query, with defaults applied.
@@ -115,14 +113,13 @@ func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, err
 }
 
 // getPastCounts serves GET /v1/counts with the parameter at.
-func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
-	if !a.acquireHistory(w, r) {
-		return
+func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *problemError {
+	if problem := a.acquireHistory(r); problem != nil {
+		return problem
 	}
 	past := a.recordAt(q.at)
 	if past == nil {
-		fail(w, r, problemNoHistory, fmt.Sprintf("no counts were recorded in the minute of %s: see "+pathHistory, q.at.Format(time.RFC3339)))
-		return
+		return problemNoHistory.with(fmt.Sprintf("no counts were recorded in the minute of %s: see "+pathHistory, q.at.Format(time.RFC3339)))
 	}
 	counts := &codecs.Counts{Position: past.Position, EventTime: past.EventTime, Groups: map[string]codecs.ScopeCounts{}}
 	for _, scope := range past.Scopes {
@@ -133,30 +130,27 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) {
 		}
 	}
 	if _, known := past.Scope(q.scope()); !known {
-		fail(w, r, problemNoHistory, fmt.Sprintf("this value of %s was not recorded in that minute: the history keeps the 30 values with the most deliveries of each counted dimension", q.where[0].Dimension))
-		return
+		return problemNoHistory.with(fmt.Sprintf("this value of %s was not recorded in that minute: the history keeps the 30 values with the most deliveries of each counted dimension", q.where[0].Dimension))
 	}
 	warned := pastWarnings(past)
 	if q.by != "" && !past.Has(q.by) {
 		if counts.Values(q.by) == 0 {
-			fail(w, r, problemNoHistory, fmt.Sprintf("the dimension %s was not counted at that time", q.by))
-			return
+			return problemNoHistory.with(fmt.Sprintf("the dimension %s was not counted at that time", q.by))
 		}
 		warned = append(warned, warnings.Described(codecs.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": q.by}))
 	}
 	b := countedBreakdown(counts, q.scope(), q.by, pastWindow(past))
 	if (q.stuck || q.durations) && !b.addStats(a.options.Lifecycle, q, past) {
-		fail(w, r, problemNoHistory, "stuck counts and durations were not recorded in that minute: that needs a replica with the roles processors and api, and an index of live deliveries")
-		return
+		return problemNoHistory.with("stuck counts and durations were not recorded in that minute: that needs a replica with the roles processors and api, and an index of live deliveries")
 	}
 	if q.promises && !b.addPromises(q, past) {
-		fail(w, r, problemNoHistory, "promises were not recorded in that minute: that needs a delivery with a promise, and a replica with the roles processors and api, and an index")
-		return
+		return problemNoHistory.with("promises were not recorded in that minute: that needs a delivery with a promise, and a replica with the roles processors and api, and an index")
 	}
 	head := append(a.encodeBreakdown(q, &b), warningsMember(warned)...)
 	position := past.Position.String()
 	etag := etagOf(past.Position.TopicID, position, string(head))
 	respond(w, r, etag, a.appendAsOf(head, position, past.EventTime, freshness{lag: -1, staleness: past.Staleness, known: true}))
+	return nil
 }
 
 // recordAt returns the record of a minute or nil, and releases a.historySlot.

@@ -31,7 +31,7 @@ type turns struct{ permits *semaphore.Weighted }
 func newTurns() turns { return turns{semaphore.NewWeighted(int64(max(1, runtime.GOMAXPROCS(0)/2)))} }
 
 func (t turns) acquire(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, maxTurnWait, &problemError{why: problemOverloaded, detail: detailNoTurn})
+	ctx, cancel := context.WithTimeoutCause(ctx, maxTurnWait, problemOverloaded.with(detailNoTurn))
 	defer cancel()
 	if t.permits.Acquire(ctx, 1) != nil {
 		return context.Cause(ctx)

@@ -19,37 +19,34 @@ const pathList = "/v1/deliveries"
 const detailNoLists = "this replica is still recovering its tables or indexing live deliveries"
 
 // listDeliveries serves GET /v1/deliveries.
-func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) {
+func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemError {
 	q, errs := parseQuery(r.URL.RawQuery, partitionsOf(a.completeCounts()), querySpec{
 		dimensions: a.options.Dimensions, multiDimension: true, params: append(listParams(), consistencyParams()...), lifecycle: a.options.Lifecycle,
 	})
-	if failInvalid(w, r, errs...) {
-		return
+	if len(errs) > 0 {
+		return invalid(errs...)
 	}
 	// Earlier deliveries may be evicted, so a total from before the window would be too low.
 	if snapshot := a.completeCounts(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
-		failWindow(w, r, snapshot.Window, q.closedSince)
-		return
+		return windowProblem(snapshot.Window, q.closedSince)
 	}
-	if !a.awaitRows(w, r, &q) {
-		return
+	if problem := a.awaitRows(r, &q); problem != nil {
+		return problem
 	}
 	now := time.Now()
 	live := a.liveQuery(&q, now)
 	page, ready := a.options.Deliveries.List(r.Context(), ignoreNameCase(live))
 	if !ready {
-		fail(w, r, problemRecovering, detailNoLists)
-		return
+		return problemRecovering.with(detailNoLists)
 	}
 	if page.IgnoresPromises {
-		fail(w, r, problemPromisesUnavailable, detailPromises)
-		return
+		return problemPromisesUnavailable.with(detailPromises)
 	}
 	warnings := a.rowWarnings()
 	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
 		warnings = a.withUnknownValues(warnings, &q)
 	}
-	a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now.UnixNano())), []byte(warnings)))
+	return a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now.UnixNano())), []byte(warnings)))
 }
 
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
@@ -104,30 +101,30 @@ func (a *API) claims() map[string]codecs.Taken {
 	return a.options.Desk.Taken()
 }
 
-// awaitRows waits until the delivery table reaches the min_position of q. On timeout it responds with a
-// problem and returns false.
-func (a *API) awaitRows(w http.ResponseWriter, r *http.Request, q *query) bool {
+// awaitRows waits until the delivery table reaches the min_position of q.
+func (a *API) awaitRows(r *http.Request, q *query) *problemError {
 	if !q.hasPosition {
-		return true
+		return nil
 	}
 	err := a.await(r.Context(), q.wait, func(ctx context.Context) error {
 		return a.options.Deliveries.Wait(ctx, q.position)
 	})
 	if err != nil {
-		failNotReached(w, r, *q)
+		return notReached(*q)
 	}
-	return err == nil
+	return nil
 }
 
 // respondAt completes head, an object without its closing brace, with the as_of of a position.
-func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at codecs.Reflected, head []byte) {
+func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at codecs.Reflected, head []byte) *problemError {
 	f := a.freshnessOf(at.Position)
-	if failStale(w, r, *q, f) {
-		return
+	if problem := staleProblem(w, *q, f); problem != nil {
+		return problem
 	}
 	position := at.String()
 	etag := etagOf(at.TopicID, position, r.URL.RawQuery, string(head))
 	respond(w, r, etag, a.appendAsOf(head, position, at.EventTime, f))
+	return nil
 }
 
 // deliveryList is the response of GET /v1/deliveries.

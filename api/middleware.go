@@ -89,26 +89,23 @@ func (a *API) recoverPanics(next http.Handler) http.Handler {
 				// one.
 				panic(http.ErrAbortHandler)
 			}
-			fail(w, r, problemInternal, "the request failed; see the log of the replica")
+			problemInternal.with("the request failed; see the log of the replica").respond(w, r)
 		}()
 		next.ServeHTTP(w, r)
 	})
 }
 
-func notFound(w http.ResponseWriter, r *http.Request) {
-	fail(w, r, problemNotFound, "path not found: see /openapi.yaml")
-}
+func notFound() *problemError { return problemNotFound.with("path not found: see /openapi.yaml") }
 
 // methodNotAllowed responds with 405. It computes the Allow header, because chi does not pass the
 // allowed methods to a custom handler.
-func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) {
+func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) *problemError {
 	allowed := allowedMethods(a.router, r.URL.EscapedPath())
 	if len(allowed) == 0 { // chi calls this for an unknown method before it matches the path
-		notFound(w, r)
-		return
+		return notFound()
 	}
 	w.Header().Set("Allow", strings.Join(allowed, ", "))
-	fail(w, r, problemMethodNotAllowed, "allowed methods: "+strings.Join(allowed, ", "))
+	return problemMethodNotAllowed.with("allowed methods: " + strings.Join(allowed, ", "))
 }
 
 // allowedMethods returns the methods of a path; HEAD wherever GET is.

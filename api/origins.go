@@ -49,8 +49,8 @@ func rejectCrossOrigin(trusted ...string) (func(http.Handler) http.Handler, erro
 			return nil, err
 		}
 	}
-	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fail(w, r, problemCrossOrigin, "cross-origin request from "+clip(cmp.Or(r.Header.Get("Origin"), "another origin"))+" rejected: only pages of this service may write. "+
+	protection.SetDenyHandler(handle(func(_ http.ResponseWriter, r *http.Request) *problemError {
+		return problemCrossOrigin.with("cross-origin request from " + clip(cmp.Or(r.Header.Get("Origin"), "another origin")) + " rejected: only pages of this service may write. " +
 			"If this is its own board behind a proxy, the proxy must forward the Host header, or --api-public-origin must name that origin")
 	}))
 	return protection.Handler, nil

@@ -15,11 +15,11 @@ import (
 // problemType is one type of problem (RFC 9457): what openapi.yaml lists. All
 // occurrences of a type have its title and status.
 type problemType struct {
-	Type   string
-	Title  string
-	Status int
+	Type   string `json:"type"`
+	Title  string `json:"title"`
+	Status int    `json:"status"`
 	// RetryAfter is the value of the Retry-After header; 0 omits it.
-	RetryAfter time.Duration
+	RetryAfter time.Duration `json:"-"`
 }
 
 // The problem types. Their names are part of the contract; clients must accept
@@ -58,11 +58,10 @@ type paramError struct {
 	Detail    string `json:"detail"`
 }
 
-// problem is the body of an error response.
-type problem struct {
-	Type     string                `json:"type"`
-	Title    string                `json:"title"`
-	Status   int                   `json:"status"`
+// problemError is the body of an error response. Several requests may share it.
+type problemError struct {
+	problemType
+
 	Detail   string                `json:"detail"`
 	Instance string                `json:"instance,omitempty"`
 	Errors   []paramError          `json:"errors,omitempty"`
@@ -70,58 +69,48 @@ type problem struct {
 	AsOf     json.RawMessage       `json:"as_of,omitempty"`
 }
 
-// fail responds with a problem of type t. detail describes this occurrence.
-func fail(w http.ResponseWriter, r *http.Request, t problemType, detail string, more ...func(*problem)) {
-	p := problem{Type: t.Type, Title: t.Title, Status: t.Status, Detail: detail}
-	if id := w.Header().Get(headerRequestID); id != "" {
-		p.Instance = "urn:deliverystat:request:" + id
-	}
-	for _, f := range more {
-		f(&p)
-	}
-	body := mustMarshal(&p)
-	h := w.Header()
-	h.Set("Content-Type", "application/problem+json")
-	h.Set("Content-Length", strconv.Itoa(len(body)+1))
-	if t.RetryAfter > 0 {
-		h.Set("Retry-After", strconv.Itoa(int(t.RetryAfter/time.Second)))
-	}
-	w.WriteHeader(t.Status)
-	if r.Method != http.MethodHead {
-		_, _ = w.Write(append(body, '\n')) // fails only if the client has disconnected
-	}
+func (p *problemError) Error() string { return p.Title + ": " + p.Detail }
+
+// with returns a problem of type t. detail describes this occurrence.
+func (t problemType) with(detail string) *problemError {
+	return &problemError{problemType: t, Detail: detail}
 }
 
-// problemError is a problem that has not been sent yet. Several requests may share it.
-type problemError struct {
-	why       problemType
-	detail    string
-	parameter string // that is invalid, with problemInvalidParameters
-}
-
-func (p *problemError) Error() string { return p.why.Title + ": " + p.detail }
-
-func (p *problemError) respond(w http.ResponseWriter, r *http.Request) {
-	if p.parameter != "" {
-		failInvalid(w, r, paramError{p.parameter, p.detail})
-		return
-	}
-	fail(w, r, p.why, p.detail)
-}
-
-// failInvalid responds with 400 and all of errs, and reports whether there were any.
-func failInvalid(w http.ResponseWriter, r *http.Request, errs ...paramError) bool {
-	if len(errs) == 0 {
-		return false
-	}
+// invalid returns the problem that lists all of errs, of which there is at least one.
+func invalid(errs ...paramError) *problemError {
 	detail := errs[0].Detail
 	if len(errs) > 1 {
 		detail = fmt.Sprintf("%d errors in the request: see errors", len(errs))
 	} else if errs[0].Parameter != "" {
 		detail = errs[0].Parameter + ": " + detail
 	}
-	fail(w, r, problemInvalidParameters, detail, func(p *problem) { p.Errors = errs })
-	return true
+	return &problemError{problemType: problemInvalidParameters, Detail: detail, Errors: errs}
+}
+
+func (p *problemError) respond(w http.ResponseWriter, r *http.Request) {
+	own, h := *p, w.Header()
+	if id := h.Get(headerRequestID); id != "" {
+		own.Instance = "urn:deliverystat:request:" + id
+	}
+	body := mustMarshal(&own)
+	h.Set("Content-Type", "application/problem+json")
+	h.Set("Content-Length", strconv.Itoa(len(body)+1))
+	if p.RetryAfter > 0 {
+		h.Set("Retry-After", strconv.Itoa(int(p.RetryAfter/time.Second)))
+	}
+	w.WriteHeader(p.Status)
+	if r.Method != http.MethodHead {
+		_, _ = w.Write(append(body, '\n')) // fails only if the client has disconnected
+	}
+}
+
+// handle adapts a handler that either responds, or returns the problem to respond with.
+func handle(serve func(http.ResponseWriter, *http.Request) *problemError) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if problem := serve(w, r); problem != nil {
+			problem.respond(w, r)
+		}
+	}
 }
 
 // sortErrors sorts errs by parameter, in place, so that responses do not depend on map order.

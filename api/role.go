@@ -7,27 +7,22 @@ func (a *API) requireAPIRole(next http.Handler) http.Handler {
 	if !a.options.CountsOnly {
 		return next
 	}
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		failAPIRole(w, r, "deliveries, claims and thresholds")
-	})
+	return http.HandlerFunc(needsAPIRole("deliveries, claims and thresholds").respond)
 }
 
-// failNeedsRows rejects a query for counts that come from rows if this replica has none, and reports whether it did.
+// rowsProblem rejects a query for counts that come from rows if this replica has none.
 // The history has the stuck and promise counts that were recorded.
-func (a *API) failNeedsRows(w http.ResponseWriter, r *http.Request, q *query) bool {
+func (a *API) rowsProblem(q *query) *problemError {
 	switch {
 	case !a.options.CountsOnly || !q.at.IsZero():
-		return false
 	case q.needsIndex():
-		failAPIRole(w, r, "current stuck counts, durations and promises")
+		return needsAPIRole("current stuck counts, durations and promises")
 	case q.combined():
-		failAPIRole(w, r, "counts by several dimensions")
-	default:
-		return false
+		return needsAPIRole("counts by several dimensions")
 	}
-	return true
+	return nil
 }
 
-func failAPIRole(w http.ResponseWriter, r *http.Request, what string) {
-	fail(w, r, problemAPIRoleRequired, "this replica has the role counts, which does not serve "+what+": send the request to a replica with the role api")
+func needsAPIRole(what string) *problemError {
+	return problemAPIRoleRequired.with("this replica has the role counts, which does not serve " + what + ": send the request to a replica with the role api")
 }

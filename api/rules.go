@@ -88,28 +88,28 @@ func (a *API) showRule(set *desk.Limits, defaultOf func(codecs.Status) time.Dura
 }
 
 // getRules serves GET /v1/rules.
-func (a *API) getRules(w http.ResponseWriter, r *http.Request) {
-	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
-		return
+func (a *API) getRules(w http.ResponseWriter, r *http.Request) *problemError {
+	if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	respondJSON(w, r, a.showRules(a.caller(r)))
+	return nil
 }
 
 // changeThreshold returns the handler of PUT and DELETE of /v1/rules/RULE/{status}.
 func (a *API) changeThreshold(rule desk.Rule) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) { a.changeThresholdOf(rule, w, r) }
+	return handle(func(w http.ResponseWriter, r *http.Request) *problemError { return a.changeThresholdOf(rule, w, r) })
 }
 
-func (a *API) changeThresholdOf(rule desk.Rule, w http.ResponseWriter, r *http.Request) {
-	sender, ok := a.authorizeChange(w, r)
-	if !ok {
-		return
+func (a *API) changeThresholdOf(rule desk.Rule, w http.ResponseWriter, r *http.Request) *problemError {
+	sender, problem := a.authorizeChange(w, r)
+	if problem != nil {
+		return problem
 	}
 	name, err := url.PathUnescape(chi.URLParam(r, "status"))
 	statuses := (&desk.Terms{Lifecycle: a.options.Lifecycle}).Statuses(name)
 	if _, known := a.options.Lifecycle.Find(statuses[0]); err != nil || !known {
-		fail(w, r, problemUnknownStatus, fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
-		return
+		return problemUnknownStatus.with(fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
 	}
 	fields := []string{"after", "until", "zone", "by"}
 	if r.Method == http.MethodDelete {
@@ -128,8 +128,8 @@ func (a *API) changeThresholdOf(rule desk.Rule, w http.ResponseWriter, r *http.R
 		values.Del("only")
 	}
 	dimension, value, whereErrs := a.where(values)
-	if failInvalid(w, r, slices.Concat(errs, more, whereErrs)...) {
-		return
+	if errs = slices.Concat(errs, more, whereErrs); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	thresholds := make([]desk.Limit, len(statuses))
 	if r.Method == http.MethodDelete {
@@ -143,19 +143,18 @@ func (a *API) changeThresholdOf(rule desk.Rule, w http.ResponseWriter, r *http.R
 		}
 	}
 	if err != nil {
-		failChange(w, r, err)
-		return
+		return changeProblem(r, err)
 	}
-	a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
+	return a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
 		return state.SetThresholds(rule, thresholds, by, now)
 	})
 }
 
 // changeWorkingDays serves PUT and DELETE of /v1/rules/working-days.
-func (a *API) changeWorkingDays(w http.ResponseWriter, r *http.Request) {
-	sender, ok := a.authorizeChange(w, r)
-	if !ok {
-		return
+func (a *API) changeWorkingDays(w http.ResponseWriter, r *http.Request) *problemError {
+	sender, problem := a.authorizeChange(w, r)
+	if problem != nil {
+		return problem
 	}
 	fields := []string{"days", "zone", "holidays", "by"}
 	if r.Method == http.MethodDelete {
@@ -165,33 +164,32 @@ func (a *API) changeWorkingDays(w http.ResponseWriter, r *http.Request) {
 	terms, more := a.terms(&c, time.Now())
 	values, malformed := splitQuery(r.URL.RawQuery)
 	dimension, value, whereErrs := a.where(values)
-	if failInvalid(w, r, slices.Concat(errs, malformed, more, whereErrs)...) {
-		return
+	if errs = slices.Concat(errs, malformed, more, whereErrs); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	calendar, err := terms.CalendarRemoval(dimension, value)
 	if r.Method == http.MethodPut {
 		calendar, err = terms.Calendar(dimension, value, strings.Join(c.Days, ","), c.Zone, c.Holidays)
 	}
 	if err != nil {
-		failChange(w, r, err)
-		return
+		return changeProblem(r, err)
 	}
-	a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
+	return a.saveRule(w, r, sender, c.By, func(state *desk.State, by string) ([]desk.Record, error) {
 		return state.SetCalendar(calendar, by, terms.Now)
 	})
 }
 
 // saveRule commits a change in the name of its author, and responds with all rules.
-func (a *API) saveRule(w http.ResponseWriter, r *http.Request, sender caller, by string, decide func(*desk.State, string) ([]desk.Record, error)) {
+func (a *API) saveRule(w http.ResponseWriter, r *http.Request, sender caller, by string, decide func(*desk.State, string) ([]desk.Record, error)) *problemError {
 	by, err := sender.author(by)
 	if err == nil {
 		err = a.options.Desk.Change(r.Context(), func(state *desk.State) ([]desk.Record, error) { return decide(state, by) })
 	}
 	if err != nil {
-		failChange(w, r, err)
-		return
+		return changeProblem(r, err)
 	}
 	respondChanged(w, r, a.showRules(sender))
+	return nil
 }
 
 // where reads the value of a dimension that a rule applies to.

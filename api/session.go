@@ -13,24 +13,26 @@ const sessionCookie = "deliverystat_session"
 const sessionMaxAge = 30 * 24 * time.Hour
 
 // beginSession serves POST /v1/session. It needs the token itself: a cookie or a JWT gets no session.
-func (a *API) beginSession(w http.ResponseWriter, r *http.Request) {
-	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
-		return
+func (a *API) beginSession(w http.ResponseWriter, r *http.Request) *problemError {
+	if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	if a.caller(r).credential == byToken {
 		token, _ := bearer(r.Header.Get("Authorization"))
 		setSession(w, r, sessionOf(token), sessionMaxAge)
 	}
 	w.WriteHeader(http.StatusNoContent)
+	return nil
 }
 
 // endSession serves DELETE /v1/session.
-func (a *API) endSession(w http.ResponseWriter, r *http.Request) {
-	if failInvalid(w, r, noParameters(r.URL.RawQuery)...) {
-		return
+func (a *API) endSession(w http.ResponseWriter, r *http.Request) *problemError {
+	if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
+		return invalid(errs...)
 	}
 	setSession(w, r, "", -time.Second)
 	w.WriteHeader(http.StatusNoContent)
+	return nil
 }
 
 // setSession sets the cookie without a path. Browsers then default to the directory of the request URL:

@@ -42,7 +42,7 @@ func (a *API) shed(next http.Handler) http.Handler {
 			defer func() { <-class }()
 			next.ServeHTTP(w, r)
 		default:
-			fail(w, r, problemOverloaded, "too many requests of this kind are in flight on this replica")
+			problemOverloaded.with("too many requests of this kind are in flight on this replica").respond(w, r)
 		}
 	})
 }

@@ -26,29 +26,28 @@ const pathStream = "/v1/counts/stream"
 const headerLastEventID = "Last-Event-ID"
 
 // streamCounts serves GET /v1/counts/stream.
-func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
+func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) *problemError {
 	snapshot := a.completeCounts()
 	q, errs := parseQuery(r.URL.RawQuery, 0, querySpec{dimensions: a.options.Dimensions, filters: true, params: []string{paramBy, paramClosedSince}})
 	since, err := parseEventID(r.Header.Get(headerLastEventID))
 	if err != nil {
 		errs = append(errs, paramError{headerLastEventID, clip(err.Error())})
 	}
-	if failInvalid(w, r, errs...) {
-		return
+	if len(errs) > 0 {
+		return invalid(errs...)
 	}
 	if snapshot == nil {
-		failRecovering(w, r)
-		return
+		return problemRecovering.with(detailRecovering)
 	}
-	if snapshot.Window != nil && failWindow(w, r, snapshot.Window, q.closedSince) { // else the stream waits for a window
-		return
+	if problem := windowProblem(snapshot.Window, q.closedSince); problem != nil && snapshot.Window != nil { // else the stream waits for a window
+		return problem
 	}
 	h := w.Header()
 	h.Set("Content-Type", "text/event-stream")
 	h.Set("X-Accel-Buffering", "no") // or nginx buffers events
 	w.WriteHeader(http.StatusOK)
 	if r.Method == http.MethodHead {
-		return
+		return nil
 	}
 	a.stream.clients.Inc()
 	defer a.stream.clients.Dec()
@@ -58,10 +57,11 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) {
 	s := stream{api: a, query: q, since: since, w: w, r: r}
 	if err := s.run(ctx); errors.Is(err, os.ErrDeadlineExceeded) {
 		a.stream.dropped.Inc()
-		return
+		return nil
 	}
 	// The server still writes the end of the response. An error means that the connection is closed.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(streamWriteTimeout))
+	return nil
 }
 
 // stream is the state of one client.
@@ -222,10 +222,10 @@ func streamProblem(problem *problemError) (why problemType, detail string) {
 	switch {
 	case problem == nil:
 		return problemType{}, ""
-	case problem.parameter != "":
-		return problemWindowUnavailable, problem.parameter + " " + problem.detail // the window has moved on
+	case len(problem.Errors) > 0:
+		return problemWindowUnavailable, problem.Errors[0].Parameter + " " + problem.Errors[0].Detail // the window has moved on
 	default:
-		return problem.why, problem.detail
+		return problem.problemType, problem.Detail
 	}
 }
 
