@@ -61,13 +61,18 @@ func (c *Coder) Versioned() {
 	}
 }
 
+// scalar reads or writes a field with one value.
+func scalar[T any](c *Coder, number protowire.Number, v *T, read func(*Reader) T, write func([]byte, protowire.Number, T) []byte) {
+	if reading, here := c.reads(number); here {
+		*v = read(c.in)
+	} else if !reading {
+		c.out = write(c.out, number, *v)
+	}
+}
+
 // Int reads or writes a sint64.
 func (c *Coder) Int(number protowire.Number, v *int64) {
-	if reading, here := c.reads(number); here {
-		*v = c.in.Int()
-	} else if !reading {
-		c.out = AppendInt(c.out, number, *v)
-	}
+	scalar(c, number, v, (*Reader).Int, AppendInt)
 }
 
 // Ints reads or writes a packed repeated sint64 of a fixed length, without its trailing zeros. Further elements are skipped.
@@ -104,47 +109,27 @@ func (c *Coder) Int32(number protowire.Number, v *int32) {
 
 // Bool reads or writes a bool.
 func (c *Coder) Bool(number protowire.Number, v *bool) {
-	if reading, here := c.reads(number); here {
-		*v = c.in.Bool()
-	} else if !reading {
-		c.out = AppendBool(c.out, number, *v)
-	}
+	scalar(c, number, v, (*Reader).Bool, AppendBool)
 }
 
 // Time reads or writes an optional sfixed64, which is NoTime if absent.
 func (c *Coder) Time(number protowire.Number, v *int64) {
-	if reading, here := c.reads(number); here {
-		*v = c.in.Time()
-	} else if !reading {
-		c.out = AppendOptionalTime(c.out, number, *v)
-	}
+	scalar(c, number, v, (*Reader).Time, AppendOptionalTime)
 }
 
 // Hash reads or writes a fixed64.
 func (c *Coder) Hash(number protowire.Number, v *uint64) {
-	if reading, here := c.reads(number); here {
-		*v = c.in.Hash()
-	} else if !reading {
-		c.out = AppendHash(c.out, number, *v)
-	}
+	scalar(c, number, v, (*Reader).Hash, AppendHash)
 }
 
 // Text reads or writes a string.
 func (c *Coder) Text(number protowire.Number, v *string) {
-	if reading, here := c.reads(number); here {
-		*v = string(c.in.Bytes())
-	} else if !reading {
-		c.out = AppendText(c.out, number, *v)
-	}
+	scalar(c, number, v, func(m *Reader) string { return string(m.Bytes()) }, AppendText)
 }
 
 // Name is like Text, but interns a string that recurs within a message.
 func (c *Coder) Name(number protowire.Number, v *string) {
-	if reading, here := c.reads(number); here {
-		*v = c.names.get(c.in.Bytes())
-	} else if !reading {
-		c.out = AppendText(c.out, number, *v)
-	}
+	scalar(c, number, v, func(m *Reader) string { return c.names.get(m.Bytes()) }, AppendText)
 }
 
 // Repeated reads or writes a list of messages. Each decoded element starts as a copy of empty.
