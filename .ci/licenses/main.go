@@ -6,11 +6,8 @@
 package main
 
 import (
-	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"log"
 	"os"
 	"os/exec"
@@ -62,7 +59,7 @@ func main() {
 
 // linked returns the modules that the image's binary is made of.
 func linked(folder string) ([]module, error) {
-	cmd := exec.Command("go", "list", "-deps", "-json=Module")
+	cmd := exec.Command("go", "list", "-deps", "-f", "{{with .Module}}{{if not .Main}}{{.Path}}\t{{.Version}}\t{{.Dir}}{{end}}{{end}}")
 	cmd.Dir = folder
 	cmd.Env = append(os.Environ(), "GOOS=linux", "GOARCH=amd64", "CGO_ENABLED=0")
 	cmd.Stderr = os.Stderr
@@ -71,23 +68,10 @@ func linked(folder string) ([]module, error) {
 		return nil, fmt.Errorf("listing the dependencies of %s: %w", folder, err)
 	}
 	var modules []module
-	for d := json.NewDecoder(strings.NewReader(string(out))); ; {
-		var p struct {
-			Module *struct {
-				module
-				Main bool
-			}
-		}
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("reading the dependencies of %s: %w", folder, err)
-		}
-		if p.Module != nil && !p.Module.Main && !slices.Contains(modules, p.Module.module) {
-			modules = append(modules, p.Module.module)
-		}
+	for _, line := range slices.Compact(slices.Sorted(strings.Lines(string(out)))) { // one for each package
+		fields := strings.Split(strings.TrimSpace(line), "\t")
+		modules = append(modules, module{fields[0], fields[1], fields[2]})
 	}
-	slices.SortFunc(modules, func(a, b module) int { return cmp.Compare(a.Path, b.Path) })
 	return modules, nil
 }
 
