@@ -252,6 +252,7 @@ linters:
           list-mode: lax
           files: ["**/processors/topics/*.go", "**/processors/access/*.go", "!$test"]
           allow:
+            - deliverystat/internal/base/plural
             - deliverystat/processors$
             - deliverystat/processors/exactlyonce
             - deliverystat/processors/kafka

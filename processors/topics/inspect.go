@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/internal/base/plural"
 	"deliverystat/processors"
 )
 
@@ -59,7 +60,7 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
 				cause = ": " + added.Error()
 			}
-			i.add(Broken, "", "has %s%s", count(int64(topic.Partitions), "partition"), cause)
+			i.add(Broken, "", "has %s%s", plural.Count(int(topic.Partitions), "partition"), cause)
 		}
 		i.unreported()
 		i.policy()
@@ -206,11 +207,4 @@ func (i *inspection) atLeast(w Weight, name string, minimum time.Duration) {
 func (i *inspection) number(name string) (value int64, ok bool) {
 	n, err := strconv.ParseInt(strings.TrimSpace(i.topic.Settings[name]), 10, 64)
 	return n, err == nil
-}
-
-func count(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
