@@ -9,7 +9,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"deliverystat/api"
+	"deliverystat/codecs"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/domain/warnings"
 )
 
 func (s *Service) adminHandler() http.Handler {
@@ -33,7 +35,8 @@ func (s *Service) readyChecks() []api.Check {
 	checks := []api.Check{{Name: "not_draining", OK: !s.draining.Load(), Detail: "stopping"}}
 	if s.o.Has(config.RoleCounts) {
 		ready, reasons := s.views.Ready()
-		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), s.warningsCheck())
+		others := slices.DeleteFunc(s.warnings(), func(w codecs.Warning) bool { return w.Type == warnings.EventsRefused }) // see events_accepted
+		checks = append(checks, api.Check{Name: "views_recovered", OK: ready, Detail: strings.Join(reasons, "; ")}, s.deskCheck(), warningsCheck("counts_reliable", others))
 	}
 	if s.o.Has(config.RoleProcessors) {
 		errs := s.processorErrors()
@@ -46,7 +49,7 @@ func (s *Service) readyChecks() []api.Check {
 		problem := s.notifier.Problem()
 		checks = append(checks, api.Check{Name: "notifications", OK: problem == "", Detail: problem, Warning: true})
 	}
-	return append(checks, s.rejectionsCheck(), s.dimensionsCheck())
+	return append(checks, warningsCheck("events_accepted", s.rejectionWarnings()), warningsCheck("dimensions_bounded", s.dimensionWarnings()))
 }
 
 // processorErrors returns why processors are currently failing. They do not make this replica unready:
@@ -76,7 +79,7 @@ func (s *Service) processorsRecovered() bool {
 		return false
 	}
 	for group, runtime := range groups {
-		if !s.observer.hasJoined(group) {
+		if _, joined := s.observer.joined.Load(group); !joined {
 			return false
 		}
 		for _, p := range runtime.Status() {

@@ -1,14 +1,11 @@
 package service
 
 import (
-	"strings"
-
-	"deliverystat/api"
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/warnings"
 )
 
-// dimensionWarnings returns a warning for each dimension with too many values.
+// dimensionWarnings returns a warning for each dimension with too many values. Every role holds the values.
 func (s *Service) dimensionWarnings() (all []codecs.Warning) {
 	counts := s.views.Counts.Snapshot()
 	if counts == nil {
@@ -20,14 +17,4 @@ func (s *Service) dimensionWarnings() (all []codecs.Warning) {
 		}
 	}
 	return all
-}
-
-// dimensionsCheck shows those warnings in /readyz, with any role, because every role holds the values. It
-// never makes a replica unready.
-func (s *Service) dimensionsCheck() api.Check {
-	var details []string
-	for _, w := range s.dimensionWarnings() {
-		details = append(details, w.Detail)
-	}
-	return api.Check{Name: "dimensions_bounded", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }

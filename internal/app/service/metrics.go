@@ -92,8 +92,7 @@ type observer struct {
 	transactions *prometheus.CounterVec
 	duration     prometheus.Histogram
 
-	mu     sync.Mutex
-	joined map[string]bool // groups that the current attempt has joined
+	joined sync.Map // groups that the current attempt has joined
 }
 
 var _ exactlyonce.Observer = (*observer)(nil)
@@ -120,7 +119,6 @@ func newObserver(f promauto.Factory, groups []string) *observer {
 			NativeHistogramMaxBucketNumber:  100,
 			NativeHistogramMinResetDuration: time.Hour,
 		}),
-		joined: map[string]bool{},
 	}
 	for _, group := range groups {
 		o.rebalances.WithLabelValues(group)
@@ -137,29 +135,19 @@ func newObserver(f promauto.Factory, groups []string) *observer {
 // Rebalanced implements exactlyonce.Observer.
 func (o *observer) Rebalanced(group string) {
 	o.rebalances.WithLabelValues(group).Inc()
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.joined[group] = true
+	o.joined.Store(group, true)
 }
 
 // AttemptEnded implements exactlyonce.Observer.
 func (o *observer) AttemptEnded(group, reason string) {
 	o.attempts.WithLabelValues(group, reason).Inc()
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	delete(o.joined, group)
+	o.joined.Delete(group)
 }
 
 // Transaction implements exactlyonce.Observer.
 func (o *observer) Transaction(group, result string, took time.Duration) {
 	o.transactions.WithLabelValues(group, result).Inc()
 	o.duration.Observe(took.Seconds())
-}
-
-func (o *observer) hasJoined(group string) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.joined[group]
 }
 
 // recovery collects the restore progress of this replica's partitions and views.

@@ -2,13 +2,11 @@ package service
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"deliverystat/api"
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/warnings"
 )
@@ -32,15 +30,6 @@ func (s *Service) rejectionWarnings() []codecs.Warning {
 	return slices.DeleteFunc(warnings.Of(f), func(w codecs.Warning) bool {
 		return w.Type != warnings.EventsRefused && w.Type != warnings.EventsIgnored
 	})
-}
-
-// rejectionsCheck shows those warnings in /readyz, with any role. It never makes a replica unready.
-func (s *Service) rejectionsCheck() api.Check {
-	var details []string
-	for _, w := range s.rejectionWarnings() {
-		details = append(details, w.Detail)
-	}
-	return api.Check{Name: "events_accepted", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
 
 func (s *Service) rejectionMetrics(f promauto.Factory) {

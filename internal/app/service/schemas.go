@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/schemas"
@@ -20,11 +19,9 @@ func (s *Service) schemaRegistry() error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	decoders := map[string]*codecs.Decoder{}
-	for _, source := range s.o.SourceList() {
-		if decoders[source.Topic], err = s.o.SourceDecoder(source); err != nil {
-			return exit.With(exit.Usage, err)
-		}
+	decoders, err := s.o.SourceDecoders()
+	if err != nil {
+		return exit.With(exit.Usage, err)
 	}
 	s.schemas = schemas.New(schemas.Options{
 		Client: client, Name: strings.Join(s.o.SchemaRegistryURL, ","), Sources: s.o.Names(), Decoders: decoders, Logger: s.log, Registerer: s.registry,

@@ -64,15 +64,13 @@ func (s *Service) warnings() []codecs.Warning {
 	return s.warningsOf(counts)
 }
 
-// warningsCheck shows the warnings in /readyz. It never makes a replica unready.
-func (s *Service) warningsCheck() api.Check {
+// warningsCheck shows warnings in /readyz. It never makes a replica unready.
+func warningsCheck(name string, all []codecs.Warning) api.Check {
 	var details []string
-	for _, w := range s.warnings() {
-		if w.Type != warnings.EventsRefused { // see rejectionsCheck
-			details = append(details, w.Detail)
-		}
+	for _, w := range all {
+		details = append(details, w.Detail)
 	}
-	return api.Check{Name: "counts_reliable", OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
+	return api.Check{Name: name, OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
 
 const warningsPollInterval = 2 * time.Second

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os"
@@ -23,21 +24,8 @@ func advised(err error, s *sarama.Config, file string) error {
 	if file != "" {
 		advice += "; in " + file + ", which these flags override, check " + properties
 	}
-	return &adviceError{err, advice}
+	return fmt.Errorf("%w; %s", err, advice)
 }
-
-// adviceError is an error with advice on how to fix it.
-type adviceError struct {
-	error
-
-	advice string
-}
-
-// Error implements error.
-func (e *adviceError) Error() string { return e.error.Error() + "; " + e.advice }
-
-// Unwrap returns the error without the advice.
-func (e *adviceError) Unwrap() error { return e.error }
 
 func advice(err error, s *sarama.Config) (text, properties string) {
 	const (

@@ -31,9 +31,8 @@ type Producer struct {
 	pending  sync.WaitGroup // records that are neither acknowledged nor failed
 	done     sync.WaitGroup
 
-	sent atomic.Int64 // acknowledged
-	mu   sync.Mutex
-	err  error // the first failure
+	sent    atomic.Int64                         // acknowledged
+	failure atomic.Pointer[sarama.ProducerError] // the first one
 }
 
 // NewProducer connects a producer. acked, if not nil, is called for each acknowledged record, one at a time.
@@ -105,9 +104,10 @@ func (p *Producer) Sent() int64 { return p.sent.Load() }
 
 // Err returns the first failure.
 func (p *Producer) Err() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.err
+	if e := p.failure.Load(); e != nil {
+		return fmt.Errorf("producing to %s: %w", p.topic, e.Err)
+	}
+	return nil
 }
 
 func (p *Producer) successes() {
@@ -123,11 +123,7 @@ func (p *Producer) successes() {
 
 func (p *Producer) failures() {
 	for e := range p.producer.Errors() {
-		p.mu.Lock()
-		if p.err == nil {
-			p.err = fmt.Errorf("producing to %s: %w", p.topic, e.Err)
-		}
-		p.mu.Unlock()
+		p.failure.CompareAndSwap(nil, e)
 		p.pending.Done()
 	}
 }
