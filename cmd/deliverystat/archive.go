@@ -31,17 +31,14 @@ const openTransactionTimeout = 16 * time.Minute
 func (c *archiveCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
 	var err error
-	if c.target, err = archive.ParseTarget(c.To); err != nil {
-		problems.Add("to", "%v", err)
-	}
+	c.target, err = archive.ParseTarget(c.To)
+	problems.AddError("to", err)
 	if err := archive.ReadS3(c.S3Endpoint).Check(); err != nil && c.target.Bucket != "" {
 		problems.Add("s3-endpoint", "%v", err)
 	}
 	if c.Since != "" {
 		day, err := archive.ParseDay(c.Since)
-		if err != nil {
-			problems.Add("since", "%v", err)
-		}
+		problems.AddError("since", err)
 		c.since = &day
 	}
 }
@@ -51,7 +48,6 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	log := &archive.Log{Client: cluster.Client, Topic: c.Topics().Summaries, Patience: openTransactionTimeout}
 	if err := log.Open(cluster.Admin); err != nil {
 		return err

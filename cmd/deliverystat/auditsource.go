@@ -16,7 +16,7 @@ import (
 )
 
 // openAudit connects, and returns the audit of a deployment whose tables exist and match its input.
-// With a nil registry, the audit does not read the sources. The caller closes the cluster.
+// With a nil registry, the audit does not read the sources.
 func (p *process) openAudit(ctx context.Context, name string, d *config.Deployment, registry *config.SchemaRegistry, tables ...string) (*audit.Source, *brokers.Cluster, error) {
 	source := &audit.Source{Topics: d.Topics(), Profiles: d.KnownProfiles()}
 	if registry != nil {
@@ -29,11 +29,7 @@ func (p *process) openAudit(ctx context.Context, name string, d *config.Deployme
 		return nil, nil, err
 	}
 	source.Client = cluster.Client
-	if err := source.CheckPartitions(ctx); err != nil {
-		cluster.Close()
-		return nil, nil, err
-	}
-	return source, cluster, nil
+	return source, cluster, source.CheckPartitions(ctx)
 }
 
 // withSources lets an audit read the sources of a deployment as serve does.

@@ -35,9 +35,8 @@ func (o *correctionOptions) Check(problems *config.Problems) {
 	if _, err := author(o.By); err != nil && o.By != "" {
 		problems.Add("by", "%v", err)
 	}
-	if _, err := desk.Note(o.Reason); err != nil {
-		problems.Add("reason", "%v", reason(err))
-	}
+	_, err := desk.Note(o.Reason)
+	problems.AddError("reason", reason(err))
 	checkTimeout(o.Timeout, problems)
 }
 
@@ -55,7 +54,6 @@ func (o *correctionOptions) withTable(ctx context.Context, p *process, name stri
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	topics := o.Topics()
 	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
 		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
@@ -92,12 +90,9 @@ type fileOptions struct {
 }
 
 func (o *fileOptions) check(problems *config.Problems) {
-	if _, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName)); err != nil {
-		problems.Add("file-profile", "%v", err)
-	}
-	if err := corrections.CheckZone(o.Zone); err != nil {
-		problems.Add("zone", "%v", err)
-	}
+	_, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
+	problems.AddError("file-profile", err)
+	problems.AddError("zone", corrections.CheckZone(o.Zone))
 	for _, guard := range o.overrides() {
 		if !slices.Contains(corrections.Guards(), guard) {
 			problems.Add("override", "want one of %v, got %q", corrections.Guards(), guard)

@@ -109,7 +109,6 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	printer := deadletters.NewTable(p.stdout)
 	if c.Output == "json" {
 		printer = deadletters.NewJSON(p.stdout)
@@ -152,7 +151,6 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	if replay.Client = cluster.Client; c.AcceptLate {
 		if err := c.readAsTable(ctx, cluster, replay); err != nil {
 			return err

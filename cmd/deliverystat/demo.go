@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/app/demo"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/domain/samples"
 )
 
@@ -54,7 +54,10 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	}
 	options := demo.Options{
 		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed),
-		Out: p.stdout, Effective: p.parsed.Effective(), Build: serviceBuild(), Logger: quiet(ctx, p.logger),
+		Out: p.stdout, Effective: p.parsed.Effective(), Build: serviceBuild(), Logger: p.logger,
+	}
+	if p.common.LogLevel == "info" { // the demo logs only warnings, unless debug logging is enabled
+		options.Logger = newLogger(p.stderr, &config.Common{LogFormat: p.common.LogFormat, LogLevel: "warn"})
 	}
 	if c.Events == "" {
 		options.Rate = cmp.Or(c.Rate, simulatedRate)
@@ -62,7 +65,7 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	}
 	stdin := p.stdin
 	if c.Events == "-" {
-		stdin = interruptible(ctx, stdin)
+		stdin = corrections.Interruptible(ctx, stdin)
 	}
 	events, err := openSample(c.Events, stdin, func(r *samples.Reader) { r.KeepLists = c.ReadsLists() })
 	if err != nil {
@@ -75,18 +78,6 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	}
 	options.Events = events
 	return demo.Run(ctx, options)
-}
-
-// interruptible returns a reader of r that fails when ctx ends. A read of a terminal cannot be canceled,
-// so the goroutine that waits in it has no owner, and ends with the process.
-func interruptible(ctx context.Context, r io.Reader) io.Reader {
-	out, in := io.Pipe()
-	context.AfterFunc(ctx, func() { in.CloseWithError(ctx.Err()) })
-	go func() {
-		_, err := io.Copy(in, r)
-		in.CloseWithError(err)
-	}()
-	return out
 }
 
 // openSample opens a file of events, or stdin for "-". A file that is not readable as events fails
@@ -103,29 +94,4 @@ func openSample(path string, stdin io.Reader, configure func(*samples.Reader)) (
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), events.Close())
 	}
 	return events, nil
-}
-
-// quiet drops records below the warning level, unless debug logging is enabled.
-func quiet(ctx context.Context, log *slog.Logger) *slog.Logger {
-	if log.Enabled(ctx, slog.LevelDebug) {
-		return log
-	}
-	return slog.New(warningsOnly{log.Handler()})
-}
-
-type warningsOnly struct{ slog.Handler }
-
-// Enabled implements slog.Handler.
-func (w warningsOnly) Enabled(ctx context.Context, level slog.Level) bool {
-	return level >= slog.LevelWarn && w.Handler.Enabled(ctx, level)
-}
-
-// WithAttrs implements slog.Handler.
-func (w warningsOnly) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return warningsOnly{w.Handler.WithAttrs(attrs)}
-}
-
-// WithGroup implements slog.Handler.
-func (w warningsOnly) WithGroup(name string) slog.Handler {
-	return warningsOnly{w.Handler.WithGroup(name)}
 }

@@ -36,8 +36,6 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
-
 	x, err := source.Explain(ctx, c.ID, c.Partition)
 	if err != nil {
 		return auditError(err)

@@ -45,7 +45,6 @@ func (c *leaveCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	topics := c.Topics()
 	groups := []string{topics.DeliveryGroup, topics.CountsGroup}
 	for _, source := range c.Names() {

@@ -47,9 +47,8 @@ func (c *outboxCheckCommand) Check(problems *config.Problems) {
 		problems.Add("connect", "want http://host:port")
 	}
 	var err error
-	if c.connectClient, err = config.HTTPClient("connect-ca-file", c.ConnectCAFile); err != nil {
-		problems.AddEach(err)
-	}
+	c.connectClient, err = config.HTTPClient("connect-ca-file", c.ConnectCAFile)
+	problems.AddEach(err)
 	if c.Last < 1 || c.Last > maxLast {
 		problems.Add("last", "want 1 to %d, got %d", maxLast, c.Last)
 	}
@@ -63,7 +62,6 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	topic := outbox.Topic{Name: c.Topics().Events}
 	tail, err := outbox.Read(ctx, cluster.Client, topic.Name, c.Hasher(), c.Last)
 	if errors.Is(err, sarama.ErrUnknownTopicOrPartition) {
@@ -75,18 +73,14 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	var connectors []outbox.Connector
 	if c.Connect != "" {
 		topic.MaxMessageBytes = maxMessageBytes(cluster.Client, topic.Name)
-		if connectors, err = c.connectors(ctx, topic.Name, tail.Connectors()); err != nil {
+		connect := outbox.Connect{URL: c.Connect, Client: c.connectClient}
+		found, err := connect.Writers(ctx, topic.Name, tail.Connectors())
+		if err != nil {
 			return err
 		}
+		connectors = append([]outbox.Connector{}, found...) // nil would mean that Kafka Connect was not asked
 	}
 	return printLinks(p.stdout, outbox.Check(topic, tail, connectors))
-}
-
-// connectors returns the connectors that write to topic, from Kafka Connect. The slice is never nil.
-func (c *outboxCheckCommand) connectors(ctx context.Context, topic string, prefixes []string) ([]outbox.Connector, error) {
-	connect := outbox.Connect{URL: c.Connect, Client: c.connectClient}
-	found, err := connect.Writers(ctx, topic, prefixes)
-	return append([]outbox.Connector{}, found...), err
 }
 
 // maxMessageBytes returns max.message.bytes of a topic, or 0 if it cannot be read.

@@ -46,7 +46,6 @@ func (c *TopicSample) read(ctx context.Context, p *process, command string) ([]*
 	if err != nil {
 		return nil, nil, err
 	}
-	defer cluster.Close()
 	partitions, err := brokers.Last(ctx, cluster.Client, c.Topic, int64(c.Last))
 	if err != nil {
 		return nil, nil, err

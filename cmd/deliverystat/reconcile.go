@@ -34,9 +34,8 @@ type reconcileCommand struct {
 func (c *reconcileCommand) Check(problems *config.Problems) {
 	c.correctionOptions.Check(problems)
 	c.check(problems)
-	if _, err := reconcile.ParseAsOf(c.AsOf, time.Now(), time.Now()); err != nil {
-		problems.Add("as-of", "%v", err)
-	}
+	_, err := reconcile.ParseAsOf(c.AsOf, time.Now(), time.Now())
+	problems.AddError("as-of", err)
 	if c.InFlight < 0 {
 		problems.Add("in-flight", "%v is negative", c.InFlight)
 	}

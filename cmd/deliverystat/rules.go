@@ -42,9 +42,8 @@ func (o *changeOptions) Check(problems *config.Problems) {
 		problems.Add("where", "want DIMENSION=VALUE such as region=jeju, got %q", o.Where)
 	}
 	var err error
-	if o.By, err = author(o.By); err != nil {
-		problems.Add("by", "%v", err)
-	}
+	o.By, err = author(o.By)
+	problems.AddError("by", err)
 }
 
 // author returns the name that --by gives, or else that of the user.
@@ -194,7 +193,6 @@ func (o *changeOptions) change(ctx context.Context, p *process, rule string, rea
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	terms, err := o.terms(o.tableSettings(ctx, cluster), zone(p.env))
 	if err != nil {
 		return exit.With(exit.Usage, err)
@@ -268,7 +266,6 @@ func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *br
 	}
 	topics := o.Topics()
 	if err := cluster.Require(topics.Desk); err != nil {
-		cluster.Close()
 		return nil, nil, exit.With(exit.Code(err), fmt.Errorf("%w; create it with: %s", err, p.parsed.CommandLine("topics create")))
 	}
 	return &store.Topic{Client: cluster.Config, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil

@@ -34,9 +34,7 @@ func (o *calendarOptions) check(rule string, problems *config.Problems) {
 	}
 	if o.HolidaysFile != "" {
 		lines, err := readHolidays(o.HolidaysFile)
-		if err != nil {
-			problems.Add("holidays-file", "%v", err)
-		}
+		problems.AddError("holidays-file", err)
 		o.holidays = append(o.holidays, lines...)
 	}
 }

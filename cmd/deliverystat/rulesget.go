@@ -26,7 +26,6 @@ func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	set, err := topic.Read(ctx, cluster.Client)
 	if err != nil {
 		return err

@@ -53,12 +53,14 @@ type process struct {
 
 	owned bool // the command has the process to itself, so it may change global state of libraries
 
-	parsed *config.Parsed
-	logger *slog.Logger
+	parsed   *config.Parsed
+	common   *config.Common
+	logger   *slog.Logger
+	clusters []*brokers.Cluster // open until the command has run
 }
 
 // connect connects to Kafka with the client ID deliverystat-NAME, and fails unless the required topics
-// exist. The caller closes the cluster.
+// exist. The connection lasts until the command has run.
 func (p *process) connect(ctx context.Context, name string, flags *config.Kafka, hasher kafka.Hasher, required ...string) (*brokers.Cluster, error) {
 	client, err := flags.Client("deliverystat-"+name, hasher, p.logger)
 	if err != nil {
@@ -68,11 +70,8 @@ func (p *process) connect(ctx context.Context, name string, flags *config.Kafka,
 	if err != nil {
 		return nil, err
 	}
-	if err := cluster.Require(required...); err != nil {
-		cluster.Close()
-		return nil, err
-	}
-	return cluster, nil
+	p.clusters = append(p.clusters, cluster)
+	return cluster, cluster.Require(required...)
 }
 
 // command is implemented by all commands.
@@ -102,8 +101,8 @@ func run(ctx context.Context, p process) int {
 		return exit.OK
 	}
 	if err == nil {
-		p.parsed = parsed
-		p.logger = newLogger(p.stderr, &grammar.Common)
+		p.parsed, p.common = parsed, &grammar.Common
+		p.logger = newLogger(p.stderr, p.common)
 		if p.owned {
 			sarama.Logger = slog.NewLogLogger(p.logger.Handler(), slog.LevelDebug)
 		}
@@ -122,6 +121,9 @@ func run(ctx context.Context, p process) int {
 		} else {
 			err = selected.run(ctx, &p)
 		}
+	}
+	for _, cluster := range p.clusters {
+		cluster.Close()
 	}
 	return report(p.stderr, err)
 }

@@ -13,7 +13,6 @@ import (
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/simulation"
-	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 	"deliverystat/processors/topics"
 )
@@ -68,15 +67,20 @@ func (c *simulateCommand) options(end time.Time) simulator.Options {
 
 func (c *simulateCommand) run(ctx context.Context, p *process) error {
 	topic := c.Topics().Events
-	client, err := c.requireTopic(ctx, p, topic)
+	cluster, err := p.connect(ctx, "simulate", &c.Kafka, c.Hasher())
 	if err != nil {
+		return err
+	}
+	if err := cluster.Require(topic); exit.Code(err) == exit.Usage {
+		return fmt.Errorf("%w; create it with: %s", err, topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
+	} else if err != nil {
 		return err
 	}
 	simulated, err := simulator.New(c.options(time.Now()))
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	producer, err := simulation.NewProducer(client, topic, nil)
+	producer, err := simulation.NewProducer(cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
@@ -97,21 +101,6 @@ func (c *simulateCommand) run(ctx context.Context, p *process) error {
 		return fmt.Errorf("printing result: %w", err)
 	}
 	return nil
-}
-
-// requireTopic returns the configuration of a client of the input. If the input does not exist, the
-// error names the command that creates it.
-func (c *simulateCommand) requireTopic(ctx context.Context, p *process, topic string) (kafka.ClientConfig, error) {
-	cluster, err := p.connect(ctx, "simulate", &c.Kafka, c.Hasher())
-	if err != nil {
-		return kafka.ClientConfig{}, err
-	}
-	defer cluster.Close()
-	err = cluster.Require(topic)
-	if exit.Code(err) == exit.Usage {
-		err = fmt.Errorf("%w; create it with: %s", err, topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
-	}
-	return cluster.Config, err
 }
 
 func writeTruth(path string, truth simulator.Truth) error {

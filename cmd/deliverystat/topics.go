@@ -67,14 +67,11 @@ func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopic
 	if o.Notify {
 		c.specs = topics.WithNotifications(c.specs, o.Topics())
 	}
-	if c.existing, err = topics.Describe(cluster.Admin, c.specs); err == nil {
-		c.missing, err = topics.Missing(cluster.Admin, o.Names())
-	}
-	if err != nil {
-		cluster.Close()
+	if c.existing, err = topics.Describe(cluster.Admin, c.specs); err != nil {
 		return nil, err
 	}
-	return c, nil
+	c.missing, err = topics.Missing(cluster.Admin, o.Names())
+	return c, err
 }
 
 // inspect returns the findings, and whether partitions were added to the input. If the table was
@@ -131,7 +128,6 @@ func (c *topicsCreateCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	plan, err := topics.Plan(cluster.specs, cluster.existing, c.Partitions, c.ReplicationFactor)
 	if err != nil {
 		return exit.With(exit.Usage, err)
@@ -274,7 +270,6 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	findings, added := c.inspect(ctx, cluster)
 	for _, name := range cluster.missing {
 		findings = append(findings, topics.Finding{Topic: name, Weight: topics.Broken, Text: "source " + name + " does not exist"})

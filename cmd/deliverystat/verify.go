@@ -46,9 +46,8 @@ func (c *verifyCommand) Check(problems *config.Problems) {
 		}
 	}
 	var err error
-	if c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile); err != nil {
-		problems.AddEach(err)
-	}
+	c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile)
+	problems.AddEach(err)
 	checkTimeout(c.Timeout, problems)
 }
 
@@ -63,8 +62,6 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
-
 	var report *audit.Report
 	if c.URL == "" {
 		report, err = source.Tables(ctx, c.From == "events")

@@ -42,7 +42,6 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	facts, err := recordedFacts(ctx, cluster, c.Topics())
 	if err != nil {
 		return err
@@ -95,12 +94,10 @@ func (c *warningsAcknowledgeCommand) Check(problems *config.Problems) {
 		problems.AddLine("cannot acknowledge %q: want one of %s; other warnings end when their cause does", c.Type, strings.Join(types, ", "))
 	}
 	var err error
-	if c.By, err = author(c.By); err != nil {
-		problems.Add("by", "%v", err)
-	}
-	if c.Note, err = desk.Note(c.Note); err != nil {
-		problems.Add("note", "%v", reason(err))
-	}
+	c.By, err = author(c.By)
+	problems.AddError("by", err)
+	c.Note, err = desk.Note(c.Note)
+	problems.AddError("note", reason(err))
 }
 
 func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error {
@@ -110,7 +107,6 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	if err != nil {
 		return err
 	}
-	defer cluster.Close()
 	facts, err := recordedFacts(ctx, cluster, c.Topics())
 	if err != nil {
 		return err

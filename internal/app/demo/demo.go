@@ -39,9 +39,6 @@ type Options struct {
 	Effective map[string]string
 	Build     service.Build
 	Logger    *slog.Logger
-
-	// Started, if not nil, is called once everything is ready.
-	Started func(*service.Service, kafka.ClientConfig)
 }
 
 // Run shows the demo until ctx ends.
@@ -100,9 +97,6 @@ func (o *Options) produce(ctx context.Context, s *service.Service, client kafka.
 	}
 	if err := o.welcome(s, client.Brokers[0]); err != nil {
 		return err
-	}
-	if o.Started != nil {
-		o.Started(s, client)
 	}
 	if market == nil {
 		return o.produceLines(ctx, s, client)

@@ -7,23 +7,12 @@ import (
 	"deliverystat/desk"
 )
 
-// promisesOf returns the promise counts of each scope.
-func (o *Options) promisesOf(last map[string]delivery, scopes []codecs.ScopeCounts, now time.Time) []codecs.PromiseCounts {
-	lifecycle := o.Lifecycle()
-	dimensions := o.Settings(lifecycle).Dimensions
-	byScope := map[string]codecs.PromiseCounts{}
-	for _, d := range last {
-		for _, scope := range scopesOf(&d.Event, dimensions) {
-			sum := byScope[scope]
-			sum.Add(d.promise(lifecycle, now))
-			byScope[scope] = sum
-		}
+// promisesOf returns the promise counts of deliveries.
+func promisesOf(deliveries []*delivery, lifecycle *codecs.Lifecycle, now time.Time) (sum codecs.PromiseCounts) {
+	for _, d := range deliveries {
+		sum.Add(d.promise(lifecycle, now))
 	}
-	out := make([]codecs.PromiseCounts, len(scopes))
-	for i, s := range scopes {
-		out[i] = byScope[s.Scope]
-	}
-	return out
+	return sum
 }
 
 // promise returns what d adds to the promise counts at now.

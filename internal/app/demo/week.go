@@ -25,17 +25,25 @@ const (
 
 // writeWeek writes a synthetic history: the current counts, scaled by the time of day.
 func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last map[string]delivery, now time.Time) error {
+	lifecycle := o.Lifecycle()
+	thresholds, err := o.Stuck(lifecycle)
+	if err != nil {
+		return err
+	}
+	var present []codecs.ScopeCounts
+	var stats []codecs.ScopeStays
+	var promises []codecs.PromiseCounts
+	scopes := byScope(last, o.Settings(lifecycle).Dimensions)
+	for _, scope := range slices.Sorted(maps.Keys(scopes)) {
+		present = append(present, codecs.ScopeCounts{Scope: scope, Counts: countsOf(scopes[scope], lifecycle)})
+		stats = append(stats, statusStatsOf(scopes[scope], lifecycle, thresholds, now))
+		promises = append(promises, promisesOf(scopes[scope], lifecycle, now))
+	}
 	producer, err := simulation.NewProducer(client, o.Topics().History, nil)
 	if err != nil {
 		return err
 	}
-	present := o.countsOf(last)
-	stats, err := o.statusStatsOf(last, present, now)
-	if err != nil {
-		return errors.Join(err, producer.Close())
-	}
-	promises := o.promisesOf(last, present, now)
-	window := closings.NewLayout(o.Lifecycle(), o.AllowedLateness, 0)
+	window := closings.NewLayout(lifecycle, o.AllowedLateness, 0)
 	random := rand.New(rand.NewPCG(o.Seed, 0x7765656b))
 	for at := now.Add(-week).Truncate(weekStep); at.Before(now.Add(-time.Minute)); at = at.Add(weekStep) {
 		factor := rhythm(at) / rhythm(now) * (1 + 0.02*random.NormFloat64())
@@ -63,32 +71,20 @@ func rhythm(at time.Time) float64 {
 	return 0.25 + 0.7*peak(12.3, 1.6) + peak(18.8, 2.2) + 0.2*peak(22, 1.5)
 }
 
-// countsOf counts deliveries by their last events, in total and for each dimension value.
-func (o *Options) countsOf(last map[string]delivery) []codecs.ScopeCounts {
-	lifecycle := o.Lifecycle()
-	dimensions := o.Settings(lifecycle).Dimensions
-	scopes := map[string]map[string]codecs.StatusCount{}
-	for _, e := range last {
-		for _, scope := range scopesOf(&e.Event, dimensions) {
-			if scopes[scope] == nil {
-				scopes[scope] = map[string]codecs.StatusCount{}
-			}
-			n := scopes[scope][lifecycle.Name(e.Status)]
-			n.Status = lifecycle.Name(e.Status)
-			if lifecycle.Terminal(e.Status) {
-				n.Closed++
-			} else {
-				n.Live++
-			}
-			scopes[scope][n.Status] = n
+// countsOf counts deliveries by their last events, in the order of the status names.
+func countsOf(deliveries []*delivery, lifecycle *codecs.Lifecycle) []codecs.StatusCount {
+	counts := map[codecs.Status]codecs.StatusCount{}
+	for _, d := range deliveries {
+		n := counts[d.Status]
+		n.Status = lifecycle.Name(d.Status)
+		if lifecycle.Terminal(d.Status) {
+			n.Closed++
+		} else {
+			n.Live++
 		}
+		counts[d.Status] = n
 	}
-	var out []codecs.ScopeCounts
-	for _, scope := range slices.Sorted(maps.Keys(scopes)) {
-		counts := slices.SortedFunc(maps.Values(scopes[scope]), func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
-		out = append(out, codecs.ScopeCounts{Scope: scope, Counts: counts})
-	}
-	return out
+	return slices.SortedFunc(maps.Values(counts), func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
 }
 
 // scaled returns the counts of a market that is larger by a factor.
@@ -109,40 +105,23 @@ func scaled(scopes []codecs.ScopeCounts, factor float64) []codecs.ScopeCounts {
 // windowFactor scales the closed deliveries, since a whole window changes more slowly than the live ones.
 func windowFactor(factor float64) float64 { return 0.9 + 0.1*min(factor, 2) }
 
-// statusStatsOf returns the status statistics of each scope, as if every delivery had entered its status with
-// its last event.
-func (o *Options) statusStatsOf(last map[string]delivery, scopes []codecs.ScopeCounts, now time.Time) ([]codecs.ScopeStays, error) {
-	lifecycle := o.Lifecycle()
-	thresholds, err := o.Stuck(lifecycle)
-	if err != nil {
-		return nil, err
-	}
-	dimensions := o.Settings(lifecycle).Dimensions
-	var out []codecs.ScopeStays
-	ages := map[string]map[codecs.Status][]time.Duration{}
-	for _, s := range scopes {
-		ages[s.Scope] = map[codecs.Status][]time.Duration{}
-	}
-	for _, e := range last {
-		for _, scope := range scopesOf(&e.Event, dimensions) {
-			ages[scope][e.Status] = append(ages[scope][e.Status], max(0, now.Sub(time.Unix(0, max(e.OccurredAt, e.StartsAt)))))
+// statusStatsOf returns the status statistics of deliveries, as if each had entered its status with its last event.
+func statusStatsOf(deliveries []*delivery, lifecycle *codecs.Lifecycle, thresholds map[codecs.Status]time.Duration, now time.Time) codecs.ScopeStays {
+	ages := map[codecs.Status][]time.Duration{}
+	for _, d := range deliveries {
+		if !lifecycle.Terminal(d.Status) {
+			ages[d.Status] = append(ages[d.Status], max(0, now.Sub(time.Unix(0, max(d.OccurredAt, d.StartsAt)))))
 		}
 	}
-	for _, s := range scopes {
-		byRank := make([]codecs.Stays, lifecycle.Len())
-		for status, all := range ages[s.Scope] {
-			if lifecycle.Terminal(status) {
-				continue
-			}
-			slices.Sort(all)
-			byRank[status] = codecs.Stays{Live: int32(len(all)), Median: int32(all[len(all)/2].Seconds()), P90: int32(all[len(all)*9/10].Seconds())}
-			if within, _ := slices.BinarySearch(all, thresholds[status]); thresholds[status] > 0 {
-				byRank[status].Stuck = int32(len(all) - within)
-			}
+	byRank := make([]codecs.Stays, lifecycle.Len())
+	for status, all := range ages {
+		slices.Sort(all)
+		byRank[status] = codecs.Stays{Live: int32(len(all)), Median: int32(all[len(all)/2].Seconds()), P90: int32(all[len(all)*9/10].Seconds())}
+		if within, _ := slices.BinarySearch(all, thresholds[status]); thresholds[status] > 0 {
+			byRank[status].Stuck = int32(len(all) - within)
 		}
-		out = append(out, codecs.NewScopeStays(lifecycle, byRank))
 	}
-	return out, nil
+	return codecs.NewScopeStays(lifecycle, byRank)
 }
 
 // scaledStats returns the status statistics of a market that is larger by a factor, and slower by another.
@@ -158,11 +137,15 @@ func scaledStats(scopes []codecs.ScopeStays, larger, slower float64) []codecs.Sc
 	return out
 }
 
-// scopesOf returns the scopes that count an event's delivery.
-func scopesOf(e *codecs.Event, dimensions []codecs.Attribute) []string {
-	scopes := []string{processors.AllScope}
-	for _, d := range dimensions {
-		scopes = append(scopes, processors.DimensionScope(d, e.Attributes[d]))
+// byScope returns the deliveries that each scope counts.
+func byScope(last map[string]delivery, dimensions []codecs.Attribute) map[string][]*delivery {
+	scopes := map[string][]*delivery{}
+	for _, d := range last {
+		scopes[processors.AllScope] = append(scopes[processors.AllScope], &d)
+		for _, dimension := range dimensions {
+			scope := processors.DimensionScope(dimension, d.Attributes[dimension])
+			scopes[scope] = append(scopes[scope], &d)
+		}
 	}
 	return scopes
 }

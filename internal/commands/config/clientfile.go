@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"deliverystat/internal/base/clientprops"
 	"deliverystat/internal/base/reload"
@@ -43,7 +44,8 @@ type clientFile struct {
 	// values and problems are those of the file that no flag overrides.
 	values   map[string]clientprops.Value
 	problems []clientprops.Problem
-	tokens   *tokenCaches
+	// tokens has a cache for each OAuth client, which Kafka and the schema registry may share.
+	tokens *sync.Map
 }
 
 const registryFlags = "schema-registry-"
@@ -52,7 +54,7 @@ const registryFlags = "schema-registry-"
 func (p *parse) applyClientFile(parsed *Parsed) {
 	ctx := parsed.Context
 	command := ctx.Selected().Target.Addr().Interface()
-	f := &clientFile{getenv: p.getenv, tokens: newTokenCaches()}
+	f := &clientFile{getenv: func(name string) string { return p.env[name] }, tokens: &sync.Map{}}
 	if c, ok := command.(interface{ attachToRegistry(*clientFile) }); ok {
 		c.attachToRegistry(f)
 	}
@@ -302,6 +304,6 @@ func (f *clientFile) trial() *clientFile {
 		return nil
 	}
 	trial := *f
-	trial.tokens = newTokenCaches()
+	trial.tokens = &sync.Map{}
 	return &trial
 }

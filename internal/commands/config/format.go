@@ -26,9 +26,8 @@ func (f *Format) Check(problems *Problems) {
 		}
 		p, _ = codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	}
-	if _, err := p.NewDecoder(f.EventsFormat); err != nil {
-		problems.Add("events-format", "%v", err)
-	}
+	_, err = p.NewDecoder(f.EventsFormat)
+	problems.AddError("events-format", err)
 }
 
 // CheckSimulated reports a problem if the profile would misread simulated events, which have the native

@@ -62,9 +62,8 @@ func (k *Kafka) Check(problems *Problems) {
 	k.checkLogin(problems)
 	trial := *k
 	trial.client = k.client.trial()
-	if _, err := trial.Client("", kafka.Murmur2, slog.New(slog.DiscardHandler)); err != nil {
-		problems.AddEach(err)
-	}
+	_, err := trial.Client("", kafka.Murmur2, slog.New(slog.DiscardHandler))
+	problems.AddEach(err)
 }
 
 // orInFile names the property that would do in place of a missing flag.

@@ -59,7 +59,7 @@ func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) 
 	args := in.Args
 	var unknown []string
 	for {
-		p := &parse{environ: in.Env, env: environment(in.Env), sources: map[string]string{}}
+		p := &parse{env: environment(in.Env), sources: map[string]string{}}
 		ctx, err := p.parse(grammar, args, in, options)
 		switch {
 		case p.helped:
@@ -102,8 +102,7 @@ func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
 
 // parse is one pass over the arguments.
 type parse struct {
-	environ  []string
-	env      map[string]string // the DELIVERYSTAT_ variables, without the prefix
+	env      map[string]string
 	file     *file
 	problems Problems
 	sources  map[string]string // where a value not given by flag comes from
@@ -152,7 +151,7 @@ func (p *parse) reject(flag, format string, args ...any) {
 
 // openFile reads the config file, if there is one, before flags are resolved.
 func (p *parse) openFile(ctx *kong.Context) error {
-	path := p.env["CONFIG"]
+	path := p.env[variable("config")]
 	for _, flag := range ctx.Flags() {
 		if flag.Name == "config" {
 			if given, _ := ctx.FlagValue(flag).(string); given != "" {
@@ -169,7 +168,7 @@ func (p *parse) openFile(ctx *kong.Context) error {
 // resolve finds a value for a flag that the arguments do not give.
 func (p *parse) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	if value := p.env[variable(flag.Name)]; value != "" {
-		p.sources[flag.Name] = EnvPrefix + variable(flag.Name)
+		p.sources[flag.Name] = variable(flag.Name)
 		return value, nil
 	}
 	if p.file != nil {
@@ -184,39 +183,27 @@ func (p *parse) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, er
 func (p *parse) unknownVariables() []string {
 	var unknown []string
 	for name := range p.env {
-		if !slices.ContainsFunc(p.known, func(flag string) bool { return variable(flag) == name }) {
-			unknown = append(unknown, EnvPrefix+name)
+		if strings.HasPrefix(name, EnvPrefix) && !slices.ContainsFunc(p.known, func(flag string) bool { return variable(flag) == name }) {
+			unknown = append(unknown, name)
 		}
 	}
 	slices.Sort(unknown)
 	return unknown
 }
 
-// getenv returns any variable of the invocation.
-func (p *parse) getenv(name string) string {
-	for _, entry := range slices.Backward(p.environ) {
-		if value, found := strings.CutPrefix(entry, name+"="); found {
-			return value
-		}
-	}
-	return ""
-}
-
-// environment returns our variables without their prefix.
+// environment returns the variables by name.
 func environment(environ []string) map[string]string {
 	env := map[string]string{}
 	for _, entry := range environ {
-		if name, ok := strings.CutPrefix(entry, EnvPrefix); ok {
-			name, value, _ := strings.Cut(name, "=")
-			env[name] = value
-		}
+		name, value, _ := strings.Cut(entry, "=")
+		env[name] = value
 	}
 	return env
 }
 
-// variable returns the environment variable of a flag, without the prefix.
+// variable returns the environment variable of a flag.
 func variable(flag string) string {
-	return strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
+	return EnvPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
 // helpWithEnv names in --help the environment variable of each flag, and its
@@ -225,7 +212,7 @@ func helpWithEnv(v *kong.Value) string {
 	if v.Flag == nil || v.Name == "help" {
 		return v.Help
 	}
-	notes := "$" + EnvPrefix + variable(v.Name)
+	notes := "$" + variable(v.Name)
 	if v.Flag.PlaceHolder != "" && v.HasDefault && v.Default != "" {
 		notes = "default " + v.Default + "; " + notes
 	}

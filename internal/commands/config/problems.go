@@ -29,8 +29,18 @@ func (p *Problems) Add(flag, format string, args ...any) {
 	p.lines = append(p.lines, oneLine(line))
 }
 
-// AddEach records each line of err, which begins with the name of its flag.
+// AddError records err as the problem of flag, unless it is nil.
+func (p *Problems) AddError(flag string, err error) {
+	if err != nil {
+		p.Add(flag, "%v", err)
+	}
+}
+
+// AddEach records each line of err, which begins with the name of its flag. err may be nil.
 func (p *Problems) AddEach(err error) {
+	if err == nil {
+		return
+	}
 	for line := range strings.Lines(err.Error()) {
 		flag, text, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		p.Add(strings.TrimPrefix(flag, "--"), "%s", text)
@@ -40,14 +50,6 @@ func (p *Problems) AddEach(err error) {
 // AddLine records a problem that belongs to no flag.
 func (p *Problems) AddLine(format string, args ...any) {
 	p.lines = append(p.lines, oneLine(fmt.Sprintf(format, args...)))
-}
-
-// Err returns all problems as a [UsageError], or nil if there is none.
-func (p *Problems) Err() error {
-	if len(p.lines) == 0 {
-		return nil
-	}
-	return &UsageError{Problems: p.lines}
 }
 
 // UsageError is the error of a command that was called wrongly. Each of its problems is

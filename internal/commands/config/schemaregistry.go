@@ -95,9 +95,8 @@ func (s *SchemaRegistry) Check(problems *Problems) {
 	f.checkTLS(s.registryTLS(), problems)
 	trial := *s
 	trial.registryClient = f.trial()
-	if _, err := trial.SchemaClient(slog.New(slog.DiscardHandler)); err != nil {
-		problems.AddEach(err)
-	}
+	_, err := trial.SchemaClient(slog.New(slog.DiscardHandler))
+	problems.AddEach(err)
 }
 
 // checkUnused reports the flags that are set although there is no registry.

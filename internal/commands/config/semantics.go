@@ -3,7 +3,6 @@ package config
 import (
 	"cmp"
 	"net"
-	"os"
 	"strings"
 	"time"
 
@@ -105,10 +104,7 @@ type Counting struct {
 // CheckUnless adds the problems of the settings. Without allowUnsafe, values that suit only tests are
 // problems too.
 func (m *Semantics) CheckUnless(allowUnsafe bool, problems *Problems) {
-	settings := m.Settings(codecs.BuiltinLifecycle())
-	if err := settings.Validate(allowUnsafe); err != nil {
-		problems.AddEach(err)
-	}
+	problems.AddEach(m.Settings(codecs.BuiltinLifecycle()).Validate(allowUnsafe))
 	m.CheckDimensions(problems)
 }
 
@@ -143,12 +139,4 @@ func checkAddress(flag, address string, problems *Problems) {
 	if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
 		problems.Add(flag, "want host:port or :port, got %q", address)
 	}
-}
-
-func hostName() string {
-	name, err := os.Hostname()
-	if err != nil {
-		return "deliverystat"
-	}
-	return name
 }

@@ -1,9 +1,11 @@
 package config
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -84,7 +86,8 @@ func (i *Instance) Name() string {
 	if i.InstanceID != "" {
 		return i.InstanceID
 	}
-	return hostName()
+	name, _ := os.Hostname() // "" after an error
+	return cmp.Or(name, "deliverystat")
 }
 
 // Check implements [Checker].
@@ -133,23 +136,18 @@ func (s *Serve) Check(problems *Problems) {
 	if s.TimeZone != "" && codecs.Zone(s.TimeZone) == nil {
 		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", s.TimeZone)
 	}
-	if _, err := s.Stuck(s.Lifecycle()); err != nil {
-		problems.Add("stuck-after", "%v", err)
-	}
+	_, err := s.Stuck(s.Lifecycle())
+	problems.AddError("stuck-after", err)
 	if s.APITokenFile != "" {
 		if _, err := apiaccess.ReadTokens(s.APITokenFile); err != nil && !errors.Is(err, apiaccess.ErrNoTokens) {
 			problems.Add("api-token-file", "%v", err)
 		}
 	}
 	if s.APIPublicOrigin != "" {
-		if err := apiaccess.CheckOrigin(s.APIPublicOrigin); err != nil {
-			problems.Add("api-public-origin", "%v", err)
-		}
+		problems.AddError("api-public-origin", apiaccess.CheckOrigin(s.APIPublicOrigin))
 	}
 	for _, origin := range s.APIAllowedOrigins {
-		if err := apiaccess.CheckOrigin(origin); err != nil {
-			problems.Add("api-allowed-origins", "%v", err)
-		}
+		problems.AddError("api-allowed-origins", apiaccess.CheckOrigin(origin))
 	}
 }
 
@@ -207,8 +205,7 @@ func (l *Listen) Check(problems *Problems) {
 	case l.HTTPTLSKeyFile != "" && l.HTTPTLSCertFile == "":
 		problems.Add("http-tls-cert-file", "required by --http-tls-key-file")
 	case l.HTTPTLSCertFile != "":
-		if _, err := tls.LoadX509KeyPair(l.HTTPTLSCertFile, l.HTTPTLSKeyFile); err != nil {
-			problems.Add("http-tls-cert-file", "%v", err)
-		}
+		_, err := tls.LoadX509KeyPair(l.HTTPTLSCertFile, l.HTTPTLSKeyFile)
+		problems.AddError("http-tls-cert-file", err)
 	}
 }

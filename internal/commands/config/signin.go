@@ -42,9 +42,7 @@ func (s *SignIn) Check(problems *Problems) {
 		problems.Add("api-jwt-read-groups", "nobody could sign in: name groups here, in --api-jwt-write-groups or in --api-jwt-close-groups; * is everybody")
 	}
 	if c.KeysURL != "" {
-		if err := signin.CheckURL(c.KeysURL); err != nil {
-			problems.Add("api-jwt-keys-url", "%v", err)
-		}
+		problems.AddError("api-jwt-keys-url", signin.CheckURL(c.KeysURL))
 	} else if err := signin.CheckURL(c.Issuer); err != nil {
 		problems.Add("api-jwt-issuer", "%v; any other issuer needs --api-jwt-keys-url", err)
 	}
@@ -77,10 +75,8 @@ func (s *SignIn) IssuerTLS() tlsconfig.Client {
 // of LDAP groups contain.
 func items(list []string) []string {
 	var out []string
-	for item := range strings.SplitSeq(strings.ReplaceAll(strings.Join(list, ","), `\,`, "\x00"), ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			out = append(out, strings.ReplaceAll(item, "\x00", ","))
-		}
+	for _, item := range splitList(strings.ReplaceAll(strings.Join(list, ","), `\,`, "\x00")) {
+		out = append(out, strings.ReplaceAll(item, "\x00", ","))
 	}
 	return out
 }

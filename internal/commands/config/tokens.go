@@ -5,18 +5,9 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync"
 
 	"deliverystat/internal/base/oauth"
 )
-
-// tokenCaches lets Kafka and the schema registry share their tokens if they are the same OAuth client.
-type tokenCaches struct {
-	mu       sync.Mutex
-	byClient map[string]*oauth.Cache
-}
-
-func newTokenCaches() *tokenCaches { return &tokenCaches{byClient: map[string]*oauth.Cache{}} }
 
 // tokenEndpoint describes the client credentials grant of Kafka or of the schema registry.
 type tokenEndpoint struct {
@@ -48,11 +39,6 @@ func (f *clientFile) share(cache *oauth.Cache, client ...string) *oauth.Cache {
 	if f == nil {
 		return cache
 	}
-	f.tokens.mu.Lock()
-	defer f.tokens.mu.Unlock()
-	key := strings.Join(client, "\n")
-	if f.tokens.byClient[key] == nil {
-		f.tokens.byClient[key] = cache
-	}
-	return f.tokens.byClient[key]
+	first, _ := f.tokens.LoadOrStore(strings.Join(client, "\n"), cache)
+	return first.(*oauth.Cache)
 }
