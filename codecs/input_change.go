@@ -24,6 +24,7 @@ type change struct {
 
 	closes    bool  // the previous row had another status than this terminal one
 	keyOnly   bool  // the record names deleted rows, and does not show what they held
+	mayMove   bool  // the key has more than the delivery ID, as in a partitioned table
 	sequence  int64 // replaces a missing log position, if sequenced
 	sequenced bool
 	removal   string // why the event removes its delivery; "" if it does not

@@ -115,6 +115,8 @@ func (f *fields) deleteTime(r *Record, own int64, out *Decoded) (int64, bool) {
 	case max(own, r.Timestamp) < MinEventTime:
 		out.reject(MissingField, "occurred_at is missing: the delete has no commit time, and its record no timestamp")
 		return 0, false
+	case c.mayMove && c.removal != idChanged:
+		out.Cause = CauseDeleteWithoutTime
 	}
 	return max(own, r.Timestamp), true
 }

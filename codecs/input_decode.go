@@ -123,9 +123,7 @@ func (d *Decoder) Decode(r *Record, out *Decoded) {
 // it. For an event that stands for further ones, it returns only its fields.
 func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) {
 	if r.Value == nil {
-		if *out = (Decoded{Outcome: IsIgnored}); d.mapping.followsDeletes() && d.semantics >= Rules4 && !d.sampled && !d.excludesRecord(r, &fields{semantics: d.semantics, mapping: d.mapping}) {
-			out.Cause = CauseDeleteAsTombstone
-		}
+		d.ignoreTombstone(r, out)
 		return "", nil
 	}
 	*out = Decoded{}
@@ -163,8 +161,18 @@ func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *f
 		around.index = nil
 		return f.list, &around
 	}
-	d.finish(r, &f, is, problem, out)
+	if d.finish(r, &f, is, problem, out); f.null {
+		d.ignoreTombstone(r, out)
+	}
 	return "", f.ifExpands(out)
+}
+
+// ignoreTombstone is for a record without a value, or with null in the envelope of a converter.
+func (d *Decoder) ignoreTombstone(r *Record, out *Decoded) {
+	*out = Decoded{Outcome: IsIgnored}
+	if d.mapping.followsDeletes() && d.semantics >= Rules4 && !d.sampled && !d.excludesRecord(r, &fields{semantics: d.semantics, mapping: d.mapping}) {
+		out.Cause = CauseDeleteAsTombstone
+	}
 }
 
 func (d *Decoder) newIndex() *jsonvalue.Index {

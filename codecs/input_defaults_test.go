@@ -220,3 +220,22 @@ func TestTheCheckOfASampleNotesATruncation(t *testing.T) {
 	d.Decode(record("", []byte(`{"op":"t",`+commit10+`}`)), &codecs.Decoded{})
 	require.Contains(t, strings.Join(usage.Notes(), "\n"), "a table was truncated")
 }
+
+func TestADeleteThatCannotBeToldFromAMoveIsReported(t *testing.T) {
+	const row, composite, timeless = `{"id":"P1","depot":"east","state":"CREATED","at":0}`, `{"id":"P1","depot":"east"}`, `"__deleted":"true"`
+	for name, c := range map[string]struct {
+		profile, key, value string
+		want                codecs.Cause
+	}{
+		"no time":               {removing, composite, flattened(row, timeless), codecs.CauseDeleteWithoutTime},
+		"the connector's clock": {removing, composite, flattened(row, timeless+`,"__ts_ms":1773482400000`), codecs.CauseDeleteWithoutTime},
+		"a commit time":         {removing, composite, flattened(row, timeless+`,"__source_ts_ms":1773482400000`), ""},
+		"a complete row":        {removing, composite, flattened(rowIn("CREATED"), timeless), ""},
+		"only the ID":           {removing, `{"id":"P1"}`, flattened(row, timeless), ""},
+		"only a joined ID":      {strings.Replace(removing, ": id,", ": {join: [depot, id]},", 1), composite, flattened(row, timeless), ""},
+	} {
+		out := decodedBy(t, c.profile, c.key, c.value)
+		require.True(t, eventOf(t, out).Correction.FromStream(), name)
+		require.Equal(t, c.want, out.Cause, name)
+	}
+}

@@ -121,6 +121,7 @@ func (f *fields) read(text string, in shapes) (content, string) {
 		var next opened
 		switch {
 		case v.Type == gjson.Null:
+			f.null = true
 			return nothing, ""
 		case v.Type == gjson.String && in&payloads != 0:
 			f.outbox = true
@@ -138,6 +139,7 @@ func (f *fields) read(text string, in shapes) (content, string) {
 		}
 		switch text = next.inside.Text; next.inside.Kind {
 		case gjson.Null:
+			f.null = true
 			return nothing, ""
 		case gjson.JSON:
 		case gjson.String:

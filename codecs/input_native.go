@@ -23,6 +23,7 @@ type fields struct {
 	attributes                                        [NumAttributes]jsonvalue.Value
 	schedule
 
+	null       bool // the value is null, perhaps in envelopes
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
 	timeAsText bool // occurredAt is from a header: integers are text there
 

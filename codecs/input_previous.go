@@ -105,6 +105,8 @@ func (s *scope) dropInventedColumns() {
 		layers[i] = layer{raw: strings.Replace(l.raw, c.Row, known, 1), kind: l.kind}
 	}
 	f.layers, f.status, c.keyOnly = layers, s.versionAlone(known).status, true
+	id := cmp.Or(f.mapping.rule("delivery_id"), &mappingRule{})
+	c.mayMove = len(key.Map()) > max(1, len(id.parts))
 	// A key that has no real column of the row is not the one by which the log names it, and the ID may be.
 	if keyed && f.deliveryID.Note != jsonvalue.BinaryDecimal || isZero(f.deliveryID.Text) {
 		f.deliveryID = s.idIn(known, s.key())

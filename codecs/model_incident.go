@@ -28,6 +28,7 @@ const (
 const (
 	CauseTruncated         Cause = "table_truncated"
 	CauseDeleteWithoutID   Cause = "delete_without_id"
+	CauseDeleteWithoutTime Cause = "delete_without_time" // it may be half of a move, and would win over the other half
 	CauseDeleteAsTombstone Cause = "delete_as_tombstone" // only if no delete precedes the tombstone
 	CauseIDChanged         Cause = "id_changed"          // a record of the input cannot remove the former ID
 )

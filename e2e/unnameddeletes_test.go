@@ -45,7 +45,7 @@ func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 				send("deleted", 50*time.Minute, `"op":"d","before":{"delivery_id":"deleted"}`)
 				send("deleted", 0, "")
 				insert("gone")
-				f.startWith("event: {occurred_at: [$commit, updated_at], deleted: remove}")
+				f.startWith("event: {delivery_id: delivery_id, status: status, occurred_at: [$commit, updated_at], deleted: remove}")
 				f.expect()
 				live := view{"", "[live]"}
 				f.requireView(live, "[2]")

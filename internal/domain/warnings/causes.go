@@ -66,7 +66,7 @@ const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
-	removeDeleted     = "run deliverystat reconcile FILE --apply --remove-missing with a current export, then " + acknowledge
+	removeDeleted     = "run deliverystat reconcile FILE --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge
 	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
 		", which corrects the live deliveries, then ${acknowledge}"
 	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
@@ -95,10 +95,11 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
 	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Unread: true, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
 	{Type: EventsLost, Reason: codecs.CauseTruncated, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
-		"run deliverystat reconcile FILE --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge +
-		". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile"},
+		removeDeleted + ". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile"},
 	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
+	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
+		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), so its delivery stays live: " +
 		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
 	{Type: EventsLost, Reason: codecs.CauseIDChanged, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +

@@ -141,3 +141,16 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		}), "%s is not among %+v", nameOf(c.Type, c.Reason), all)
 	}
 }
+
+func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
+	for rejected, want := range map[int64][]string{5: {EventsLost}, 9: {EventsRefused, EventsLost}} {
+		var types []string
+		for _, w := range Of(&Facts{Counts: &codecs.Counts{
+			Refusals:  []codecs.Refusal{{Source: "orders", Reason: codecs.MissingField, Count: rejected}},
+			Incidents: []codecs.Incident{{Cause: codecs.CauseDeleteWithoutID, Source: "orders", To: 20, Count: 5}},
+		}}) {
+			types = append(types, w.Type)
+		}
+		require.Equal(t, want, types)
+	}
+}

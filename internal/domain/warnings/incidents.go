@@ -44,7 +44,7 @@ func ofTopics(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 	return func(yield func(codecs.Incident, codecs.Warning) bool) {
 		for _, r := range f.Counts.Refusals {
 			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
-			if r.Reason != codecs.AllIgnored && !yield(r.Incident(), Described(w, map[string]string{"rejection": r.String()})) {
+			if r.Reason != codecs.AllIgnored && !areDeletesWithoutID(f, &r) && !yield(r.Incident(), Described(w, map[string]string{"rejection": r.String()})) {
 				return
 			}
 		}
@@ -54,6 +54,17 @@ func ofTopics(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 			}
 		}
 	}
+}
+
+// areDeletesWithoutID reports whether another warning, which has the right advice, covers all events of r.
+func areDeletesWithoutID(f *Facts, r *codecs.Refusal) bool {
+	var deletes int64
+	for i := range f.Counts.Incidents {
+		if in := &f.Counts.Incidents[i]; in.Cause == codecs.CauseDeleteWithoutID && in.Source == r.Source {
+			deletes += in.Count
+		}
+	}
+	return r.Reason == codecs.MissingField && deletes > 0 && r.Count <= deletes
 }
 
 // Recorded returns the warnings about the incidents in f that chosen selects.

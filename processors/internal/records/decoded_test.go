@@ -20,6 +20,7 @@ func TestOnlyATombstoneWithoutItsDeleteIsAnIncident(t *testing.T) {
 	const row = `{"delivery_id":"A","status":"CREATED","occurred_at":1790000000`
 	values := map[string][]byte{
 		"row": []byte(row + `}`), "filtered": []byte(row + `,"kind":"letter"}`), "delete": []byte(row + `,"__deleted":true}`),
+		"null":    []byte(`{"schema":{"type":"struct"},"payload":null}`),
 		"cleanup": []byte(strings.Replace(row, "CREATED", "DELIVERED", 1) + `,"__deleted":true}`),
 	}
 	for log, want := range map[string]int{
@@ -29,6 +30,7 @@ func TestOnlyATombstoneWithoutItsDeleteIsAnIncident(t *testing.T) {
 		"row/B compacted/A tombstone/A":          0,
 		"row/A report/A":                         0,
 		"row/A tombstone/A":                      1,
+		"row/A null/A":                           1,
 		"row/A filtered/B tombstone/A":           1,
 		"tombstone/A tombstone/B tombstone/C":    2,
 		"row/A delete/B tombstone/B tombstone/A": 1,
