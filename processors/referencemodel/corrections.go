@@ -55,7 +55,10 @@ func (r *Rules) isGuess(e *codecs.Event) bool {
 // refuted reports whether the row was deleted before the export of a guess, or a real event had already given the delivery its
 // outcome, or the first real event after the guess that closes or begins a delivery belongs to that of the guess.
 func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
-	closed, asOf := false, guess.Correction.AsOf
+	closed, asOf, known := false, guess.Correction.AsOf, guess.Correction.AsOf
+	if changed := time.Unix(0, guess.OccurredAt); guess.Correction.Estimated && changed.Sub(guess.Correction.ClosedAt) > 1 {
+		known = changed
+	}
 	for _, e := range all {
 		switch {
 		case e.Correction.FromStream():
@@ -70,7 +73,7 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 	for _, e := range all {
 		starts := r.startsDelivery(guess.Status, guess.OccurredAt, e.Status, e.OccurredAt)
 		if e.Correction == nil && e.OccurredAt >= guess.OccurredAt && (starts || r.Lifecycle.Terminal(e.Status)) {
-			return closed || (!starts || e.Status != firstStatus) && e.OccurredAt <= asOf.Add(time.Hour).UnixNano()
+			return closed || (!starts || e.Status != firstStatus) && e.OccurredAt <= max(asOf.UnixNano(), known.Add(time.Hour).UnixNano())
 		}
 	}
 	return closed

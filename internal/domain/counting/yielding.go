@@ -13,8 +13,8 @@ import (
 const (
 	// maxYielding bounds them in a history. It is more than a row moves between the partitions of a table.
 	maxYielding = 8
-	// guessSlack is how much later than an export an event may be stamped that the export already reflects. Any later one
-	// only repeats the closing, as a rating does.
+	// guessSlack is how much later than an export, or than its row, an event may be stamped that the export already reflects. Any
+	// later one only repeats the closing, as a rating does.
 	guessSlack = time.Hour
 )
 
@@ -191,10 +191,12 @@ func refutableUntil(c *codecs.CorrectedEvent) int64 {
 	switch {
 	case isDelete(&c.Correction):
 		return c.OccurredAt
-	case c.Terminal && isGuess(&c.Correction):
-		return AddDuration(c.AsOf.UnixNano(), guessSlack)
+	case !c.Terminal || !isGuess(&c.Correction):
+		return codecs.None
+	case c.Estimated && c.OccurredAt > c.ClosedAt.UnixNano()+1: // it has the time of the row's last change
+		return max(c.AsOf.UnixNano(), AddDuration(c.OccurredAt, guessSlack))
 	}
-	return codecs.None
+	return AddDuration(c.AsOf.UnixNano(), guessSlack)
 }
 
 // kept returns the corrections that a history must store: those that a row shows, and the latest that may yield.
