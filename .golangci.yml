@@ -66,7 +66,7 @@ linters:
               desc: use os and io
         tests-only:
           list-mode: lax
-          files: ["!$test", "!**/processors/processorstest/**", "!**/e2e/harness/**"]
+          files: ["!$test", "!**/processors/processorstest/**", "!**/e2e/harness/**", "!**/e2e/behavior/**"]
           deny:
             - pkg: github.com/stretchr/testify
               desc: for tests only

@@ -20,7 +20,7 @@ TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
 CONCURRENT := ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
-	$(addprefix ./internal/,app/service base/oauth base/reload commands/corrections commands/simulation) \
+	$(addprefix ./internal/,app/notifier app/service base/oauth base/reload commands/corrections commands/simulation) \
 	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
 
 # Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/broker"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
-	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -23,7 +23,7 @@ import (
 func TestBehaviour(t *testing.T) {
 	beforeRelease(t, "TestBehaviour on the fake broker, and TestAMixedSchedule on three real ones")
 	t.Parallel()
-	processorstest.Run(t, func(t *testing.T, rules referencemodel.Rules) processorstest.Harness {
+	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
 		t.Parallel()
 		config := harness.Config{Binary: binary, Brokers: shared.Addresses(), Partitions: 4, Replicas: 2}
 		if strings.HasSuffix(t.Name(), "/BrokerRestart") {

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
-	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -22,7 +22,7 @@ func TestBehaviour(t *testing.T) {
 	t.Parallel()
 	self, err := os.Executable()
 	require.NoError(t, err)
-	processorstest.Run(t, func(t *testing.T, rules referencemodel.Rules) processorstest.Harness {
+	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
 		t.Parallel()
 		return harness.Start(t, harness.Config{
 			Binary: replica.Binary(self), Env: []string{asProgram + "=1"}, Brokers: startBroker(t), Partitions: 4, Replicas: 2,

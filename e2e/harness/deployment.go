@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/processors/processorstest"
@@ -44,7 +45,7 @@ type Config struct {
 
 // Deployment is one installation of the service: topics under a prefix of its
 // own, and the replicas that work on them. It implements
-// [processorstest.Harness].
+// [behavior.Harness].
 type Deployment struct {
 	config    Config
 	rules     referencemodel.Rules
@@ -57,7 +58,7 @@ type Deployment struct {
 	log       [][]processorstest.LogRecord // nil: has grown since it was read
 }
 
-var _ processorstest.Harness = (*Deployment)(nil)
+var _ behavior.Harness = (*Deployment)(nil)
 
 var deployments atomic.Int64
 
@@ -168,18 +169,18 @@ func (d *Deployment) topic(name string) string { return d.prefix + name }
 
 func (d *Deployment) events() string { return d.topic("delivery-events") }
 
-// Features implements [processorstest.Harness].
-func (d *Deployment) Features() processorstest.Features {
-	return processorstest.Features{Crash: true, Rebalance: true, BrokerRestart: d.config.RestartBroker != nil}
+// Features implements [behavior.Harness].
+func (d *Deployment) Features() behavior.Features {
+	return behavior.Features{Crash: true, Rebalance: true, BrokerRestart: d.config.RestartBroker != nil}
 }
 
-// Partitions implements [processorstest.Harness].
+// Partitions implements [behavior.Harness].
 func (d *Deployment) Partitions() int { return d.config.Partitions }
 
-// Replicas implements [processorstest.Harness].
+// Replicas implements [behavior.Harness].
 func (d *Deployment) Replicas() int { return len(d.replicas) }
 
-// Produce implements [processorstest.Harness].
+// Produce implements [behavior.Harness].
 func (d *Deployment) Produce(t testing.TB, records []processorstest.Record) {
 	t.Helper()
 	d.log = nil
@@ -198,7 +199,7 @@ func (d *Deployment) Produce(t testing.TB, records []processorstest.Record) {
 	}
 }
 
-// Log implements [processorstest.Harness].
+// Log implements [behavior.Harness].
 func (d *Deployment) Log(t testing.TB) [][]processorstest.LogRecord {
 	t.Helper()
 	if d.log != nil {
@@ -241,7 +242,7 @@ func (d *Deployment) end(t testing.TB) []int64 {
 	return end
 }
 
-// DeadLetters implements [processorstest.Harness].
+// DeadLetters implements [behavior.Harness].
 func (d *Deployment) DeadLetters(t testing.TB) map[codecs.Reason]int {
 	t.Helper()
 	topic := d.topic("delivery-events-dead-letter")

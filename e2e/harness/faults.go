@@ -9,7 +9,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Crash implements [processorstest.Harness]. It kills a replica that owns
+// Crash implements [behavior.Harness]. It kills a replica that owns
 // partitions: one that was killed before has come back by then. It does not
 // wait until this one has.
 func (d *Deployment) Crash(t testing.TB, i int, wipe bool) {
@@ -23,7 +23,7 @@ func (d *Deployment) Crash(t testing.TB, i int, wipe bool) {
 	require.NoError(t, r.Start())
 }
 
-// Rebalance implements [processorstest.Harness]. By turns, one more replica
+// Rebalance implements [behavior.Harness]. By turns, one more replica
 // comes, is killed, comes back on its disk and ends in good order; each time
 // it waits until partitions have moved.
 func (d *Deployment) Rebalance(t testing.TB) {
@@ -54,7 +54,7 @@ func (d *Deployment) Rebalance(t testing.TB) {
 	})
 }
 
-// RestartBroker implements [processorstest.Harness].
+// RestartBroker implements [behavior.Harness].
 func (d *Deployment) RestartBroker(t testing.TB) {
 	t.Helper()
 	d.config.RestartBroker(t)

@@ -13,11 +13,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/replica"
-	"deliverystat/processors/processorstest"
 )
 
-// Settle implements [processorstest.Harness].
+// Settle implements [behavior.Harness].
 func (d *Deployment) Settle(t testing.TB) {
 	t.Helper()
 	end := d.end(t)
@@ -47,8 +47,8 @@ func atLeast(position []int64, wait time.Duration) url.Values {
 	return url.Values{"min_position": {strings.Join(parts, ",")}, "wait": {wait.String()}}
 }
 
-// Counts implements [processorstest.Harness].
-func (d *Deployment) Counts(t testing.TB, i int, scope string) (processorstest.Reading, bool) {
+// Counts implements [behavior.Harness].
+func (d *Deployment) Counts(t testing.TB, i int, scope string) (behavior.Reading, bool) {
 	t.Helper()
 	var query url.Values
 	if scope != "" {
@@ -57,9 +57,9 @@ func (d *Deployment) Counts(t testing.TB, i int, scope string) (processorstest.R
 	}
 	counts, _ := d.ask(t, i, query)
 	if counts == nil {
-		return processorstest.Reading{}, false
+		return behavior.Reading{}, false
 	}
-	reading := processorstest.Reading{Next: d.position(t, counts.AsOf), Live: narrow(counts.Counts), Closed: narrow(counts.Closed)}
+	reading := behavior.Reading{Next: d.position(t, counts.AsOf), Live: narrow(counts.Counts), Closed: narrow(counts.Closed)}
 	live := 0
 	for _, n := range reading.Live {
 		live += n
@@ -110,7 +110,7 @@ func narrow(counts map[string]int64) map[string]int {
 	return out
 }
 
-// Delivery implements [processorstest.Harness]. The response reflects all of the
+// Delivery implements [behavior.Harness]. The response reflects all of the
 // input.
 func (d *Deployment) Delivery(t testing.TB, i int, id string) (delivery codecs.Delivery, found bool) {
 	t.Helper()

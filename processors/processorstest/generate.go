@@ -3,8 +3,10 @@ package processorstest
 import (
 	"fmt"
 	"strings"
+	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
@@ -171,4 +173,26 @@ func Describe(records []Record) string {
 		fmt.Fprintf(&s, "%3d %s\n", i, r)
 	}
 	return s.String()
+}
+
+// Market simulates n records with every kind of defect, over one hour and with six events per
+// delivery. Record timestamps follow the event times, so short windows close, abandon and evict
+// deliveries.
+func Market(t testing.TB, seed uint64, n int) []Record {
+	t.Helper()
+	m, err := simulator.New(simulator.Options{
+		Events: n, Deliveries: max(1, n/6), Seed: seed, End: Start.Add(time.Hour), FirstNumber: int(seed) * 100_000,
+		Duplicates: 0.1, OutOfOrder: 0.1, Late: 0.02, Malformed: 0.02, UnknownStatus: 0.02,
+	})
+	require.NoError(t, err)
+	records := make([]Record, 0, n)
+	at := Start
+	for r, ok := m.Next(); ok; r, ok = m.Next() {
+		if r.Kind == simulator.InOrder {
+			at = time.Unix(0, max(at.UnixNano(), r.Event.OccurredAt))
+		}
+		records = append(records, Record{Key: r.Key, Value: r.Value, Timestamp: at})
+	}
+	require.Len(t, records, n, "records of market %d", seed)
+	return records
 }

@@ -1,10 +1,12 @@
-package processorstest
+package behavior
 
 import (
 	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/processors/processorstest"
 )
 
 // emptyInput checks that an empty topic gives zero counts rather than no response.
@@ -13,7 +15,7 @@ func emptyInput(t *testing.T, s *suite) { s.checkEnd(t) }
 // latestWins checks that the latest event decides in any arrival order, and that the counts add up
 // to the number of deliveries.
 func latestWins(t *testing.T, s *suite) {
-	s.Produce(t, Market(t, 1, 3_000))
+	s.Produce(t, processorstest.Market(t, 1, 3_000))
 	s.checkEnd(t)
 	r, ok := s.Counts(t, 0, "")
 	require.True(t, ok)
@@ -22,7 +24,7 @@ func latestWins(t *testing.T, s *suite) {
 
 // idempotence checks that redelivered records change nothing.
 func idempotence(t *testing.T, s *suite) {
-	records := Market(t, 2, 2_000)
+	records := processorstest.Market(t, 2, 2_000)
 	s.Produce(t, records)
 	s.checkEnd(t)
 	before, ok := s.Counts(t, 0, "")
@@ -38,7 +40,7 @@ func idempotence(t *testing.T, s *suite) {
 // exactPositions checks that each response under load equals the model at the response's position.
 func exactPositions(t *testing.T, s *suite) {
 	var readings []Reading
-	s.batches(t, 3, 3_000, 30, func(batch []Record) {
+	s.batches(t, 3, 3_000, 30, func(batch []processorstest.Record) {
 		s.Produce(t, batch)
 		readings = append(readings, s.read(t)...)
 	})
@@ -71,7 +73,7 @@ func (s *suite) checkReadings(t testing.TB, readings []Reading) {
 
 // evicted checks that a late event does not revive an evicted delivery.
 func evicted(t *testing.T, s *suite) {
-	records := Market(t, 4, 2_000)
+	records := processorstest.Market(t, 4, 2_000)
 	s.Produce(t, records)
 	s.checkEnd(t)
 	before, ok := s.Counts(t, 0, "")
@@ -91,7 +93,7 @@ func crashes(wipe bool) func(*testing.T, *suite) {
 	return func(t *testing.T, s *suite) {
 		var readings []Reading
 		batch := 0
-		s.batches(t, 5, 3_000, 9, func(records []Record) {
+		s.batches(t, 5, 3_000, 9, func(records []processorstest.Record) {
 			s.Produce(t, records)
 			if batch++; batch%3 == 0 {
 				s.Crash(t, batch/3%s.Replicas(), wipe)
@@ -107,7 +109,7 @@ func crashes(wipe bool) func(*testing.T, *suite) {
 func rebalances(t *testing.T, s *suite) {
 	var readings []Reading
 	batch := 0
-	s.batches(t, 6, 2_000, 6, func(records []Record) {
+	s.batches(t, 6, 2_000, 6, func(records []processorstest.Record) {
 		s.Produce(t, records)
 		if batch++; batch%2 == 0 {
 			s.Rebalance(t)
@@ -121,7 +123,7 @@ func rebalances(t *testing.T, s *suite) {
 
 // brokerRestarts checks that the service survives broker restarts under load.
 func brokerRestarts(t *testing.T, s *suite) {
-	s.batches(t, 7, 2_000, 4, func(records []Record) {
+	s.batches(t, 7, 2_000, 4, func(records []processorstest.Record) {
 		s.Produce(t, records)
 		s.RestartBroker(t)
 	})

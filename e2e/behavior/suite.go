@@ -1,4 +1,6 @@
-package processorstest
+// Package behavior is a suite that treats the service as a black box behind [Harness]. Package harness implements that, on
+// an embedded and on a real broker.
+package behavior
 
 import (
 	"maps"
@@ -10,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
-	"deliverystat/processors/simulator"
 )
 
 // Features lists the failures that a harness can inject. Tests that need a missing one are skipped.
@@ -36,10 +38,10 @@ type Harness interface {
 	Replicas() int
 
 	// Produce appends records to the input, each where its key belongs by
-	// [Partition], and returns once all are acknowledged.
-	Produce(t testing.TB, records []Record)
+	// [processorstest.Partition], and returns once all are acknowledged.
+	Produce(t testing.TB, records []processorstest.Record)
 	// Log reads the entire input, by partition.
-	Log(t testing.TB) [][]LogRecord
+	Log(t testing.TB) [][]processorstest.LogRecord
 	// Settle waits until every replica reflects all of the input.
 	Settle(t testing.TB)
 
@@ -120,7 +122,7 @@ type suite struct {
 
 func (s *suite) truth(t testing.TB) *referencemodel.History {
 	t.Helper()
-	return Truth(s.rules, s.decoder, s.Log(t))
+	return processorstest.Truth(s.rules, s.decoder, s.Log(t))
 }
 
 // checkEnd waits until the input is consumed, and compares every replica with the model.
@@ -144,7 +146,7 @@ func (s *suite) checkEnd(t testing.TB) {
 			got, found := s.Delivery(t, replica, id)
 			got = referencemodel.Modelled(got)
 			want, exists := rows[id]
-			if m := models[Partition([]byte(id), int32(len(models)))]; m.Recalled(id) {
+			if m := models[processorstest.Partition([]byte(id), int32(len(models)))]; m.Recalled(id) {
 				if !exists || want.Closed && want.ClosedAt < s.rules.ClosedSince(m.Clock) {
 					continue // a repeated event may have held it
 				}
@@ -176,8 +178,8 @@ func (s *suite) models(t testing.TB) (models []*referencemodel.Model) {
 	for p, records := range s.Log(t) {
 		m := referencemodel.New(s.rules)
 		for _, r := range records {
-			misplaced := Partition([]byte(r.Key), int32(s.Partitions())) != int32(p)
-			m.Apply(Entry(s.decoder, &r, misplaced))
+			misplaced := processorstest.Partition([]byte(r.Key), int32(s.Partitions())) != int32(p)
+			m.Apply(processorstest.Entry(s.decoder, &r, misplaced))
 		}
 		models = append(models, m)
 	}
@@ -203,32 +205,10 @@ func (s *suite) sample(t testing.TB) []string {
 }
 
 // batches draws a market of n events and gives it to f in k batches.
-func (s *suite) batches(t testing.TB, seed uint64, n, k int, f func(batch []Record)) {
+func (s *suite) batches(t testing.TB, seed uint64, n, k int, f func(batch []processorstest.Record)) {
 	t.Helper()
-	records := Market(t, seed, n)
+	records := processorstest.Market(t, seed, n)
 	for i := range k {
 		f(records[i*n/k : (i+1)*n/k])
 	}
-}
-
-// Market simulates n records with every kind of defect, over one hour and with six events per
-// delivery. Record timestamps follow the event times, so short windows close, abandon and evict
-// deliveries.
-func Market(t testing.TB, seed uint64, n int) []Record {
-	t.Helper()
-	m, err := simulator.New(simulator.Options{
-		Events: n, Deliveries: max(1, n/6), Seed: seed, End: Start.Add(time.Hour), FirstNumber: int(seed) * 100_000,
-		Duplicates: 0.1, OutOfOrder: 0.1, Late: 0.02, Malformed: 0.02, UnknownStatus: 0.02,
-	})
-	require.NoError(t, err)
-	records := make([]Record, 0, n)
-	at := Start
-	for r, ok := m.Next(); ok; r, ok = m.Next() {
-		if r.Kind == simulator.InOrder {
-			at = time.Unix(0, max(at.UnixNano(), r.Event.OccurredAt))
-		}
-		records = append(records, Record{Key: r.Key, Value: r.Value, Timestamp: at})
-	}
-	require.Len(t, records, n, "records of market %d", seed)
-	return records
 }

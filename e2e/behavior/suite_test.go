@@ -1,4 +1,4 @@
-package processorstest_test
+package behavior_test
 
 import (
 	"maps"
@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/e2e/behavior"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
@@ -21,8 +22,8 @@ type ideal struct {
 	rows    map[string]codecs.Delivery // nil: not worked out since the log has grown
 }
 
-func (i *ideal) Features() processorstest.Features {
-	return processorstest.Features{Crash: true, Rebalance: true, BrokerRestart: true}
+func (i *ideal) Features() behavior.Features {
+	return behavior.Features{Crash: true, Rebalance: true, BrokerRestart: true}
 }
 func (i *ideal) Partitions() int { return len(i.log) }
 func (i *ideal) Replicas() int   { return 2 }
@@ -41,10 +42,10 @@ func (i *ideal) Produce(_ testing.TB, records []processorstest.Record) {
 func (i *ideal) Log(testing.TB) [][]processorstest.LogRecord { return i.log }
 func (i *ideal) Settle(testing.TB)                           {}
 
-func (i *ideal) Counts(_ testing.TB, _ int, scope string) (processorstest.Reading, bool) {
+func (i *ideal) Counts(_ testing.TB, _ int, scope string) (behavior.Reading, bool) {
 	w := processorstest.Truth(i.rules, i.decoder, i.log)
 	live, closed := w.Counts(scope, w.End())
-	return processorstest.Reading{Next: w.End(), Live: live, Closed: closed}, true
+	return behavior.Reading{Next: w.End(), Live: live, Closed: closed}, true
 }
 
 func (i *ideal) Delivery(_ testing.TB, _ int, id string) (codecs.Delivery, bool) {
@@ -72,7 +73,7 @@ func (i *ideal) RestartBroker(testing.TB)    {}
 
 func TestSuiteAcceptsTheModel(t *testing.T) {
 	t.Parallel()
-	processorstest.Run(t, func(t *testing.T, rules referencemodel.Rules) processorstest.Harness {
+	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
 		d, err := codecs.NewDecoder(codecs.FormatAuto, rules.Lifecycle)
 		require.NoError(t, err)
 		return &ideal{rules: rules, decoder: d, log: make([][]processorstest.LogRecord, 3)}
