@@ -160,7 +160,7 @@ bin/$(PREVIOUS):
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: outbox
-outbox: ## The outbox on PostgreSQL and MySQL 8.4, a failover of PostgreSQL 17, and a change stream
+outbox: ## The outbox on PostgreSQL and MySQL 8.4, a failover of PostgreSQL 17, and change streams
 	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox|^TestAChangeStream' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos

@@ -5,17 +5,16 @@ package e2e_test
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/database"
-	"deliverystat/e2e/debezium"
 	"deliverystat/e2e/kafka"
 )
 
@@ -66,30 +65,30 @@ DELETE FROM deliveries WHERE delivery_id = 'D-8';`))
 // publishDeliveries starts a connector with the default converters, and returns its topic.
 func (o *outbox) publishDeliveries(t *testing.T) string {
 	t.Helper()
-	source := o.topic("shop.public.deliveries")
+	source := o.topic("deliveries.public.deliveries")
 	require.NoError(t, o.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: partitions}))
-	var err error
-	o.worker, err = debezium.New(t.Context(), o.dir, o.cluster.Addresses(), o.prefix)
-	require.NoError(t, err)
-	t.Cleanup(func() {
-		require.NoError(t, o.worker.Kill())
-		if t.Failed() {
-			keepLog(testLog{t}, t.Name()+"-connect", o.worker.LogFile())
-		}
+	o.startWorker(t)
+	o.publishTables(t, "deliveries", map[string]string{
+		"table.include.list": "public.deliveries", "publication.name": "deliveries", "publication.autocreate.mode": "disabled", "poll.interval.ms": "20",
 	})
-	require.NoError(t, o.worker.Start(t.Context()))
-	config, err := json.Marshal(map[string]string{
-		"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
-		"database.hostname": "127.0.0.1", "database.port": strconv.Itoa(o.database.Port), "database.dbname": "shop",
-		"database.user": "reader", "database.password": "secret",
-		"topic.prefix": strings.TrimSuffix(source, ".public.deliveries"), "table.include.list": "public.deliveries",
-		"slot.name": "deliveries", "publication.name": "deliveries", "publication.autocreate.mode": "disabled", "poll.interval.ms": "20",
-	})
-	require.NoError(t, err)
-	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/deliveries/config", config)
-	require.NoError(t, err)
 	o.awaitConnector(t, "deliveries")
 	return source
+}
+
+// publishTables creates or changes a connector that has Debezium's defaults apart from settings. It
+// writes the changes of a table to the topic NAME.public.TABLE. Its plug-in is the one that PostgreSQL includes.
+func (o *outbox) publishTables(t *testing.T, name string, settings map[string]string) {
+	t.Helper()
+	config := map[string]string{
+		"connector.class": "io.debezium.connector.postgresql.PostgresConnector", "plugin.name": "pgoutput",
+		"database.hostname": "127.0.0.1", "database.port": strconv.Itoa(o.database.Port), "database.dbname": "shop",
+		"database.user": "reader", "database.password": "secret", "topic.prefix": o.topic(name), "slot.name": name,
+	}
+	maps.Copy(config, settings)
+	body, err := json.Marshal(config)
+	require.NoError(t, err)
+	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/"+name+"/config", body)
+	require.NoError(t, err)
 }
 
 // overlap updates a row in two transactions, of which the one that starts first commits last.

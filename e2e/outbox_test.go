@@ -96,8 +96,17 @@ func (o *outbox) setUp() {
 	_, err = o.database.Run(t.Context(), string(script), flags...)
 	require.NoError(t, err)
 
-	o.worker, err = debezium.New(t.Context(), o.dir, o.cluster.Addresses(), o.prefix, "OUTBOX_HOST=127.0.0.1",
-		"OUTBOX_PORT="+strconv.Itoa(o.database.Port), "OUTBOX_DATABASE=shop", "OUTBOX_PASSWORD="+o.password, "KAFKA_BROKERS="+o.cluster.Addresses())
+	o.startWorker(t, "OUTBOX_HOST=127.0.0.1", "OUTBOX_PORT="+strconv.Itoa(o.database.Port), "OUTBOX_DATABASE=shop",
+		"OUTBOX_PASSWORD="+o.password, "KAFKA_BROKERS="+o.cluster.Addresses())
+	o.connector(t, "outbox", "connector-"+o.dialect+".json", o.settings)
+	o.settle(t)
+}
+
+// startWorker starts Kafka Connect with those environment variables, until the end of the test.
+func (o *outbox) startWorker(t *testing.T, env ...string) {
+	t.Helper()
+	var err error
+	o.worker, err = debezium.New(t.Context(), o.dir, o.cluster.Addresses(), o.prefix, env...)
 	require.NoError(t, err)
 	t.Cleanup(func() {
 		require.NoError(t, o.worker.Kill())
@@ -107,8 +116,6 @@ func (o *outbox) setUp() {
 	})
 	o.worker.FlushInterval = cmp.Or(o.flush, o.worker.FlushInterval)
 	require.NoError(t, o.worker.Start(t.Context()))
-	o.connector(t, "outbox", "connector-"+o.dialect+".json", o.settings)
-	o.settle(t)
 }
 
 // settle waits until the connector has sent an event and has kept its position: before
@@ -120,7 +127,7 @@ func (o *outbox) settle(t *testing.T) {
 		_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/"+do, nil)
 		require.NoError(t, err)
 		if do == "stop" {
-			o.awaitStopped(t)
+			o.awaitStopped(t, "outbox")
 		}
 	}
 	o.awaitConnector(t, "outbox")
@@ -323,7 +330,7 @@ func (o *outbox) oversized(t *testing.T) {
 func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 	_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/stop", nil)
 	require.NoError(t, err)
-	o.awaitStopped(t)
+	o.awaitStopped(t, "outbox")
 	o.write(t, "C", 40)
 	if o.dialect == "postgres" {
 		o.sql(t, "SELECT pg_drop_replication_slot('outbox');")
@@ -345,10 +352,10 @@ func (o *outbox) lost(t *testing.T, r *replica.Replica) {
 	o.requireCounted(t, r)
 }
 
-func (o *outbox) awaitStopped(t *testing.T) {
+func (o *outbox) awaitStopped(t *testing.T, connector string) {
 	t.Helper()
 	eventually(t, "the connector has no task", func() (string, bool) {
-		response, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors/outbox/status", nil)
+		response, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors/"+connector+"/status", nil)
 		return string(response), err == nil && strings.Contains(string(response), `"tasks":[]`)
 	})
 }
@@ -369,7 +376,7 @@ CREATE PUBLICATION billing; SELECT pg_create_logical_replication_slot('billing',
 	o.awaitEvents(t, "outbox2")
 	_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/stop", nil)
 	require.NoError(t, err)
-	o.awaitStopped(t)
+	o.awaitStopped(t, "outbox")
 	o.sql(t, o.move("MOVED", "CREATED", "outbox")+o.move("MOVED", "ASSIGNED", "outbox2"))
 	require.Equal(t, []string{"ASSIGNED"}, o.arrived(t, "MOVED", 1))
 	_, err = o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/resume", nil)

@@ -130,7 +130,7 @@ func (o *outbox) loseSlot(t *testing.T) {
 	t.Helper()
 	_, err := o.worker.Do(t.Context(), http.MethodPut, "/connectors/outbox/stop", nil)
 	require.NoError(t, err)
-	o.awaitStopped(t)
+	o.awaitStopped(t, "outbox")
 	o.awaitChanges(t, 300)
 	o.sql(t, "SELECT pg_drop_replication_slot('outbox');")
 	o.follow(t, "reset", "")
