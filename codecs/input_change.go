@@ -151,12 +151,10 @@ func (f *fields) addEnvelope(c *change, object gjson.Result, own *fields) opened
 	f.change = c
 	switch {
 	case c.Tool == changeevent.Canal: // paths such as data.0.id, which suit only a message with one row
-		if n, _ := elements(c.Row); n != 1 {
+		if rows := slices.Collect(c.Rows()); len(rows) == 1 {
+			c.Change = rows[0]
+		} else {
 			f.change = nil
-		}
-		for row := range c.Rows() {
-			c.Change = row
-			break
 		}
 	case c.Tool != changeevent.Flattened:
 	case f.mapping.followsDeletes() || f.mapping.readsCommit() || own.status.Absent():

@@ -157,7 +157,7 @@ func binaryDecimalProblem(name, text string) string {
 // of the outbox router, and in CloudEvents whose subject equals the key. The key of a change event
 // identifies only its row.
 func (f *fields) keyIsID(key string) bool {
-	if key == "" || f.seen&changes != 0 {
+	if key == "" || f.seen&changes != 0 || f.deleted && f.semantics >= Rules4 {
 		return false
 	}
 	return f.outbox || f.seen&cloudEvents != 0 && f.cloud.subject != "" && f.cloud.subject == unwrapText(key)

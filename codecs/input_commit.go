@@ -60,7 +60,9 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 	}
 	if committed && ordered && c.ByConnector && (hasOwn || f.deleted) { // its clock orders, and dates only what has no earlier time
 		r, own, committed = &Record{Timestamp: commit}, min(own, commit), false
-		c.orderByRecord(r)
+		if c.orderByRecord(r); closed && !f.deleted && own < commit { // the repeat wins over a transaction that overlaps
+			c.repeatAt = min(commit, own+maxCommitDelay)
+		}
 	}
 	if committed {
 		c.orderByRow(own, commit)
@@ -76,7 +78,7 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		return max(own, commit), true
 	case !ordered:
 		return max(own, min(commit, own+maxCommitDelay)), true
-	case own-commit > maxCommitDelay && own <= r.Timestamp && c.Op == changeevent.Update && c.IsDocument():
+	case own-commit > maxCommitDelay && own <= r.Timestamp && c.Op == changeevent.Update && !c.Partial && c.IsDocument():
 		return own, true // the document was looked up after a later change
 	case !closed || f.deleted || c.closes:
 		return commit, true

@@ -131,7 +131,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		d.decodeCorrection(r, out)
 		return "", nil
 	}
-	if d.mapping.isFlat() && !(d.mapping.knowsZone() && strings.Contains(textOf(r.Value), `"__`)) { // the zone applies to a flattened row
+	if d.mapping.isFlat() && !(d.mapping.knowsZone() && (strings.Contains(textOf(r.Value), `"__op"`) || strings.Contains(textOf(r.Value), `"__deleted"`))) { // the zone applies to a flattened row
 		var f fields // a composite literal would be built elsewhere and copied
 		f.semantics, f.mapping = d.semantics, d.mapping
 		if f.scanFlat(textOf(r.Value)) && (f.isPlain() || d.allowed == 0 && d.semantics < Rules2) {

@@ -66,6 +66,9 @@ func TestOnlyTheKeyOfADeletedRowIsTrusted(t *testing.T) {
 		"the same without a time":      {committed, bySerial, deletedRow(row(`"pending"`, "CREATED", epoch)), lost},
 		"a UUID beside a plain key":    {regional, "4", deletedRow(row(`"00000000-0000-0000-0000-000000000000"`, "CREATED", "0")), lost},
 		"half of a joined ID":          {strings.Replace(regional, ": id,", ": {join: [area, id]},", 1), byID, deletedRow(invented), lost},
+		"joined zeros":                 {strings.Replace(regional, ": id,", ": {join: [shop, id]},", 1), bySerial, deletedRow(`{"serial":4,"shop":0,"id":0,"state":"CREATED","at":null}`), lost},
+		"a time with a default":        {regional, bySerial, deletedRow(row("0", "CREATED", at9)), lost},
+		"a time without a zone":        {ordering + ", deleted: CANCELLED}", bySerial, deletedRow(row(`"P1"`, "CREATED", `"2026-03-14 09:00:00"`)), "P1 complete"},
 		"a minimal row image":          {regional, "", `{"table":"t","type":"delete","ts":1773482400,"data":{"serial":4}}`, lost},
 
 		"only, on a column":        {cancelling + ", only: {kind: [parcel]}}", byID, deletedRow(invented), "P1 key"},
@@ -150,6 +153,7 @@ func TestChangedColumnsCountWhereverTheyAre(t *testing.T) {
 		"from the envelope":      {"event: {delivery_id: after._id, status: after.state, occurred_at: $commit}", `{"id":"\"P1\""}`, gone, nil, delivered},
 		"Maxwell":                {ordering + "}", "", `{"table":"t","type":"update","ts":1773482400,"data":{"id":"P1","state":"DELIVERED"},"old":{}}`, nil, delivered},
 		"Canal":                  {ordering + "}", "", `{"id":7,"table":"t","type":"UPDATE","es":1773482400000,"data":[{"state":"DELIVERED"}],"old":[{"id":"P1","state":null}]}`, nil, delivered},
+		"the key as the old row": {ordering + "}", "", `{"table":"t","type":"update","ts":1773482400,"data":{"state":"DELIVERED"},"old":{"id":"P1"}}`, nil, delivered},
 		"Canal without the key":  {ordering + "}", "", `{"id":7,"table":"t","type":"UPDATE","es":1773482400000,"data":[{"state":"DELIVERED"}]}`, nil, "missing_field: delivery_id is missing"},
 	})
 }
@@ -168,14 +172,16 @@ func TestALookedUpDocumentDatesNoOlderChange(t *testing.T) {
 			nested, "", `{"op":"u","after":` + quoteJSON(later) + `,"updateDescription":{"updatedFields":` + quoteJSON(pickup) + `},` + commit10 + `}`, nil, "P1 PICKED_UP 10:00:00 north",
 		},
 		"a note before a live status": {nested, "", update(`{"to.door":1}`, live, ""), nil, "ignored"},
-		"a note with a pre-image":     {nested, "", update(`{"at":"2026-03-14T11:00:00Z"}`, strings.ReplaceAll(later, "north", "south"), `,"fullDocumentBeforeChange":`+live), nil, "P1 DELIVERING 11:00:00 north"},
+		"a note with a pre-image":     {nested, "", update(`{"at":"2026-03-14T11:00:00Z"}`, strings.ReplaceAll(later, "north", "south"), `,"fullDocumentBeforeChange":`+live), nil, "P1 DELIVERING 10:00:00 north"},
+		"another spelling of a date":  {nested, "", update(`{"seen":{"$date":"2026-03-14T10:00:00Z"}}`, flattened(live, `"seen":{"$date":1773482400000}`), ""), nil, "P1 DELIVERING 10:00:00 north"},
+		"a closing before a rating":   {nested, "", update(`{"state":"DELIVERED"}`, later, ""), nil, "P1 DELIVERED 10:00:00 north"},
 		"the latest change":           {nested, "", update(`{"to.area":"north"}`, strings.Replace(live, "T11", "T10", 1), ""), nil, "P1 DELIVERING 10:00:00 north"},
 		"flattened":                   {nested, "", flattened(later, `"_id":1,"__op":"u","__source_ts_ms":1773482400000`), nil, "P1 DELIVERED 11:00:00 north"},
 	})
 }
 
 func TestAConnectorsClockDatesOnlyWhatHasNoTime(t *testing.T) {
-	const own, clock = "P1 DELIVERED 09:00:00", "P1 DELIVERED 10:00:00"
+	const own, clock = "P1 DELIVERED 09:00:00, P1 DELIVERED 09:01:00", "P1 DELIVERED 10:00:00" // the repeat closes nothing again
 	dms := func(op, row, more string) string {
 		return `{"data":` + row + `,"metadata":{"record-type":"data","operation":"` + op + `","timestamp":"2026-03-14T10:00:00Z"` + more + `}}`
 	}
@@ -238,4 +244,12 @@ func TestADeleteThatCannotBeToldFromAMoveIsReported(t *testing.T) {
 		require.True(t, eventOf(t, out).Correction.FromStream(), name)
 		require.Equal(t, c.want, out.Cause, name)
 	}
+}
+
+func TestTheKeyOfAFlattenedDeleteIsNoDeliveryID(t *testing.T) {
+	d, err := profile(t, "name: p\n"+removing).NewDecoder(codecs.FormatAuto)
+	require.NoError(t, err)
+	var out codecs.Decoded
+	d.Decode(record(`{"serial":4}`, []byte(withSchema(`{"serial":4,"id":0,"state":"CREATED","at":0,"__deleted":"true"}`))), &out)
+	require.Equal(t, codecs.CauseDeleteWithoutID, out.Cause)
 }

@@ -199,11 +199,11 @@ func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) *fields {
 
 // foldSecond is for a change in an input record, which can be only one event of one delivery. out has the first event of c.
 func (d *Decoder) foldSecond(c *change, out *Decoded) {
-	if c.repeatAt != 0 {
+	if c.repeatAt != 0 && !c.ByConnector { // there, a rating would state another closing time
 		c.second.Correction.Kind, c.second.Correction.ClosedAt = CorrectionClose, time.Unix(0, out.Event.OccurredAt).UTC()
 		out.Event = *c.second
 		out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
-	} else if !d.anyKey {
+	} else if c.repeatAt == 0 && !d.anyKey {
 		out.Cause = CauseIDChanged
 	}
 }

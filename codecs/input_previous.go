@@ -44,9 +44,8 @@ func (d *Decoder) checkChange(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	if c.Op == changeevent.Truncate {
-		if *out = (Decoded{Outcome: IsIgnored, Cause: CauseTruncated}); d.usage != nil {
-			d.usage.used["truncated"] = true
-		}
+		*out = Decoded{Outcome: IsIgnored, Cause: CauseTruncated}
+		d.usage.noteTruncation()
 		return
 	}
 	if c.Op == changeevent.Update && f.deliveryID.Absent() { // it has only the changed columns
@@ -95,8 +94,8 @@ func (s *scope) dropInventedColumns() {
 		return isOther(name)
 	})
 	row := s.versionAlone(others)
-	if _, dated := row.checkTime(&Record{}, &Decoded{}); dated ||
-		row.occurredAt.Absent() && keyed && !isZero(row.deliveryID.AsText().Text) && !strings.Contains(others, `"1970-01-01T`) {
+	at, id := row.occurredAt, row.deliveryID.AsText()
+	if (id.Absent() || !isZero(id.Text)) && !isZero(at.Text) || at.Absent() && keyed && !isZero(id.Text) && !strings.Contains(others, `"1970-01-01T`) {
 		return
 	}
 	known := changeevent.Columns(c.Row, func(name string, _ gjson.Result) bool { return !isOther(name) })
@@ -105,16 +104,17 @@ func (s *scope) dropInventedColumns() {
 		layers[i] = layer{raw: strings.Replace(l.raw, c.Row, known, 1), kind: l.kind}
 	}
 	f.layers, f.status, c.keyOnly = layers, s.versionAlone(known).status, true
-	id := cmp.Or(f.mapping.rule("delivery_id"), &mappingRule{})
-	c.mayMove = len(key.Map()) > max(1, len(id.parts))
+	c.mayMove = len(key.Map()) > max(1, len(cmp.Or(f.mapping.rule("delivery_id"), &mappingRule{}).parts))
 	// A key that has no real column of the row is not the one by which the log names it, and the ID may be.
 	if keyed && f.deliveryID.Note != jsonvalue.BinaryDecimal || isZero(f.deliveryID.Text) {
 		f.deliveryID = s.idIn(known, s.key())
 	}
 }
 
-// isZero reports whether text is what Debezium sends for a string, a number or a UUID without a default.
-func isZero(text string) bool { return strings.Trim(text, "0.-") == "" }
+// isZero reports whether text is what Debezium sends for a string, a number, a UUID or a time without a default, also if joined.
+func isZero(text string) bool {
+	return strings.Trim(text, "0.-:") == "" || strings.HasPrefix(text, "1970-01-01")
+}
 
 // applyDelete turns a deleted row into an event, and returns false if the record is ignored.
 func (s *scope) applyDelete() bool {

@@ -84,6 +84,12 @@ func (u *Usage) noteFilter(filter *mappingFilter) {
 	}
 }
 
+func (u *Usage) noteTruncation() {
+	if u != nil {
+		u.used["truncated"] = true
+	}
+}
+
 // Notes returns a sentence for each setting that had no effect, and for IDs taken from keys.
 func (u *Usage) Notes() (notes []string) {
 	if u.keyedIDs > 0 {

@@ -56,7 +56,7 @@ func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 					f.requireView(live, "[2]")
 					export := filepath.Join(f.dir, "export.csv")
 					require.NoError(t, os.WriteFile(export, []byte("delivery_id,status,updated_at\nkept,CREATED,"+f.ago(time.Hour)+"\n"), 0o600))
-					printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w-]+)+)`).FindStringSubmatch(warning.Detail)
+					printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w=-]+)+)`).FindStringSubmatch(warning.Detail)
 					require.NotNil(t, printed, warning.Detail)
 					f.mustRun(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
 					f.acknowledgeAsPrinted(&warning)

@@ -101,7 +101,10 @@ func (c *Change) Previous() string {
 		return ""
 	case c.Tool != Maxwell && c.Tool != Canal: // those send only the columns that have changed
 		return c.Before
-	case members(c.Before) == "": // a minimal row image does not say what has changed
+	}
+	// A minimal row image has nothing there, or the key, and does not say what has changed.
+	row := gjson.Parse(c.Row).Map()
+	if members(c.Before) == "" || Columns(c.Before, func(name string, v gjson.Result) bool { return v.Type != gjson.Null && !row[name].Exists() }) != "{}" {
 		return ""
 	}
 	return merge(c.Row, c.Before)

@@ -23,7 +23,9 @@ func (e Envelope) Describe(c *Change) {
 		for name := range strings.SplitSeq(path.Str, ".") {
 			now = e.Inner(now, name)
 		}
-		if unknown[path.Str] = nil; absent || now.Exists() && !reflect.DeepEqual(now.Value(), value.Value()) {
+		// Extended JSON has several spellings of a value, and Debezium mixes them.
+		alike := !strings.Contains(now.Raw, `"$`) || now.Get("$date").Exists() && now.Get("$date").Type == value.Get("$date").Type
+		if unknown[path.Str] = nil; absent || now.Exists() && alike && !reflect.DeepEqual(now.Value(), value.Value()) {
 			set[path.Str] = json.RawMessage(value.Raw)
 		}
 	}

@@ -17,12 +17,11 @@ type Envelope struct {
 // Of reads a valid JSON object, and returns false if it is not a change event.
 func Of(object gjson.Result) (Change, bool) {
 	e := Envelope{Member: object.Get, Inner: gjson.Result.Get, Valid: gjson.Valid}
-	c := e.Read(object.Raw)
-	if c == nil || !object.IsObject() {
-		return Change{}, false
+	if c := e.Read(object.Raw); c != nil && object.IsObject() {
+		e.Describe(c)
+		return *c, true
 	}
-	e.Describe(c)
-	return *c, true
+	return Change{}, false
 }
 
 // Marks returns the members of which every envelope that [Envelope.Read] recognizes has one, except for a heartbeat.

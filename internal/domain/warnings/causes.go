@@ -66,7 +66,7 @@ const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
-	removeDeleted     = "run deliverystat reconcile FILE --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge
+	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge
 	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
 		", which corrects the live deliveries, then ${acknowledge}"
 	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
