@@ -24,6 +24,9 @@ func (filter *mappingFilter) matches(v jsonvalue.Value, semantics Rules) bool {
 	if v.Absent() || v.Text == "" {
 		return filter.null
 	}
+	if semantics >= Rules4 && (v.Text == "t" && slices.Contains(filter.values, "true") || v.Text == "f" && slices.Contains(filter.values, "false")) {
+		return true // as psql writes a boolean
+	}
 	return slices.Contains(filter.values, v.Text) ||
 		filter.statuses != nil && semantics >= Rules3 && len(v.Text) <= maxText && filter.statuses[spelling(v.Text)]
 }

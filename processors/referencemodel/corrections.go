@@ -65,7 +65,7 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 			if guess.OccurredAt < e.OccurredAt && e.OccurredAt <= asOf.UnixNano() {
 				return true
 			}
-		case e.OccurredAt > guess.OccurredAt, r.isGuess(&e):
+		case e.OccurredAt > guess.OccurredAt, r.isGuess(&e), e.Correction != nil && e.Correction.AsOf.After(asOf):
 		case e.Correction != nil || !r.final(guess.Status) || r.final(e.Status) || e.Status == firstStatus:
 			closed = e.Correction == nil && e.Status == guess.Status
 		}

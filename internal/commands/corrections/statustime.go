@@ -12,7 +12,7 @@ import (
 // timeName matches the whole folded name of a time. Its first group is set if that is the time of any status, and
 // otherwise its second is what it is the time of. Any further word, as in payment_status_at, may change the meaning.
 var timeName = regexp.MustCompile(`^(?:date|time)?(?:last|current|delivery)?` +
-	`(?:((?:status|state)(?:changed?|updated?|modified)?|occurred|closed|completed|delivered|ended|finished)|(.+?))(?:at|on|since|date|time|stamp|ts|dt|utc)*$`)
+	`(?:((?:status|state)(?:changed?|updated?|modified)?|occurred|closed|completed|ended|finished)|(.+?))(?:at|on|since|date|time|stamp|ts|dt|utc)*$`)
 
 // updated returns [Row.Updated]. native means that the row was read by the native names, and aliased is as in batch.
 func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
@@ -22,18 +22,20 @@ func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
 	case f.format.Import: // its rows are events, unless the name of their time says otherwise
 		return aliased && f.timeField == "occurredat" || strings.HasPrefix(f.timeField, "updat") || strings.Contains(f.timeField, "modif")
 	}
-	return !f.settings.Lifecycle.Terminal(e.Status) || !f.datesStatus(f.columns.object, e, aliased)
+	return !f.settings.Lifecycle.Terminal(e.Status) || !f.datesStatus(f.columns.object, e, aliased, false)
 }
 
 // datesStatus reports whether v has the time of the closed row e under a name which says that it is the time of its status.
-// The values decide, because a profile may fall back from such a field to another.
-func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased bool) (found bool) {
+// The values decide, because a profile may fall back from such a field to another. A nested field must be the one that
+// the profile reads, because its object may be about a payment or a rating.
+func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested bool) (found bool) {
 	v.ForEach(func(key, member gjson.Result) bool {
 		name := f.columns.named(key.Str)
 		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject, codecs.LatestRules) == e.Status ||
-			key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
-		found = says && (!aliased || name.column != columnOccurredAt) && member.String() != "" && (name.folded == f.timeField || f.time(member) == e.OccurredAt) ||
-			member.IsObject() && f.datesStatus(member, e, aliased)
+			name.subject == "delivered" && f.settings.Lifecycle.Successful(e.Status) || key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
+		found = says && (!aliased || name.column != columnOccurredAt) && member.String() != "" && (name.folded == f.timeField ||
+			(!nested || strings.HasSuffix(f.timeField, name.folded)) && f.time(member) == e.OccurredAt) ||
+			member.IsObject() && f.datesStatus(member, e, aliased, true)
 		return !found
 	})
 	return found

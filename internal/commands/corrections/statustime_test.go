@@ -49,6 +49,8 @@ func TestTheColumnThatARowsTimeIsFromDecides(t *testing.T) {
 		{fallbacks, header + "D,DELIVERED,$T,,2025-12-01T10:00:00Z\n", true},
 		{fallbacks, header + "D,CANCELLED,,$T,2025-12-01T10:00:00Z\n", true},
 		{fallbacks, header + "D,FAILED,,,$T\n", false},
+		{fallbacks, header + "D,RETURNED,$T,,2025-12-01T10:00:00Z\n", false},
+		{"upd_dt", `{"id":"D","state":"DELIVERED","upd_dt":"$T","payment":{"status_at":"$T"}}`, false},
 		{"upd_dt", header + "D,DELIVERED,2025-11-01T10:00:00Z,,$T\n", false},
 		{"[occurred_at, upd_dt]", `{"id":"D","state":"DELIVERED","occurred_at":null,"upd_dt":"$T"}`, false},
 		{"occurred_at", "id,state,updated_at\nD,DELIVERED,$T\n", false},

@@ -130,7 +130,7 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 		return liveOnlyHere
 	case !c.counts(st.ClosedAt):
 		return notCompared
-	case d.marked == nil && c.whyAbsent(d) != "":
+	case d.marked == nil && (d.deleted || c.whyAbsent(d) != ""):
 		return notCompared
 	}
 	return closedOnlyHere

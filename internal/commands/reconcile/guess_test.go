@@ -39,3 +39,24 @@ func TestTheRealClosingReplacesTheGuessOfACorrection(t *testing.T) {
 		require.Empty(t, after.Differences)
 	})
 }
+
+func TestAnExportNeedNotHaveAClosedRowThatACleanupHasDeleted(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+10*hour)
+		delivered, _ := p.settings.Lifecycle.Lookup("DELIVERED")
+		x := &export{at: p.now}
+		for i, id := range []string{"kept", "cleaned up", "never existed"} {
+			e := codecs.Event{DeliveryID: id, Status: delivered, OccurredAt: epoch + int64(i)*hour}
+			if p.publish(t, new(e)); id == "kept" {
+				x.add(e)
+			}
+		}
+		p.publish(t, &codecs.Event{DeliveryID: "cleaned up", Status: 1, OccurredAt: epoch + 5*hour, Correction: &codecs.Correction{
+			Kind: codecs.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: time.Unix(0, p.now), DeletedRow: codecs.DeletedKey,
+		}})
+
+		differences := p.comparer(x).report(codecs.Position{}).Differences
+		require.Len(t, differences, 1)
+		require.Equal(t, "never existed", differences[0].ID)
+	})
+}

@@ -34,6 +34,7 @@ type tableRow struct {
 	ended      bool // the delivery was evicted, and this is its ending
 	sequenced  bool
 	removed    bool
+	deleted    bool   // a change stream has deleted the row since its latest event, so no export has it
 	origin     origin // of the status
 }
 
@@ -77,11 +78,15 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if l.Terminal(w.Status) {
 		h.realAt = h.closedAt
 	}
+	var history codecs.History
+	if l.ReadHistory(row.History, &history) == nil {
+		h.deleted = slices.ContainsFunc(history.Corrections.All(), func(c codecs.CorrectedEvent) bool { return c.FromStream() && c.OccurredAt >= w.OccurredAt })
+	}
 	if row.Corrections == "" {
 		return h
 	}
 	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
-	h.findRealEvent(l, row)
+	h.findRealEvent(l, row, &history)
 	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
 	// A mark that is dated in the future must not hide its delivery until then.
 	c := row.Correction()
@@ -104,9 +109,8 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 }
 
 // findRealEvent sets what h says about the events of row that are no corrections.
-func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row) {
-	var history codecs.History
-	if l.ReadHistory(row.History, &history) != nil { // it has none
+func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *codecs.History) {
+	if row.History == "" {
 		for _, t := range row.Timeline {
 			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
 		}

@@ -161,7 +161,8 @@ func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.Correct
 	events := h.byEventTime()
 	for _, e := range slices.Backward(events) { // a guess has the time of the row's last change, which may be after the closing
 		c := h.correctionOf(&e)
-		if e.OccurredAt > guess.OccurredAt || c != nil && c.Terminal && isGuess(&c.Correction) {
+		// A later correction has seen the row without the guess, and must not bring that back.
+		if e.OccurredAt > guess.OccurredAt || c != nil && (c.Terminal && isGuess(&c.Correction) || c.AsOf.After(guess.AsOf)) {
 			continue
 		}
 		if c == nil && e.Status == outcome {
