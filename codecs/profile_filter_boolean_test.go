@@ -15,7 +15,7 @@ func TestAFilterOnABooleanMatchesAsPsqlWritesIt(t *testing.T) {
 	require.NoError(t, err)
 	for value, want := range map[string]codecs.Outcome{`true`: codecs.IsIgnored, `"t"`: codecs.IsIgnored, `false`: codecs.IsEvent, `"f"`: codecs.IsEvent} {
 		var out codecs.Decoded
-		d.Decode(&codecs.Record{Value: []byte(`{"id":"D-1","status":"CREATED","occurred_at":"2026-12-17T07:21:22Z","is_test":` + value + `}`)}, &out)
+		d.Decode(&codecs.Record{Key: "D-1", Value: []byte(`{"id":"D-1","status":"CREATED","occurred_at":"2026-12-17T07:21:22Z","is_test":` + value + `}`)}, &out)
 		require.Equal(t, want, out.Outcome, value)
 	}
 }

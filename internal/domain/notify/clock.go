@@ -2,18 +2,23 @@ package notify
 
 import "time"
 
-// observation says that at the wall clock time seen, the events seemed complete until a time.
-type observation struct{ seen, completeUntil time.Time }
+// observation says that the events seemed complete until a time. It counts once Kafka has been read up to the other.
+type observation struct{ completeUntil, countsAt time.Time }
 
 // advance moves the clock, which never goes back.
 //
 // An observation counts only once the table reflects all that Kafka had when it was made. While a producer replays a backlog,
-// one partition may be minutes of event time ahead of another, so its newest event proves nothing about the others.
+// one partition may be minutes of event time ahead of another, so its newest event proves nothing about the others. And a producer
+// may send a current event before its backlog, so that gets the delay to arrive.
 func (s *State) advance(f *Facts) {
 	if !f.CompleteUntil.IsZero() {
-		s.observed = append(s.observed, observation{f.Now, f.CompleteUntil})
+		o, behind := observation{f.CompleteUntil, f.Now}, f.Now.Sub(f.CompleteUntil)
+		if s.behind-behind > s.delay {
+			o.countsAt = f.Now.Add(s.delay)
+		}
+		s.observed, s.behind = append(s.observed, o), behind
 	}
-	for len(s.observed) > 0 && !s.observed[0].seen.After(f.ReadUntil) {
+	for len(s.observed) > 0 && !s.observed[0].countsAt.After(f.ReadUntil) {
 		s.checkpoint.Clock = later(s.checkpoint.Clock, s.observed[0].completeUntil.Add(-s.delay))
 		s.observed = s.observed[1:]
 	}

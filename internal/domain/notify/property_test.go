@@ -63,10 +63,14 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		w, c := newWorld(t), &consumer{open: map[string]codecs.Notification{}, ids: map[string]bool{}}
-		var bound time.Time // of the clock
+		var bound, resumed time.Time // of the clock, and the first round after an outage
+		held := false
 		round := func(t *rapid.T) {
 			records, err := w.round(time.Second + minutes(t, "pause", 0, 0, 1, 6, 20, 70))
-			if w.staleness >= 0 {
+			if held {
+				resumed = w.now
+			}
+			if held = !w.awaitedSince.IsZero(); w.staleness >= 0 {
 				complete := w.now.Add(-w.staleness)
 				if !w.awaitedSince.IsZero() && w.awaitedSince.Before(complete) {
 					complete = w.awaitedSince
@@ -83,7 +87,7 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 			if err != nil || clock.IsZero() || w.afterScan != nil {
 				return
 			}
-			require.True(t, w.staleness != 0 || !w.awaitedSince.IsZero() || clock.Equal(w.now.Add(-delay)), "the clock is behind")
+			require.True(t, w.staleness != 0 || held || w.now.Sub(resumed) < delay || clock.Equal(w.now.Add(-delay)), "the clock is behind")
 			var want []string
 			for id, d := range w.rows {
 				for _, kind := range w.rules.kinds(d, clock) {

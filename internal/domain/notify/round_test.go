@@ -134,6 +134,7 @@ func TestWhatALowerThresholdOrAnImportMakesDueIsBackdated(t *testing.T) {
 	w.expect(time.Second, "imported stuck raised time_in_status backdated")
 	w.event("reconciled", "CREATED", 12*time.Minute).Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: w.now}
 	w.awaitedSince = time.Time{}
+	w.expect(time.Second)
 	w.expect(12*time.Minute, "ahead of the clock stuck raised time_in_status backdated", "new stuck raised time_in_status", "reconciled stuck raised time_in_status backdated")
 }
 
@@ -162,8 +163,24 @@ func TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed(t *testing.T) {
 	w.awaitedSince, w.staleness = noon, time.Second
 	w.expect(time.Hour)
 	w.awaitedSince = w.now // one partition has reached the end of the backlog
+	w.staleness = 3 * time.Minute
 	w.expect(2 * time.Second)
+	w.expect(2 * time.Minute)
 	w.event("slow partition", "DELIVERED", 50*time.Minute)
+	w.staleness = time.Second
+	w.expect(2*time.Second, "stuck stuck raised time_in_status")
+}
+
+func TestABacklogThatFollowsACurrentEventGetsTheDelay(t *testing.T) {
+	w := enabled(t)
+	w.event("in the backlog", "CREATED", 0)
+	w.event("stuck", "CREATED", 0)
+	w.awaitedSince = noon
+	w.expect(time.Hour)
+	w.awaitedSince = w.now
+	w.expect(2 * time.Second)
+	w.expect(58 * time.Second)
+	w.event("in the backlog", "DELIVERED", 50*time.Minute)
 	w.expect(2*time.Second, "stuck stuck raised time_in_status")
 }
 

@@ -40,6 +40,7 @@ type State struct {
 
 	round    int
 	observed []observation // that do not count yet, the oldest first
+	behind   time.Duration // how far the last of them was behind the wall clock
 	rules    rules
 	former   []rules // that were replaced after the time of the clock
 }
