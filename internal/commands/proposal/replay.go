@@ -56,7 +56,7 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 			if _, known := first[e.DeliveryID]; !known {
 				first[e.DeliveryID] = e.Status
 			}
-			if last[e.DeliveryID] = e.Status; one == previous { // the order within a record says nothing
+			if last[e.DeliveryID] = e.Status; one == previous || e.Correction.FromStream() { // the order within a record says nothing, and a delete may yield
 				last[e.DeliveryID] = counted.Status(e.DeliveryID)
 			}
 			previous = one

@@ -230,6 +230,8 @@ func (w *writer) time() {
 			w.ask("%s does not advance within a delivery, so the record timestamp is used. Which field holds the event time?", w.path(r.still.path))
 		} else if paths == nil {
 			w.ask("No event time was found, so the record timestamp is used. Which field holds the event time?")
+		} else if slices.ContainsFunc(s.rows, func(one row) bool { return one.op == changeevent.Snapshot }) {
+			w.ask("No time column was recognized, so the closed rows of a snapshot count as just closed. Which column has the time of the last change? Put it in place of $record.")
 		}
 		return
 	}
