@@ -12,7 +12,7 @@
 //
 // The subpackages provide the tooling: process runs an operating system process, broker a Kafka
 // cluster and replica a deliverystat serve, and kafka accesses topics with a different client
-// library than the service uses.
+// library than the service uses. notifications is a consumer that checks the rules of their topic.
 //
 // The tests do not cover performance (see e2e/bench) or behaviour that needs several machines.
 package e2e

@@ -53,7 +53,12 @@ type happening struct {
 // newAged creates the topics. The input retains records of any age.
 func newAged(t *testing.T) *aged {
 	t.Helper()
-	a := &aged{deployment: newDeployment(t), sources: map[string]int32{}, serving: []string{"--dimensions=region"}}
+	return agedOf(newDeployment(t))
+}
+
+func agedOf(d *deployment) *aged {
+	d.t.Helper()
+	a := &aged{deployment: d, sources: map[string]int32{}, serving: []string{"--dimensions=region"}}
 	rules := referencemodel.DefaultRules()
 	rules.Dimensions = []codecs.Attribute{codecs.Region}
 	a.model = referencemodel.NewUnbounded(rules)

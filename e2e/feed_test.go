@@ -30,7 +30,12 @@ type feed struct {
 // newFeed creates the topics. The replica does not run yet, and has the default profile.
 func newFeed(t *testing.T, withSource bool) *feed {
 	t.Helper()
-	f := &feed{correcting: &correcting{aged: newAged(t)}, now: time.Now().UTC().Truncate(time.Second)}
+	return feedOf(newDeployment(t), withSource)
+}
+
+func feedOf(d *deployment, withSource bool) *feed {
+	d.t.Helper()
+	f := &feed{correcting: &correcting{aged: agedOf(d)}, now: time.Now().UTC().Truncate(time.Second)}
 	f.written, f.serving = f.events(), append(f.serving, "--stuck-after=3h")
 	if withSource {
 		f.written = f.addSource("orders")

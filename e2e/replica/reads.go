@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Response is an HTTP response.
@@ -213,6 +214,13 @@ func (m Metrics) By(metric, label string) map[string]int64 {
 		}
 	}
 	return out
+}
+
+// NotificationLag returns how far the clock of notifications is behind, and whether the replica is their writer and
+// has completed a round. Before that, the lag is only a placeholder.
+func (m Metrics) NotificationLag() (lag time.Duration, writes bool) {
+	seconds := m["deliverystat_notification_lag_seconds"]
+	return time.Duration(seconds * float64(time.Second)), len(m.By("deliverystat_notifications_open", "kind")) > 0
 }
 
 // Owned returns how many partitions of a group the replica owns and has
