@@ -6,6 +6,9 @@
 // response with the reference model at that response's position. It also reports how many
 // requests succeeded, and the tests assert on that, so an unavailable service cannot pass.
 //
+// The replicas also write notifications. Raised and cleared must alternate, none may report an earlier state
+// of its delivery again, and in the end the open ones must be the stuck deliveries of the reference model.
+//
 // That check trusts the input topic. The [Oracle] does not: it counts the records acknowledged to
 // producers on their own topics, while offsets are reset, records and topics are deleted, and
 // partitions are added. Every response must match it, be stale, or carry a warning that names the

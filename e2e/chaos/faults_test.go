@@ -30,7 +30,7 @@ var faults = []fault{
 	{name: "kill -9 of a replica, damaged disk", inject: killAndDamage, ways: len(damages)},
 	{name: "a machine loses power, and its disk some of what was written", inject: losePower, ways: 2},
 	{name: "kill -9 of a replica in the midst of a transaction", inject: killAtFrame, ways: len(frames)},
-	{name: "the owner of the counts dies in the midst of a transaction", inject: killCounter},
+	{name: "the owner of the counts dies in the midst of a transaction", inject: killCounter, ways: 2},
 	{name: "kill -9 of two replicas, empty disks, connections cut while they recover", inject: wipeTwo},
 	{name: "connections are cut every 5 s while two replicas recover slowly", inject: recoverSlowly, slow: true},
 	{name: "a replica stays away for longer than its session", inject: stayAway},

@@ -61,10 +61,11 @@ func killAtFrame(r *rig, s chaos.Step) {
 	require.NoError(r.t, target.Start())
 }
 
-// killCounter kills the owner of count-per-status between an epoch's rows and its commit, and lets another
-// replica take over. Until then no count advances.
-func killCounter(r *rig, _ chaos.Step) {
+// killCounter kills the owner of count-per-status between its records and their commit, and lets another
+// replica take over. Until then no count advances. The transaction is an epoch, or a round of notifications.
+func killCounter(r *rig, s chaos.Step) {
 	group := prefix + "count-per-status"
+	transactionalID := []string{group, prefix + "delivery-notifications"}[s.Variant%2]
 	var owner *replica.Replica
 	r.eventually("the counts have an owner", func() (string, bool) {
 		for _, one := range r.replicas {
@@ -76,7 +77,7 @@ func killCounter(r *rig, _ chaos.Step) {
 		return "nobody", false
 	})
 	r.killAt(owner, func(f proxy.Frame) bool {
-		return f.API == proxy.EndTxn && !f.Answer && bytes.Contains(f.Body, []byte(group))
+		return f.API == proxy.EndTxn && !f.Answer && bytes.Contains(f.Body, []byte(transactionalID))
 	})
 	r.awaitOwned(group, 1, r.without(owner)...)
 	require.NoError(r.t, owner.Start())

@@ -101,7 +101,7 @@ func deploy(t *testing.T) *rig {
 			Name: sourceTopic, Partitions: partitions, Replicas: 3, Configs: map[string]string{"min.insync.replicas": "2"},
 		}))
 	}
-	r.mustRun(append([]string{"topics", "create", "--replication-factor=3", fmt.Sprintf("--partitions=%d", partitions)}, sourceFlags()...)...)
+	r.mustRun(append([]string{"topics", "create", "--notify", "--replication-factor=3", fmt.Sprintf("--partitions=%d", partitions)}, sourceFlags()...)...)
 	for _, table := range []string{"latest-delivery-table", "delivery-endings", "count-per-status-table"} {
 		require.NoError(t, r.client.Configure(ctx, prefix+table, compaction))
 	}
@@ -133,7 +133,7 @@ func (r *rig) prepare(o replica.Options) *replica.Replica {
 		"--session-timeout=6s", "--audit-interval=2s", "--stale-after=5s", "--max-staleness=30s", "--allow-unsafe",
 		"--allowed-lateness="+lateness.String(), "--abandon-after="+abandonAfter.String(), "--remember-endings="+remembered.String(),
 	)
-	o.Flags = append(o.Flags, sourceFlags()...)
+	o.Flags = slices.Concat(o.Flags, sourceFlags(), notifyFlags)
 	one, err := replica.New(o)
 	require.NoError(r.t, err)
 	r.t.Cleanup(func() {
@@ -294,6 +294,7 @@ func (r *rig) awaitDecided(topic string) {
 // judge settles, and requires that no response was ever wrong.
 func (r *rig) judge() *chaos.Report {
 	r.t.Helper()
+	r.awaitCleared()
 	source, log := r.settle()
 	letters := map[codecs.Reason]int{}
 	if throughSource() {
@@ -314,7 +315,9 @@ func (r *rig) judge() *chaos.Report {
 		letters[reason] += n
 	}
 	require.Equal(r.t, letters, r.deadLetters(), "dead letters by reason")
-	r.requireRows(records)
+	models := r.models(records)
+	r.requireRows(models)
+	r.requireNotifications(models)
 	r.mustRun("verify")
 	// The lateness is 3 s of wall time, so a source that waits for a failover loses events, and verify says so.
 	// requireRepublishedOnce and the model have checked what it would.
@@ -356,10 +359,8 @@ func (r *rig) deadLetters() map[codecs.Reason]int {
 	return reasons
 }
 
-// requireRows requires that the folded table is what the reference model makes of the input. Tombstones may
-// follow in later epochs, so it waits for them.
-func (r *rig) requireRows(log [][]processorstest.LogRecord) {
-	r.t.Helper()
+// models returns what the reference model makes of each partition of the input.
+func (r *rig) models(log [][]processorstest.LogRecord) []*referencemodel.Model {
 	models := make([]*referencemodel.Model, len(log))
 	for p := range log {
 		models[p] = referencemodel.New(r.rules)
@@ -367,6 +368,13 @@ func (r *rig) requireRows(log [][]processorstest.LogRecord) {
 			models[p].Apply(processorstest.Entry(r.decoder, &e, processorstest.Partition([]byte(e.Key), partitions) != int32(p)))
 		}
 	}
+	return models
+}
+
+// requireRows requires that the folded table has the rows of the models. Tombstones may follow in later epochs, so
+// it waits for them.
+func (r *rig) requireRows(models []*referencemodel.Model) {
+	r.t.Helper()
 	r.eventually("every evicted delivery has its tombstone", func() (string, bool) {
 		table, err := r.client.ReadAll(r.t.Context(), prefix+"latest-delivery-table")
 		require.NoError(r.t, err)
