@@ -128,6 +128,10 @@ bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1
 bench-endings: $(if $(BINARY),,bin/$(PREVIOUS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
 	go run ./e2e/bench endings -baseline=$(abspath $(or $(BINARY),$<)) $(BENCHFLAGS)
 
+.PHONY: bench-notify
+bench-notify: ## CPU time, latency and failover of notifications, with a million live deliveries (BENCHFLAGS)
+	go run ./e2e/bench notify $(BENCHFLAGS)
+
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization, of the input and of JSON and Avro sources (BENCHFLAGS)
 	rm -rf bin/profile

@@ -70,5 +70,9 @@
 //
 //	go run ./e2e/bench endings -baseline=bin/3375c1c -endings=30000000
 //
+// So are the cost and the latency of notifications (make bench-notify), whose method is in BENCHMARKS.md:
+//
+//	go run ./e2e/bench notify -live=1000000 -open=50000
+//
 // Pathway keeps all state in memory, so it is excluded from the recovery benchmark.
 package main

@@ -29,6 +29,8 @@ func run() int {
 		err = runCrowd(ctx, os.Args[2:])
 	case len(os.Args) > 1 && os.Args[1] == "endings":
 		err = runEndings(ctx, os.Args[2:])
+	case len(os.Args) > 1 && os.Args[1] == "notify":
+		err = runNotify(ctx, os.Args[2:])
 	default:
 		err = compare(ctx, os.Args[1:])
 	}

@@ -20,12 +20,41 @@ type Table struct {
 	err  error
 }
 
-// Follow folds topic from its beginning until Close.
-func (c *Client) Follow(topic string) (*Table, error) {
+// consumer returns a read_committed consumer at the beginning of topic.
+func (c *Client) consumer(topic string) (*kgo.Client, error) {
 	cl, err := kgo.NewClient(kgo.SeedBrokers(c.seeds...), kgo.ConsumeTopics(topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.FetchMaxWait(100*time.Millisecond))
 	if err != nil {
 		return nil, fmt.Errorf("making a reader: %w", err)
+	}
+	return cl, nil
+}
+
+// Consume passes each committed record of topic to receive, from its beginning until ctx ends or an error occurs.
+func (c *Client) Consume(ctx context.Context, topic string, receive func(*Record) error) error {
+	cl, err := c.consumer(topic)
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	for {
+		fetches := cl.PollFetches(ctx)
+		if err := fetches.Err(); err != nil {
+			return fmt.Errorf("consuming topic %s: %w", topic, err)
+		}
+		for r := range fetches.RecordsAll() {
+			if err := receive(new(record(r))); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// Follow folds topic from its beginning until Close.
+func (c *Client) Follow(topic string) (*Table, error) {
+	cl, err := c.consumer(topic)
+	if err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	t := &Table{cancel: cancel, rows: map[string]*kgo.Record{}}
