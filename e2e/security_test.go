@@ -133,6 +133,13 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	granted = append(granted, acls(d, "answers", "--roles=api", "--sources="+source)...)
 	granted = append(granted, acls(d, "archives", "--roles=archive")...)
 	require.NoError(t, s.client.Allow(t.Context(), granted...))
+	notified := newDeploymentOn(t, s.Cluster) // its replica needs both roles
+	notified.createTopics("--notify", fmt.Sprint("--partitions=", partitions))
+	notified.produce(notified.record("D-1", "CREATED", 0))
+	withNotify, withoutNotify := acls(notified, "notifies", "--notify"), acls(notified, "notifies")
+	require.NoError(t, s.client.Allow(t.Context(), withNotify...))
+	granted = append(granted, slices.DeleteFunc(withNotify, func(p kafka.Permission) bool { return slices.Contains(withoutNotify, p) })...)
+	notified.serve("notifies", append(s.password("notifies"), "--notify")...)
 	d.produce(kafka.Record{ // of a finished day
 		Topic: d.topic("delivery-summaries"), Timestamp: time.Now().Add(-48 * time.Hour), Key: []byte("D"), Value: []byte("{}"),
 	})
@@ -150,12 +157,13 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	d.awaitSources(map[string]int32{source: 3})
 	d.requireExact(truth, server)
 	d.mustRun([]string{"archive"}, append(s.password("archives"), "--to="+t.TempDir())...)
+	notified.awaitRaised("D-1")
 
 	decisions, err := s.Decisions()
 	require.NoError(t, err)
 	used := map[kafka.Permission]bool{}
 	for _, made := range decisions {
-		if made.User != "works" && made.User != "answers" && made.User != "archives" {
+		if !slices.Contains([]string{"works", "answers", "archives", "notifies"}, made.User) {
 			continue
 		}
 		if !made.Allowed && made.Operation == "DESCRIBE_CONFIGS" && made.Name == source {
