@@ -67,18 +67,18 @@ func TestNotificationsStartOnceTheirTopicsExist(t *testing.T) {
 	n.expectNext("P-0 stuck cleared closed backdated")
 }
 
-// Each user lacks one of the ACLs that --notify adds, or the one on the thresholds. TestThePermissionsAreMinimal shows
-// that none of them is superfluous.
+// Each user lacks one of the ACLs that --notify adds, or the one on the thresholds. DescribeConfigs only serves checks
+// of the topics. TestThePermissionsAreMinimal shows that none is superfluous.
 func TestNotificationsStartOnceTheirACLsAreGranted(t *testing.T) {
 	beforeRelease(t, "TestThePermissionsAreMinimal")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	for i, lacks := range []string{
-		"Write Topic delivery-notifications", "DescribeConfigs Topic delivery-notifications",
-		"Read Topic delivery-notifications-open", "Write Topic delivery-notifications-open", "DescribeConfigs Topic delivery-notifications-open",
+		"Write Topic delivery-notifications", "Read Topic delivery-notifications-open", "Write Topic delivery-notifications-open",
 		"Write TransactionalId delivery-notifications/", "Read Topic delivery-desk",
 	} {
 		t.Run(lacks, func(t *testing.T) {
+			t.Parallel()
 			d, user := newDeploymentOn(t, s.Cluster), fmt.Sprint("user-", i)
 			d.createTopics("--notify", fmt.Sprint("--partitions=", partitions))
 			all := acls(d, user, "--notify")
@@ -93,7 +93,7 @@ func TestNotificationsStartOnceTheirACLsAreGranted(t *testing.T) {
 			waitReady(t, r)
 
 			awaitValue(t, r, "/v1/counts?stuck=true", "[live,stuck_total,as_of.stale]", "[1,1,false]")
-			t.Log(awaitNotifyCheck(t, r, missing.Name))
+			awaitNotifyCheck(t, r, "deliverystat topics acls --notify")
 			require.Empty(t, d.raised())
 
 			require.NoError(t, s.client.Allow(t.Context(), missing))

@@ -139,7 +139,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	withNotify, withoutNotify := acls(notified, "notifies", "--notify"), acls(notified, "notifies")
 	require.NoError(t, s.client.Allow(t.Context(), withNotify...))
 	granted = append(granted, slices.DeleteFunc(withNotify, func(p kafka.Permission) bool { return slices.Contains(withoutNotify, p) })...)
-	notified.serve("notifies", append(s.password("notifies"), "--notify")...)
+	writer := notified.serve("notifies", append(s.password("notifies"), "--notify")...)
 	d.produce(kafka.Record{ // of a finished day
 		Topic: d.topic("delivery-summaries"), Timestamp: time.Now().Add(-48 * time.Hour), Key: []byte("D"), Value: []byte("{}"),
 	})
@@ -149,6 +149,11 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	waitReady(t, one, two, server)
 	d.mustRun([]string{"rules", "set", "stuck-after", "CREATED=5m"}, s.password("answers")...)
 
+	notified.awaitRaised("D-1")
+	require.NoError(t, writer.Kill()) // only a takeover has open notifications to read
+	notified.produce(notified.record("D-2", "CREATED", 0))
+	require.NoError(t, writer.Start())
+
 	simulation := d.simulate("--events-topic="+source, "--events=20000", "--deliveries=4000", "--seed=4", "--rate=4000")
 	d.produce(kafka.Record{Topic: source, Value: []byte("no event")}) // a dead letter
 	d.waitProduced(5000)
@@ -157,7 +162,7 @@ func TestThePermissionsAreMinimal(t *testing.T) {
 	d.awaitSources(map[string]int32{source: 3})
 	d.requireExact(truth, server)
 	d.mustRun([]string{"archive"}, append(s.password("archives"), "--to="+t.TempDir())...)
-	notified.awaitRaised("D-1")
+	notified.awaitRaised("D-2")
 
 	decisions, err := s.Decisions()
 	require.NoError(t, err)
