@@ -332,13 +332,15 @@ func (r *tableReader) requireEqual(t *testing.T) {
 	require.Equal(t, r.rejected, sum(r.in(t).deadLetters()))
 }
 
-// requireWarning requires one warning, of lost events, and returns its text.
+// requireWarning requires warnings of lost events for only that reason, and returns the text of the first. Each
+// source has its own.
 func (r *tableReader) requireWarning(t *testing.T, reason string) string {
 	t.Helper()
 	counts := r.settled(t)
-	require.Len(t, counts.Warnings, 1, "%+v", counts)
-	t.Log(counts.Warnings[0].Detail)
-	require.Equal(t, []string{"events_lost", reason}, []string{counts.Warnings[0].Type, counts.Warnings[0].Reason})
+	require.NotEmpty(t, counts.Warnings, "%+v", counts)
+	for _, w := range counts.Warnings {
+		require.Equal(t, []string{"events_lost", reason}, []string{w.Type, w.Reason}, w.Detail)
+	}
 	return counts.Warnings[0].Detail
 }
 
