@@ -42,7 +42,7 @@ const (
 )
 
 // opOf returns the operation of that name. names are the tool's, in the order of the constants from Insert.
-func opOf(name string, names ...string) Op { return Op(1 + slices.Index(names, name)) } //nolint:gosec // there are at most six
+func opOf(name string, names ...string) Op { return Op(1 + slices.Index(names, name)) }
 
 // Change is one change event.
 type Change struct {

@@ -2,8 +2,9 @@ package trial_test
 
 import (
 	"encoding/json"
-	"fmt"
+	"maps"
 	"math/rand/v2"
+	"strconv"
 	"testing"
 	"time"
 
@@ -21,10 +22,8 @@ func defaultRecord(t *testing.T, c change, withOp bool) codecs.Record {
 	}
 	e := object{"op": c.pick("c", "u", "d"), c.pick("after", "after", "before"): row, "source": object{"ts_ms": c.at.UnixMilli(), "lsn": c.position}}
 	if !withOp {
-		e = object{"__deleted": fmt.Sprint(c.after == nil), "__source_ts_ms": c.at.UnixMilli(), "__source_lsn": c.position}
-		for name, value := range row {
-			e[name] = value
-		}
+		e = object{"__deleted": strconv.FormatBool(c.after == nil), "__source_ts_ms": c.at.UnixMilli(), "__source_lsn": c.position}
+		maps.Copy(e, row)
 	}
 	value, err := json.Marshal(e)
 	require.NoError(t, err)

@@ -53,7 +53,9 @@ func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
 // and status become one event of the history, which is then no guess.
 func (h *history) addCorrectionOf(e *codecs.Event) {
 	key := KeyOf(e)
-	isReal := func(other codecs.OrderKey) bool { return sameTimeAndStatus(&other, &key) && h.correctionOf(&other) == nil }
+	isReal := func(other codecs.OrderKey) bool {
+		return sameTimeAndStatus(&other, &key) && h.correctionOf(&other) == nil
+	}
 	switch terminal := h.settings.Lifecycle.Terminal(e.Status); {
 	case terminal && isGuess(e.Correction) && slices.ContainsFunc(h.events, isReal):
 	case e.Correction.Recorded() || isDelete(e.Correction):
@@ -154,7 +156,9 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 // refutes reports whether a real event that the export of a guess reflects shows when the delivery really closed: it is
 // the closing or a delete, or is so much later that the guess would make it another delivery.
 func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
-	if slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool { return guess.OccurredAt < d.OccurredAt && d.OccurredAt <= guess.AsOf.UnixNano() }) {
+	if slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool {
+		return guess.OccurredAt < d.OccurredAt && d.OccurredAt <= guess.AsOf.UnixNano()
+	}) {
 		return true // without slack, because a later one is a cleanup
 	}
 	l, outcome := h.settings.Lifecycle, h.keyOf(guess).Status

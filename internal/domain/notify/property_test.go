@@ -45,8 +45,8 @@ func (c *consumer) consume(t *rapid.T, w *world, n *codecs.Notification) {
 
 func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 	t.Parallel()
-	minutes := func(t *rapid.T, name string, all ...time.Duration) time.Duration {
-		return rapid.SampledFrom(all).Draw(t, name) * time.Minute
+	minutes := func(t *rapid.T, name string, all ...int) time.Duration {
+		return time.Duration(rapid.SampledFrom(all).Draw(t, name)) * time.Minute
 	}
 	anyID := rapid.SampledFrom([]string{"D-1", "D-2", "stuck/D-1", "배달/3"})
 	event := func(t *rapid.T, w *world) {

@@ -75,8 +75,12 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 			w.event("D-1", "CREATED", 0).Attributes[codecs.OrderID], w.rules.stuck = "O-1", time.Hour
 			w.restart()
 		}, []string{"stuck cleared rules_changed"}},
-		"region with a higher threshold": {func(w *world) { w.rules.stuckInSeoul = time.Hour; w.expect(0); w.expect(2 * delay); stuck(w) },
-			func(_ *world, d *codecs.Delivery) { d.Attributes[codecs.Region] = "seoul" }, []string{"stuck cleared event"}},
+		"region with a higher threshold": {func(w *world) {
+			w.rules.stuckInSeoul = time.Hour
+			w.expect(0)
+			w.expect(2 * delay)
+			stuck(w)
+		}, func(_ *world, d *codecs.Delivery) { d.Attributes[codecs.Region] = "seoul" }, []string{"stuck cleared event"}},
 		"promise passes": {atRisk, func(w *world, _ *codecs.Delivery) { w.now = w.now.Add(10 * time.Minute) },
 			[]string{"at_risk cleared overdue", "overdue raised promise_passed"}},
 		"at risk in the next status":  {atRisk, event("ASSIGNED", 0), nil},
