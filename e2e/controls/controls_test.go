@@ -241,7 +241,7 @@ var controls = []control{
 	},
 	{
 		"the notification clock follows an event before the other partitions are processed",
-		[]edit{{"internal/domain/notify/clock.go", " && !s.observed[0].seen.After(f.ReadUntil)", ""}},
+		[]edit{{"internal/domain/notify/clock.go", " && !s.observed[0].countsAt.After(f.ReadUntil)", ""}},
 		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
 	},
 }
