@@ -39,15 +39,19 @@ func fence(ctx context.Context, client kafka.ClientConfig, topics processors.Top
 
 var errNotCompacted = errors.New("want compact")
 
-// check returns an error if the topics are unusable, which would otherwise show only when the first notification is due.
+// check returns an error if the topics are unusable, which would otherwise show only when the first notification is due, or at a failover.
 func (l *topicLog) check() error {
 	for _, name := range []string{l.topics.Notifications, l.topics.OpenNotifications, l.topics.Desk} {
 		if _, err := kafka.DescribeTopic(l.Client, name); err != nil {
 			return err
 		}
 	}
-	topic := access.Resource{Kind: sarama.AclResourceTopic, Name: l.topics.Notifications}
-	if err := access.Check(l.Client, []access.Permission{{Resource: topic, Operation: sarama.AclOperationWrite}}); err != nil {
+	on := func(name string) access.Resource { return access.Resource{Kind: sarama.AclResourceTopic, Name: name} }
+	if err := access.Check(l.Client, []access.Permission{
+		{Resource: on(l.topics.Notifications), Operation: sarama.AclOperationWrite},
+		{Resource: on(l.topics.OpenNotifications), Operation: sarama.AclOperationRead},
+		{Resource: on(l.topics.Desk), Operation: sarama.AclOperationRead},
+	}); err != nil {
 		return err
 	}
 	// Not every cluster reports the policy, and not to every user.

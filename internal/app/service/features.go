@@ -19,8 +19,12 @@ func (s *Service) logDisabledFeatures(cluster *brokers.Cluster, findings []topic
 		for _, p := range missing.Permissions {
 			forbidden = append(forbidden, p.Resource.Name)
 		}
+		command := "deliverystat topics acls"
+		if s.o.Notify {
+			command += " --notify"
+		}
 		s.log.Warn("ACLs for optional features are missing; continuing without these features",
-			"finding", missing.Error(), "granted_by", "the output of: deliverystat topics acls")
+			"finding", missing.Error(), "granted_by", "the output of: "+command)
 	} else if err != nil {
 		s.log.Info("failed to check the ACLs for optional features", "err", err)
 	}
