@@ -347,7 +347,7 @@ func (r *tableReader) requireWarning(t *testing.T, reason string) string {
 // repair runs the commands of a warning as printed, with a current export, and waits for the end of the warning.
 func (r *tableReader) repair(t *testing.T, detail string) {
 	t.Helper()
-	printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w-]+)+) .*deliverystat (warnings acknowledge \w+)`).FindStringSubmatch(detail)
+	printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w=-]+)+) .*deliverystat (warnings acknowledge \w+)`).FindStringSubmatch(detail)
 	require.NotNil(t, printed, detail)
 	export := filepath.Join(r.dir, "export.csv")
 	rows := r.shop.sql(t, "COPY (SELECT delivery_id, status, updated_at, promised_by FROM ("+r.rows+") r WHERE kind = 'parcel') TO STDOUT WITH (FORMAT csv, HEADER);")

@@ -88,7 +88,6 @@ func TestNotificationsStartOnceTheirACLsAreGranted(t *testing.T) {
 			require.GreaterOrEqual(t, at, 0, "%+v", all)
 			missing := all[at]
 			require.NoError(t, s.client.Allow(t.Context(), slices.Delete(all, at, at+1)...))
-			d.mustRun([]string{"rules", "set", "stuck-after", "CREATED=5m"}) // an empty topic is not fetched
 			d.produce(d.record("D-1", "CREATED", 0))
 			r := d.serve("one", append(s.password(user), "--notify")...)
 			waitReady(t, r)
