@@ -171,9 +171,9 @@ func (n *notifying) awaitClock(at time.Time) (writer *replica.Replica) {
 }
 
 // awaitRound waits for a round that is judged at the present or later. It needs traffic, or a feed that is not awaited.
-func (n *notifying) awaitRound() (writer *replica.Replica) {
+func (n *notifying) awaitRound() {
 	n.t.Helper()
-	return n.awaitClock(time.Now())
+	n.awaitClock(time.Now())
 }
 
 // expectNext waits for further records, and requires that there are no others. Each is a line such as

@@ -81,8 +81,10 @@ func TestAClearedNotificationHasItsReason(t *testing.T) {
 			w.expect(2 * delay)
 			stuck(w)
 		}, func(_ *world, d *codecs.Delivery) { d.Attributes[codecs.Region] = "seoul" }, []string{"stuck cleared event"}},
-		"promise passes": {atRisk, func(w *world, _ *codecs.Delivery) { w.now = w.now.Add(10 * time.Minute) },
-			[]string{"at_risk cleared overdue", "overdue raised promise_passed"}},
+		"promise passes": {
+			atRisk, func(w *world, _ *codecs.Delivery) { w.now = w.now.Add(10 * time.Minute) },
+			[]string{"at_risk cleared overdue", "overdue raised promise_passed"},
+		},
 		"at risk in the next status":  {atRisk, event("ASSIGNED", 0), nil},
 		"status without a margin":     {atRisk, event("DELIVERING", 0), []string{"at_risk cleared status_changed"}},
 		"at risk, and then postponed": {atRisk, postpone, []string{"at_risk cleared promise_changed"}},
