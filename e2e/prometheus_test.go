@@ -29,7 +29,9 @@ import (
 func TestPrometheusIsExactThroughATakeover(t *testing.T) {
 	t.Parallel()
 	north, south := install(t), install(t)
-	flags := []string{"--session-timeout=6s", "--audit-interval=2s"}
+	north.createTopics("--notify")
+	south.createTopics("--notify")
+	flags := []string{"--session-timeout=6s", "--audit-interval=2s", "--notify"}
 	one, two, three := north.serve("one", flags...), north.serve("two", flags...), south.serve("three", flags...)
 	waitReady(t, one, two, three)
 	north.waitOwns(two, partitions/2)

@@ -184,7 +184,8 @@ func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.Correct
 		if e.OccurredAt > refutableUntil(guess) || starts && e.Status == l.First() {
 			break
 		}
-		if starts || l.Terminal(e.Status) {
+		// A later closing with another outcome wins anyway, and then the timeline shows what it has replaced.
+		if starts || l.Terminal(e.Status) && (e.Status == outcome || l.Final(outcome) || e.OccurredAt == guess.OccurredAt) {
 			return true
 		}
 	}
