@@ -58,7 +58,8 @@ func TestReconcileRestoresDeliveriesThatWereEvictedTooEarly(t *testing.T) {
 func TestReconcileKnowsThatAbandonedDeliveriesStaySo(t *testing.T) {
 	t.Parallel()
 	s := serveFor(t, "1")
-	send(t, s.address, old("silent", "PICKED_UP", 8*day), event("today", "CREATED", time.Minute))
+	// Abandoned two days ago. One day ago is the edge of the closed counts, which moves in steps.
+	send(t, s.address, old("silent", "PICKED_UP", 9*day), event("today", "CREATED", time.Minute))
 	s.awaitCounts(t, map[string]int{"CREATED": 1})
 	require.Zero(t, s.stop().code)
 	s = serveAt(t, s.address, "1", "--abandon-after=240h")
