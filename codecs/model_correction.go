@@ -91,6 +91,12 @@ func (e *CorrectedEvent) compare(other *CorrectedEvent) int {
 		cmp.Compare(other.rank(), e.rank()), cmp.Compare(other.Hash, e.Hash))
 }
 
+// isAt reports whether e has this status, which may have been renamed since, and this event time.
+func (e *CorrectedEvent) isAt(l *Lifecycle, status Status, at int64) bool {
+	own, _ := l.Parse(e.Status)
+	return own == status && e.OccurredAt == at
+}
+
 func (e *CorrectedEvent) rank() int64 {
 	if !e.Sequenced {
 		return math.MinInt64

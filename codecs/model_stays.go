@@ -73,7 +73,7 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 		opened, shown := row.OpenedAt(), row.Corrections.All()
 		yielded := slices.DeleteFunc(h.Corrections.All(), func(c CorrectedEvent) bool { return c.DeletedRow != "" || slices.Contains(shown, c) })
 		for _, e := range h.Events {
-			if e.OccurredAt >= opened && !slices.ContainsFunc(yielded, func(c CorrectedEvent) bool { return c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status) }) {
+			if e.OccurredAt >= opened && !slices.ContainsFunc(yielded, func(c CorrectedEvent) bool { return c.isAt(l, e.Status, e.OccurredAt) }) {
 				events = append(events, StatusStart{e.Status, e.OccurredAt})
 			}
 		}
@@ -87,9 +87,7 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 		if e.Status == current.Status {
 			return e.Since >= min(since, current.Since)
 		}
-		return e.Since > current.Since || slices.ContainsFunc(corrections, func(c CorrectedEvent) bool {
-			return c.Terminal && c.OccurredAt == e.Since && c.Status == l.Name(e.Status)
-		})
+		return e.Since > current.Since || slices.ContainsFunc(corrections, func(c CorrectedEvent) bool { return c.Terminal && c.isAt(l, e.Status, e.Since) })
 	})
 	return append(slices.CompactFunc(events, func(a, b StatusStart) bool { return a.Status == b.Status }), current)
 }
