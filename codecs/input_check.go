@@ -55,6 +55,9 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if !f.schedule.absent() && f.semantics >= Rules4 && !f.deleted {
 		f.checkSchedule(out)
 	}
+	if f.mapping != nil && f.mapping.closings != nil && d.lifecycle.Terminal(status) && !f.deleted {
+		d.dateClosing(r, f, out)
+	}
 	if f.deleted && f.semantics >= Rules4 {
 		e.Correction = f.change.correction(at)
 	}

@@ -18,7 +18,7 @@ const MinEventTime = timeparse.Earliest
 func (f *fields) checkTime(r *Record, out *Decoded) (int64, bool) {
 	v := f.occurredAt
 	if v.Kind == gjson.String { // nearly every event
-		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && nanos >= MinEventTime {
+		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && nanos >= MinEventTime && (timeparse.HasZoneOffset(v.Text) || f.semantics < Rules4) {
 			return nanos, true
 		}
 	}

@@ -53,7 +53,7 @@ func TestEventTime(t *testing.T) {
 	for raw, want := range map[string]int64{
 		`"2026-11-30T10:00:00Z"`:                second,
 		`"2026-11-30T19:00:00+09:00"`:           second,
-		`"2026-11-30T04:30:00.000000001-05:30"`: second + 1,
+		`"2026-11-30T06:30:00.000000001-03:30"`: second + 1,
 		`"2026-11-30T10:00:00.123456Z"`:         second + 123_456_000,
 		`"2026-11-30T10:00:00.123456789Z"`:      second + 123_456_789,
 		`"2026-11-30T10:00:00.1234567899Z"`:     second + 123_456_789,
@@ -89,7 +89,7 @@ func TestEventTime(t *testing.T) {
 func TestEventTimeInAnyZoneAndPrecision(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		nanos := rapid.Int64Range(codecs.MinEventTime, time.Date(2261, 12, 30, 0, 0, 0, 0, time.UTC).UnixNano()).Draw(t, "nanos")
-		minutes := rapid.IntRange(-23*60-59, 23*60+59).Draw(t, "zone")
+		minutes := rapid.OneOf(rapid.Map(rapid.IntRange(-12, 14), func(h int) int { return 60 * h }), rapid.SampledFrom([]int{-570, -210, 330, 345, 825})).Draw(t, "zone")
 		digits := rapid.IntRange(0, 9).Draw(t, "digits")
 		at := time.Unix(0, nanos).Truncate(time.Duration(math.Pow10(9 - digits)))
 		text := at.In(time.FixedZone("", minutes*60)).Format(time.RFC3339Nano)

@@ -21,6 +21,8 @@ const (
 	AllRepairs Repairs = 1<<(2*(NumAttributes+1)) - 1
 	// ScheduleRepairs contains every repair of a promised time or a start time.
 	ScheduleRepairs = dropped<<(2*promisedByBits) | (trimmed|dropped)<<(2*startsAtBits)
+	// ClosingRepairs contains the repair of a closing time, which the time of the report replaces.
+	ClosingRepairs = dropped << (2 * closedAtBits)
 )
 
 // Each field has two bits: the attributes by their number, then these.
@@ -28,6 +30,7 @@ const (
 	eventIDBits = int(NumAttributes) + iota
 	promisedByBits
 	startsAtBits
+	closedAtBits
 )
 
 const (
@@ -39,13 +42,13 @@ func repairedField(bits int) string {
 	if bits < eventIDBits {
 		return Attribute(bits).String()
 	}
-	return [...]string{"event_id", fieldPromisedBy, fieldStartsAt}[bits-eventIDBits]
+	return [...]string{"event_id", fieldPromisedBy, fieldStartsAt, fieldClosedAt}[bits-eventIDBits]
 }
 
 // All yields the name of each field in r with its action, "trimmed" or "dropped".
 func (r Repairs) All() iter.Seq2[string, string] {
 	return func(yield func(field, action string) bool) {
-		for a := range startsAtBits + 1 {
+		for a := range closedAtBits + 1 {
 			field := repairedField(a)
 			if r>>(2*a)&trimmed != 0 && !yield(field, "trimmed") || r>>(2*a)&dropped != 0 && !yield(field, "dropped") {
 				return

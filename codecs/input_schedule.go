@@ -56,14 +56,32 @@ func (d *Decoder) MayHaveStart(value []byte) bool {
 // isUnset reports whether v stands for no time.
 func isUnset(v jsonvalue.Value) bool { return isUnavailable(v) || timeparse.IsZero(v) }
 
+// timeForm says how the values of a promised time or a start time are written.
+type timeForm uint8
+
+const (
+	plainTime timeForm = iota
+	dayTime            // midnight stands for its day
+	slotTime           // two times, of which the promise is the second and the start the first
+)
+
+// String returns what the form adds to the description of a path.
+func (t timeForm) String() string {
+	return [...]string{"", ", where midnight stands for its day", ", as a slot"}[t]
+}
+
 // checkSchedule adds the schedule to the event in out, which has its event time.
 func (f *fields) checkSchedule(out *Decoded) {
 	e := &out.Event
+	var promise, start timeForm
+	if f.mapping != nil {
+		promise, start = f.mapping.promiseForm, f.mapping.startForm
+	}
 	if !f.promisedBy.Absent() {
-		e.PromisedBy = f.scheduleTime(f.promisedBy, promisedByBits, endOfDay, out)
+		e.PromisedBy = f.optionalTime(f.promisedBy, promisedByBits, promise, out)
 	}
 	if !f.startsAt.Absent() {
-		e.StartsAt = f.scheduleTime(f.startsAt, startsAtBits, startOfDay, out)
+		e.StartsAt = f.optionalTime(f.startsAt, startsAtBits, start, out)
 		if e.StartsAt-e.OccurredAt > int64(MaxStartAhead) {
 			e.StartsAt = e.OccurredAt + int64(MaxStartAhead)
 			out.Repairs |= trimmed << (2 * startsAtBits)
@@ -77,20 +95,15 @@ func endOfDay(date time.Time, zone *time.Location) int64 {
 	return startOfDay(date.Add(24*time.Hour), zone) - int64(time.Millisecond)
 }
 
-// scheduleTime returns the time in v, or 0 if it is unset or invalid. field is its number in [Repairs].
-func (f *fields) scheduleTime(v jsonvalue.Value, field int, day func(time.Time, *time.Location) int64, out *Decoded) int64 {
+// optionalTime returns the time in v, or 0 if it is unset or invalid. field is its number in [Repairs].
+func (f *fields) optionalTime(v jsonvalue.Value, field int, form timeForm, out *Decoded) int64 {
 	at := out.Event.OccurredAt
-	if v.Kind == gjson.String {
-		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && isPlausible(nanos, at) {
+	if v.Kind == gjson.String && form == plainTime {
+		if nanos, ok := timeparse.ParseRFC3339(v.Text); ok && isPlausible(nanos, at) && timeparse.HasZoneOffset(v.Text) {
 			return nanos
 		}
 	}
-	if f.mapping != nil && f.mapping.unixTimes == "local" && v.Kind == gjson.Number {
-		v.Note = jsonvalue.WallClock
-	}
-	parser := f.timeParser()
-	parser.Day = day
-	nanos, problem := parser.Parse(v)
+	nanos, problem := f.parseOptional(v, form, field == startsAtBits)
 	switch {
 	case problem == "" && isPlausible(nanos, at):
 		return nanos
@@ -104,6 +117,32 @@ func (f *fields) scheduleTime(v jsonvalue.Value, field int, day func(time.Time, 
 	}
 	out.Detail += fmt.Sprintf("%s %.64q %s", repairedField(field), v.Text, problem)
 	return 0
+}
+
+// parseOptional parses a time of this form. A day or a slot stands for its start or its end.
+func (f *fields) parseOptional(v jsonvalue.Value, form timeForm, isStart bool) (nanos int64, problem string) {
+	parser := f.timeParser()
+	if parser.Day = endOfDay; isStart {
+		parser.Day = startOfDay
+	}
+	if f.mapping != nil && f.mapping.unixTimes == "local" && v.Kind == gjson.Number {
+		v.Note = jsonvalue.WallClock
+	}
+	if f.mapping != nil && f.mapping.eventZone {
+		parser.Zone = parser.ZoneIn(f.occurredAt)
+	}
+	switch form {
+	case dayTime:
+		return parser.ParseDay(v)
+	case slotTime:
+		start, end, problem := parser.ParseSlot(v)
+		if isStart {
+			return start, problem
+		}
+		return end, problem
+	default:
+		return parser.Parse(v)
+	}
 }
 
 func isPlausible(nanos, eventTime int64) bool {

@@ -213,7 +213,7 @@ func TestKoreanKnowsTheWordsOfParcelCarriers(t *testing.T) {
 // The hashes are those of release 0.2.0. Tables store them.
 func TestProfilesWithoutNewSettingsKeepTheirHashes(t *testing.T) {
 	got := map[string]string{}
-	for _, name := range codecs.BuiltinProfiles() {
+	for _, name := range []string{"built-in", "aftership", "easypost", "korean", "uber-direct"} {
 		d, err := builtin(t, name).NewDecoder(codecs.FormatAuto)
 		require.NoError(t, err)
 		got[name] = builtin(t, name).Lifecycle().Version() + " " + d.Under(codecs.Rules3).Mapping()

@@ -42,8 +42,7 @@ func (d *Decoder) Selection() *Selection {
 // valuePaths returns the paths of all rules and filters that start in the event or in the value, without a root.
 func (m *mapping) valuePaths() (found []jsonpath.Path) {
 	var paths []jsonpath.Path
-	for i := range m.rules {
-		r := &m.rules[i]
+	for _, r := range slices.Concat(m.rules, m.closings) {
 		paths = slices.Concat(paths, r.paths, r.times, r.parts)
 	}
 	for i := range m.filters {

@@ -39,6 +39,8 @@ func BuiltinProfiles() []string {
 			names = append(names, strings.TrimSuffix(f.Name(), ".yaml"))
 		}
 	}
+	// Tables record a lifecycle as the first profile that has it, and older releases know only the first version of each.
+	slices.Sort(names[1:])
 	return names
 }
 

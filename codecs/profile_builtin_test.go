@@ -144,7 +144,7 @@ func TestKoreanProfileAcceptsTheLabels(t *testing.T) {
 }
 
 func TestBuiltinProfilesAreNamedAsTheirFiles(t *testing.T) {
-	require.Equal(t, []string{"built-in", "aftership", "easypost", "korean", "uber-direct"}, codecs.BuiltinProfiles())
+	require.Equal(t, []string{"built-in", "aftership", "aftership-v2", "easypost", "easypost-v2", "korean", "uber-direct"}, codecs.BuiltinProfiles())
 	for _, name := range codecs.BuiltinProfiles() {
 		p := builtin(t, name)
 		require.Equal(t, name, p.Name())

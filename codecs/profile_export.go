@@ -4,11 +4,11 @@ import "fmt"
 
 // A database export rarely has the layout of the topic, but its times and statuses come from the same system.
 
-// Native returns a profile for the native field names, with the lifecycle, zone and date order of p.
+// Native returns a profile for the native field names, with the lifecycle and the time formats of p.
 func (p *Profile) Native() *Profile {
 	native := &Profile{name: p.name, lifecycle: p.lifecycle}
-	if m := p.mapping; m != nil && (m.zone != "" || m.dates != "") {
-		native.mapping = &mapping{zone: m.zone, dates: m.dates, timeParser: m.timeParser}
+	if m := p.mapping; m != nil && (m.zone != "" || m.dates != "" || m.promiseForm != plainTime || m.startForm != plainTime) {
+		native.mapping = &mapping{zone: m.zone, dates: m.dates, timeParser: m.timeParser, promiseForm: m.promiseForm, startForm: m.startForm}
 		native.mapping.finish(nil)
 	}
 	return native
@@ -23,7 +23,7 @@ func (p *Profile) InZone(zone string) (*Profile, error) {
 	other := *p
 	if other.mapping = only.mapping; p.mapping != nil {
 		other.mapping = p.mapping.inherit()
-		other.mapping.zone, other.mapping.timeParser.Zone = only.mapping.zone, only.mapping.timeParser.Zone
+		other.mapping.zone, other.mapping.timeParser.Zone, other.mapping.eventZone = only.mapping.zone, only.mapping.timeParser.Zone, only.mapping.eventZone
 	}
 	return &other, nil
 }

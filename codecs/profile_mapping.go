@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,8 @@ import (
 type mapping struct {
 	rules   []mappingRule // none: the object is a native event
 	filters []mappingFilter
+	// closings are the rules of closed_at; see input_closing.go.
+	closings []mappingRule
 
 	// These are derived from rules and filters, by finish.
 	native                   bool     // rules only add attributes, a schedule, or parts of the record, to the native event
@@ -26,11 +29,14 @@ type mapping struct {
 	roots                    []string // of all paths
 
 	zone       string // for times without a zone, as written; "" rejects those
+	eventZone  bool   // other times without a zone are in that of the event time
 	timeParser timeparse.Parser
 	dates      string // the order in dates such as 01/02/2026, as written
 	unixTimes  string // the zone of numeric times: "utc", "local", or "" for local only in rows
 	recordTime bool   // the record timestamp replaces a missing event time
 	commitTime commitUse
+
+	promiseForm, startForm timeForm
 
 	events         jsonpath.Path // of the list of events; nil for a single event
 	deleted        string        // the status for a deleted row; "" if deletes get no outcome
@@ -47,6 +53,9 @@ const (
 	recordTimePath = "$record"
 	commitTimePath = "$commit"
 )
+
+// eventZoneName is the value of the setting zone that stands for the zone of each event time.
+const eventZoneName = "$event"
 
 // commitUse is the place of the commit time among the paths of occurred_at.
 type commitUse uint8
@@ -152,7 +161,7 @@ func (m *mapping) hasPaths() bool { return m != nil && len(m.rules) > 0 && !m.na
 
 // isFlat reports whether the event may be a flat object with the fields of the native one.
 func (m *mapping) isFlat() bool {
-	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.events == nil && !m.followsDeletes() && !m.readsCommit()
+	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.closings == nil && m.events == nil && !m.followsDeletes() && !m.readsCommit()
 }
 
 // mappedFields returns the fields that a profile can map, in display order.
@@ -190,10 +199,14 @@ func (m *mapping) read(object *gjson.Result, f *fields) {
 // lines describes the paths, in the order of mappedFields, and then the other settings.
 func (m *mapping) lines() []string {
 	var lines []string
+	forms := map[string]timeForm{fieldPromisedBy: m.promiseForm, fieldStartsAt: m.startForm}
 	for _, field := range mappedFields() {
 		if paths := m.paths(field); len(paths) > 0 {
-			lines = append(lines, field+" at "+strings.Join(paths, ", else "))
+			lines = append(lines, field+" at "+strings.Join(paths, ", else ")+forms[field].String())
 		}
+	}
+	for i, r := range m.closings {
+		lines = append(lines, "closed_at of "+cmp.Or(r.field, "terminal statuses")+" at "+strings.Join(m.closings[i].describePaths(), ", else "))
 	}
 	switch m.commitTime {
 	case commitFirst:
@@ -206,6 +219,9 @@ func (m *mapping) lines() []string {
 	}
 	if m.zone != "" {
 		lines = append(lines, "times without zone are of zone "+m.zone)
+	}
+	if m.eventZone {
+		lines = append(lines, "times without zone are in the zone of occurred_at")
 	}
 	if m.dates != "" {
 		lines = append(lines, "dates such as 01/02/2026 are "+m.dates)
@@ -228,8 +244,9 @@ func (m *mapping) lines() []string {
 	return lines
 }
 
-func (m *mapping) paths(field string) []string {
-	r := m.rule(field)
+func (m *mapping) paths(field string) []string { return m.rule(field).describePaths() }
+
+func (r *mappingRule) describePaths() []string {
 	if r == nil {
 		return nil
 	}

@@ -61,8 +61,9 @@ func (e *ProfileError) Error() string {
 //	  region: data.area
 //	  service: carrier
 //	  promised_by: data.due             # a time, or a date that means its end
-//	  starts_at: data.start
-//	  zone: Asia/Seoul                  # or "+09:00", for times without a zone
+//	  starts_at: {slot: data.window}    # or {date: PATH}, where midnight stands for its day
+//	  closed_at: {GONE: data.gone_at}   # where occurred_at is the time of a later report
+//	  zone: Asia/Seoul                  # or "+09:00" or $event, for times without a zone
 //	  dates: day-first                  # or month-first, of dates such as 01/02/2026
 //	  unix_times: utc                   # or local, as Debezium sends DATETIME
 //	  events: items                     # a record holds a list of events
@@ -189,7 +190,9 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		case "delivery_url":
 			p.deliveryURL = r.deliveryURL(m)
 		case "event":
-			event = m.value
+			if m.value.Tag != "!!null" { // a section may have only comments
+				event = m.value
+			}
 		default:
 			if m.key == "synonyms" && r.builtin {
 				synonyms = m.value

@@ -23,7 +23,11 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 		case slices.Contains(mappedFields(), k.key):
 			m.setRule(r.rule(k, m))
 		case k.key == "zone":
-			m.zone, m.timeParser.Zone = r.zone(k.value)
+			if m.zone, m.timeParser.Zone, m.eventZone = "", nil, k.value.Value == eventZoneName; !m.eventZone {
+				m.zone, m.timeParser.Zone = r.zone(k.value)
+			}
+		case k.key == fieldClosedAt:
+			m.closings = r.closings(k, l)
 		case k.key == "dates":
 			m.dates = r.oneOf(k, "day-first", "month-first")
 			m.timeParser.Order = map[string]timeparse.DateOrder{"day-first": timeparse.DayFirst, "month-first": timeparse.MonthFirst}[m.dates]
@@ -39,7 +43,7 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 			r.filters(k, m)
 		default:
 			r.errorf(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
-				"promised_by, starts_at, zone, dates, unix_times, events, deleted, only and except", k.key)
+				"promised_by, starts_at, closed_at, zone, dates, unix_times, events, deleted, only and except", k.key)
 		}
 	}
 	m.finish(l)
@@ -76,24 +80,35 @@ func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 	if k.key == "occurred_at" {
 		m.recordTime, m.commitTime = false, 0
 	}
+	var form timeForm
 	switch {
 	case rule.asText && k.value.Kind == yaml.MappingNode:
 		rule.parts = r.joined(k)
-		return rule
 	case isTime && k.value.Kind == yaml.MappingNode:
-		rule.paths, rule.times = r.dateAndTime(k)
-		return rule
-	case k.key != "occurred_at":
+		rule.paths, rule.times, form = r.timeParts(k)
+	case k.key == "occurred_at":
+		rule.paths = r.eventTimePaths(k, m)
+	default:
 		rule.paths = r.paths(k.value, k.key)
-		return rule
 	}
+	switch k.key {
+	case fieldPromisedBy:
+		m.promiseForm = form
+	case fieldStartsAt:
+		m.startForm = form
+	}
+	return rule
+}
+
+// eventTimePaths parses the paths of occurred_at, and notes in m those that stand for a time of the record.
+func (r *profileReader) eventTimePaths(k yamlMember, m *mapping) (paths []jsonpath.Path) {
 	for _, text := range r.texts(k.value, k.key) {
 		if text == recordTimePath {
 			m.recordTime = true
 			continue
 		}
 		if text == commitTimePath {
-			if m.commitTime = commitFirst; len(rule.paths) > 0 {
+			if m.commitTime = commitFirst; len(paths) > 0 {
 				m.commitTime = commitLast
 			}
 			continue
@@ -101,30 +116,40 @@ func (r *profileReader) rule(k yamlMember, m *mapping) mappingRule {
 		if m.recordTime {
 			r.warnings = append(r.warnings, "$record has no effect on the paths after it, which are tried first: list it last")
 		}
-		rule.paths = append(rule.paths, r.parsedPath(k.value.Line, k.key, text))
+		paths = append(paths, r.parsedPath(k.value.Line, k.key, text))
 	}
-	return rule
+	return paths
 }
 
-// dateAndTime parses the paths of a time in two fields.
-func (r *profileReader) dateAndTime(k yamlMember) (dates, times []jsonpath.Path) {
+// timeParts parses the paths of a time in two fields. A promised time or a start time may also be a slot, or only a date.
+func (r *profileReader) timeParts(k yamlMember) (dates, times []jsonpath.Path, form timeForm) {
+	optional := isScheduleField(k.key)
 	for _, part := range r.members(k.value, k.key) {
-		switch part.key {
-		case "date":
+		switch {
+		case part.key == "date":
 			dates = r.paths(part.value, "date")
-		case "time":
+		case times == nil && part.key == "time":
 			times = r.paths(part.value, "time")
+		case times == nil && part.key == "slot" && optional:
+			times, form = r.paths(part.value, "slot"), slotTime
+		case optional:
+			r.errorf(part.line, "unexpected key %q; %s has the keys date, and either time or slot", part.key, k.key)
 		default:
 			r.errorf(part.line, "unknown key %q; an event time in two fields has the keys date and time", part.key)
 		}
 	}
-	if dates == nil || times == nil {
+	switch {
+	case dates == nil && form == slotTime:
+		return times, nil, slotTime
+	case dates != nil && times == nil && optional:
+		return dates, nil, dayTime
+	case dates == nil || times == nil:
 		r.errorf(k.line, "%s needs both date and time", k.key)
 	}
 	if slices.ContainsFunc(slices.Concat(dates, times), isRooted) {
 		r.errorf(k.line, "date and time must be paths in the event")
 	}
-	return dates, times
+	return dates, times, form
 }
 
 // paths parses one path or a list of alternatives.
@@ -167,7 +192,7 @@ func (r *profileReader) zone(n *yaml.Node) (string, *time.Location) {
 	if !zoneOffset.MatchString(zone) {
 		named := timeparse.Zone(zone)
 		if named == nil {
-			r.errorf(n.Line, "zone %q is neither a name such as Asia/Seoul nor a UTC offset such as \"+09:00\" or Z", zone)
+			r.errorf(n.Line, "zone %q is neither a name such as Asia/Seoul nor a UTC offset such as \"+09:00\" or Z, nor $event", zone)
 		}
 		return zone, named
 	}
@@ -237,8 +262,8 @@ func (m *mapping) finish(l *Lifecycle) {
 	complete := m.has("delivery_id") && m.has("status") && m.has("occurred_at")
 	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() && !r.addsToNative() })
 	m.idOutside, m.statusOutside = m.rule("delivery_id").isOutside(), m.rule("status").isOutside()
-	m.roots, m.needsScope = nil, len(m.filters) > 0
-	for _, rule := range m.rules {
+	m.roots, m.needsScope = nil, len(m.filters) > 0 || m.closings != nil
+	for _, rule := range slices.Concat(m.rules, m.closings) {
 		m.needsScope = m.needsScope || rule.parts != nil || !rule.isInside() || m.native && rule.addsToNative()
 		for _, p := range slices.Concat(rule.paths, rule.parts) {
 			m.roots = append(m.roots, p.Root())

@@ -18,7 +18,7 @@ func (p *Profile) Warnings() []string {
 		warnings = append(warnings, "unix_times: local has no effect without zone")
 	}
 	if rule := m.rule("occurred_at"); rule != nil && len(rule.paths) == 0 && !m.readsCommit() &&
-		!m.has(fieldPromisedBy) && !m.has(fieldStartsAt) && (m.zone != "" || m.dates != "" || m.unixTimes != "") {
+		!m.has(fieldPromisedBy) && !m.has(fieldStartsAt) && m.closings == nil && (m.zone != "" || m.dates != "" || m.unixTimes != "") {
 		warnings = append(warnings, "zone, dates and unix_times have no effect on occurred_at: $record")
 	}
 	for i := range m.filters {

@@ -18,6 +18,7 @@ func TestInvalidAttributesAreCounted(t *testing.T) {
 	f.drain()
 	require.Equal(t, 2.0, value(t, reg, name, "field", "region", "action", "trimmed"))
 	require.Zero(t, value(t, reg, name, "field", "event_id", "action", "dropped"))
+	require.Zero(t, value(t, reg, name, "field", "closed_at", "action", "dropped"))
 	require.Empty(t, f.letters())
 
 	src := newSource(t, records...)

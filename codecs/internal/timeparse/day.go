@@ -1,6 +1,7 @@
 package timeparse
 
 import (
+	"cmp"
 	"time"
 
 	"deliverystat/codecs/internal/jsonvalue"
@@ -9,6 +10,27 @@ import (
 // This file reads dates without a time of day; see [Parser.Day].
 
 const secondsPerDay = 24 * 60 * 60
+
+// ParseDay is [Parser.Parse] for a date that may be written as its midnight. Other times stay times.
+func (c Parser) ParseDay(v jsonvalue.Value) (nanos int64, problem string) {
+	local := false
+	c.UsedZone = &local
+	if nanos, problem = c.Parse(v); problem != "" {
+		return 0, problem
+	}
+	at, zones := time.Unix(0, nanos), []*time.Location{cmp.Or(c.Zone, time.UTC)}
+	if written := c.ZoneIn(v); written != nil && offsetAt(at.Unix(), written) != 0 {
+		zones[0] = written
+	} else if !local { // a time in UTC is either the converted start of a local day, or a date with zeros appended
+		zones = append(zones, time.UTC)
+	}
+	for _, in := range zones {
+		if year, month, day := at.In(in).Date(); day != at.Add(-1).In(in).Day() {
+			return c.Day(time.Date(year, month, day, 0, 0, 0, 0, time.UTC), zones[0]), ""
+		}
+	}
+	return nanos, ""
+}
 
 func (c Parser) date(year, month, day int) (nanos int64, problem string) {
 	if c.Day == nil {

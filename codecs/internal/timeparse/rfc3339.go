@@ -42,6 +42,12 @@ func ParseRFC3339(s string) (int64, bool) {
 	return (int64(days)*secondsPerDay+int64(hour*3600+minute*60+second))*int64(time.Second) + int64(nanos) - offset, true
 }
 
+// HasZoneOffset reports whether a time that [ParseRFC3339] accepts is in UTC, or has an offset that a zone has.
+func HasZoneOffset(s string) bool {
+	offset, _ := ParseOffset(s[len(s)-len("+09:00"):]) // 0 for a time that ends in Z
+	return isZoneOffset(offset / int64(time.Second))
+}
+
 // daysBefore returns the days from 1970 to the start of a month, from 1 to 13. It costs a fraction of
 // [time.Date], and an event may have three times.
 func daysBefore(year, month int) int {

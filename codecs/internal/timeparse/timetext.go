@@ -6,6 +6,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/tidwall/gjson"
+
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
@@ -17,6 +19,7 @@ type Parser struct {
 	UsedZone *bool
 	// MoreForms also accepts the forms that semantics versions before 4 reject: zone names in any case
 	// or with an abbreviation, and dates such as "22 12 2026", "22. 12. 2026", "22DEC2026" and "Dec. 22nd, 2026".
+	// It also rejects the offsets that no zone has, which those versions accept.
 	MoreForms bool
 	// Day, if not nil, makes a date without a time of day valid. It returns the instant that stands for
 	// the date, which is given as its midnight in UTC.
@@ -79,6 +82,23 @@ func parseTimeText(s string, c Parser) (nanos int64, problem string) {
 		return 0, problem
 	}
 	return t.unixNano()
+}
+
+// ZoneIn returns the zone or the offset that the text of a time names, or nil.
+func (c Parser) ZoneIn(v jsonvalue.Value) *time.Location {
+	t := timeText{rest: strings.TrimSpace(v.Text), parser: c}
+	if v.Kind != gjson.String || len(v.Text) > maxTimeText || t.read() != "" {
+		return nil
+	}
+	if t.region != "" {
+		return zoneInAnyCase(t.region)
+	}
+	if !t.hasOffset {
+		if t.offset, t.hasOffset = abbreviated(t.abbreviation, 0, nil); !t.hasOffset {
+			return nil
+		}
+	}
+	return time.FixedZone("", int(t.offset))
 }
 
 // parseDotNetDate parses the content of legacy .NET's "/Date(1798106400123+0900)/": Unix
@@ -376,6 +396,9 @@ func (t *timeText) unixNano() (nanos int64, problem string) {
 	if !ok {
 		return 0, noSuchTime
 	}
+	if t.parser.MoreForms && !isZoneOffset(t.offset) {
+		return 0, noSuchOffset
+	}
 	if t.dateOnly {
 		return t.dayInZone(wall)
 	}
@@ -426,6 +449,8 @@ const (
 	notTime    = "is not a timestamp"
 	noSuchTime = "is a time that does not exist"
 	onlyDate   = "has a date but no time of day"
+
+	noSuchOffset = "has a UTC offset that no time zone has; if it is a promised slot, map it as in \"promised_by: {slot: PATH}\""
 )
 
 // wallTime returns a local date and time in seconds since 1970, as if it were UTC. It accepts ISO

@@ -83,6 +83,19 @@ func instant(wall int64, in *time.Location) int64 {
 	return wall - after
 }
 
+// isZoneOffset reports whether a zone has had this offset, in seconds, since 2015.
+func isZoneOffset(seconds int64) bool {
+	const minute, hour = 60, 60 * 60
+	if seconds%hour == 0 {
+		return seconds >= -12*hour && seconds <= 14*hour
+	}
+	switch seconds/hour*100 + seconds%hour/minute {
+	case -930, -430, -330, -230, 330, 430, 530, 545, 630, 830, 845, 930, 1030, 1130, 1245, 1345:
+		return seconds%minute == 0
+	}
+	return false
+}
+
 func offsetAt(unix int64, in *time.Location) int64 {
 	_, offset := time.Unix(unix, 0).In(in).Zone()
 	return int64(offset)

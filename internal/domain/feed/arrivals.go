@@ -108,6 +108,7 @@ func countUnreadable(a *codecs.Arrivals, d *codecs.Decoded) {
 // problemOf returns what the detail of a decoded event says about a field, such as "has no time zone". It omits the
 // value, which may be anything if the wrong field is mapped, while warnings are logged.
 func problemOf(name, detail string) string {
+	detail, _, _ = strings.Cut(detail, "; closed_at ")
 	field, rest, _ := strings.Cut(detail, " ")
 	value, _ := strconv.QuotedPrefix(rest) // "" if there is none
 	problem, next, both := strings.Cut(rest[len(value):], "; "+fieldName(startsAt))

@@ -1,0 +1,51 @@
+package codecs
+
+import (
+	"slices"
+
+	"gopkg.in/yaml.v3"
+)
+
+// A poller, a batch or a driver's app reports a closing later than it happened. The field with the real time cannot be
+// a path of occurred_at: later statuses repeat it, and a value that is no time must not cost the closing.
+
+const fieldClosedAt = "closed_at"
+
+// closings parses the paths of closed_at, which are those of all terminal statuses or given by status. The field of each
+// rule is its status, or "". l may be nil.
+func (r *profileReader) closings(k yamlMember, l *Lifecycle) (rules []mappingRule) {
+	if k.value.Kind != yaml.MappingNode {
+		return []mappingRule{{paths: r.paths(k.value, k.key)}}
+	}
+	for _, one := range r.members(k.value, k.key) {
+		rule := mappingRule{field: one.key}
+		if one.value.Kind == yaml.MappingNode {
+			rule.paths, rule.times, _ = r.timeParts(yamlMember{key: k.key, line: one.line, value: one.value})
+		} else {
+			rule.paths = r.paths(one.value, k.key)
+		}
+		if rules = append(rules, rule); l == nil {
+			continue
+		}
+		if status, _ := l.Lookup(one.key); !l.Terminal(status) {
+			r.errorf(one.line, "closed_at names %s, which is not a terminal status of the lifecycle", one.key)
+		}
+	}
+	return rules
+}
+
+// dateClosing gives the terminal event in out the time of closed_at, unless that is later than its report.
+func (d *Decoder) dateClosing(r *Record, f *fields, out *Decoded) {
+	e := &out.Event
+	i := slices.IndexFunc(f.mapping.closings, func(rule mappingRule) bool {
+		status, _ := d.resolveStatus(rule.field)
+		return rule.field == "" || status == e.Status
+	})
+	if i < 0 {
+		return
+	}
+	v := (&scope{d: d, f: f, r: r}).firstSchedule(&f.mapping.closings[i])
+	if at := f.optionalTime(v, closedAtBits, plainTime, out); at >= MinEventTime {
+		e.OccurredAt = min(e.OccurredAt, at)
+	}
+}

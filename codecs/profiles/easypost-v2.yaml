@@ -1,0 +1,14 @@
+# The profile easypost, with the time of the carrier's scan that delivered or returned a
+# parcel in place of the time at which EasyPost changed the tracker.
+#
+# Source: https://docs.easypost.com/docs/trackers. EasyPost assumes UTC for a scan whose
+# place it does not know, so such a closing may be off by the offset of that place.
+#
+# These statuses are final, because an earlier step may be reported after their scan.
+name: easypost-v2
+extends: easypost
+final: [DELIVERED, RETURN_TO_SENDER]
+event:
+  closed_at:
+    DELIVERED: result.tracking_details.-1.datetime
+    RETURN_TO_SENDER: result.tracking_details.-1.datetime
