@@ -93,6 +93,11 @@ func trySeparator(text string, separator rune) (l layout, fitting int, named boo
 	i := slices.IndexFunc(all, func(row []string) bool {
 		return len(row) == width && filled(row)*3 >= maxFilled*2 && !slices.ContainsFunc(row, isData)
 	})
+	// Rows may omit their empty last cells, so the header may be wider than most.
+	if above := slices.IndexFunc(all, func(row []string) bool { return len(row) == width }) - 1; above >= 0 && (i < 0 || i > above+1) &&
+		len(all[above]) > width && strings.ContainsRune(likelySeparators, separator) && !slices.ContainsFunc(all[above], isData) {
+		i = above
+	}
 	if i < 0 {
 		return l, fitting, false
 	}

@@ -87,7 +87,7 @@ func (s *Summary) Event(out *codecs.Decoded, at Place) {
 }
 
 func whyRepaired(out *codecs.Decoded, field, action string) string {
-	switch isTime := field == "promised_by" || field == "starts_at"; {
+	switch isTime := field == "promised_by" || field == "starts_at" || field == "closed_at"; {
 	case isTime && action == "dropped":
 		return out.Detail
 	case isTime:
@@ -116,7 +116,7 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 		c := s.rejected[reason]
 		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
 		if reason == codecs.Future {
-			b.WriteString("; if these are local times, set zone in the profile")
+			b.WriteString("; if these are local times, set zone in the profile or, if they are marked as UTC, correct the producer")
 		}
 		b.WriteString("\n")
 	}

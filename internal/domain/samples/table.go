@@ -64,6 +64,7 @@ type table struct {
 	remark []string
 	alone  int // rows with one cell
 	totals int // rows with a total and its name
+	short  int // rows with fewer cells than columns
 
 	line    int64 // of the last record
 	nth     int   // records in that line
@@ -147,6 +148,9 @@ func (t *table) next(r *Record) error {
 		if t.nth++; one.line != t.line {
 			t.line, t.nth = one.line, 1
 		}
+		if len(row) < len(t.names) {
+			t.short++
+		}
 		r.Place, r.Fault = placeOf(t.line, t.nth), one.fault
 		t.convert(row, r)
 		return nil
@@ -200,6 +204,9 @@ func (t *table) notes() []string {
 	}
 	if t.alone > 0 {
 		notes = append(notes, fmt.Sprintf("%d rows have only one cell and were skipped", t.alone))
+	}
+	if t.short > 0 {
+		notes = append(notes, fmt.Sprintf("%d rows have fewer cells than the header row, so their last columns are empty", t.short))
 	}
 	if t.totals > 0 {
 		notes = append(notes, fmt.Sprintf("%d rows are totals and were skipped", t.totals))
