@@ -33,6 +33,9 @@ func (c *demoCommand) Check(problems *config.Problems) {
 	if len(c.Dimensions) == 0 {
 		c.Dimensions = []string{codecs.Region.String(), codecs.Service.String()} // so that there is something to group by
 	}
+	if c.Events != "" {
+		c.Sources = nil // the file takes their place; the variable may be set for a real deployment
+	}
 	c.Serve.Check(problems)
 	c.Listen.Check(problems)
 	if c.Events == "" {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -50,14 +51,22 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 			[]string{`1 delivery was reopened by a later event and counts as live ("D-1" went from DELIVERED to DELIVERING)`, "set final: [DELIVERED]", "region was trimmed in 1 event, the first in line 2"},
 		},
 		"a final status": {"final: [DELIVERED]", scanned, map[string]int{"CREATED": 1, "DELIVERED": 1}, nil},
-		"no times":       {"event: {occurred_at: $record}", "delivery_id,status\n" + givenBack.String(), map[string]int{"CREATED": 50}, nil},
+		"long steps": {
+			"", "delivery_id,status,occurred_at\nship,DELIVERING,2026-03-01T09:00:00Z\nship,DELIVERED,2026-03-11T09:00:00Z\n", map[string]int{"DELIVERED": 1},
+			[]string{"1 in DELIVERING, after up to 10 days. To keep them live, set --abandon-after=360h."},
+		},
+		"a day at midnight": {
+			"event: {promised_by: {date: due}, closed_at: arrived}", native("D-1", "DELIVERED", `"due":"2026-03-14T00:00:00Z","arrived":"soon",`, 5),
+			map[string]int{"DELIVERED": 1}, []string{`closed_at was dropped in 1 event, the first in line 1: closed_at "soon" is not a timestamp`},
+		},
+		"no times": {"event: {occurred_at: $record}", "delivery_id,status\n" + givenBack.String(), map[string]int{"CREATED": 50}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			profile, events, address := filepath.Join(t.TempDir(), "p.yaml"), filepath.Join(t.TempDir(), "events"), freeAddress(t)
 			write(t, profile, "name: p\nextends: built-in\n"+c.profile)
 			write(t, events, c.events)
 
-			out, stop := background(t, "demo", "--profile="+profile, "--events="+events, "--http-address="+address, "--admin-address="+freeAddress(t))
+			out, stop := background(t, "demo", "--profile="+profile, "--events="+events, "--sources=of-a-real-deployment", "--http-address="+address, "--admin-address="+freeAddress(t))
 
 			eventually(t, "the report", func() (string, bool) { return out.String(), strings.Contains(out.String(), "events read") })
 			require.Contains(t, out.String(), "dead_letter  0\n")
@@ -77,4 +86,24 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 			require.Equal(t, 0, stop().code)
 		})
 	}
+}
+
+// Only the partition of the last event has passed --abandon-after.
+func TestTheProposalCountsAsTheDemoDoes(t *testing.T) {
+	file, address := filepath.Join(t.TempDir(), "events.csv"), freeAddress(t)
+	var events strings.Builder
+	events.WriteString("delivery_id,status,occurred_at\n")
+	for d := range 40 {
+		fmt.Fprintf(&events, "D-%d,CREATED,2026-03-11T09:00:00Z\n", d)
+	}
+	write(t, file, events.String()+"last,ASSIGNED,2026-03-20T09:00:00Z\n")
+	proposed := regexp.MustCompile(`live: CREATED (\d+), ASSIGNED 1;.* ABANDONED`).FindStringSubmatch(invoke(t, "profile", "propose", file).stdout)
+	require.NotNil(t, proposed)
+
+	background(t, "demo", "--events="+file, "--http-address="+address, "--admin-address="+freeAddress(t))
+
+	eventually(t, "the demo has "+proposed[0], func() (string, bool) {
+		_, body := get(t, "http://"+address+"/v1/counts")
+		return body, strings.Contains(body, `"CREATED":`+proposed[1]+`,"ASSIGNED":1,`)
+	})
 }

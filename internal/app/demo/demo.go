@@ -16,13 +16,11 @@ import (
 	"deliverystat/internal/app/service"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
 )
-
-// Partitions of the demo's input: enough to show that there are several.
-const partitions = 4
 
 // instance is the name of the demo's only replica.
 const instance = "demo"
@@ -149,7 +147,7 @@ func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.
 	if serve.Notify {
 		specs = topics.WithNotifications(specs, serve.Topics())
 	}
-	plan, err := topics.Plan(specs, nil, partitions, 1)
+	plan, err := topics.Plan(specs, nil, trial.Partitions, 1)
 	if err != nil {
 		return err
 	}

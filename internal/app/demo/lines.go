@@ -51,11 +51,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 		l := deadletters.FromRecord(m)
 		feed.Refuse(l.Reason, sent[l.Source.Partition][l.Source.Offset], l.Detail)
 	}
-	notes := append(o.Events.Notes(), feed.Notes()...)
-	if reopened := counted.Reopened(); reopened != "" {
-		notes = append(notes, reopened)
-	}
-	return o.report(results(s.Gather()), &feed.Summary, notes)
+	return o.report(results(s.Gather()), &feed.Summary, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
 }
 
 // tooLong is the rejection reason of a record that is too large for any topic, and is not sent.

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/simulation"
+	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/closings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -51,7 +52,7 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 			factor *= 0.92 // business grows
 		}
 		past := codecs.PastCounts{
-			Position: codecs.Position{Next: make([]int64, partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
+			Position: codecs.Position{Next: make([]int64, trial.Partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
 			Scopes: scaled(present, factor), Stays: scaledStats(stats, factor, 0.95+0.05*random.NormFloat64()),
 			Promises:    scaledPromises(promises, factor),
 			ClosedSince: window.Since(at.UnixNano(), codecs.None),

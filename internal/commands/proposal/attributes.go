@@ -33,7 +33,7 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 		}
 		named := max(f.score(n.store), f.score(n.region), f.score(n.service)) > 0
 		few := f.texts == f.n && len(f.values) > 1 && len(f.values) <= fewValues && 3*len(f.values) <= len(r.groups)
-		if named || few && kept(f) && !holdsTimes(f) {
+		if named || few && kept(f) && s.readingOf(r, f, nil) == nil && !timeOfDay.MatchString(f.order[0]) {
 			r.unmapped = append(r.unmapped, f)
 		}
 	}
@@ -45,21 +45,6 @@ const maxCarriers = 20
 // isNative reports whether a native event has f as the field with this name.
 func isNative(f *field, name string) bool {
 	return f.name == "_"+name+"_" && !f.outer && !strings.Contains(f.path, ".")
-}
-
-// allNative reports whether the optional fields that were found need no profile.
-func (r *roles) allNative() bool {
-	for i, c := range r.attributes {
-		if c.field != nil && !isNative(c.field, codecs.Attribute(i).String()) {
-			return false
-		}
-	}
-	for i, c := range r.schedule {
-		if c.field != nil && !isNative(c.field, scheduleKeys()[i]) {
-			return false
-		}
-	}
-	return r.scheduleTimes.lines() == ""
 }
 
 // attributes writes the paths of the attributes.

@@ -50,7 +50,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 	ends := func(end string) string { return journeys(repeat(4, "created shipped "+end, "created shipped"), event) }
 	rows := func(a, b string) string { return journeys([]string{a, a, b, "fulfilled"}, event) }
 	pings := func(ping string) string {
-		return journeys([]string{"created " + ping, "created " + ping + " assigned picked_up", "created assigned " + ping + " picked_up", "created assigned picked_up " + ping, "created assigned"}, event)
+		return journeys([]string{"created " + ping, "created " + ping + " assigned picked_up", "created assigned " + ping + " picked_up", "created assigned picked_up " + ping, "created assigned", "created assigned picked_up delivered"}, event)
 	}
 	legs := func(out, back, field string) string {
 		turned := fmt.Sprintf("created/%s in_transit/%[1]s picked_up/%[1]s in_transit/%s", out, back)
@@ -80,7 +80,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"an end with the word of a step": {ends("shipped_and_delivered"), []string{"closed: SHIPPED_AND_DELIVERED 4", "# 5 reached, 4 moved on, 1 rest", "? Does shipped_and_delivered end"}},
 		"collected":                      {ends("collected_by_customer"), []string{"closed: COLLECTED_BY_CUSTOMER 4", "? Does collected_by_customer end"}},
 		"an end in no word list":         {ends("signed"), []string{"closed: SIGNED 4", "? Does signed end"}},
-		"an end that time proves":        {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Is signed an outcome"}},
+		"an end that time suggests":      {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Does signed end", "? Is signed an outcome"}},
 		"an end that deliveries leave": {
 			journeys(repeat(5, "created undeliverable", "created undeliverable in_transit delivered"), event), []string{"live: UNDELIVERABLE 5;", "? Does undeliverable end a delivery? 1 of 6 moved on"},
 		},
@@ -142,7 +142,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"a nameless list": {journeys(usual[1:3], `{"manifest_id":"m#D","colli":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"? Or is it colli, such as"}},
 		"a time is no ID": {journeys(usual, `{"sendung":"s#D","status":"#S","zeit":"#B","at":"#T"}`), []string{counts, "delivery_id: sendung\n"}},
 		"a numeric code": {
-			journeys(repeat(9, "10 30", "10 20 21 22 23 30", "10 20"), `{"parcel_id":#D,"code":#S,"at":"#T"}`), []string{"live: STATUS_20 1; closed: STATUS_30 10", "? No field clearly holds status"},
+			journeys(repeat(9, "10 30", "10 20 21 22 23 30", "10 20"), `{"parcel_id":#D,"code":#S,"at":"#T"}`), []string{"live: STATUS_20 1; closed: STATUS_30 10", "? No field clearly holds status", "? Does 30 end"},
 		},
 		"a history table": {journeys(usual, `{"op":"c","after":`+row+`,`+source), []string{counts, "occurred_at: updated_at\n"}},
 	} {

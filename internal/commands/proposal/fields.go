@@ -48,6 +48,8 @@ type field struct {
 	inList bool
 	outer  bool // it is not in the event, but in its envelope or record
 
+	fallback *field // the last of also, if the records with this field have that one too
+
 	n       int            // records that have it
 	values  map[string]int // frequencies, of up to maxValues values
 	order   []string       // the values in order of first appearance
@@ -121,6 +123,18 @@ func (r *row) text(f *field) string {
 	return ""
 }
 
+// json returns the value of f, which may be nil, as JSON.
+func (r *row) json(f *field) []byte {
+	if f != nil {
+		if v, ok := r.at(f); ok && v.kind == gjson.String {
+			return quoted(v.text)
+		} else if ok {
+			return []byte(v.text)
+		}
+	}
+	return []byte("null")
+}
+
 // Sample collects the fields and values of sample events. The zero value is ready to use.
 type Sample struct {
 	records     int              // all, with or without an event
@@ -147,7 +161,7 @@ type list struct{ timed, notFirst, notLast int }
 func (s *Sample) Add(record *samples.Record) {
 	if s.records++; s.byPath == nil {
 		s.byPath, s.lists = map[string]*field{}, map[string]*list{}
-		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder() // a valid profile
+		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
 	}
 	rows := s.rowsOf(record)
 	isNew := func(r row) bool {

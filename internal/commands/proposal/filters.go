@@ -14,6 +14,8 @@ type filter struct {
 	listed []string // "" stands for null
 	why    string
 	unsure bool
+
+	promise *field // a time ahead that the ignored records state
 }
 
 func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.field)) == f.except }
@@ -39,6 +41,7 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 			slices.ContainsFunc(filters, func(other filter) bool { return other.field == f.field && other.except == f.except }) {
 			continue
 		}
+		f.promise = s.statedBy(r, func(one *row) bool { return f.drops(one) && one.text(status) == "" && len(one.values) > 0 })
 		s.drop(f.drops)
 		r, filters = s.findRoles(), append(filters, *f)
 	}
@@ -106,6 +109,9 @@ func (s *Sample) otherKinds(r *roles) *filter {
 		var kept []string
 		for _, kind := range f.order {
 			switch n := counts[kind]; {
+			case n[stated] > 0 && n[changed] < n[repeated] && !isNoise(kind) && s.statedBy(r, func(one *row) bool { return one.text(f) == kind }) != nil:
+				kept = append(kept, kind) // it repeats the status to state or revise a promise
+				continue
 			case n[named] == 0, n[stated] == 0 && isNoise(kind), n[repeated] >= 2 && 10*n[changed] < n[repeated]:
 			case n[stated] == 0:
 				found.unsure, found.why = true, fmt.Sprintf("%s Do the records of the kind %.60q change a status? They name a delivery, but have no status. If so, set status: [%s, %s] and add aliases.",

@@ -16,12 +16,13 @@ func (r *roles) joinID(s *Sample) {
 	}
 	first, score := sortedValues(&field{values: firsts}), 0
 	for _, f := range s.fields {
-		if len(first) == 0 || len(f.values) > fewValues || f.n < r.delivery.n || f == r.status.field || f == r.time.field || f.inList ||
+		if len(first) == 0 || len(f.values) > fewValues || f.n < r.delivery.n || f == r.status.field || f == r.status.fallback || f == r.time.field || f.inList ||
 			f.outer && best(vocabulary().service, f.name) == 0 && f.path != "$topic" && !strings.HasPrefix(f.path, "$key.") {
 			continue
 		}
-		// The later events must have the same values, which excludes a field that differs in each event.
-		split, together, apart := 0, 0, 0
+		// The later events must have the same values, which excludes a field that differs in each event, and a kind of
+		// record that only repeats the first status.
+		split, together, apart, continued := 0, 0, 0, map[string]bool{}
 		for _, rows := range r.groups {
 			starts, times := map[string]bool{}, map[string]bool{} // a duplicate has the same time
 			for _, i := range rows {
@@ -29,7 +30,7 @@ func (r *roles) joinID(s *Sample) {
 				case s.rows[i].text(r.status.field) == first[0]:
 					starts[part], times[s.rows[i].text(cmp.Or(r.time.field, f))] = true, true
 				case starts[part]:
-					together++
+					together, continued[part] = together+1, true
 				default:
 					apart++
 				}
@@ -40,7 +41,7 @@ func (r *roles) joinID(s *Sample) {
 		if best(vocabulary().service, f.name) > 0 {
 			split *= 3
 		}
-		if split >= 3 && together > 2*apart && split > score {
+		if split >= 3 && together > 2*apart && len(continued) > 1 && split > score {
 			r.idPart, score = f, split
 		}
 	}
@@ -56,13 +57,69 @@ func (r *roles) joinID(s *Sample) {
 	r.sortByTime(s)
 }
 
+// fallBack looks for a coarse status that all records have, and a fine one that only some have, such as those of an order and of
+// its shipment. It merges them into one field that has the fine status where there is one.
+func (r *roles) fallBack(s *Sample) {
+	succeeds := func(f *field) bool {
+		return slices.ContainsFunc(f.order, func(text string) bool { stage, _ := stageOf(text); return stage.name == "DELIVERED" })
+	}
+	for _, other := range s.fields {
+		fine, coarse := r.status.field, other
+		if fine.n > coarse.n {
+			fine, coarse = coarse, fine
+		}
+		if other == r.delivery.field || other == r.status.field || len(other.values) > fewValues || best(vocabulary().status, other.parent+other.name) < 0 ||
+			other.score(vocabulary().status) < 1 && 2*stages(other) < other.n || coarse == r.status.field && (succeeds(coarse) || !succeeds(fine)) || coarse.also != nil {
+			continue
+		}
+		// Where the fine status is absent, the coarse one has to change: otherwise those records are pings, and would undo a step.
+		news, repeats := 0, 0
+		for _, rows := range r.groups {
+			last := ""
+			for _, i := range rows {
+				if text := s.rows[i].text(coarse); s.rows[i].text(fine) == "" && text != "" && text != last {
+					news++
+				} else if s.rows[i].text(fine) == "" && text != "" {
+					repeats++
+				}
+				last = s.rows[i].text(coarse)
+			}
+		}
+		if news <= repeats || slices.ContainsFunc(s.rows, func(one row) bool { return one.text(fine) != "" && one.text(coarse) == "" }) {
+			continue
+		}
+		fine.also, fine.fallback = append(fine.also, coarse.path), coarse
+		s.drop(func(one *row) bool {
+			if v, ok := one.at(coarse); ok && one.text(fine) == "" {
+				v.field = fine
+			}
+			return false
+		})
+		r.status = choice{field: fine}
+		return
+	}
+}
+
+// hiddenEnd returns a question if a coarse status ends deliveries whose fine status does not, or "".
+func (r *roles) hiddenEnd(s *Sample) string {
+	for i := 0; r.status.fallback != nil && i < len(s.rows); i++ {
+		fine, coarse := s.rows[i].text(r.status.field), s.rows[i].text(r.status.fallback)
+		outer, _ := stageOf(coarse)
+		if inner, _ := stageOf(fine); outer.terminal && !inner.terminal {
+			return fmt.Sprintf("A record has both %.60q and %.60q, and the latter counts. Does the former end the delivery? Then set status: {join: [%s, %s]}, and add an alias for each pair.",
+				coarse, fine, scalar(r.status.fallback.path), scalar(r.status.path))
+		}
+	}
+	return ""
+}
+
 // joinStatus looks for a second field that changes the outcome: one that says whether a delivery has failed, or
 // is on its way back. The evidence for the latter is that deliveries repeat their statuses once it changes.
 func (r *roles) joinStatus(s *Sample) {
 	r.sent = r.status.field
 	n, statuses := vocabulary(), s.statusesOf(r)
 	for _, f := range s.fields {
-		if len(f.values) > 5 || f == r.status.field || f == r.idPart || f == r.time.field || f == r.delivery.field || s.determines(r.status.field, f) {
+		if len(f.values) > 5 || f == r.status.field || f == r.status.fallback || f == r.idPart || f == r.time.field || f == r.delivery.field || s.determines(r.status.field, f) {
 			continue
 		}
 		changed, _ := r.changes(s, f, nil)

@@ -2,6 +2,7 @@ package proposal
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +31,30 @@ func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.De
 	}
 }
 
+// try counts the sample with the profile so far and one more key, and yields its deliveries.
+func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
+	more := writer{sample: w.sample, roles: w.roles}
+	more.line("  %s: %s", key, value)
+	more.settings(w.format.with(t))
+	counted := trial.New(processors.DefaultSettings())
+	if p, err := codecs.ParseProfile([]byte(w.profile(more.String()))); err == nil { // the replay reports an error
+		counted = trial.New(settingsOf(p))
+		w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
+			if out.Outcome == codecs.IsEvent {
+				counted.Add(&out.Event)
+			}
+			return true
+		})
+	}
+	return counted.Deliveries
+}
+
+func settingsOf(p *codecs.Profile) *processors.Settings {
+	settings := processors.DefaultSettings()
+	settings.Lifecycle = p.Lifecycle()
+	return settings
+}
+
 // replay counts the sample with the profile in text. It returns the number of deliveries, and comments with the
 // counts and a question for each sign that they are wrong.
 func (s *Sample) replay(text string) (deliveries int, comments string) {
@@ -37,8 +62,7 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 	if err != nil {
 		return 0, "# ? " + oneLine(err.Error()) + "\n"
 	}
-	settings := processors.DefaultSettings()
-	settings.Lifecycle = p.Lifecycle()
+	settings := settingsOf(p)
 	counted, events, ignored := trial.New(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
 	var summary samples.Summary
@@ -65,7 +89,7 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 	})
 	var findings strings.Builder
 	_, _ = summary.WriteTo(&findings) // a strings.Builder does not fail
-	questions := append(strings.Split(findings.String(), "\n"), counted.Reopened())
+	questions := append(strings.Split(findings.String(), "\n"), counted.Findings()...)
 	if events == 0 {
 		questions = append(questions, "No record is counted. Are the paths and filters right?")
 	}
@@ -87,7 +111,11 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 // builtin returns the built-in profile that decodes the sample and knows its statuses, or "". A profile of a
 // vendor follows its documentation, so it may miss a fifth, as may any if the sample offers no alternative.
 func (s *Sample) builtin(alone bool) (name string, vendor bool) {
-	for _, name := range codecs.BuiltinProfiles() {
+	names := codecs.BuiltinProfiles()
+	for _, name := range names {
+		if slices.Contains(names, name+"-v2") {
+			continue
+		}
 		p, _ := codecs.BuiltinProfile(name) // it is one of them
 		events, other := 0, 0
 		s.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {

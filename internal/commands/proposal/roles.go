@@ -66,12 +66,9 @@ type roles struct {
 	delivery, status, time choice
 	event, sequence        choice
 	attributes             [4]choice // order, store, region and service
-	schedule               [2]choice // the promised time and the start time
-	estimate               *field    // of the arrival, if there is no promise
 	unmapped               []*field  // that could be dimensions
 	times                  timeFormat
 	timeDecoder            *codecs.Decoder   // of times
-	scheduleTimes          timeFormat        // what the schedule needs beyond times
 	idPart, statusPart     *field            // joined to the ID and to the status, if any
 	sent                   *field            // the status, or its meaning where its part changes that
 	joined                 map[string]string // those meanings, by status and part
@@ -92,6 +89,13 @@ func (s *Sample) findRoles() *roles {
 	if r.delivery = s.findDelivery(r.status.field); r.delivery.field == nil {
 		return r
 	}
+	// A few deliveries and their statuses fit each other's roles, but there are more deliveries than statuses.
+	if id := r.status.field; len(id.values) > len(r.delivery.values) && id.score(n.status) < 1 && r.delivery.score(n.delivery) < 1 && 2*stages(id) < id.n {
+		r.status.field = r.delivery.field
+		if r.delivery = s.findDelivery(r.status.field); r.delivery.field == nil {
+			return r
+		}
+	}
 	// Choose the status again, now that the groups show which fields change within a delivery.
 	r.group(s, r.delivery.field)
 	if r.status = s.guess(s.statuses(r), 0.9); r.status.field == nil {
@@ -101,6 +105,7 @@ func (s *Sample) findRoles() *roles {
 		paid := best(n.status, f.parent+f.name) < 0
 		return f != r.delivery.field && f.score(n.status) >= 1 && !paid && (f.name == r.status.name || 2*overlap(f, r.status.field) >= len(f.values))
 	})
+	r.fallBack(s)
 	r.status.unsure = r.status.unsure || r.status.score(n.status) < 1 && !slices.ContainsFunc(r.status.order, isStage)
 	r.delivery.unsure = r.delivery.unsure || r.status.unsure && r.delivery.score(n.delivery) == 0 // its score depends on the status
 	r.findTable(s)
@@ -115,8 +120,7 @@ func (s *Sample) findRoles() *roles {
 		changed, of := r.changes(s, f, r.status.field)
 		return f.texts == 0 && s.share(f) >= 0.9 && 10*changed >= 9*of && (len(f.values) > 1 || f.n == 1)
 	}), 0.8)
-	r.findSchedule(s)
-	r.findAttributes(s, append(used, r.event.field, r.schedule[0].field, r.schedule[1].field))
+	r.findAttributes(s, append(used, r.event.field))
 	return r
 }
 
@@ -205,13 +209,11 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 && named < 1 || r != nil && f == r.delivery.field {
 			continue
 		}
-		known := 0
-		for text, count := range f.values {
-			if len(text) <= 64 && isStage(text) {
-				known += count
-			}
+		known := float64(stages(f)) / float64(f.n)
+		if known > 0.9 && len(f.values) >= 3 && len(f.values) <= 12 && !slices.ContainsFunc(f.order, func(text string) bool { return strings.Contains(text, " ") }) {
+			named = max(named, 0) // they are the names of steps, and not a description, whatever the field is called
 		}
-		score := named + 1.2*float64(known)/float64(f.n) + depth(f) + 0.3*s.share(f)
+		score := named + 1.2*known + depth(f) + 0.3*s.share(f)
 		if len(f.values) == 1 && f.n >= 5 {
 			score -= 0.8
 		}
@@ -225,6 +227,16 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 		all = append(all, candidate{f, score})
 	}
 	return all
+}
+
+// stages returns how many rows have a value of f whose words name a step of a delivery.
+func stages(f *field) (n int) {
+	for text, count := range f.values {
+		if len(text) <= 64 && isStage(text) {
+			n += count
+		}
+	}
+	return n
 }
 
 // deliveries scores candidates for the delivery ID. Rows with the same ID have different statuses. That does

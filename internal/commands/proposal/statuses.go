@@ -36,6 +36,7 @@ type status struct {
 	crossed   int     // statuses that come before it in some deliveries, and after it in others
 	positions float64 // sum of its relative positions in deliveries, each from 0 to 1
 	terminal  bool
+	onlyRests bool   // it is a built-in live status, but the sample shows an end
 	doubt     string // the question, if the evidence does not decide
 }
 
@@ -62,16 +63,18 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	s.follow(r, bySent)
 	// A status that no delivery is seen to enter or leave may follow another after more time than the sample spans.
 	gaps := slices.ContainsFunc(all, func(one *status) bool { return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached })
+	succeeds := slices.ContainsFunc(all, func(one *status) bool { return one.stage.name == "DELIVERED" })
 	for _, one := range all {
-		one.judge(gaps)
+		one.judge(gaps, succeeds)
 	}
 	rank(all)
 	name(all)
 	return all
 }
 
-// judge decides whether a status ends a delivery. Only a built-in name decides without evidence or a question.
-func (one *status) judge(gaps bool) {
+// judge decides whether a status ends a delivery, and asks unless name and evidence agree. No sample proves that an unknown name
+// is an end, because a step may take longer than it spans. succeeds says that the name of some status is that of a success.
+func (one *status) judge(gaps, succeeds bool) {
 	moved := one.reached - one.rest
 	stops, stays := one.arrived >= 3 && 20*moved < one.reached, one.outlasted >= 8 && !gaps
 	switch {
@@ -85,16 +88,17 @@ func (one *status) judge(gaps bool) {
 	var proven bool
 	switch {
 	case one.builtin != "" && one.terminal == endsIn(one.builtin):
-		proven = !one.terminal || one.passed == 0 || one.resumed == 0 // the replay asks about a late scan
+		one.onlyRests = !one.terminal && stops && (!succeeds || one.outlasted >= 3)
+		proven = !one.onlyRests && (!one.terminal || one.passed == 0 || one.resumed == 0) // the replay asks about a late scan
 	case one.terminal:
-		proven = one.resumed == 0 && (one.stage.terminal && one.outlasted >= 3 && !gaps || !one.known && stays)
+		proven = one.resumed == 0 && one.stage.terminal && one.outlasted >= 3 && !gaps
 	case one.stage.terminal:
 		proven, one.builtin = moved >= 3 && moved >= one.rest && one.builtin == "", ""
 	default:
 		proven = one.passed > 0 && (moved >= one.outlasted || one.known && moved >= 3)
 	}
 	if !proven {
-		advice := map[bool]string{false: "If so, add terminal: true.", true: "If not, it must not be terminal."}[one.terminal]
+		advice := map[bool]string{false: "If so, add terminal: true, and successful: true for a wanted outcome.", true: "If not, remove terminal and successful from it."}[one.terminal]
 		one.doubt = fmt.Sprintf("Does %s end a delivery? %d of %d moved on from it. %s", one.sent, moved, one.reached, advice)
 	}
 }

@@ -32,9 +32,17 @@ func (t timeFormat) lines() (text string) {
 	return text
 }
 
-// decoder returns a decoder whose event time is the field "t", and whose promise is "p".
-func (t timeFormat) decoder() (*codecs.Decoder, error) {
-	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n  promised_by: p\n" + t.lines()))
+// with returns t with the settings of other that it lacks.
+func (t timeFormat) with(other timeFormat) timeFormat {
+	if t.zone = cmp.Or(t.zone, other.zone); t.dates == "" {
+		t.dates, t.ambiguous = other.dates, other.ambiguous
+	}
+	return t
+}
+
+// decoder returns a decoder whose event time is the field "t", and which reads a promise as given.
+func (t timeFormat) decoder(promise string) (*codecs.Decoder, error) {
+	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n  promised_by: " + promise + "\n" + t.lines()))
 	if err != nil {
 		return nil, err
 	}
@@ -53,7 +61,7 @@ func timeOf(d *codecs.Decoder, text string, isText bool) (int64, bool) {
 
 // read returns the time of f in each row, 0 where it has none, and how many have one.
 func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
-	d, _ := t.decoder() // its settings are valid
+	d, _ := t.decoder("p") // its settings are valid
 	times = make([]int64, len(s.rows))
 	for i := range times {
 		if at, ok := timeOf(d, s.rows[i].text(f), f.texts > 0); ok {
@@ -67,7 +75,7 @@ func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
 func holdsTimes(f *field) bool {
 	values := f.order[:min(len(f.order), 200)]
 	return (f.texts == 0 || f.numbers == 0) && slices.ContainsFunc([]string{"day-first", "month-first"}, func(dates string) bool {
-		d, _ := timeFormat{zone: "Z", dates: dates}.decoder() // a valid profile
+		d, _ := timeFormat{zone: "Z", dates: dates}.decoder("p") // a valid profile
 		bad := 0
 		return !slices.ContainsFunc(values, func(text string) bool {
 			if _, ok := timeOf(d, text, f.texts > 0); !ok {
@@ -108,6 +116,7 @@ func (r *roles) findTime(s *Sample) {
 	}
 	slices.SortStableFunc(r.steps, func(a, b *field) int { return a.n - b.n }) // fewer deliveries have reached a later step
 	r.times = s.formatOf(r.time.field, r.table)
+	r.timeDecoder, _ = r.times.decoder("p") // its settings are valid
 	r.sortByTime(s)
 }
 

@@ -60,7 +60,7 @@ func best(all []hint, name string) float64 {
 // of the object before it where a name such as id says little by itself.
 type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
-	promise, start, estimate                                                                     []hint
+	promise, start                                                                               []hint
 
 	thing, noise, update, failure, back, generic *regexp.Regexp
 	builtin                                      *codecs.Lifecycle // with the Korean names
@@ -121,19 +121,18 @@ func newNames() names {
 		service: hints(`^_(service|carrier|배달서비스|배송사|택배사|서비스)(_?(id|code|name|명|코드))?_$`, 1.5,
 			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1,
 			`^_(courier|shipper|shipping_method|service_level)_$`, 1.0),
-		promise: hints(`^_promised_by_$`, 2.0, `pick_?up|payment|invoice|billing|return|픽업|결제`, -1.0, `_(min|earliest|start|from)_$`, -1.0,
-			`promis|약속|보장`, 1.5, `_(deadline|due|sla|no_later_than|deliver_by|delivery_by|guaranteed)_|_(window|slot)_(end|to|until)_|마감|기한|납기`, 1.0),
-		start: hints(`^_starts_at_$`, 2.0, `payment|invoice|billing|return|drop_?off|결제`, -1.0,
-			`^_(scheduled(_for|_at|_start|_time|_pickup(_at|_time)?)?|start_(at|after)|pickup_ready(_at|_dt)?|release_at|dispatch_after|not_before|no_earlier_than)_$|예약_?(일시|시각|시간)`, 1.0,
+		promise: hints(`pick_?up|payment|invoice|billing|return|_(ship|dispatch|ready|min|earliest|starts?|from|eta|edd|est|estimated?|expected)_|픽업|결제|예상|예정`, -1.0,
+			`promis|약속|보장`, 1.5, `_(deadline|due|sla|no_later_than|deliver_by|delivery_by|latest_delivery|guaranteed|window|slot)_|마감|기한|납기`, 1.0),
+		start: hints(`payment|invoice|billing|return|drop_?off|결제`, -1.0,
+			`_(scheduled(_for|_at|_start|_time|_pickup(_at|_time)?)?|starts?_(at|after)|pickup_ready(_at|_dt)?|release_at|dispatch_after|not_before|no_earlier_than)_$|예약_?(일시|시각|시간)`, 1.0,
 			`_(window|slot)_(start|from)_`, 0.8),
-		estimate: hints(`pick_?up|픽업`, -1.0, `_(eta|edd|est|estimated?|expected)_|예상|예정`, 1.0),
-		kind:     hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type)_$`, 1.0),
-		table:    hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
-		outcome:  hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
-		stages:   newStages(),
-		thing:    regexp.MustCompile(`deliveries?|` + thing),
-		noise:    regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
-		failure:  regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
+		kind:    hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type)_$`, 1.0),
+		table:   hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
+		outcome: hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
+		stages:  newStages(),
+		thing:   regexp.MustCompile(`deliveries?|` + thing),
+		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
+		failure: regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
 	}
 }
 

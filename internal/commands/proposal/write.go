@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -30,20 +31,28 @@ func (s *Sample) Profile(from string) (string, error) {
 		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
 	}
 	plain := len(filters) == 0 && r.idPart == nil && r.statusPart == nil && (r.still == nil || r.time.field != nil || r.table) &&
-		!slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" })
+		!slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
 	switch name, vendor := s.builtin(!r.found()); {
-	case name != "" && (vendor || plain):
-		w.extend(name, r.found() && !vendor)
+	case name != "" && (vendor || !r.found()):
+		w.base = name
+	case name != "" && plain:
+		w.base, w.native = name, true
+		w.attributes()
+		w.unmapped()
+		w.doubts()
+		w.afterEvent(w.dimensionLabels, w.evidence)
+		w.otherTimes()
 	case r.status.field == nil:
 		return "", fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint())
 	case r.delivery.field == nil:
 		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
 		w.event()
-		w.dimensionLabels()
-		w.statuses()
+		w.afterEvent(w.dimensionLabels, w.statuses)
+		w.otherTimes()
 	}
-	deliveries, text := s.replay(w.String())
+	profile := w.profile("")
+	deliveries, text := s.replay(profile)
 	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, deliveries)
 	if len(s.examined) < s.records {
 		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.examined))
@@ -51,7 +60,7 @@ func (s *Sample) Profile(from string) (string, error) {
 	if s.Full() {
 		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
 	}
-	if text += w.String(); strings.Contains(text, "# ? ") {
+	if text += profile; strings.Contains(text, "# ? ") {
 		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
 	}
 	return head + text, nil
@@ -74,10 +83,13 @@ func (s *Sample) exportHint() string {
 	return ". If it is in the key or a header, export those too, for example with kcat -J"
 }
 
-// writer writes a profile.
+// writer writes a profile. What it has written is the section event, apart from the sections in rest.
 type writer struct {
 	strings.Builder
-	sample  *Sample // without the records that filters drop
+	base    string // the built-in profile that it extends, if any
+	rest    string
+	format  timeFormat // what the other times need beyond the event time
+	sample  *Sample    // without the records that filters drop
 	roles   *roles
 	filters []filter
 	all     []*status
@@ -149,31 +161,41 @@ func (w *writer) join(a, b *field) string {
 	return "{join: " + w.paths(a.path, b.path) + "}"
 }
 
-// extend writes a profile that extends a built-in one, with the evidence if examined is set.
-func (w *writer) extend(name string, examined bool) {
-	w.native = true
+// afterEvent writes sections that follow event, to which more can be added afterwards.
+func (w *writer) afterEvent(sections ...func()) {
+	event := w.String()
+	w.Reset()
+	for _, write := range sections {
+		write()
+	}
+	w.rest += w.String()
+	w.Reset()
+	_, _ = w.WriteString(event) // a strings.Builder does not fail
+}
+
+// setOrAsked matches a key of the section event, or a question whose answer may be one.
+var setOrAsked = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
+
+// profile returns the whole profile, with more lines in its section event.
+func (w *writer) profile(more string) string {
+	event := w.String() + more
+	var head string
 	switch {
-	case examined && (w.roles.table || !w.roles.allNative()):
-		w.line("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:", name)
-	case name == codecs.BuiltinProfileName:
-		w.line("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s", name)
+	case w.base == "":
+		head = "name: proposed\nevent:\n"
+	case setOrAsked.MatchString(event):
+		head = fmt.Sprintf("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:\n", w.base)
+	case w.base == codecs.BuiltinProfileName:
+		head = fmt.Sprintf("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s\n", w.base)
 	default:
-		w.line("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s", name)
+		head = fmt.Sprintf("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s\n", w.base)
 	}
-	if examined {
-		w.attributes()
-		w.schedule()
-		w.unmapped()
-		w.doubts()
-		w.dimensionLabels()
-		w.evidence()
-	}
+	return head + event + w.rest
 }
 
 // event writes the event section.
 func (w *writer) event() {
 	s, r := w.sample, w.roles
-	w.line("name: proposed\nevent:")
 	w.events()
 	changed, several := r.changes(s, r.status.field, nil)
 	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(r.delivery.values)), w.join(r.idPart, r.delivery.field))
@@ -190,7 +212,6 @@ func (w *writer) event() {
 	w.field("event_id", r.event, "Unique for each event", "")
 	w.field("sequence", r.sequence, "Changes with the status", "")
 	w.attributes()
-	w.schedule()
 	w.unmapped()
 	w.filter("only", false)
 	w.filter("except", true)
@@ -273,7 +294,14 @@ func (w *writer) filter(key string, except bool) {
 		for _, value := range f.listed {
 			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
 		}
-		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(f.path), strings.Join(listed, ", "))
+		path := f.path
+		if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // it lacks only where both do
+			path = f.fallback.path
+		}
+		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(path), strings.Join(listed, ", "))
+		if f.promise != nil {
+			w.ask("%s may be a promised time, but cannot be read from a record without a status. Send it with the delivery's current status, or in its next event.", w.path(f.promise.path))
+		}
 	}
 }
 
@@ -292,6 +320,9 @@ func (w *writer) doubts() {
 	}
 	if r.table && r.updates == 0 {
 		w.ask("The sample has no update. Does the table have one row per delivery? If it is a history, remove deleted and $commit.")
+	}
+	if question := r.hiddenEnd(s); question != "" {
+		w.ask("%s", question)
 	}
 	if r.partDoubt != "" {
 		w.line("  # %s", oneLine(r.partDoubt))
@@ -326,7 +357,7 @@ func (w *writer) status(one *status, begin string) {
 func (w *writer) statuses() {
 	builtin, live := true, map[string]bool{} // the built-in lifecycle must have all statuses, and distinguish the live ones
 	for _, one := range w.all {
-		builtin, live[one.builtin] = builtin && one.builtin != "" && !live[one.builtin], !one.terminal
+		builtin, live[one.builtin] = builtin && one.builtin != "" && !one.onlyRests && !live[one.builtin], !one.terminal
 	}
 	if builtin {
 		w.evidence()
@@ -334,7 +365,7 @@ func (w *writer) statuses() {
 		w.lifecycle()
 	}
 	aliases := map[string]string{}
-	if p, err := codecs.ParseProfile([]byte(w.String())); err == nil { // the replay reports an error
+	if p, err := codecs.ParseProfile([]byte("name: statuses\nevent: {zone: Z}\n" + w.String())); err == nil { // the replay reports an error
 		for _, one := range w.all {
 			if name := map[bool]string{true: one.builtin, false: one.name}[builtin]; resolve(p.Lifecycle(), one.sent) != name {
 				aliases[one.sent] = name
@@ -352,9 +383,21 @@ func (w *writer) statuses() {
 func (w *writer) lifecycle() {
 	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.\nlifecycle:", codecs.UnknownName)
 	all := w.all
-	for _, name := range slices.Sorted(maps.Values(w.roles.joined)) { // the sample may lack the meaning of an alias
-		if !slices.ContainsFunc(all, func(one *status) bool { return one.name == name }) {
-			all = append(all, &status{name: name, terminal: endsIn(name)})
+	unseen := slices.Sorted(maps.Values(w.roles.joined)) // the sample may lack the meaning of an alias
+	// A sample of built-in statuses that seems to end early may also be too short, and lack those that follow.
+	if slices.ContainsFunc(all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(all, func(one *status) bool { return one.builtin == "" }) {
+		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); status < l.Abandoned(); status++ {
+			unseen = append(unseen, l.Name(status))
+		}
+	}
+	for _, name := range unseen {
+		if !slices.ContainsFunc(all, func(one *status) bool { return one.name == name || one.builtin == name }) {
+			stage, _ := stageOf(name)
+			next := slices.IndexFunc(all, func(one *status) bool { return one.stage.rank > stage.rank })
+			if next < 0 {
+				next = len(all)
+			}
+			all = slices.Insert(slices.Clip(all), next, &status{name: name, stage: stage, terminal: endsIn(name)})
 		}
 	}
 	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })) // a sole one is the success

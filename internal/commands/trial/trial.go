@@ -12,30 +12,78 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/closings"
 	"deliverystat/processors"
+	"deliverystat/processors/kafka"
 )
+
+// Partitions is the number of partitions of the demo's input: enough to show that there are several. A trial has as many,
+// because each abandons its deliveries by its own stream time.
+const Partitions = 4
 
 // Trial holds the row of each delivery.
 type Trial struct {
 	settings *processors.Settings
 	rows     map[string]*codecs.Row
-	at       processors.StreamTime
+	moments  map[string][]moment
+	clocks   [Partitions]int64 // the stream times
 }
 
 // New returns a trial without events.
 func New(settings *processors.Settings) *Trial {
-	return &Trial{settings: settings, rows: map[string]*codecs.Row{}, at: processors.NewStreamTime()}
+	return &Trial{settings: settings, rows: map[string]*codecs.Row{}, moments: map[string][]moment{}}
 }
 
 // Add applies e, in any order.
 func (t *Trial) Add(e *codecs.Event) {
 	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
-	t.at.Clock = max(t.at.Clock, e.OccurredAt)
+	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{e.OccurredAt, e.Status})
+	*t.clockOf(e.DeliveryID) = max(*t.clockOf(e.DeliveryID), e.OccurredAt)
+}
+
+func (t *Trial) clockOf(id string) *int64 {
+	return &t.clocks[kafka.Murmur2.Partition([]byte(id), Partitions)]
+}
+
+// state returns the state of a delivery after the last event of its partition.
+func (t *Trial) state(id string) processors.RowState {
+	at := processors.NewStreamTime()
+	at.Clock = *t.clockOf(id)
+	return t.settings.RowState(t.rows[id], at)
 }
 
 // counted yields the rows of the deliveries that are not removed.
 func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
 	for id, row := range t.rows {
 		if !t.settings.RowState(row, processors.NewStreamTime()).Removed && !yield(id, row) {
+			return
+		}
+	}
+}
+
+// Delivery is what became of one delivery. Its times are Unix nanoseconds.
+type Delivery struct {
+	Schedule codecs.Schedule
+	OpenedAt int64
+	BegunAt  int64 // when it left its first status for one that is no failure; 0 if it has not
+	ClosedAt int64
+
+	Punctuality codecs.Punctuality // OnTime, Late or NotJudged
+}
+
+// Deliveries yields the deliveries that are counted.
+func (t *Trial) Deliveries(yield func(Delivery) bool) {
+	l := t.settings.Lifecycle
+	for id, row := range t.counted {
+		state := t.state(id)
+		d := Delivery{Schedule: row.Schedule, OpenedAt: row.OpenedAt(), ClosedAt: state.ClosedAt}
+		for _, s := range row.Timeline {
+			if s.First > d.OpenedAt && (!l.Terminal(s.Status) || l.Successful(s.Status)) {
+				d.BegunAt = min(cmp.Or(d.BegunAt, s.First), s.First)
+			}
+		}
+		if state.Closed {
+			d.Punctuality = l.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
+		}
+		if !yield(d) {
 			return
 		}
 	}
@@ -69,10 +117,10 @@ func (t *Trial) Status(id string) codecs.Status { return t.rows[id].Winner.Statu
 func (t *Trial) Counts() string {
 	const live, closed, earlier = 0, 1, 2
 	l := t.settings.Lifecycle
-	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(t.at.Clock, codecs.None)
+	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(slices.Max(t.clocks[:]), codecs.None)
 	counts := make([][3]int, l.Len())
-	for _, row := range t.counted {
-		switch state := t.settings.RowState(row, t.at); {
+	for id := range t.counted {
+		switch state := t.state(id); {
 		case !state.Closed:
 			counts[state.Status][live]++
 		case state.ClosedAt >= since:
@@ -94,7 +142,19 @@ func (t *Trial) Counts() string {
 	if len(lists[earlier]) > 0 {
 		text += "; closed over a day before the last event: " + list(earlier)
 	}
+	judged := map[codecs.Punctuality]int{}
+	for d := range t.Deliveries {
+		judged[d.Punctuality]++
+	}
+	if judged[codecs.OnTime]+judged[codecs.Late] > 0 {
+		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[codecs.OnTime], judged[codecs.Late])
+	}
 	return text
+}
+
+// Findings returns a sentence for each sign that the settings do not fit the events, with what to set.
+func (t *Trial) Findings() []string {
+	return slices.DeleteFunc([]string{t.Reopened(), t.LongSteps()}, func(text string) bool { return text == "" })
 }
 
 // Reopened says how many deliveries are live although they had a terminal status, and what to
@@ -105,7 +165,7 @@ func (t *Trial) Reopened() string {
 	ends := map[string]bool{}
 	for id, row := range t.counted {
 		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) && !t.isHalfOfAnUpdate(row, s) })
-		if i < 0 || t.settings.RowState(row, t.at).Closed {
+		if i < 0 || t.state(id).Closed {
 			continue
 		}
 		n++

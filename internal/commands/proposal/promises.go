@@ -1,0 +1,302 @@
+package proposal
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+const (
+	// minEvidence is how many deliveries it takes to support or refute a name.
+	minEvidence = 3
+	// significant is the least difference between two times of a record that is not that of two clocks.
+	significant = time.Minute
+	// maxMeasured bounds how often the sample is counted to find the promise.
+	maxMeasured = 30
+)
+
+// promise is a reading that may be the promised time, with the result of counting the sample with it.
+type promise struct {
+	*reading
+	value string  // in the profile
+	named float64 // what its name says
+
+	// Numbers of deliveries.
+	stated, ahead, revised int // that have it; in whose event it first lay in the future; in which it changed
+	judged, met            int // that succeeded; that did so in time
+
+	distance time.Duration // median, from the closing
+	far      bool          // that is many times as long as a delivery takes
+}
+
+func (p *promise) refuted() bool { return p.judged >= minEvidence && (p.met == 0 || p.ahead == 0) }
+
+// plausible reports whether the sample shows that p could be the promise, whatever its name.
+func (p *promise) plausible() bool {
+	return p.judged >= minEvidence && !p.refuted() && !p.far && p.distance >= significant
+}
+
+// supported reports whether p is plausible, and most deliveries meet it.
+func (p *promise) supported() bool { return p.plausible() && 2*p.met >= p.judged }
+
+// rank is higher the more speaks for p, and 0 if nothing does.
+func (p *promise) rank() int {
+	switch {
+	case isNative(p.field, "promised_by"):
+		return 5
+	case p.named > 0 && (p.supported() || p.judged < minEvidence):
+		return 4
+	case p.supported():
+		return 3
+	case p.named > 0 && !p.refuted():
+		return 2
+	case p.plausible():
+		return 1
+	}
+	return 0
+}
+
+// value returns a reading as it is written in the profile.
+func (w *writer) value(x *reading) string {
+	return x.written(w.paths(x.paths()...), w.paths(cmp.Or(x.clock, x.field).path))
+}
+
+// measure counts the sample with a reading as the promise.
+func (w *writer) measure(x *reading, value string) *promise {
+	p := &promise{reading: x, value: value, named: best(vocabulary().promise, x.words())}
+	var distances, durations []time.Duration
+	for d := range w.try("promised_by", value, x.format) {
+		first := slices.IndexFunc(d.Schedule, func(s codecs.Scheduled) bool { return s.PromisedBy != 0 })
+		if first < 0 {
+			continue
+		}
+		times := d.Schedule.Times()
+		if p.stated++; times.FirstPromisedBy > d.Schedule[first].OccurredAt {
+			p.ahead++
+		}
+		if times.PromisedBy != times.FirstPromisedBy {
+			p.revised++
+		}
+		if d.Punctuality == codecs.NotJudged {
+			continue
+		}
+		if p.judged++; d.Punctuality == codecs.OnTime {
+			p.met++
+		}
+		distances, durations = append(distances, time.Duration(d.ClosedAt-times.FirstPromisedBy).Abs()), append(durations, time.Duration(d.ClosedAt-d.OpenedAt))
+	}
+	p.distance = median(distances)
+	p.far = median(durations) > 0 && p.distance > 5*median(durations)+24*time.Hour
+	return p
+}
+
+func median(all []time.Duration) time.Duration {
+	if slices.Sort(all); len(all) == 0 {
+		return 0
+	}
+	return all[len(all)/2]
+}
+
+// measureField returns the readings of a time field that the sample leaves open.
+func (w *writer) measureField(x *reading) (all []*promise) {
+	s, r := w.sample, w.roles
+	alone := true
+	for _, pair := range s.joined(r, x) {
+		all = append(all, w.measure(pair, w.value(pair)))
+		alone = alone && !isPair(pair.field, pair.clock)
+	}
+	if !alone {
+		return all
+	}
+	plain := w.measure(x, w.value(x))
+	if before, after, inList := strings.Cut(x.path, ".-1."); inList { // the stops of a tour are in no order of time
+		all = append(all, w.measure(x, fmt.Sprintf(x.form, scalar(before+".0."+after))), w.measure(x, fmt.Sprintf(x.form, scalar(x.path))))
+		return all
+	}
+	asDays, share := s.midnights(r, x)
+	if share == 0 {
+		return append(all, plain)
+	}
+	day := w.measure(asDays, w.value(asDays))
+	switch gained := day.met - plain.met; {
+	case share == 1 && day.met == day.judged && plain.supported(): // midnight may also end the day before
+		return append(all, day, plain)
+	case share == 1, gained >= minEvidence && float64(2*gained) > share*float64(day.judged):
+		return append(all, day)
+	}
+	return append(all, plain) // some times fall on midnight by chance
+}
+
+// isPair reports whether the names of two fields say that they belong together: they have the same parent, and that
+// or their first word names them.
+func isPair(a, b *field) bool {
+	word, _, _ := strings.Cut(a.name[1:], "_")
+	return parentPath(a) == parentPath(b) && (strings.HasPrefix(b.name, "_"+word+"_") || parentPath(a) != "" && a.name == "_date_")
+}
+
+// promises measures each time field but those in used. It returns those that deliveries keep, the best first, and an estimate, or nil.
+func (w *writer) promises(readings []*reading) (kept []*promise, estimate *promise) {
+	for _, x := range readings {
+		changed, several := w.roles.changes(w.sample, x.field, nil)
+		if len(kept) >= maxMeasured {
+			break
+		}
+		for _, p := range w.measureField(x) {
+			switch varies := 2*min(changed, p.revised) > several; {
+			case p.stated == 0 || slices.ContainsFunc(kept, func(other *promise) bool { return other.value == p.value }):
+			case !varies || p.named >= 1.5:
+				kept = append(kept, p)
+			case 2*p.ahead > p.stated && p.distance >= significant:
+				estimate = cmp.Or(estimate, p)
+			}
+		}
+	}
+	slices.SortStableFunc(kept, func(a, b *promise) int {
+		isDay := func(p *promise) int { return strings.Count(p.form, asDay) }
+		return cmp.Or(b.rank()-a.rank(), cmp.Compare(b.named, a.named), isDay(b)-isDay(a), cmp.Compare(a.distance, b.distance))
+	})
+	return kept, estimate
+}
+
+// promise writes promised_by where name and evidence agree, and otherwise asks. It returns the reading that it wrote, or nil.
+func (w *writer) promise(readings []*reading) *reading {
+	all, estimate := w.promises(readings)
+	if slices.ContainsFunc(all, func(p *promise) bool { return p.judged > 0 }) {
+		w.line("  # Successful deliveries that would be on time, with each time that stays the same within a delivery:")
+		for _, p := range all {
+			w.line("  #   %d of %d (%d%%) with %s", p.met, p.judged, 100*p.met/max(1, p.judged), oneLine(p.value))
+		}
+	}
+	if len(all) == 0 || all[0].rank() == 0 {
+		w.noPromise(all, estimate)
+		return nil
+	}
+	p := all[0]
+	native := p.rank() == 5
+	mapped := native || p.named > 0
+	if w.needs(p.format); mapped && !(w.native && native && p.form == asTime) {
+		w.line("  # The promised time, revised in %d deliveries, such as %s.\n  promised_by: %s", p.revised, examples(p.field), p.value)
+	}
+	const question = "Is %s the time by which the customer was promised the delivery? %s"
+	switch changed, _ := w.roles.changes(w.sample, cmp.Or(p.clock, p.field), nil); {
+	case !mapped:
+		w.ask(question, p.value, "If so, add promised_by: "+p.value)
+	case native && p.refuted():
+		w.ask(question, p.value, "No delivery met it. If not, set promised_by to the path of that time.")
+	case !native && !p.supported() && (p.judged >= minEvidence || p.named < 1.5):
+		w.ask(question, p.value, "If not, remove promised_by.")
+	case p.format.zone == eventZone && p.clock == nil && p.revised > changed:
+		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
+	}
+	if m := hyphenated.FindStringSubmatch(p.order[0]); m != nil && p.form == asSlot && !slices.ContainsFunc(p.order, func(text string) bool { return !strings.HasSuffix(text, m[2]) }) {
+		w.ask("Does each slot end at %s? If that is a UTC offset, set promised_by: %s", m[2], w.paths(p.paths()...))
+	}
+	for _, other := range all[1:] {
+		rival := other.rank() >= 3 && other.named >= 0 || other.rank() > 0 && !p.supported()
+		if rival && (!native || p.refuted() || other.field == p.field) && (other.met != p.met || other.distance != p.distance || p.judged == 0) {
+			w.needs(other.format)
+			w.ask("Or is it %s? Then set promised_by: %[1]s", other.value)
+		}
+	}
+	if !mapped {
+		return nil
+	}
+	return p.reading
+}
+
+// noPromise says why a time that looks like a promise is not mapped.
+func (w *writer) noPromise(all []*promise, estimate *promise) {
+	if i := slices.IndexFunc(all, func(p *promise) bool {
+		return p.named > 0 || 2*p.ahead > p.stated && p.met == 0 && p.judged >= minEvidence && p.named == 0
+	}); i >= 0 {
+		w.needs(all[i].format)
+		w.ask("No delivery met %s, so it is not mapped. Is it the promised time nevertheless? If so, add promised_by: %[1]s. "+
+			"If it is the start of the promised day in another zone, add promised_by: {date: %s} and set zone.", all[i].value, w.paths(all[i].paths()...))
+	}
+	if i := slices.IndexFunc(all, func(p *promise) bool { return p.judged < minEvidence && p.ahead > 0 }); estimate == nil && i >= 0 {
+		estimate = all[i]
+	}
+	if estimate != nil {
+		w.line("  # %s lies ahead, as an estimate does, and is not mapped. If customers are promised that time, add promised_by: %[1]s", oneLine(estimate.value))
+	}
+}
+
+// start writes starts_at for a time whose name says so, or for the start of the promised slot, unless work begins before it.
+func (w *writer) start(readings []*reading, promised *reading) {
+	named := func(x *reading) float64 { return best(vocabulary().start, x.words()) }
+	all := slices.DeleteFunc(slices.Clone(readings), func(x *reading) bool { return named(x) <= 0 || promised != nil && x.field == promised.field })
+	slices.SortStableFunc(all, func(a, b *reading) int { return cmp.Compare(named(b), named(a)) })
+	if i := slices.IndexFunc(readings, func(x *reading) bool { return isNative(x.field, "starts_at") }); i >= 0 {
+		if w.needs(readings[i].format); !w.native || readings[i].form != asTime {
+			w.line("  starts_at: %s", w.value(readings[i]))
+		}
+		return
+	}
+	if promised != nil && (promised.form == asSlot || promised.form == asDateAndSlot) {
+		all = append(all, promised)
+	}
+	for _, x := range all {
+		begun, early := 0, 0
+		for d := range w.try("starts_at", w.value(x), x.format) {
+			if start := d.Schedule.Times().StartsAt; start != 0 && d.BegunAt != 0 {
+				if begun++; time.Duration(start-d.BegunAt) > significant {
+					early++
+				}
+			}
+		}
+		if 10*early > begun {
+			w.line("  # %s is not mapped as starts_at, because work began before it in %d of %d deliveries.", oneLine(w.value(x)), early, begun)
+		} else if begun >= minEvidence || x != promised {
+			w.needs(x.format)
+			w.line("  # The scheduled start, before which work began in %d of %d deliveries, such as %s.\n  starts_at: %s", early, begun, examples(x.field), w.value(x))
+			if begun < minEvidence {
+				w.ask("Is %s the time before which nobody has to work on the delivery? If not, remove starts_at.", w.value(x))
+			}
+			return
+		}
+	}
+}
+
+// otherTimes writes the paths of the closing time, the promised time and the start time, and the settings that they need.
+func (w *writer) otherTimes() {
+	s, r := w.sample, w.roles
+	var readings []*reading
+	for _, f := range s.fields {
+		if f != r.delivery.field && f != r.status.field && f != r.time.field && !slices.Contains(r.steps, f) {
+			if x := s.readingOf(r, f, nil); x != nil {
+				readings = append(readings, x)
+			}
+		}
+	}
+	// The best names come first, because a sample may have more times than are measured.
+	slices.SortStableFunc(readings, func(a, b *reading) int {
+		return cmp.Compare(best(vocabulary().promise, b.words()), best(vocabulary().promise, a.words()))
+	})
+	readings = w.closings(readings)
+	w.start(readings, w.promise(readings))
+	w.settings(w.format)
+	switch t := w.format; {
+	case t.zone == eventZone:
+		w.line("  # %s reads the times that have no zone in the offset of their event time.", eventZone)
+	case t.zone != "":
+		w.ask("Promised, start or closing times have no time zone. In which zone do their days begin? Set a name such as Asia/Seoul, or a UTC offset.")
+	}
+	if w.format.ambiguous {
+		w.ask("Day and month of promised or start times are ambiguous. If the month comes first, set dates: month-first")
+	}
+}
+
+// needs adds the settings of a reading to those that the profile gets.
+func (w *writer) needs(t timeFormat) { w.format = w.format.with(t) }
+
+// settings writes the settings of the times other than the event time.
+func (w *writer) settings(t timeFormat) {
+	_, _ = w.WriteString(t.lines()) // a strings.Builder does not fail
+	if f := w.roles.time.field; t.zone != "" && w.sample.tool != "" && f != nil && f.numbers > 0 {
+		w.line("  unix_times: utc # the event times are not in that zone")
+	}
+}

@@ -1,0 +1,221 @@
+package proposal
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// The forms in which a profile reads a time, with the paths of its fields as arguments.
+const (
+	asTime        = "%s"
+	asDay         = "{date: %s}"
+	asSlot        = "{slot: %s}"
+	asDateAndTime = "{date: %s, time: %s}"
+	asDateAndSlot = "{date: %s, slot: %s}"
+)
+
+// eventZone is the zone that stands for that of each event time.
+const eventZone = "$event"
+
+// maxProbed is how many values show the form of a field.
+const maxProbed = 200
+
+// reading is one way to read a time other than the event time.
+type reading struct {
+	*field
+	clock  *field // with the time of day, if that has a field of its own
+	form   string
+	format timeFormat // the settings that it needs, and the event times do not
+}
+
+// written returns the reading as the value of a key, given the paths of its fields.
+func (x *reading) written(date, clock string) string {
+	if x.clock == nil {
+		return fmt.Sprintf(x.form, date)
+	}
+	return fmt.Sprintf(x.form, date, clock)
+}
+
+// words returns the names of its fields and of their parent as one name.
+func (x *reading) words() string {
+	return x.parent + x.name[1:] + cmp.Or(x.clock, &field{name: "_"}).name[1:]
+}
+
+// rowsWith returns the first rows that have f.
+func (s *Sample) rowsWith(f *field) (rows []int) {
+	for i := 0; i < len(s.rows) && len(rows) < maxProbed; i++ {
+		if s.rows[i].text(f) != "" {
+			rows = append(rows, i)
+		}
+	}
+	return rows
+}
+
+var trailingOffset = regexp.MustCompile(`([+-]\d\d):?(\d\d)(\[.*\])?$`)
+
+// eventTime returns the event time of a row, in the offset with which it is written.
+func (r *roles) eventTime(one *row) time.Time {
+	if f := r.time.field; f != nil {
+		if at, ok := timeOf(r.timeDecoder, one.text(f), f.texts > 0); ok {
+			written, _ := time.Parse("-0700", trailingOffset.ReplaceAllString(trailingOffset.FindString(one.text(f)), "$1$2")) // or else UTC
+			return time.Unix(0, at).In(written.Location())
+		}
+	}
+	return time.Unix(0, cmp.Or(one.sent, time.Now().UnixNano())).UTC()
+}
+
+// probe returns what a reading gives as the promise of these rows, with 0 for none, and whether most values are valid.
+func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []int64, valid bool) {
+	d, _ := timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}.decoder(x.written("p", "q")) // its settings are valid
+	balance := 0
+	for _, i := range rows {
+		one := &s.rows[i]
+		value := fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%q,"p":%s,"q":%s}`, r.eventTime(one).Format(time.RFC3339), one.json(x.field), one.json(x.clock))
+		var out codecs.Decoded
+		d.Decode(&codecs.Record{Key: "i", Value: value}, &out)
+		if times = append(times, out.Event.PromisedBy); out.Event.PromisedBy != 0 {
+			balance++
+		} else if out.Repairs != 0 { // an unset time is neither
+			balance--
+		}
+	}
+	return times, balance > 0
+}
+
+// completeFormat finds the settings that a reading needs, and reports whether it then gives times near the event time.
+func (s *Sample) completeFormat(r *roles, x *reading) bool {
+	rows, t := s.rowsWith(x.field), timeFormat{zone: "Z"}
+	if r.times.dates == "" && slices.ContainsFunc(x.order, yearLast.MatchString) {
+		day, _ := s.probe(r, x, timeFormat{zone: "Z", dates: "day-first"}, rows)
+		month, _ := s.probe(r, x, timeFormat{zone: "Z", dates: "month-first"}, rows)
+		if t.dates, t.ambiguous = "day-first", countSet(day) == countSet(month); countSet(month) > countSet(day) {
+			t.dates = "month-first"
+		}
+	}
+	inUTC, valid := s.probe(r, x, t, rows)
+	if !valid {
+		return false
+	}
+	elsewhere, _ := s.probe(r, x, timeFormat{zone: "+00:30", dates: t.dates}, rows)
+	switch {
+	case slices.Equal(inUTC, elsewhere):
+		t.zone = ""
+	case slices.ContainsFunc(rows, func(i int) bool { _, offset := r.eventTime(&s.rows[i]).Zone(); return offset != 0 }):
+		t.zone = eventZone
+	case s.isKorean():
+		t.zone = "Asia/Seoul"
+	}
+	x.format = t
+	return true
+}
+
+func countSet(times []int64) int {
+	return len(slices.DeleteFunc(slices.Clone(times), func(at int64) bool { return at == 0 }))
+}
+
+// hyphenated matches two times of day, of which the second may also be the offset of the first.
+var hyphenated = regexp.MustCompile(`(?:^|[T ])(\d\d:\d\d)-(\d\d:\d\d)$`)
+
+// readingOf returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns nil
+// if it is neither.
+func (s *Sample) readingOf(r *roles, f, clock *field) *reading {
+	plain, slot := &reading{field: f, form: asTime}, &reading{field: f, form: asSlot}
+	if clock != nil {
+		plain.clock, plain.form, slot.clock, slot.form = clock, asDateAndTime, clock, asDateAndSlot
+	}
+	if f.texts+f.numbers < f.n && f.order[0][0] != '[' || !s.completeFormat(r, slot) { // as a slot, a plain time is valid too
+		return nil
+	}
+	rows := s.rowsWith(f)
+	times, _ := s.probe(r, plain, slot.format, rows)
+	slots, _ := s.probe(r, slot, slot.format, rows)
+	followsTheHour := !slices.ContainsFunc(cmp.Or(clock, f).order, func(text string) bool {
+		m := hyphenated.FindStringSubmatch(text)
+		return m == nil || m[2] <= m[1]
+	})
+	if countSet(slots) > countSet(times) || followsTheHour || !s.completeFormat(r, plain) {
+		return slot
+	}
+	return plain
+}
+
+// midnights returns the reading of a time in which midnight stands for its day, and the share of the values that it changes.
+func (s *Sample) midnights(r *roles, x *reading) (day *reading, share float64) {
+	day = &reading{field: x.field, form: asDay}
+	if x.form != asTime || !s.completeFormat(r, day) {
+		return nil, 0
+	}
+	rows := s.rowsWith(x.field)
+	times, _ := s.probe(r, x, day.format, rows)
+	days, _ := s.probe(r, day, day.format, rows)
+	changed := 0
+	for i := range times {
+		if times[i] != days[i] {
+			changed++
+		}
+	}
+	return day, float64(changed) / float64(max(1, countSet(times)))
+}
+
+// timeOfDay matches the start of a time of day or of a slot.
+var timeOfDay = regexp.MustCompile(`(?i)^\d\d?\s*([-:.h~–시]|[ap]\.?m)`)
+
+// joined returns the readings of a date together with each field that may have its time of day.
+func (s *Sample) joined(r *roles, date *reading) (all []*reading) {
+	ends, _ := s.probe(r, &reading{field: date.field, form: asDay}, timeFormat{zone: "Z", dates: date.format.dates}, s.rowsWith(date.field))
+	if date.outer || slices.ContainsFunc(ends, func(at int64) bool { return at != 0 && (at+int64(time.Millisecond))%int64(time.Minute) != 0 }) {
+		return nil // it has a time of day
+	}
+	for _, f := range s.fields {
+		if f.outer || f == date.field || !slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString) && f.score(vocabulary().time) == 0 {
+			continue
+		}
+		if changed, of := r.changes(s, f, nil); 2*changed <= of && slices.ContainsFunc(s.rowsWith(f), func(i int) bool { return s.rows[i].text(date.field) != "" }) {
+			if x := s.readingOf(r, date.field, f); x != nil && !holdsTimes(f) {
+				all = append(all, x)
+			}
+		}
+	}
+	return all
+}
+
+// statedBy returns a field whose time lies ahead in most of the selected rows, and is new for their deliveries, or nil.
+// A field whose name says that it is no promise is left out.
+func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
+	for _, f := range s.fields {
+		var news []int
+		total := 0
+		for _, rows := range r.groups {
+			last := ""
+			for _, i := range rows {
+				text := s.rows[i].text(f)
+				if selected(&s.rows[i]) {
+					if total++; text != "" && text != last {
+						news = append(news, i)
+					}
+				}
+				last = cmp.Or(text, last)
+			}
+		}
+		if 2*len(news) <= total || f == r.time.field || best(vocabulary().promise, f.parent+f.name[1:]) < 0 {
+			continue
+		}
+		if x := s.readingOf(r, f, nil); x != nil {
+			times, _ := s.probe(r, x, x.format, news)
+			for i, at := range times {
+				if time.Unix(0, at).Sub(r.eventTime(&s.rows[news[i]])) > significant {
+					total -= 2
+				}
+			}
+			if total < 0 {
+				return f
+			}
+		}
+	}
+	return nil
+}
