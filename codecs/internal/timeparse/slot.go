@@ -13,7 +13,7 @@ import (
 
 // A slot is read only where a profile says so, because "09:00-10:00" is also nine o'clock in Hawaii.
 
-const slotClock = `(\d\d?)(?:[:.h](\d\d)(:\d\d)?)?\s*([ap]\.?m\.?)?[h시]?`
+const slotClock = `(\d\d?)(?:[:.h](\d\d)(:\d\d)?)?\s*([ap]\.?m\.?)?(?:h|Uhr|시)?`
 
 var (
 	// shortSlot has a date, two times of day, and perhaps the zone of both.

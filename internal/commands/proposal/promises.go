@@ -2,7 +2,6 @@ package proposal
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -105,19 +104,23 @@ func median(all []time.Duration) time.Duration {
 func (w *writer) measureField(x *reading) (all []*promise) {
 	s, r := w.sample, w.roles
 	alone := true
-	for _, pair := range s.joined(r, x) {
+	pairs, unread := s.joined(r, x)
+	for _, pair := range pairs {
 		all = append(all, w.measure(pair, w.value(pair)))
 		alone = alone && !isPair(pair.field, pair.clock)
 	}
 	if !alone {
 		return all
 	}
-	plain := w.measure(x, w.value(x))
-	if before, after, inList := strings.Cut(x.path, ".-1."); inList { // the stops of a tour are in no order of time
-		all = append(all, w.measure(x, fmt.Sprintf(x.form, scalar(before+".0."+after))), w.measure(x, fmt.Sprintf(x.form, scalar(x.path))))
-		return all
-	}
+	x.unread = unread
 	asDays, share := s.midnights(r, x)
+	if before, after, inList := strings.Cut(x.path, ".-1."); inList { // the stops of a tour are in no order of time
+		if share == 1 {
+			x = asDays
+		}
+		return append(all, w.measure(x, x.written(scalar(before+".0."+after), "")), w.measure(x, x.written(scalar(x.path), "")))
+	}
+	plain := w.measure(x, w.value(x))
 	if share == 0 {
 		return append(all, plain)
 	}
@@ -129,13 +132,6 @@ func (w *writer) measureField(x *reading) (all []*promise) {
 		return append(all, day)
 	}
 	return append(all, plain) // some times fall on midnight by chance
-}
-
-// isPair reports whether the names of two fields say that they belong together: they have the same parent, and that
-// or their first word names them.
-func isPair(a, b *field) bool {
-	word, _, _ := strings.Cut(a.name[1:], "_")
-	return parentPath(a) == parentPath(b) && (strings.HasPrefix(b.name, "_"+word+"_") || parentPath(a) != "" && a.name == "_date_")
 }
 
 // promises measures each time field but those in used. It returns those that deliveries keep, the best first, and an estimate, or nil.
@@ -191,6 +187,9 @@ func (w *writer) promise(readings []*reading) *reading {
 		w.ask(question, p.value, "If not, remove promised_by.")
 	case p.format.zone == eventZone && p.clock == nil && p.revised > changed:
 		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
+	}
+	if p.unread != nil {
+		w.ask("The promise lasts for its whole day. Is %s, such as %s, its time of day? Then send that as 16:00 or 14:00-16:00.", w.path(p.unread.path), examples(p.unread))
 	}
 	if m := hyphenated.FindStringSubmatch(p.order[0]); m != nil && p.form == asSlot && !slices.ContainsFunc(p.order, func(text string) bool { return !strings.HasSuffix(text, m[2]) }) {
 		w.ask("Does each slot end at %s? If that is a UTC offset, set promised_by: %s", m[2], w.paths(p.paths()...))

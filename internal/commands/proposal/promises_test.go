@@ -247,3 +247,30 @@ func TestAClosingIsDatedByItsOwnField(t *testing.T) {
 	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
 	require.Empty(t, questionsOf(text), text)
 }
+
+func TestATimeOfDayThatCannotBeReadIsAskedAbout(t *testing.T) {
+	t.Parallel()
+	for _, members := range []string{`"promise":{"day":"2026-03-24","hour":11}`, `"promised_date":"2026-03-24T00:00:00Z","promised_slot":"MORNING"`} {
+		require.Contains(t, propose(t, promised(members)), "? The promise lasts for its whole day.", members)
+	}
+}
+
+// Nearly all orders of such an export have every step, and only the name of the estimate says that it is none.
+func TestAnExportWithOneRowPerOrder(t *testing.T) {
+	t.Parallel()
+	file := "order_id,status,bought,handed_to_carrier,at_customer,estimated_arrival\n"
+	for d := range 60 {
+		day := func(n int, clock string) string { return fmt.Sprintf("2026-03-%02d %s", 1+d%9+n, clock) }
+		status, steps := "delivered", day(1, "10:00:00")+","+day(3+d%4, "15:00:00")
+		if d == 0 {
+			status, steps = "created", ","
+		} else if d < 4 {
+			status, steps = "shipped", day(1, "10:00:00")+","
+		}
+		file += fmt.Sprintf("O-%d,%s,%s,%s,%s\n", d, status, day(0, "09:00:00"), steps, day(5, "00:00:00"))
+	}
+	text := proposeForFile(t, file)
+	require.Contains(t, text, "occurred_at: [at_customer, handed_to_carrier, bought]")
+	require.Contains(t, text, "42 of 56 (75%) with {date: estimated_arrival}")
+	require.Contains(t, text, "If so, add promised_by: {date: estimated_arrival}")
+}

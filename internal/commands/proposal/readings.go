@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -30,6 +31,7 @@ type reading struct {
 	*field
 	clock  *field // with the time of day, if that has a field of its own
 	form   string
+	unread *field     // may have the time of day, but in no form that can be read
 	format timeFormat // the settings that it needs, and the event times do not
 }
 
@@ -146,7 +148,7 @@ func (s *Sample) readingOf(r *roles, f, clock *field) *reading {
 
 // midnights returns the reading of a time in which midnight stands for its day, and the share of the values that it changes.
 func (s *Sample) midnights(r *roles, x *reading) (day *reading, share float64) {
-	day = &reading{field: x.field, form: asDay}
+	day = &reading{field: x.field, form: asDay, unread: x.unread}
 	if x.form != asTime || !s.completeFormat(r, day) {
 		return nil, 0
 	}
@@ -165,23 +167,35 @@ func (s *Sample) midnights(r *roles, x *reading) (day *reading, share float64) {
 // timeOfDay matches the start of a time of day or of a slot.
 var timeOfDay = regexp.MustCompile(`(?i)^\d\d?\s*([-:.h~–시]|[ap]\.?m)`)
 
-// joined returns the readings of a date together with each field that may have its time of day.
-func (s *Sample) joined(r *roles, date *reading) (all []*reading) {
+// joined returns the readings of a date together with each field that may have its time of day, and such a field that cannot be read, or nil.
+func (s *Sample) joined(r *roles, date *reading) (all []*reading, unreadable *field) {
 	ends, _ := s.probe(r, &reading{field: date.field, form: asDay}, timeFormat{zone: "Z", dates: date.format.dates}, s.rowsWith(date.field))
 	if date.outer || slices.ContainsFunc(ends, func(at int64) bool { return at != 0 && (at+int64(time.Millisecond))%int64(time.Minute) != 0 }) {
-		return nil // it has a time of day
+		return nil, nil // it has a time of day
 	}
 	for _, f := range s.fields {
-		if f.outer || f == date.field || !slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString) && f.score(vocabulary().time) == 0 {
+		named := isPair(date.field, f) && vocabulary().clock.MatchString(f.name)
+		if f.outer || f == date.field || !named && !slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString) {
 			continue
 		}
-		if changed, of := r.changes(s, f, nil); 2*changed <= of && slices.ContainsFunc(s.rowsWith(f), func(i int) bool { return s.rows[i].text(date.field) != "" }) {
-			if x := s.readingOf(r, date.field, f); x != nil && !holdsTimes(f) {
-				all = append(all, x)
-			}
+		changed, of := r.changes(s, f, nil)
+		if 2*changed > of || s.readingOf(r, f, nil) != nil || !slices.ContainsFunc(s.rowsWith(f), func(i int) bool { return s.rows[i].text(date.field) != "" }) {
+			continue
+		}
+		isHour := !slices.ContainsFunc(f.order, func(text string) bool { return len(text) > len("1600") }) // it would be read as seconds
+		if x := s.readingOf(r, date.field, f); x != nil && (f.numbers == 0 || !isHour) {
+			all = append(all, x)
+		} else if named {
+			unreadable = f
 		}
 	}
-	return all
+	return all, unreadable
+}
+
+// isPair reports whether the names of two fields say that they belong together: they are in the same nested object, or begin with the same word.
+func isPair(a, b *field) bool {
+	word, _, _ := strings.Cut(a.name[1:], "_")
+	return parentPath(a) == parentPath(b) && (strings.HasPrefix(b.name, "_"+word+"_") || parentPath(a) != "" && (word == "date" || word == "day"))
 }
 
 // statedBy returns a field whose time lies ahead in most of the selected rows, and is new for their deliveries, or nil.

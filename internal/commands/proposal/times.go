@@ -100,8 +100,9 @@ func (r *roles) findTime(s *Sample) {
 			score += 0.2 // a sibling of the status probably belongs to it
 		}
 		switch changed, of := r.changes(s, f, r.status.field); {
-		case 10*f.n < 9*r.status.n:
+		case of == 0 && named <= 1 && r.marksStep(s, f):
 			r.steps = append(r.steps, f)
+		case 10*f.n < 9*r.status.n:
 		case 2*changed >= of:
 			all = append(all, candidate{f, score + float64(changed)/float64(max(1, of))})
 		default:
@@ -118,6 +119,20 @@ func (r *roles) findTime(s *Sample) {
 	r.times = s.formatOf(r.time.field, r.table)
 	r.timeDecoder, _ = r.times.decoder("p") // its settings are valid
 	r.sortByTime(s)
+}
+
+// marksStep reports whether f is the time of a step, in a sample with one row per delivery: the deliveries of some status have
+// not reached it, or its name is that of an end.
+func (r *roles) marksStep(s *Sample, f *field) bool {
+	having := map[string]int{}
+	for i := range s.rows {
+		if s.rows[i].text(f) != "" {
+			having[s.rows[i].text(r.status.field)]++
+		}
+	}
+	step, _ := stageOf(f.name)
+	return best(vocabulary().promise, f.parent+f.name[1:]) <= 0 &&
+		(step.terminal || slices.ContainsFunc(r.status.order, func(status string) bool { return 10*having[status] < r.status.values[status] }))
 }
 
 var yearLast = regexp.MustCompile(`^\D*\d\d?[-/ ]\d\d?[-/ ]\d{4}`)

@@ -62,9 +62,9 @@ type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
 	promise, start                                                                               []hint
 
-	thing, noise, update, failure, back, generic *regexp.Regexp
-	builtin                                      *codecs.Lifecycle // with the Korean names
-	stages                                       []stageRule
+	thing, noise, update, failure, back, generic, clock *regexp.Regexp
+	builtin                                             *codecs.Lifecycle // with the Korean names
+	stages                                              []stageRule
 }
 
 var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled once, never changed
@@ -75,6 +75,7 @@ func newNames() names {
 	return names{
 		builtin: korean.Lifecycle(),
 		generic: regexp.MustCompile(`^_(id|uuid|no|number|code|name)_$`),
+		clock:   regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
 		update:  regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
 		back:    regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
 		delivery: hints(
