@@ -364,3 +364,33 @@ func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *te
 	require.Equal(t, map[string]string{"A": "DELIVERED", "B": "DELIVERED"}, last)
 	require.Contains(t, s.reread().stdout, "corrected 0 deliveries\n")
 }
+
+// The deliveries arrived before the midnight that ends their promised day, and were reported after it.
+func TestRereadCorrectsTheOnTimeRate(t *testing.T) {
+	t.Parallel()
+	const paths = "{delivery_id: parcel, status: state, occurred_at: at, "
+	// In this zone, midnight was between two and three hours ago.
+	midnight := time.Now().UTC().Add(-2 * time.Hour).Truncate(time.Hour)
+	zone := time.FixedZone("", ((24-midnight.Hour()+12)%24-12)*3600)
+	at := func(d time.Duration) string { return midnight.Add(d).In(zone).Format(time.RFC3339) }
+	report := func(id, status string, reported, arrived time.Duration) sent {
+		return sent{key: id, value: fmt.Sprintf(`{"parcel":%q,"state":%q,"at":%q,"arrived":%q,"due":%q}`, id, status, at(reported), at(arrived), at(-24*time.Hour))}
+	}
+	s := newShop(t, 1, paths+"promised_by: due}")
+	sendTo(t, s.address, "orders", report("A", "CREATED", -30*time.Hour, 0), report("A", "DELIVERED", time.Hour, -time.Hour),
+		report("B", "DELIVERED", time.Hour, -time.Minute), report("C", "DELIVERED", time.Hour, time.Minute))
+	rate := func(want string) {
+		eventually(t, "the promises are "+want, func() (string, bool) {
+			_, body := get(t, "http://"+s.http+"/v1/counts?promises=true")
+			return body, strings.Contains(body, want)
+		})
+	}
+	rate(`"on_time":0,"late":3`)
+
+	s.restart(func() { s.setProfile(paths + "promised_by: {date: due}, closed_at: {DELIVERED: arrived}}") })
+	got := s.repair(s.awaitState(0, 0, profileChanged))
+
+	require.Zero(t, got.code, got.stderr)
+	rate(`"on_time":2,"late":1`)
+	s.requireVerified(t, s.flags...)
+}

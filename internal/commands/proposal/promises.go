@@ -14,6 +14,8 @@ const (
 	minEvidence = 3
 	// significant is the least difference between two times of a record that is not that of two clocks.
 	significant = time.Minute
+	// promiseWord is the score of a name that says promise, and not only deadline.
+	promiseWord = 1.5
 	// maxMeasured bounds how often the sample is counted to find the promise.
 	maxMeasured = 30
 )
@@ -144,7 +146,7 @@ func (w *writer) promises(readings []*reading) (kept []*promise, estimate *promi
 		for _, p := range w.measureField(x) {
 			switch varies := 2*min(changed, p.revised) > several; {
 			case p.stated == 0 || slices.ContainsFunc(kept, func(other *promise) bool { return other.value == p.value }):
-			case !varies || p.named >= 1.5:
+			case !varies || p.named >= promiseWord:
 				kept = append(kept, p)
 			case 2*p.ahead > p.stated && p.distance >= significant:
 				estimate = cmp.Or(estimate, p)
@@ -183,7 +185,7 @@ func (w *writer) promise(readings []*reading) *reading {
 		w.ask(question, p.value, "If so, add promised_by: "+p.value)
 	case native && p.refuted():
 		w.ask(question, p.value, "No delivery met it. If not, set promised_by to the path of that time.")
-	case !native && !p.supported() && (p.judged >= minEvidence || p.named < 1.5):
+	case !native && !p.supported() && (p.judged >= minEvidence || p.named < promiseWord):
 		w.ask(question, p.value, "If not, remove promised_by.")
 	case p.format.zone == eventZone && p.clock == nil && p.revised > changed:
 		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
@@ -215,6 +217,12 @@ func (w *writer) noPromise(all []*promise, estimate *promise) {
 		w.needs(all[i].format)
 		w.ask("No delivery met %s, so it is not mapped. Is it the promised time nevertheless? If so, add promised_by: %[1]s. "+
 			"If it is the start of the promised day in another zone, add promised_by: {date: %s} and set zone.", all[i].value, w.paths(all[i].paths()...))
+	}
+	for _, f := range w.sample.fields {
+		isNumeric := !slices.ContainsFunc(f.order, func(text string) bool { return !strings.ContainsAny(text, "0123456789") })
+		if isNumeric && !slices.ContainsFunc(all, func(p *promise) bool { return p.field == f || p.clock == f }) && f.score(vocabulary().promise) >= promiseWord && !isNative(f, "promised_by") {
+			w.ask("%s, such as %s, is no date or time within a year of the event time. Is it the promise? Then send it as in 2026-12-24T16:00:00+09:00.", w.path(f.path), examples(f))
+		}
 	}
 	if i := slices.IndexFunc(all, func(p *promise) bool { return p.judged < minEvidence && p.ahead > 0 }); estimate == nil && i >= 0 {
 		estimate = all[i]
@@ -279,6 +287,8 @@ func (w *writer) otherTimes() {
 	w.start(readings, w.promise(readings))
 	w.settings(w.format)
 	switch t := w.format; {
+	case t.zone == eventZone && len(s.offsets(r)) == 1: // it may be that of a server
+		w.ask("Promised, start or closing times have no time zone. Are they in that of the event times? If not, set zone to a name such as Asia/Seoul.")
 	case t.zone == eventZone:
 		w.line("  # %s reads the times that have no zone in the offset of their event time.", eventZone)
 	case t.zone != "":

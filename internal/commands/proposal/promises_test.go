@@ -198,6 +198,7 @@ func TestAPromiseIsChosenWhereNameAndEvidenceAgree(t *testing.T) {
 		`"promised_packing":+15`:                    {"closed: DELIVERED 8\n", "? No delivery met promised_packing"},
 		`"promised_packing":+15,"limit":+115`:       {"closed: DELIVERED 8\n", "? Is limit the time by which the customer was promised the delivery? If so, add promised_by: limit"},
 		`"estimated_arrival":+115,"ordered":+0`:     {"0 of 8 (0%) with ordered", "? Is estimated_arrival the time"},
+		`"promised_date":"46105"`:                   {"? promised_date, such as \"46105\", is no date or time"},
 		`"expires":+50000`:                          {"no profile is needed"},
 		`"window":{"starts_at":+55,"ends_at":+115}`: {"\n  promised_by: window.ends_at", "window.starts_at is not mapped as starts_at, because work began before it in 9 of 9"},
 		`"window":{"start":+15,"end":+115}`:         {"\n  promised_by: window.end", "\n  starts_at: window.start"},

@@ -71,6 +71,16 @@ func (r *roles) eventTime(one *row) time.Time {
 	return time.Unix(0, cmp.Or(one.sent, time.Now().UnixNano())).UTC()
 }
 
+// offsets returns the offsets, in seconds, with which the first event times are written.
+func (s *Sample) offsets(r *roles) map[int]bool {
+	all := map[int]bool{}
+	for i := range s.rows[:min(len(s.rows), maxProbed)] {
+		_, offset := r.eventTime(&s.rows[i]).Zone()
+		all[offset] = true
+	}
+	return all
+}
+
 // probe returns what a reading gives as the promise of these rows, with 0 for none, and whether most values are valid.
 func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []int64, valid bool) {
 	d, _ := timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}.decoder(x.written("p", "q")) // its settings are valid
@@ -107,7 +117,7 @@ func (s *Sample) completeFormat(r *roles, x *reading) bool {
 	switch {
 	case slices.Equal(inUTC, elsewhere):
 		t.zone = ""
-	case slices.ContainsFunc(rows, func(i int) bool { _, offset := r.eventTime(&s.rows[i]).Zone(); return offset != 0 }):
+	case len(s.offsets(r)) > 1 || !s.offsets(r)[0]:
 		t.zone = eventZone
 	case s.isKorean():
 		t.zone = "Asia/Seoul"
