@@ -28,15 +28,7 @@ type NotificationCodec struct{}
 
 // Encode returns the JSON of a [Notification] or of a pointer to one.
 func (NotificationCodec) Encode(value any) ([]byte, error) {
-	notification, err := valueOf[Notification](value)
-	if err != nil {
-		return nil, err
-	}
-	data, err := json.Marshal(notification)
-	if err != nil {
-		return nil, fmt.Errorf("encoding notification: %w", err)
-	}
-	return data, nil
+	return encodeJSON[Notification]("notification", value)
 }
 
 // Decode returns a *[Notification]. It ignores unknown members.

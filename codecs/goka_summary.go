@@ -1,7 +1,6 @@
 package codecs
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -69,17 +68,7 @@ type SummaryCodec struct{}
 
 // Encode returns the JSON of a [Summary] or of a pointer to one. It is meant for tests and for
 // topics of your own: only the service writes delivery-summaries.
-func (SummaryCodec) Encode(value any) ([]byte, error) {
-	summary, err := valueOf[Summary](value)
-	if err != nil {
-		return nil, err
-	}
-	data, err := json.Marshal(summary)
-	if err != nil {
-		return nil, fmt.Errorf("encoding summary: %w", err)
-	}
-	return data, nil
-}
+func (SummaryCodec) Encode(value any) ([]byte, error) { return encodeJSON[Summary]("summary", value) }
 
 // Decode returns a *[Summary].
 func (SummaryCodec) Decode(data []byte) (any, error) {

@@ -1,6 +1,9 @@
 package codecs
 
-import "fmt"
+import (
+	"encoding/json"
+	"fmt"
+)
 
 // valueOf returns the argument of a codec's Encode, which may be a T or a pointer to one.
 func valueOf[T any](value any) (*T, error) {
@@ -13,4 +16,17 @@ func valueOf[T any](value any) (*T, error) {
 		}
 	}
 	return nil, fmt.Errorf("encoding a value of type %T: want a non-nil %T", value, (*T)(nil))
+}
+
+// encodeJSON returns the JSON of a T or of a pointer to one. what names it in an error.
+func encodeJSON[T any](what string, value any) ([]byte, error) {
+	v, err := valueOf[T](value)
+	if err != nil {
+		return nil, err
+	}
+	data, err := json.Marshal(v)
+	if err != nil {
+		return nil, fmt.Errorf("encoding %s: %w", what, err)
+	}
+	return data, nil
 }

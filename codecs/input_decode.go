@@ -222,17 +222,9 @@ func (d *Decoder) complete(r *Record, f *fields, out *Decoded) {
 
 // knowsStatus reports whether name resolves to a status.
 func (d *Decoder) knowsStatus(name string) bool {
-	if _, ok := d.statuses[name]; ok {
-		return true
-	}
-	_, ok := d.lifecycle.Parse(name)
-	if !ok && d.semantics >= Rules2 {
-		_, ok = d.spellings[spelling(name)]
-	}
-	if !ok && d.semantics >= Rules3 {
-		_, ok = d.synonyms[spelling(name)]
-	}
-	return ok
+	_, resolved := d.resolveStatus(name)
+	_, known := d.lifecycle.Parse(resolved)
+	return known
 }
 
 // content classifies an unwrapped value.
