@@ -75,7 +75,7 @@ func (s *Sample) otherTables(r *roles) *filter {
 		named := slices.DeleteFunc(slices.Clone(f.order), func(name string) bool { return !vocabulary().thing.MatchString(words(name)) })
 		if len(f.values) > 1 && len(named) > 0 && (f.path != "$topic" || len(named) == 1) {
 			table := slices.MinFunc(named, func(a, b string) int { return len(a) - len(b) })
-			return &filter{field: f, listed: []string{table}, unsure: true, why: "Are the deliveries only in this table? The sample has " + examples(f) + "."}
+			return &filter{field: f, listed: []string{table}, unsure: true, why: "Are the deliveries only in this table? The sample has " + examples(f) + ". List each that has some."}
 		}
 	}
 	return nil
@@ -117,7 +117,7 @@ func (s *Sample) otherKinds(r *roles) *filter {
 				found.unsure, found.why = true, fmt.Sprintf("%s Do the records of the kind %.60q change a status? They name a delivery, but have no status. If so, set status: [%s, %s] and add aliases.",
 					found.why, kind, scalar(r.status.path), scalar(f.path))
 			case isNoise(kind):
-				found.unsure, found.why = true, fmt.Sprintf("%s Is it right to ignore the kind %.60q? %d of its records have a new status.", found.why, kind, n[changed])
+				found.unsure, found.why = true, fmt.Sprintf("%s Is it right to ignore the kind %.60q? %d of its records have a new status. If not, remove it from the list.", found.why, kind, n[changed])
 			default:
 				kept = append(kept, kind)
 				continue
@@ -144,7 +144,7 @@ func isNoise(name string) bool {
 // fixed place among the others, or are named like pings. It proposes except, not only, so that a status missing
 // from the sample is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
-	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery?"}
+	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery? If not, remove them from the list, and add them to the lifecycle."}
 	all := s.statusesOf(r)
 	named := slices.ContainsFunc(all, func(one *status) bool { return isNoise(one.short) })
 	for _, one := range all {
@@ -166,5 +166,5 @@ func (s *Sample) withoutID(r *roles) *filter {
 	if r.delivery.n == len(s.rows) || r.delivery.also != nil {
 		return nil
 	}
-	return &filter{field: r.delivery.field, except: true, unsure: true, listed: []string{""}, why: "Is it right to ignore the records without a delivery ID?"}
+	return &filter{field: r.delivery.field, except: true, unsure: true, listed: []string{""}, why: "Is it right to ignore the records without a delivery ID? If not, remove this filter, and list their path in delivery_id."}
 }

@@ -143,7 +143,7 @@ func (r *roles) joinStatus(s *Sample) {
 		case len(joined) > 0 && (changed > 0 || f.score(n.outcome) > 0):
 			r.statusPart, r.joined, r.partDoubt = f, joined, evidence
 			if !proven {
-				r.partDoubt = "? " + evidence + " Does it change the outcome as the aliases say?"
+				r.partDoubt = "? " + evidence + " Does it change the outcome as the aliases say? If not, remove it from status."
 			}
 			r.sent = s.derive(func(one *row) string {
 				return cmp.Or(joined[one.text(r.status.field)+":"+one.text(f)], one.text(r.status.field))

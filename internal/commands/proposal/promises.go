@@ -2,6 +2,7 @@ package proposal
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,8 @@ type promise struct {
 	// Numbers of deliveries.
 	stated, ahead, revised int // that have it; in whose event it first lay in the future; in which it changed
 	judged, met            int // that succeeded; that did so in time
+
+	byLastStep, lateAfter map[string]int // of the judged ones: all; those that entered that status in time, and closed late
 
 	distance time.Duration // median, from the closing
 	far      bool          // that is many times as long as a delivery takes
@@ -68,7 +71,7 @@ func (w *writer) value(x *reading) string {
 
 // measure counts the sample with a reading as the promise.
 func (w *writer) measure(x *reading, value string) *promise {
-	p := &promise{reading: x, value: value, named: best(vocabulary().promise, x.words())}
+	p := &promise{reading: x, value: value, named: best(vocabulary().promise, x.words()), byLastStep: map[string]int{}, lateAfter: map[string]int{}}
 	var distances, durations []time.Duration
 	for d := range w.try("promised_by", value, x.format) {
 		first := slices.IndexFunc(d.Schedule, func(s codecs.Scheduled) bool { return s.PromisedBy != 0 })
@@ -87,7 +90,10 @@ func (w *writer) measure(x *reading, value string) *promise {
 		}
 		if p.judged++; d.Punctuality == codecs.OnTime {
 			p.met++
+		} else if d.LastStepAt <= times.FirstPromisedBy {
+			p.lateAfter[d.LastStep]++
 		}
+		p.byLastStep[d.LastStep]++
 		distances, durations = append(distances, time.Duration(d.ClosedAt-times.FirstPromisedBy).Abs()), append(durations, time.Duration(d.ClosedAt-d.OpenedAt))
 	}
 	p.distance = median(distances)
@@ -190,6 +196,7 @@ func (w *writer) promise(readings []*reading) *reading {
 	case p.format.zone == eventZone && p.clock == nil && p.revised > changed:
 		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
 	}
+	w.collections(p)
 	if p.unread != nil {
 		w.ask("The promise lasts for its whole day. Is %s, such as %s, its time of day? Then send that as 16:00 or 14:00-16:00.", w.path(p.unread.path), examples(p.unread))
 	}
@@ -207,6 +214,21 @@ func (w *writer) promise(readings []*reading) *reading {
 		return nil
 	}
 	return p.reading
+}
+
+// collections asks about a step after which deliveries are late far more often than others, as at a pickup point, where they wait for the customer.
+func (w *writer) collections(p *promise) {
+	total := 0
+	for _, late := range p.lateAfter {
+		total += late
+	}
+	for _, step := range slices.Sorted(maps.Keys(p.lateAfter)) {
+		late, all := p.lateAfter[step], p.byLastStep[step]
+		stage, known := stageOf(step)
+		if (!known || stage.name == "AT_PICKUP") && late >= minEvidence && 4*late >= all && late*(p.judged-all) > 2*(total-late)*all {
+			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? If so, add terminal: true, successful: true and final: true to that status.", late, all, step)
+		}
+	}
 }
 
 // noPromise says why a time that looks like a promise is not mapped.

@@ -275,3 +275,14 @@ func TestAnExportWithOneRowPerOrder(t *testing.T) {
 	require.Contains(t, text, "42 of 56 (75%) with {date: estimated_arrival}")
 	require.Contains(t, text, "If so, add promised_by: {date: estimated_arrival}")
 }
+
+func TestAWaitAtAPickupPointIsAskedAbout(t *testing.T) {
+	t.Parallel()
+	const event = `{"parcel_id":#D,"status":"#S","occurred_at":"#T","promised_by":"2026-03-24T09:25:00Z"}`
+	events := linesOf(journeys(repeat(6, "created shipped delivered", repeat(4, "created shipped en_relais delivered")...), event))
+	text := propose(t, events)
+	require.Contains(t, text, "on time: 6, late: 4")
+	require.Contains(t, text, "? 4 of 4 deliveries reached EN_RELAIS in time, and closed late.")
+	kept := strings.Replace(text, "{name: EN_RELAIS", "{name: EN_RELAIS, terminal: true, successful: true, final: true", 1)
+	require.Contains(t, countWith(t, kept, events), "on time: 10, late: 0")
+}

@@ -145,11 +145,11 @@ func (w *writer) field(key string, c choice, why, paths string) {
 	}
 	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, cmp.Or(paths, w.paths(c.paths()...)))
 	if c.unsure {
-		w.ask("No field clearly holds %s, so this is a guess. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
+		w.ask("No field clearly holds %s, so this is a guess. If it is wrong, set another path. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
 	}
 	for _, other := range c.others {
 		last := map[bool]string{true: ".-1"}[key == "delivery_id"] // each element of a list is a delivery
-		w.ask("Or is it %s, such as %s?", strings.TrimSuffix(w.path(other.path), last), examples(other))
+		w.ask("Or is it %s, such as %s? Then set that path as %s.", strings.TrimSuffix(w.path(other.path), last), examples(other), key)
 	}
 }
 
@@ -201,11 +201,11 @@ func (w *writer) event() {
 	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(r.delivery.values)), w.join(r.idPart, r.delivery.field))
 	switch {
 	case r.idPart != nil:
-		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries?", w.path(r.delivery.path), w.path(r.idPart.path))
+		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s", w.path(r.delivery.path), w.path(r.idPart.path))
 	case strings.HasPrefix(r.delivery.path, "$key"):
-		w.ask("Is the record key the ID of the delivery, and not that of an order with several deliveries?")
+		w.ask("Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
 	case several == 0 && r.delivery.name != "_delivery_id_":
-		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event?")
+		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
 	}
 	w.field("status", r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(r.status.values)), w.join(r.status.field, r.statusPart))
 	w.time()
@@ -248,9 +248,9 @@ func (w *writer) time() {
 	if r.time.field == nil {
 		w.line("  occurred_at: %s", w.paths(append(paths, "$record")...))
 		if paths == nil && r.still != nil {
-			w.ask("%s does not advance within a delivery, so the record timestamp is used. Which field holds the event time?", w.path(r.still.path))
+			w.ask("%s does not advance within a delivery, so the record timestamp is used. Which field holds the event time? Put its path in place of $record.", w.path(r.still.path))
 		} else if paths == nil {
-			w.ask("No event time was found, so the record timestamp is used. Which field holds the event time?")
+			w.ask("No event time was found, so the record timestamp is used. Which field holds the event time? Put its path in place of $record.")
 		} else if slices.ContainsFunc(s.rows, func(one row) bool { return one.op == changeevent.Snapshot }) {
 			w.ask("No time column was recognized, so the closed rows of a snapshot count as just closed. Which column has the time of the last change? Put it in place of $record.")
 		}
@@ -265,9 +265,9 @@ func (w *writer) time() {
 	changed, of := r.changes(s, r.time.field, r.status.field)
 	w.field("occurred_at", r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), w.paths(paths...))
 	if len(r.steps) > 0 {
-		w.ask("Each delivery has one row with several times. Are these the times of its steps, last step first?")
+		w.ask("Each delivery has one row with several times. Are these the times of its steps, last step first? If not, reorder them, and remove those that are none.")
 	} else if of == 0 && r.time.name != "_occurred_at_" && r.time.name != "_updated_at_" && paths[0] != "$commit" {
-		w.ask("The sample cannot show whether %s advances. Is it the time of the status?", w.path(r.time.path))
+		w.ask("The sample cannot show whether %s advances. Is it the time of the status? If not, set the path of that time.", w.path(r.time.path))
 	}
 	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
 	switch t := r.times; {

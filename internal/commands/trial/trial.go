@@ -66,6 +66,9 @@ type Delivery struct {
 	BegunAt  int64 // when it left its first status for one that is no failure; 0 if it has not
 	ClosedAt int64
 
+	LastStep   string // the live status that it entered last, if any
+	LastStepAt int64
+
 	Punctuality codecs.Punctuality // OnTime, Late or NotJudged
 }
 
@@ -76,6 +79,9 @@ func (t *Trial) Deliveries(yield func(Delivery) bool) {
 		state := t.state(id)
 		d := Delivery{Schedule: row.Schedule, OpenedAt: row.OpenedAt(), ClosedAt: state.ClosedAt}
 		for _, s := range row.Timeline {
+			if !l.Terminal(s.Status) && s.First >= d.LastStepAt {
+				d.LastStep, d.LastStepAt = l.Name(s.Status), s.First
+			}
 			if s.First > d.OpenedAt && (!l.Terminal(s.Status) || l.Successful(s.Status)) {
 				d.BegunAt = min(cmp.Or(d.BegunAt, s.First), s.First)
 			}
