@@ -1,7 +1,9 @@
 package codecs
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
 	"gopkg.in/yaml.v3"
 )
@@ -9,7 +11,12 @@ import (
 // A poller, a batch or a driver's app reports a closing later than it happened. The field with the real time cannot be
 // a path of occurred_at: later statuses repeat it, and a value that is no time must not cost the closing.
 
-const fieldClosedAt = "closed_at"
+const (
+	fieldClosedAt = "closed_at"
+
+	// maxReportDelay bounds how long before its report a closing may be. A wrong date would take the delivery out of all counts.
+	maxReportDelay = 30 * 24 * time.Hour
+)
 
 // closings parses the paths of closed_at, which are those of all terminal statuses or given by status. The field of each
 // rule is its status, or "". l may be nil.
@@ -27,8 +34,8 @@ func (r *profileReader) closings(k yamlMember, l *Lifecycle) (rules []mappingRul
 		if rules = append(rules, rule); l == nil {
 			continue
 		}
-		if status, _ := l.Lookup(one.key); !l.Terminal(status) {
-			r.errorf(one.line, "closed_at names %s, which is not a terminal status of the lifecycle", one.key)
+		if status, _ := l.Lookup(one.key); !l.Terminal(status) || status == l.Abandoned() {
+			r.errorf(one.line, "closed_at names %s, which is not a terminal status of the lifecycle; write it as in closed_at: {DELIVERED: PATH}", one.key)
 		}
 	}
 	return rules
@@ -45,7 +52,22 @@ func (d *Decoder) dateClosing(r *Record, f *fields, out *Decoded) {
 		return
 	}
 	v := (&scope{d: d, f: f, r: r}).firstSchedule(&f.mapping.closings[i])
-	if at := f.optionalTime(v, closedAtBits, plainTime, out); at >= MinEventTime {
+	// A date, also one that is written as midnight, says only that it happened by the end of that day.
+	switch at := f.optionalTime(v, closedAtBits, dayTime, out); {
+	case at == 0:
+	case at < MinEventTime || time.Duration(e.OccurredAt-at) > maxReportDelay:
+		out.drop(closedAtBits, v, "is more than 30 days before the event time")
+	default:
 		e.OccurredAt = min(e.OccurredAt, at)
 	}
+}
+
+// checkClosings returns an error if a source's profile relies on a final status that the deployment does not have as such.
+func (p *Profile) checkClosings(deployment *Lifecycle) error {
+	for _, s := range p.lifecycle.defined() {
+		if counted, ok := deployment.Parse(s.Name); p.mapping != nil && p.mapping.closings != nil && s.Final && ok && !deployment.Final(counted) {
+			return fmt.Errorf("profile %s has closed_at, so a step that is reported later would reopen a delivery: set final: [%s] in --profile", p.name, s.Name)
+		}
+	}
+	return nil
 }

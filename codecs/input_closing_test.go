@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 )
@@ -27,6 +28,8 @@ func TestAClosingHasTheTimeAtWhichItHappened(t *testing.T) {
 		{status: "DELIVERED", value: `"2026-12-23"`, want: "23 14:59"},
 		{status: "DELIVERED", value: `"2026-12-24"`, want: report},
 		{status: "DELIVERED", value: `"2026-12-24T11:00:00Z"`, want: report},
+		{status: "DELIVERED", value: `"2026-12-24T00:00:00Z"`, want: report},
+		{status: "DELIVERED", value: `"2026-01-24T09:15:00Z"`, want: report, dropped: true},
 		{status: "DELIVERED", value: `null`, want: report},
 		{status: "DELIVERED", value: `""`, want: report},
 		{status: "DELIVERED", value: `"0001-01-01T00:00:00Z"`, want: report},
@@ -74,6 +77,14 @@ func TestCorrectedVendorProfilesDateTheClosing(t *testing.T) {
 		require.NoError(t, err)
 		_, out := scheduleOf(t, stored.AnyKey(), c.value)
 		require.Equal(t, c.want, clockOf(&out.Event), c.profile)
-		require.JSONEq(t, `{"lifecycle":"`+c.profile+`","extends":"`+c.profile+`"}`, string(d.Definition()))
+		require.NotContains(t, gjson.GetBytes(d.Definition(), "lifecycle").Str, "-v2", "0.4.0 could not read a user's profile with that lifecycle")
 	}
+}
+
+func TestASourceWithClosingsNeedsItsFinalStatuses(t *testing.T) {
+	t.Parallel()
+	_, err := builtin(t, "aftership-v2").NewSourceDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
+	require.ErrorContains(t, err, "set final: [DELIVERED] in --profile")
+	_, err = builtin(t, "aftership-v2").NewSourceDecoder(codecs.FormatAuto, profile(t, "name: p\nfinal: [DELIVERED]").Lifecycle())
+	require.NoError(t, err)
 }

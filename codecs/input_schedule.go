@@ -112,11 +112,16 @@ func (f *fields) optionalTime(v jsonvalue.Value, field int, form timeForm, out *
 	case problem == "":
 		problem = "is more than 366 days from the event time"
 	}
-	if out.Repairs |= dropped << (2 * field); out.Detail != "" {
-		out.Detail += "; "
-	}
-	out.Detail += fmt.Sprintf("%s %.64q %s", repairedField(field), v.Text, problem)
+	out.drop(field, v, problem)
 	return 0
+}
+
+// drop notes why the value of an optional time is not used.
+func (d *Decoded) drop(field int, v jsonvalue.Value, problem string) {
+	if d.Repairs |= dropped << (2 * field); d.Detail != "" {
+		d.Detail += "; "
+	}
+	d.Detail += fmt.Sprintf("%s %.64q %s", repairedField(field), v.Text, problem)
 }
 
 // parseOptional parses a time of this form. A day or a slot stands for its start or its end.

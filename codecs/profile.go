@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -39,8 +40,7 @@ func BuiltinProfiles() []string {
 			names = append(names, strings.TrimSuffix(f.Name(), ".yaml"))
 		}
 	}
-	// Tables record a lifecycle as the first profile that has it, and older releases know only the first version of each.
-	slices.Sort(names[1:])
+	slices.Sort(names[1:]) // by name, and not by file name
 	return names
 }
 
@@ -110,7 +110,7 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 // through the profile's own to a status that the deployment also has, and is otherwise UNKNOWN.
 func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decoder, error) {
 	d, err := NewDecoder(format, deployment)
-	if err != nil {
+	if err = cmp.Or(err, p.checkClosings(deployment)); err != nil {
 		return nil, err
 	}
 	d.profile, d.mapping = p.mapping, p.mapping

@@ -30,8 +30,9 @@ func builtinProfile(matches func(*Profile) bool) *Profile {
 	return nil
 }
 
+// builtinWithLifecycle leaves out the profiles that 0.4.0 lacks: tables record the name, and a user's profile may have that lifecycle too.
 func builtinWithLifecycle(version string) *Profile {
-	return builtinProfile(func(p *Profile) bool { return p.lifecycle.version == version })
+	return builtinProfile(func(p *Profile) bool { return p.lifecycle.version == version && !strings.HasSuffix(p.name, "-v2") })
 }
 
 func builtinWithMapping(version string, semantics Rules) *Profile {

@@ -1,4 +1,4 @@
-# The profile easypost, with the time of the carrier's scan that delivered or returned a
+# The profile easypost, with the time of the carrier's last scan of a delivered or returned
 # parcel in place of the time at which EasyPost changed the tracker.
 #
 # Source: https://docs.easypost.com/docs/trackers. EasyPost assumes UTC for a scan whose

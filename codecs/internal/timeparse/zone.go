@@ -117,7 +117,7 @@ func abbreviated(name string, wall int64, in *time.Location) (seconds int64, ok 
 		}
 		own, offset := time.Unix(instant(wall, in), 0).In(in).Zone()
 		const hour = 60 * 60
-		if own[0] == '+' && ((name == "AST" || name == "EET") && offset == 3*hour || name == "GST" && offset == 4*hour || name == "BST" && offset == 11*hour) {
+		if strings.HasPrefix(own, "+") && ((name == "AST" || name == "EET") && offset == 3*hour || name == "GST" && offset == 4*hour || name == "BST" && offset == 11*hour) {
 			return int64(offset), true
 		}
 	}

@@ -14,9 +14,13 @@ import (
 // closing is a reading that may be the time at which deliveries got a terminal status.
 type closing struct {
 	*reading
-	named   bool          // its name is that of the status
-	earlier int           // deliveries in which it precedes the report
-	delay   time.Duration // median, until the report
+	own   bool // no live record has it, or it is that of the latest scan
+	named bool // it is its own, and its name is that of the status
+
+	// Numbers of deliveries.
+	earlier, overtaken, premature int // in which it precedes the report; that of the step before; the first one
+
+	delays []time.Duration // until the reports, sorted
 }
 
 // closings writes closed_at for each terminal status whose records say when it happened, and returns the other readings.
@@ -39,19 +43,16 @@ func (w *writer) closings(readings []*reading) []*reading {
 		if len(all) == 0 {
 			continue
 		}
-		slices.SortStableFunc(all, func(a, b *closing) int { return cmp.Compare(a.delay, b.delay) })
+		slices.SortStableFunc(all, func(a, b *closing) int { return cmp.Compare(median(a.delays), median(b.delays)) })
 		c := all[max(0, slices.IndexFunc(all, func(c *closing) bool { return c.named }))]
-		w.needs(c.format)
-		w.line("  # %s precedes the report of %s in %d of %d deliveries, such as %s.", oneLine(w.path(c.path)), name, c.earlier, len(reports[name]), examples(c.field))
-		if !c.named {
-			w.ask("Is %s the time at which a delivery became %s? If not, remove %[2]s from closed_at.", w.path(c.path), name)
+		w.line("  # %s precedes the report of %s in %d of %d deliveries, such as %s.", oneLine(w.path(c.path)), name, c.earlier, len(c.delays), examples(c.field))
+		entry := scalar(name) + ": " + w.value(c.reading)
+		if w.needs(c.format); !c.named && (!c.own || 2*c.premature > len(c.delays)) {
+			w.ask("Is it the time at which a delivery became %s? If so, add closed_at: {%s}, and final: [%[1]s] at the top level.", name, entry)
+			continue
 		}
-		for _, other := range all {
-			if other != c && other.named == c.named && !w.sample.equal(c.field, other.field) {
-				w.ask("Or is it %s? Then set that path for %s in closed_at.", w.path(other.path), name)
-			}
-		}
-		entries, final = append(entries, scalar(name)+": "+w.value(c.reading)), append(final, name)
+		w.doubtClosing(name, c, all)
+		entries, final = append(entries, entry), append(final, name)
 		others = slices.DeleteFunc(others, func(x *reading) bool { return x == c.reading })
 	}
 	if len(entries) > 0 {
@@ -59,6 +60,21 @@ func (w *writer) closings(readings []*reading) []*reading {
 		w.rest += w.final(l, final)
 	}
 	return others
+}
+
+// doubtClosing asks about the closing time of a status, unless its name and the sample agree, and about the others that may be it.
+func (w *writer) doubtClosing(status string, c *closing, all []*closing) {
+	const question = "Is it the time at which a delivery became %s%s? If not, remove %[1]s from closed_at."
+	if c.delays[0] > time.Hour-5*time.Minute || 2*c.overtaken > len(c.delays) { // as a local time that is taken for UTC would be
+		w.ask(question, status, ", and in the right time zone")
+	} else if !c.named {
+		w.ask(question, status, "")
+	}
+	for _, other := range all[:min(len(all), maxAlternatives)] {
+		if other != c && other.own && other.named == c.named && !w.sample.equal(c.field, other.field) {
+			w.ask("Or is it %s? Then set that path for %s in closed_at.", w.path(other.path), status)
+		}
+	}
 }
 
 // reports returns, by terminal status, the rows of each delivery up to its first with that status. It also returns the live rows.
@@ -78,41 +94,47 @@ func (s *Sample) reports(r *roles, l *codecs.Lifecycle) (reports map[string][][]
 	return reports, live
 }
 
-// closingOf returns x as the closing time of a status, or nil. Such a time comes with the report, lies before it, and is
-// no time that the delivery had while it was live.
+// closingOf returns x as the closing time of a status, or nil. Such a time is new in the report, and lies before it.
 func (s *Sample) closingOf(r *roles, x *reading, status string, reports [][]int, live []int) *closing {
-	if x.form != asTime || best(vocabulary().promise, x.words()) != 0 || isNative(x.field, "starts_at") {
+	if x.form != asTime || best(vocabulary().promise, x.words()) != 0 || isNative(x.field, "starts_at") || r.time.field == nil && s.rows[reports[0][0]].sent == 0 {
 		return nil
 	}
-	own, _ := stageOf(status)
+	day := &reading{field: x.field, form: asDay} // as closed_at reads it
+	whileLive, _ := s.probe(r, x, x.format, live[:min(len(live), maxProbed)])
+	end, _ := stageOf(status)
 	step, isStep := stageOf(x.name)
-	c := &closing{reading: x, named: strings.Contains(x.words(), words(status)) || own.terminal && step == own}
-	onlyClosed := len(live) > 0 && !slices.ContainsFunc(live, func(i int) bool { return s.rows[i].text(x.field) != "" })
-	var news []int
-	for _, rows := range reports {
-		last := rows[len(rows)-1]
-		text := s.rows[last].text(x.field)
-		if text != "" && (len(rows) > 1 || c.named || onlyClosed) && !slices.ContainsFunc(rows[:len(rows)-1], func(i int) bool { return s.rows[i].text(x.field) == text }) {
-			news = append(news, last)
-		}
-	}
-	times, _ := s.probe(r, x, x.format, news)
-	var delays []time.Duration
+	c := &closing{reading: x, own: countSet(whileLive) == 0 || x.inList}
+	c.named = countSet(whileLive) == 0 && (strings.Contains(x.words(), words(status)) || end.terminal && step == end)
 	later := 0
-	for i, at := range times {
-		delay := r.eventTime(&s.rows[news[i]]).Sub(time.Unix(0, at))
-		if at == 0 {
+	for _, rows := range reports[:min(len(reports), maxProbed)] {
+		last, before := rows[len(rows)-1], rows[:len(rows)-1]
+		text := s.rows[last].text(x.field)
+		if text == "" || len(before) == 0 && !c.named && (!c.own || len(live) == 0) || slices.ContainsFunc(before, func(i int) bool { return s.rows[i].text(x.field) == text }) {
 			continue
-		} else if delays = append(delays, delay); delay >= significant {
+		}
+		times, _ := s.probe(r, day, x.format, []int{last})
+		if times[0] == 0 {
+			continue
+		}
+		at := time.Unix(0, times[0])
+		delay := r.eventTime(&s.rows[last]).Sub(at)
+		if c.delays = append(c.delays, delay); delay >= significant {
 			c.earlier++
 		} else if delay <= -significant {
 			later++
 		}
+		if len(before) > 0 && !at.After(r.eventTime(&s.rows[before[len(before)-1]])) {
+			if c.overtaken++; !at.After(r.eventTime(&s.rows[before[0]]).Add(significant)) {
+				c.premature++
+			}
+		}
 	}
-	c.delay = median(delays)
+	slices.Sort(c.delays)
 	switch {
-	case c.named && (c.earlier > 0 || later > 0 && x.format.zone != ""): // a date ends later, and the zone may be another
-	case c.named, isStep && !step.terminal && onlyClosed, c.earlier == 0, 2*len(delays) < len(reports), 10*later > len(delays):
+	case c.named && (c.earlier > 0 || later > 0 && x.format.zone != ""): // the zone may be another
+	case c.named, c.earlier == 0, 2*len(c.delays) < min(len(reports), maxProbed), 10*later > len(c.delays):
+		return nil
+	case isStep && !step.terminal && !x.inList, !c.own && 10*c.overtaken > 9*len(c.delays): // it is the time of an earlier step
 		return nil
 	}
 	return c

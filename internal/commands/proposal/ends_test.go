@@ -26,8 +26,8 @@ func TestABuiltInStatusInWhichDeliveriesOnlyRestIsAskedAbout(t *testing.T) {
 		ended := strings.Replace(text, "{name: PICKED_UP", "{name: PICKED_UP, terminal: true, successful: true", 1)
 		require.Equal(t, "live: CREATED 1; closed: PICKED_UP 5, CANCELLED 1", countWith(t, ended, events))
 		// If the sample was only too short, the statuses that it lacks still count.
-		later := append(events, `{"delivery_id":"D-3","status":"DELIVERED","occurred_at":"2026-03-24T11:00:00Z"}`) //nolint:gocritic // a longer copy
-		require.Equal(t, "live: CREATED 1, PICKED_UP 4; closed: DELIVERED 1, CANCELLED 1", countWith(t, text, later))
+		later := append(events, `{"delivery_id":"D-3","status":"DELIVERED","occurred_at":"2026-03-24T11:00:00Z"}`, `{"delivery_id":"D-4","status":"IN_TRANSIT","occurred_at":"2026-03-24T11:00:00Z"}`) //nolint:gocritic // a longer copy
+		require.Equal(t, "live: CREATED 1, PICKED_UP 3, DELIVERING 1; closed: DELIVERED 1, CANCELLED 1", countWith(t, text, later))
 	}
 }
 

@@ -143,10 +143,11 @@ type Sample struct {
 	kept        int // see maxKept
 	fields      []*field
 	byPath      map[string]*field
-	lists       map[string]*list // by path
-	timeDecoder *codecs.Decoder  // reads the times in lists
-	tool        changeevent.Tool // that wrote the changes, if there are any
-	byConnector bool             // they have its clock, and no commit time
+	lists       map[string]*list           // by path
+	timeDecoder *codecs.Decoder            // reads the times in lists
+	decoders    map[string]*codecs.Decoder // of probes, by their settings
+	tool        changeevent.Tool           // that wrote the changes, if there are any
+	byConnector bool                       // they have its clock, and no commit time
 	truncated   bool
 	deleted     int // rows that were deleted
 
@@ -160,7 +161,7 @@ type list struct{ timed, notFirst, notLast int }
 // Add adds a record to the sample.
 func (s *Sample) Add(record *samples.Record) {
 	if s.records++; s.byPath == nil {
-		s.byPath, s.lists = map[string]*field{}, map[string]*list{}
+		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
 	}
 	rows := s.rowsOf(record)
@@ -202,6 +203,10 @@ func (s *Sample) Full() bool { return s.records >= maxRecords }
 // drop removes rows, and counts the values of the others again.
 func (s *Sample) drop(dropped func(*row) bool) {
 	s.rows = slices.DeleteFunc(s.rows, func(r row) bool { return dropped(&r) })
+	s.recount()
+}
+
+func (s *Sample) recount() {
 	for _, f := range s.byPath {
 		f.n, f.numbers, f.texts, f.order, f.values = 0, 0, 0, nil, map[string]int{}
 	}
@@ -217,14 +222,19 @@ func (s *Sample) widen(f *field, fits func(*field) bool) {
 		if other.outer || f.n+other.n > len(s.rows) || !fits(other) || slices.ContainsFunc(s.rows, func(r row) bool { return r.text(f) != "" && r.text(other) != "" }) {
 			continue
 		}
-		f.also = append(f.also, other.path)
-		s.drop(func(r *row) bool {
-			if v, ok := r.at(other); ok {
-				v.field = f
-			}
-			return false
-		})
+		s.merge(f, other)
 	}
+}
+
+// merge gives f the value of other in the rows that have none.
+func (s *Sample) merge(f, other *field) {
+	f.also = append(f.also, other.path)
+	for i := range s.rows {
+		if v, ok := s.rows[i].at(other); ok && s.rows[i].text(f) == "" {
+			v.field = f
+		}
+	}
+	s.recount()
 }
 
 // derive adds a field that is computed from other fields. of returns "" for no value.

@@ -29,7 +29,7 @@ func TestSchedulesAreProposed(t *testing.T) {
 	for _, c := range []struct{ members, want, comment string }{
 		{`"promised_by":"ETA","starts_at":"CREATED"`, "24 10:00 24 09:00", "no profile is needed"},
 		{`"promisedAt":"ETA","scheduled_for":"CREATED"`, "24 10:00 24 09:00", "starts_at: scheduled_for"},
-		{`"pickup_deadline":"CREATED","dropoff_deadline":"ETA"`, "24 10:00 -", "promised_by: dropoff_deadline"},
+		{`"pickup_deadline":"CREATED","dropoff_deadline":"ETA"`, "24 10:00 -", "? Is dropoff_deadline the time by which"},
 		{`"pickup":{"deadline":"CREATED"},"window":{"start":"CREATED","end":"ETA"}`, "24 10:00 24 09:00", "promised_by: window.end"},
 		{`"promised_by":"2026-12-26"`, "26 23:59 -", "? Promised, start or closing times have no time zone"},
 		{`"약속일":"12/26/2026","권역":"서울"`, "26 14:59 -", "dates: month-first"},

@@ -73,28 +73,12 @@ func (r *roles) fallBack(s *Sample) {
 			continue
 		}
 		// Where the fine status is absent, the coarse one has to change: otherwise those records are pings, and would undo a step.
-		news, repeats := 0, 0
-		for _, rows := range r.groups {
-			last := ""
-			for _, i := range rows {
-				if text := s.rows[i].text(coarse); s.rows[i].text(fine) == "" && text != "" && text != last {
-					news++
-				} else if s.rows[i].text(fine) == "" && text != "" {
-					repeats++
-				}
-				last = s.rows[i].text(coarse)
-			}
-		}
-		if news <= repeats || slices.ContainsFunc(s.rows, func(one row) bool { return one.text(fine) != "" && one.text(coarse) == "" }) {
+		news, total := s.news(r, coarse, func(one *row) bool { return one.text(fine) == "" && one.text(coarse) != "" })
+		if 2*len(news) <= total || slices.ContainsFunc(s.rows, func(one row) bool { return one.text(fine) != "" && one.text(coarse) == "" }) {
 			continue
 		}
-		fine.also, fine.fallback = append(fine.also, coarse.path), coarse
-		s.drop(func(one *row) bool {
-			if v, ok := one.at(coarse); ok && one.text(fine) == "" {
-				v.field = fine
-			}
-			return false
-		})
+		fine.fallback = coarse
+		s.merge(fine, coarse)
 		r.status = choice{field: fine}
 		return
 	}

@@ -15,8 +15,10 @@ const (
 	minEvidence = 3
 	// significant is the least difference between two times of a record that is not that of two clocks.
 	significant = time.Minute
-	// promiseWord is the score of a name that says promise, and not only deadline.
-	promiseWord = 1.5
+	// promiseWord is the score of a name that says promise, and not only deadline; past is that of the time of the order.
+	promiseWord, past = 1.5, -2.0
+	// maxAlternatives bounds the questions about one choice.
+	maxAlternatives = 3
 	// maxMeasured bounds how often the sample is counted to find the promise.
 	maxMeasured = 30
 )
@@ -35,6 +37,8 @@ type promise struct {
 
 	distance time.Duration // median, from the closing
 	far      bool          // that is many times as long as a delivery takes
+
+	atMidnight *promise // the same field as a time, if the sample supports that beside the day
 }
 
 func (p *promise) refuted() bool { return p.judged >= minEvidence && (p.met == 0 || p.ahead == 0) }
@@ -47,21 +51,24 @@ func (p *promise) plausible() bool {
 // supported reports whether p is plausible, and most deliveries meet it.
 func (p *promise) supported() bool { return p.plausible() && 2*p.met >= p.judged }
 
-// rank is higher the more speaks for p, and 0 if nothing does.
-func (p *promise) rank() int {
-	switch {
-	case isNative(p.field, "promised_by"):
-		return 5
-	case p.named > 0 && (p.supported() || p.judged < minEvidence):
-		return 4
-	case p.supported():
-		return 3
-	case p.named > 0 && !p.refuted():
-		return 2
-	case p.plausible():
-		return 1
+// possible reports whether the name or the sample speaks for p, and neither rules it out.
+func (p *promise) possible() bool {
+	return p.native() || p.named > 0 && !p.refuted() || p.named > past && p.plausible()
+}
+
+func (p *promise) native() bool { return isNative(p.field, "promised_by") }
+
+// compare orders the better choice first: by name, and then by evidence. Of two times with the same name, the later is the end
+// of a window. Of two without one, the nearer is more likely meant for the closing.
+func (p *promise) compare(other *promise) int {
+	first := func(is func(*promise) bool) int {
+		return map[bool]int{true: 1}[is(other)] - map[bool]int{true: 1}[is(p)]
 	}
-	return 0
+	byName := cmp.Or(first((*promise).possible), first((*promise).native), cmp.Compare(max(0, other.named), max(0, p.named)), first((*promise).supported))
+	if p.named > 0 {
+		return cmp.Or(byName, other.met-p.met, cmp.Compare(other.distance, p.distance))
+	}
+	return cmp.Or(byName, cmp.Compare(other.named, p.named), cmp.Compare(p.distance, other.distance))
 }
 
 // value returns a reading as it is written in the profile.
@@ -72,6 +79,9 @@ func (w *writer) value(x *reading) string {
 // measure counts the sample with a reading as the promise.
 func (w *writer) measure(x *reading, value string) *promise {
 	p := &promise{reading: x, value: value, named: best(vocabulary().promise, x.words()), byLastStep: map[string]int{}, lateAfter: map[string]int{}}
+	if w.measured++; w.measured > maxMeasured {
+		return p
+	}
 	var distances, durations []time.Duration
 	for d := range w.try("promised_by", value, x.format) {
 		first := slices.IndexFunc(d.Schedule, func(s codecs.Scheduled) bool { return s.PromisedBy != 0 })
@@ -79,7 +89,8 @@ func (w *writer) measure(x *reading, value string) *promise {
 			continue
 		}
 		times := d.Schedule.Times()
-		if p.stated++; times.FirstPromisedBy > d.Schedule[first].OccurredAt {
+		withClosing := d.LastStep != "" && d.ClosedAt != 0 && d.Schedule[first].OccurredAt >= d.ClosedAt
+		if p.stated++; times.FirstPromisedBy > d.Schedule[first].OccurredAt && !withClosing {
 			p.ahead++
 		}
 		if times.PromisedBy != times.FirstPromisedBy {
@@ -133,25 +144,30 @@ func (w *writer) measureField(x *reading) (all []*promise) {
 		return append(all, plain)
 	}
 	day := w.measure(asDays, w.value(asDays))
-	switch gained := day.met - plain.met; {
-	case share == 1 && day.met == day.judged && plain.supported(): // midnight may also end the day before
-		return append(all, day, plain)
-	case share == 1, gained >= minEvidence && float64(2*gained) > share*float64(day.judged):
+	if gained := day.met - plain.met; share == 1 || gained >= minEvidence && float64(2*gained) > share*float64(day.judged) {
+		if plain.supported() && gained > 0 {
+			day.atMidnight = plain
+		}
 		return append(all, day)
 	}
 	return append(all, plain) // some times fall on midnight by chance
 }
 
-// promises measures each time field but those in used. It returns those that deliveries keep, the best first, and an estimate, or nil.
+// promises measures the readings. It returns those that deliveries keep, the best first, and an estimate, or nil.
 func (w *writer) promises(readings []*reading) (kept []*promise, estimate *promise) {
+	changed, several := map[*reading]int{}, 0
 	for _, x := range readings {
-		changed, several := w.roles.changes(w.sample, x.field, nil)
-		if len(kept) >= maxMeasured {
+		changed[x], several = w.roles.changes(w.sample, x.field, nil)
+	}
+	// The likely ones come first, because a sample may have more times than are measured.
+	named := func(x *reading) float64 { return max(0, best(vocabulary().promise, x.words())) }
+	for _, x := range slices.SortedStableFunc(slices.Values(readings), func(a, b *reading) int { return cmp.Or(cmp.Compare(named(b), named(a)), changed[a]-changed[b]) }) {
+		if w.measured >= maxMeasured {
 			break
 		}
 		for _, p := range w.measureField(x) {
-			switch varies := 2*min(changed, p.revised) > several; {
-			case p.stated == 0 || slices.ContainsFunc(kept, func(other *promise) bool { return other.value == p.value }):
+			switch varies := 2*min(changed[x], p.revised) > several; {
+			case p.stated == 0:
 			case !varies || p.named >= promiseWord:
 				kept = append(kept, p)
 			case 2*p.ahead > p.stated && p.distance >= significant:
@@ -159,10 +175,7 @@ func (w *writer) promises(readings []*reading) (kept []*promise, estimate *promi
 			}
 		}
 	}
-	slices.SortStableFunc(kept, func(a, b *promise) int {
-		isDay := func(p *promise) int { return strings.Count(p.form, asDay) }
-		return cmp.Or(b.rank()-a.rank(), cmp.Compare(b.named, a.named), isDay(b)-isDay(a), cmp.Compare(a.distance, b.distance))
-	})
+	slices.SortStableFunc(kept, (*promise).compare)
 	return kept, estimate
 }
 
@@ -175,45 +188,65 @@ func (w *writer) promise(readings []*reading) *reading {
 			w.line("  #   %d of %d (%d%%) with %s", p.met, p.judged, 100*p.met/max(1, p.judged), oneLine(p.value))
 		}
 	}
-	if len(all) == 0 || all[0].rank() == 0 {
+	if len(all) == 0 || !all[0].possible() {
 		w.noPromise(all, estimate)
 		return nil
 	}
 	p := all[0]
-	native := p.rank() == 5
-	mapped := native || p.named > 0
-	if w.needs(p.format); mapped && !(w.native && native && p.form == asTime) {
+	if w.native && p.named < 0 { // a producer of native events knows the name for a promise
+		w.noPromise(nil, p)
+		return nil
+	}
+	if w.needs(p.format); p.named > 0 && !(w.native && p.native() && p.form == asTime) {
 		w.line("  # The promised time, revised in %d deliveries, such as %s.\n  promised_by: %s", p.revised, examples(p.field), p.value)
 	}
+	w.doubtChoice(p, all[1:])
+	w.doubtForm(p)
+	w.collections(p)
+	if p.named <= 0 {
+		return nil
+	}
+	return p.reading
+}
+
+// doubtChoice asks whether p is the promise, unless its name and the sample agree, and asks about the others that may be it.
+func (w *writer) doubtChoice(p *promise, others []*promise) {
 	const question = "Is %s the time by which the customer was promised the delivery? %s"
-	switch changed, _ := w.roles.changes(w.sample, cmp.Or(p.clock, p.field), nil); {
-	case !mapped:
-		w.ask(question, p.value, "If so, add promised_by: "+p.value)
-	case native && p.refuted():
+	proven := p.named > 0 && p.supported() && (p.named >= promiseWord || p.met < p.judged) // every delivery also meets the deadline of a refund
+	switch {
+	case p.native() && !p.refuted():
+		return
+	case p.native():
 		w.ask(question, p.value, "No delivery met it. If not, set promised_by to the path of that time.")
-	case !native && !p.supported() && (p.judged >= minEvidence || p.named < promiseWord):
+	case p.named <= 0:
+		w.ask(question, p.value, "If so, add promised_by: "+p.value)
+	case !proven && (p.judged >= minEvidence || p.named < promiseWord):
 		w.ask(question, p.value, "If not, remove promised_by.")
-	case p.format.zone == eventZone && p.clock == nil && p.revised > changed:
+	}
+	rivals := slices.DeleteFunc(slices.Clone(others), func(other *promise) bool {
+		outdone := p.supported() && other.named < 0 || proven && !other.supported() && other.named < promiseWord && other.field != p.field
+		return !other.possible() || outdone || p.judged > 0 && other.met == p.met && other.distance == p.distance
+	})
+	for _, other := range rivals[:min(len(rivals), maxAlternatives)] {
+		w.needs(other.format)
+		w.ask("Or is it %s? Then set promised_by: %[1]s", other.value)
+	}
+}
+
+// doubtForm asks where the values of a promise can be read in another way.
+func (w *writer) doubtForm(p *promise) {
+	if changed, _ := w.roles.changes(w.sample, p.field, nil); p.format.zone == eventZone && p.clock == nil && p.revised > changed {
 		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
 	}
-	w.collections(p)
+	if other := p.atMidnight; other != nil {
+		w.ask("Does midnight stand for the day that begins then? If it is the deadline itself, %d of %d are on time: then set promised_by: %s", other.met, other.judged, other.value)
+	}
 	if p.unread != nil {
 		w.ask("The promise lasts for its whole day. Is %s, such as %s, its time of day? Then send that as 16:00 or 14:00-16:00.", w.path(p.unread.path), examples(p.unread))
 	}
 	if m := hyphenated.FindStringSubmatch(p.order[0]); m != nil && p.form == asSlot && !slices.ContainsFunc(p.order, func(text string) bool { return !strings.HasSuffix(text, m[2]) }) {
 		w.ask("Does each slot end at %s? If that is a UTC offset, set promised_by: %s", m[2], w.paths(p.paths()...))
 	}
-	for _, other := range all[1:] {
-		rival := other.rank() >= 3 && other.named >= 0 || other.rank() > 0 && !p.supported()
-		if rival && (!native || p.refuted() || other.field == p.field) && (other.met != p.met || other.distance != p.distance || p.judged == 0) {
-			w.needs(other.format)
-			w.ask("Or is it %s? Then set promised_by: %[1]s", other.value)
-		}
-	}
-	if !mapped {
-		return nil
-	}
-	return p.reading
 }
 
 // collections asks about a step after which deliveries are late far more often than others, as at a pickup point, where they wait for the customer.
@@ -250,7 +283,7 @@ func (w *writer) noPromise(all []*promise, estimate *promise) {
 		estimate = all[i]
 	}
 	if estimate != nil {
-		w.line("  # %s lies ahead, as an estimate does, and is not mapped. If customers are promised that time, add promised_by: %[1]s", oneLine(estimate.value))
+		w.line("  # %s looks like an estimate, so it is not mapped. If customers are promised that time, add promised_by: %[1]s", oneLine(estimate.value))
 	}
 }
 
@@ -268,7 +301,7 @@ func (w *writer) start(readings []*reading, promised *reading) {
 	if promised != nil && (promised.form == asSlot || promised.form == asDateAndSlot) {
 		all = append(all, promised)
 	}
-	for _, x := range all {
+	for _, x := range all[:min(len(all), maxAlternatives)] {
 		begun, early := 0, 0
 		for d := range w.try("starts_at", w.value(x), x.format) {
 			if start := d.Schedule.Times().StartsAt; start != 0 && d.BegunAt != 0 {
@@ -301,15 +334,11 @@ func (w *writer) otherTimes() {
 			}
 		}
 	}
-	// The best names come first, because a sample may have more times than are measured.
-	slices.SortStableFunc(readings, func(a, b *reading) int {
-		return cmp.Compare(best(vocabulary().promise, b.words()), best(vocabulary().promise, a.words()))
-	})
 	readings = w.closings(readings)
 	w.start(readings, w.promise(readings))
 	w.settings(w.format)
 	switch t := w.format; {
-	case t.zone == eventZone && len(s.offsets(r)) == 1: // it may be that of a server
+	case t.zone == eventZone && !t.proven:
 		w.ask("Promised, start or closing times have no time zone. Are they in that of the event times? If not, set zone to a name such as Asia/Seoul.")
 	case t.zone == eventZone:
 		w.line("  # %s reads the times that have no zone in the offset of their event time.", eventZone)

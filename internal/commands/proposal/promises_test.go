@@ -17,6 +17,7 @@ import (
 	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
+	"deliverystat/processors/simulator"
 )
 
 // order is a delivery whose promise and closing are known.
@@ -61,6 +62,9 @@ var promiseForms = map[string]promiseForm{
 	"beside a shipping promise": {write: func(o *order, name func(int) string) map[string]any {
 		return map[string]any{"promised_" + name(1): o.picked.Add(5 * time.Minute), name(0): o.to}
 	}},
+	"beside a later deadline": {write: func(o *order, name func(int) string) map[string]any {
+		return map[string]any{name(1) + "_deadline": o.to.Add(3 * time.Hour), name(0): o.to}
+	}},
 	"the last of the stops": {write: func(o *order, name func(int) string) map[string]any {
 		return map[string]any{name(1): []any{map[string]any{name(0): o.picked}, map[string]any{name(0): o.to}}}
 	}},
@@ -79,7 +83,7 @@ func randomFeed(r *rand.Rand, form promiseForm) (events []string, want string) {
 		return names[i]
 	}
 	minutes := func(from, to int) time.Duration { return time.Duration(from+r.IntN(to-from)) * time.Minute }
-	polled, lateShare, firstHour := r.IntN(3) == 0, 0.05+0.4*r.Float64(), []int{5, 12}[r.IntN(2)]
+	polled, lateShare, firstHour := r.IntN(3) == 0, 0.05+0.65*r.Float64(), []int{5, 12}[r.IntN(2)]
 	onTime, late := 0, 0
 	for d := range 20 + r.IntN(40) {
 		zone := time.UTC
@@ -101,7 +105,7 @@ func randomFeed(r *rand.Rand, form promiseForm) (events []string, want string) {
 			e := form.write(&o, name)
 			e["order_id"], e["status"], e["created_at"], e["updated_at"] = fmt.Sprint("O-", d), []string{"CREATED", "PICKED_UP", "DELIVERED"}[step], o.created, at
 			if polled { // late enough for a step to be reported after the closing
-				if e["updated_at"] = at.Add(150 * time.Minute); step == 2 {
+				if e["updated_at"] = at.Add(55 * time.Minute); step == 2 {
 					e[name(3)] = map[string]any{name(4): at}
 				}
 			}
@@ -197,7 +201,11 @@ func TestAPromiseIsChosenWhereNameAndEvidenceAgree(t *testing.T) {
 		`"promised_at":+75`:                         {"on time: 2, late: 6", "? Is promised_at the time"},
 		`"promised_packing":+15`:                    {"closed: DELIVERED 8\n", "? No delivery met promised_packing"},
 		`"promised_packing":+15,"limit":+115`:       {"closed: DELIVERED 8\n", "? Is limit the time by which the customer was promised the delivery? If so, add promised_by: limit"},
-		`"estimated_arrival":+115,"ordered":+0`:     {"0 of 8 (0%) with ordered", "? Is estimated_arrival the time"},
+		`"estimated_arrival":+115,"ordered":+0`:     {"no profile is needed", "0 of 8 (0%) with ordered", "add promised_by: estimated_arrival"},
+		`"promised_at":+75,"cancel_deadline":+200`:  {"\n  promised_by: promised_at", "? Is promised_at the time", "? Or is it cancel_deadline?"},
+		`"refund_deadline":+200`:                    {"? Is refund_deadline the time"},
+		`"order_date":"2026-03-24"`:                 {"no profile is needed"},
+		`"window":{"begin":+105,"finish":+115}`:     {"\n  promised_by: window.finish", "? Or is it window.begin?"},
 		`"promised_date":"46105"`:                   {"? promised_date, such as \"46105\", is no date or time"},
 		`"expires":+50000`:                          {"no profile is needed"},
 		`"window":{"starts_at":+55,"ends_at":+115}`: {"\n  promised_by: window.ends_at", "window.starts_at is not mapped as starts_at, because work began before it in 9 of 9"},
@@ -247,6 +255,12 @@ func TestAClosingIsDatedByItsOwnField(t *testing.T) {
 	require.Contains(t, text, "live: none; closed: DELIVERED 3, RETURNED 1; of all closed ones, on time: 2, late: 1")
 	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
 	require.Empty(t, questionsOf(text), text)
+
+	shifted := slices.Clone(events)
+	for i, event := range events {
+		shifted[i] = regexp.MustCompile(`("delivered_at":"[^"]+)Z`).ReplaceAllString(event, "$1+05:00")
+	}
+	require.Contains(t, propose(t, shifted), "? Is it the time at which a delivery became DELIVERED, and in the right time zone?")
 }
 
 func TestATimeOfDayThatCannotBeReadIsAskedAbout(t *testing.T) {
@@ -274,6 +288,7 @@ func TestAnExportWithOneRowPerOrder(t *testing.T) {
 	require.Contains(t, text, "occurred_at: [at_customer, handed_to_carrier, bought]")
 	require.Contains(t, text, "42 of 56 (75%) with {date: estimated_arrival}")
 	require.Contains(t, text, "If so, add promised_by: {date: estimated_arrival}")
+	require.Contains(t, text, "? Does midnight stand for the day that begins then? If it is the deadline itself, 28 of 56 are on time: then set promised_by: estimated_arrival")
 }
 
 func TestAWaitAtAPickupPointIsAskedAbout(t *testing.T) {
@@ -285,4 +300,23 @@ func TestAWaitAtAPickupPointIsAskedAbout(t *testing.T) {
 	require.Contains(t, text, "? 4 of 4 deliveries reached EN_RELAIS in time, and closed late.")
 	kept := strings.Replace(text, "{name: EN_RELAIS", "{name: EN_RELAIS, terminal: true, successful: true, final: true", 1)
 	require.Contains(t, countWith(t, kept, events), "on time: 10, late: 0")
+}
+
+// The simulator writes its times in several forms.
+func TestSimulatedEventsRaiseNoQuestion(t *testing.T) {
+	t.Parallel()
+	for _, deliveries := range []int{60, 150, 500} {
+		market, err := simulator.New(simulator.Options{
+			Events: 600, Deliveries: deliveries, Seed: 1, Duplicates: 0.1, End: time.Date(2026, 3, 24, 9, 0, 0, 0, time.UTC),
+			Schedules: simulator.Schedules{Promised: 0.8, Scheduled: 0.1},
+		})
+		require.NoError(t, err)
+		var events []string
+		for r, more := market.Next(); more; r, more = market.Next() {
+			events = append(events, string(r.Value))
+		}
+		text := propose(t, events)
+		require.Contains(t, text, "no profile is needed")
+		require.Empty(t, questionsOf(text), text)
+	}
 }

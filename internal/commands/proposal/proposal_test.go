@@ -300,6 +300,7 @@ func FuzzProfile(f *testing.F) {
 		f.Add([]byte(event), []byte(event))
 	}
 	f.Add([]byte(`{"id":1,"status":"null","":"~"}`), []byte(`{"id":"1","status":"true","time":[2026,1,2]}`))
+	f.Add([]byte(`{"id":1,"status":"new","a":""}`), []byte(`{"id":1,"status":"done","a":true}`))
 	f.Fuzz(func(t *testing.T, one, other []byte) {
 		var sample proposal.Sample
 		for _, value := range [][]byte{one, other, one} {

@@ -43,9 +43,15 @@ func (x *reading) written(date, clock string) string {
 	return fmt.Sprintf(x.form, date, clock)
 }
 
-// words returns the names of its fields and of their parent as one name.
+// words returns the names of its fields and of their parent as one name. That of a date does not speak for any time of day.
 func (x *reading) words() string {
-	return x.parent + x.name[1:] + cmp.Or(x.clock, &field{name: "_"}).name[1:]
+	switch {
+	case x.clock == nil:
+		return x.parent + x.name[1:]
+	case isPair(x.field, x.clock):
+		return x.parent + x.name[1:] + x.clock.name[1:]
+	}
+	return x.clock.parent + x.clock.name[1:]
 }
 
 // rowsWith returns the first rows that have f.
@@ -71,25 +77,19 @@ func (r *roles) eventTime(one *row) time.Time {
 	return time.Unix(0, cmp.Or(one.sent, time.Now().UnixNano())).UTC()
 }
 
-// offsets returns the offsets, in seconds, with which the first event times are written.
-func (s *Sample) offsets(r *roles) map[int]bool {
-	all := map[int]bool{}
-	for i := range s.rows[:min(len(s.rows), maxProbed)] {
-		_, offset := r.eventTime(&s.rows[i]).Zone()
-		all[offset] = true
-	}
-	return all
-}
-
 // probe returns what a reading gives as the promise of these rows, with 0 for none, and whether most values are valid.
 func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []int64, valid bool) {
-	d, _ := timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}.decoder(x.written("p", "q")) // its settings are valid
+	t = timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}
+	key := t.lines() + x.form
+	if s.decoders[key] == nil {
+		s.decoders[key], _ = t.decoder(x.written("p", "q")) // its settings are valid
+	}
 	balance := 0
 	for _, i := range rows {
 		one := &s.rows[i]
 		value := fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%q,"p":%s,"q":%s}`, r.eventTime(one).Format(time.RFC3339), one.json(x.field), one.json(x.clock))
 		var out codecs.Decoded
-		d.Decode(&codecs.Record{Key: "i", Value: value}, &out)
+		s.decoders[key].Decode(&codecs.Record{Key: "i", Value: value}, &out)
 		if times = append(times, out.Event.PromisedBy); out.Event.PromisedBy != 0 {
 			balance++
 		} else if out.Repairs != 0 { // an unset time is neither
@@ -114,11 +114,16 @@ func (s *Sample) completeFormat(r *roles, x *reading) bool {
 		return false
 	}
 	elsewhere, _ := s.probe(r, x, timeFormat{zone: "+00:30", dates: t.dates}, rows)
+	offsets := map[int]bool{}
+	for _, i := range rows {
+		_, offset := r.eventTime(&s.rows[i]).Zone()
+		offsets[offset] = true
+	}
 	switch {
 	case slices.Equal(inUTC, elsewhere):
 		t.zone = ""
-	case len(s.offsets(r)) > 1 || !s.offsets(r)[0]:
-		t.zone = eventZone
+	case len(offsets) > 1 || !offsets[0]:
+		t.zone, t.proven = eventZone, len(offsets) > 1 && !offsets[0] // a single offset, or UTC, may be that of a server
 	case s.isKorean():
 		t.zone = "Asia/Seoul"
 	}
@@ -131,7 +136,7 @@ func countSet(times []int64) int {
 }
 
 // hyphenated matches two times of day, of which the second may also be the offset of the first.
-var hyphenated = regexp.MustCompile(`(?:^|[T ])(\d\d:\d\d)-(\d\d:\d\d)$`)
+var hyphenated = regexp.MustCompile(`(?:^|[T ])(\d\d?:?\d\d)-(\d\d?:?\d\d)$`)
 
 // readingOf returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns nil
 // if it is neither.
@@ -140,7 +145,7 @@ func (s *Sample) readingOf(r *roles, f, clock *field) *reading {
 	if clock != nil {
 		plain.clock, plain.form, slot.clock, slot.form = clock, asDateAndTime, clock, asDateAndSlot
 	}
-	if f.texts+f.numbers < f.n && f.order[0][0] != '[' || !s.completeFormat(r, slot) { // as a slot, a plain time is valid too
+	if f.texts+f.numbers < f.n && !strings.HasPrefix(f.order[0], "[") || !s.completeFormat(r, slot) { // as a slot, a plain time is valid too
 		return nil
 	}
 	rows := s.rowsWith(f)
@@ -148,7 +153,7 @@ func (s *Sample) readingOf(r *roles, f, clock *field) *reading {
 	slots, _ := s.probe(r, slot, slot.format, rows)
 	followsTheHour := !slices.ContainsFunc(cmp.Or(clock, f).order, func(text string) bool {
 		m := hyphenated.FindStringSubmatch(text)
-		return m == nil || m[2] <= m[1]
+		return m == nil || m[2] <= m[1] && !strings.HasPrefix(m[2][1:], ":") && len(m[1]) >= len(m[2]) // an offset has two digits for its hour
 	})
 	if countSet(slots) > countSet(times) || followsTheHour || !s.completeFormat(r, plain) {
 		return slot
@@ -175,7 +180,7 @@ func (s *Sample) midnights(r *roles, x *reading) (day *reading, share float64) {
 }
 
 // timeOfDay matches the start of a time of day or of a slot.
-var timeOfDay = regexp.MustCompile(`(?i)^\d\d?\s*([-:.h~–시]|[ap]\.?m)`)
+var timeOfDay = regexp.MustCompile(`(?i)^\d\d?(\s*([-:.h~–시]|[ap]\.?m)|\d\d-\d{3,4}$)`)
 
 // joined returns the readings of a date together with each field that may have its time of day, and such a field that cannot be read, or nil.
 func (s *Sample) joined(r *roles, date *reading) (all []*reading, unreadable *field) {
@@ -185,7 +190,7 @@ func (s *Sample) joined(r *roles, date *reading) (all []*reading, unreadable *fi
 	}
 	for _, f := range s.fields {
 		named := isPair(date.field, f) && vocabulary().clock.MatchString(f.name)
-		if f.outer || f == date.field || !named && !slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString) {
+		if f.outer || f == date.field || len(all) == maxAlternatives && !named || !named && !slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString) {
 			continue
 		}
 		changed, of := r.changes(s, f, nil)
@@ -208,38 +213,45 @@ func isPair(a, b *field) bool {
 	return parentPath(a) == parentPath(b) && (strings.HasPrefix(b.name, "_"+word+"_") || parentPath(a) != "" && (word == "date" || word == "day"))
 }
 
-// statedBy returns a field whose time lies ahead in most of the selected rows, and is new for their deliveries, or nil.
+// statedBy returns a field in which most of the selected rows state a time ahead that is new for their delivery, or nil.
 // A field whose name says that it is no promise is left out.
 func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
 	for _, f := range s.fields {
-		var news []int
-		total := 0
-		for _, rows := range r.groups {
-			last := ""
-			for _, i := range rows {
-				text := s.rows[i].text(f)
-				if selected(&s.rows[i]) {
-					if total++; text != "" && text != last {
-						news = append(news, i)
-					}
-				}
-				last = cmp.Or(text, last)
-			}
-		}
+		news, total := s.news(r, f, selected)
 		if 2*len(news) <= total || f == r.time.field || best(vocabulary().promise, f.parent+f.name[1:]) < 0 {
 			continue
 		}
-		if x := s.readingOf(r, f, nil); x != nil {
-			times, _ := s.probe(r, x, x.format, news)
-			for i, at := range times {
-				if time.Unix(0, at).Sub(r.eventTime(&s.rows[news[i]])) > significant {
-					total -= 2
-				}
+		x := s.readingOf(r, f, nil)
+		if x == nil {
+			continue
+		}
+		times, _ := s.probe(r, x, x.format, news)
+		ahead := 0
+		for i, at := range times {
+			if time.Unix(0, at).Sub(r.eventTime(&s.rows[news[i]])) > significant {
+				ahead++
 			}
-			if total < 0 {
-				return f
-			}
+		}
+		if 2*ahead > total {
+			return f
 		}
 	}
 	return nil
+}
+
+// news returns the selected rows in which f has another value than before in their delivery, and how many are selected.
+func (s *Sample) news(r *roles, f *field, selected func(*row) bool) (news []int, total int) {
+	for _, rows := range r.groups {
+		last := ""
+		for _, i := range rows {
+			text := s.rows[i].text(f)
+			if selected(&s.rows[i]) {
+				if total++; text != "" && text != last {
+					news = append(news, i)
+				}
+			}
+			last = cmp.Or(text, last)
+		}
+	}
+	return news, total
 }

@@ -17,7 +17,7 @@ type timeFormat struct {
 	zone      string // "" if the times include a zone
 	dates     string // day-first or month-first; "" if no setting is needed
 	offset    time.Duration
-	proven    bool // the times are ahead of their records by offset
+	proven    bool // the times are ahead of their records by offset, or the event times show several local offsets
 	ambiguous bool // the sample fits both orders of day and month
 }
 
@@ -34,7 +34,10 @@ func (t timeFormat) lines() (text string) {
 
 // with returns t with the settings of other that it lacks.
 func (t timeFormat) with(other timeFormat) timeFormat {
-	if t.zone = cmp.Or(t.zone, other.zone); t.dates == "" {
+	if t.zone == "" || t.zone == other.zone && t.proven {
+		t.zone, t.proven = other.zone, other.proven
+	}
+	if t.dates == "" {
 		t.dates, t.ambiguous = other.dates, other.ambiguous
 	}
 	return t
@@ -74,7 +77,7 @@ func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
 // holdsTimes reports whether nearly all of the first values of f are times.
 func holdsTimes(f *field) bool {
 	values := f.order[:min(len(f.order), 200)]
-	return (f.texts == 0 || f.numbers == 0) && slices.ContainsFunc([]string{"day-first", "month-first"}, func(dates string) bool {
+	return slices.ContainsFunc([]string{"day-first", "month-first"}, func(dates string) bool {
 		d, _ := timeFormat{zone: "Z", dates: dates}.decoder("p") // a valid profile
 		bad := 0
 		return !slices.ContainsFunc(values, func(text string) bool {

@@ -86,15 +86,16 @@ func (s *Sample) exportHint() string {
 // writer writes a profile. What it has written is the section event, apart from the sections in rest.
 type writer struct {
 	strings.Builder
-	base    string // the built-in profile that it extends, if any
-	rest    string
-	format  timeFormat // what the other times need beyond the event time
-	sample  *Sample    // without the records that filters drop
-	roles   *roles
-	filters []filter
-	all     []*status
-	list    string // path of the list whose elements are the events, "" if the records are
-	native  bool   // the fields with native names need no path
+	base     string // the built-in profile that it extends, if any
+	rest     string
+	measured int        // readings that were tried as the promise
+	format   timeFormat // what the other times need beyond the event time
+	sample   *Sample    // without the records that filters drop
+	roles    *roles
+	filters  []filter
+	all      []*status
+	list     string // path of the list whose elements are the events, "" if the records are
+	native   bool   // the fields with native names need no path
 }
 
 func (w *writer) line(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) }
@@ -371,6 +372,9 @@ func (w *writer) statuses() {
 				aliases[one.sent] = name
 			}
 		}
+		if w.mayEndEarly() && resolve(p.Lifecycle(), "IN_TRANSIT") == "" && resolve(p.Lifecycle(), "DELIVERING") != "" {
+			aliases["IN_TRANSIT"] = "DELIVERING" // the only alias of the built-in lifecycle
+		}
 	}
 	if maps.Copy(aliases, w.roles.joined); len(aliases) > 0 {
 		w.line("aliases:")
@@ -380,12 +384,17 @@ func (w *writer) statuses() {
 	}
 }
 
+// mayEndEarly reports whether the sample has only built-in statuses, and seems to end in a live one. It may also be too short, and
+// lack those that follow.
+func (w *writer) mayEndEarly() bool {
+	return slices.ContainsFunc(w.all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" })
+}
+
 func (w *writer) lifecycle() {
 	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.\nlifecycle:", codecs.UnknownName)
 	all := w.all
 	unseen := slices.Sorted(maps.Values(w.roles.joined)) // the sample may lack the meaning of an alias
-	// A sample of built-in statuses that seems to end early may also be too short, and lack those that follow.
-	if slices.ContainsFunc(all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(all, func(one *status) bool { return one.builtin == "" }) {
+	if w.mayEndEarly() {
 		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); status < l.Abandoned(); status++ {
 			unseen = append(unseen, l.Name(status))
 		}
