@@ -52,12 +52,14 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 		},
 		"a final status": {"final: [DELIVERED]", scanned, map[string]int{"CREATED": 1, "DELIVERED": 1}, nil},
 		"long steps": {
-			"", "delivery_id,status,occurred_at\nship,DELIVERING,2026-03-01T09:00:00Z\nship,DELIVERED,2026-03-11T09:00:00Z\n", map[string]int{"DELIVERED": 1},
+			"", "delivery_id,status,occurred_at\nship,DELIVERING,2026-03-01T09:00:00Z\nship,DELIVERED,2026-03-11T09:00:00Z\n",
+			map[string]int{"DELIVERED": 1},
 			[]string{"1 in DELIVERING, after up to 10 days. To keep them live, set --abandon-after=360h."},
 		},
 		"a day at midnight": {
 			"event: {promised_by: {date: due}, closed_at: arrived}", native("D-1", "DELIVERED", `"due":"2026-03-14T00:00:00Z","arrived":"soon",`, 5),
-			map[string]int{"DELIVERED": 1}, []string{`closed_at was dropped in 1 event, the first in line 1: closed_at "soon" is not a timestamp`},
+			map[string]int{"DELIVERED": 1},
+			[]string{`closed_at was dropped in 1 event, the first in line 1: closed_at "soon" is not a timestamp`},
 		},
 		"no times": {"event: {occurred_at: $record}", "delivery_id,status\n" + givenBack.String(), map[string]int{"CREATED": 50}, nil},
 	} {
