@@ -18,6 +18,7 @@ type pacer struct {
 	mu       sync.Mutex
 	budget   int           // bytes per epoch; 0 is no limit
 	perEvent int           // bytes that the last epoch wrote per event
+	last     timedLoad     // the last successful commit
 	delay    time.Duration // throttling during the running commit
 	total    time.Duration // all throttling
 	until    time.Time     // end of the last pause
@@ -63,7 +64,8 @@ func (p *pacer) wasThrottled() bool {
 func (p *pacer) committed(now time.Time, l load, took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.budget = budgetAfterCommit(p.budget, l, took, throttling{p.measure(l), p.total, now.Sub(p.until)})
+	c := timedLoad{l, took}
+	p.budget, p.last = budgetAfterCommit(p.budget, c, p.last, throttling{p.measure(l), p.total, now.Sub(p.until)}), c
 }
 
 // timedOut shrinks the budget after a commit timeout, and reports whether the commit was throttled.

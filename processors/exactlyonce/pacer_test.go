@@ -1,6 +1,7 @@
 package exactlyonce
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -23,7 +24,7 @@ func TestTimeoutsHalveTheBudgetAndQuickCommitsRestoreIt(t *testing.T) {
 	for range 20 {
 		p.timedOut(large)
 	}
-	p.committed(now, load{}, slowCommit)
+	p.committed(now, large, slowCommit)
 	require.Equal(t, 16<<10, p.budget)
 	for range 13 {
 		p.committed(now, load{}, time.Millisecond)
@@ -61,5 +62,44 @@ func TestABacklogCountsAsAFullEpoch(t *testing.T) {
 		op.consumed("in", 0)
 		epoch, _ := op.endEpoch()
 		require.Equal(t, want, epoch.full)
+	}
+}
+
+// backlogCommits commits a backlog in two partitions, at 512 bytes per event, after an epoch of timedOutBytes has timed
+// out. It returns the events and the duration of each commit.
+func backlogCommits(timedOutBytes, commits int, duration func(commit, bytes int) time.Duration) (events []int, took []time.Duration) {
+	p, last := &pacer{}, time.Duration(0)
+	p.timedOut(load{bytes: timedOutBytes, size: timedOutBytes / 512})
+	for i := range commits {
+		budget, bytesPerEvent := p.byteBudget()
+		size := 2 * 2 * nextLimits(25_000, 2, last, budget, bytesPerEvent).events // each blocks at twice its limit
+		last = duration(i, 512*size)
+		p.committed(time.Time{}, load{bytes: 512 * size, size: size, full: true}, last)
+		events, took = append(events, size), append(took, last)
+	}
+	return events, took
+}
+
+func TestEpochsGrowAgainWhileCommitsAreSlowAtAnySize(t *testing.T) {
+	for name, seconds := range map[string][]float64{
+		"overloaded brokers":         {3},
+		"close to the timeout":       {18},
+		"varying":                    {2.1, 3.9, 3, 2.5, 4.4, 3.2, 2.2},
+		"after a few faster commits": {0.01, 0.01, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3},
+	} {
+		events, _ := backlogCommits(32<<10, 40, func(commit, _ int) time.Duration {
+			return time.Duration(seconds[commit%len(seconds)] * float64(time.Second))
+		})
+		require.Equal(t, 32, events[0], name)
+		require.Equal(t, 25_000, events[39], "%s: as large as without a timeout: %v", name, events)
+	}
+}
+
+func TestEpochsStaySmallWhileTheirSizeMakesCommitsSlow(t *testing.T) {
+	for name, latency := range map[string]time.Duration{"a slow network": 0, "and slow brokers": 2 * time.Second} {
+		_, took := backlogCommits(2<<20, 100, func(_, bytes int) time.Duration {
+			return latency + time.Duration(bytes)*5*time.Second/(1<<20)
+		})
+		require.Less(t, slices.Max(took), defaultCommitTimeout, "%s: %v", name, took)
 	}
 }

@@ -146,14 +146,29 @@ type throttling struct {
 	sinceLast     time.Duration // since the last pause ended
 }
 
-// budgetAfterCommit returns the byte budget after a successful commit.
-func budgetAfterCommit(budget int, l load, took time.Duration, t throttling) int {
+// timedLoad is the size and the duration of a successful commit.
+type timedLoad struct {
+	load
+	took time.Duration
+}
+
+// slowerBySize reports whether c was both larger and slower than other by more than half.
+func (c timedLoad) slowerBySize(other timedLoad) bool {
+	return 2*c.bytes > 3*other.bytes && 2*c.took > 3*other.took
+}
+
+// budgetAfterCommit returns the byte budget after the successful commit c.
+//
+// Overloaded brokers are slow at any size, and then smaller epochs only lose throughput. So a slow commit
+// counts against the budget only if the previous one shows that the duration follows the size.
+func budgetAfterCommit(budget int, c, previous timedLoad, t throttling) int {
 	switch {
 	case t.commit > 0:
-		return shrink(budget, max(throttledBudget, int(float64(l.bytes)*min(2, float64(tolerableDelay)/float64(t.commit)))))
-	case took > slowCommit/2:
+		return shrink(budget, max(throttledBudget, int(float64(c.bytes)*min(2, float64(tolerableDelay)/float64(t.commit)))))
+	case c.took > slowCommit/2 && (c.slowerBySize(previous) || previous.slowerBySize(c)):
+		return min(budget, max(minBudget, budget/2))
 	// Where a quota was seen, small epochs are no evidence that large ones would pass.
-	case t.total == 0, 2*budget <= throttledBudget, l.full && t.sinceLast > quotaWindow:
+	case t.total == 0, 2*budget <= throttledBudget, c.full && t.sinceLast > quotaWindow:
 		if budget *= 2; budget > maxBudget {
 			return 0
 		}

@@ -117,6 +117,7 @@ func TestAnEpochGrowsDuringABacklog(t *testing.T) {
 
 func TestBudgetAfterACommit(t *testing.T) {
 	const kiB, miB, s = 1 << 10, 1 << 20, time.Second
+	previous := timedLoad{load{bytes: miB}, 3 * s}
 	for name, tt := range map[string]struct {
 		budget    int
 		load      load
@@ -130,7 +131,12 @@ func TestBudgetAfterACommit(t *testing.T) {
 		"at least one request":              {0, load{bytes: miB}, 0, throttling{60 * s, 60 * s, 0}, 256 * kiB},
 		"throttling never raises it":        {miB, load{bytes: miB}, 0, throttling{s / 10, s, 0}, miB},
 		"a fast commit doubles it":          {miB, load{}, s, throttling{}, 2 * miB},
-		"a slower one does not":             {miB, load{}, s + 1, throttling{}, miB},
+		"a slow one of the same size too":   {miB, load{bytes: miB}, 9 * s, throttling{}, 2 * miB},
+		"and a larger one that is as slow":  {miB, load{bytes: 2 * miB}, 4 * s, throttling{}, 2 * miB},
+		"larger and slower halves it":       {miB, load{bytes: 2 * miB}, 6 * s, throttling{}, 512 * kiB},
+		"smaller, faster and still slow":    {miB, load{bytes: miB / 2}, s + 1, throttling{}, 512 * kiB},
+		"but not below 16 KiB":              {20 * kiB, load{bytes: 2 * miB}, 6 * s, throttling{}, 16 * kiB},
+		"a slow commit starts no budget":    {0, load{bytes: 2 * miB}, 6 * s, throttling{}, 0},
 		"up to 64 MiB":                      {32 * miB, load{}, 0, throttling{}, 64 * miB},
 		"lifted beyond that":                {64 * miB, load{}, 0, throttling{}, 0},
 		"under a quota, up to one request":  {128 * kiB, load{}, 0, throttling{total: s}, 256 * kiB},
@@ -138,7 +144,7 @@ func TestBudgetAfterACommit(t *testing.T) {
 		"nor does a burst":                  {miB, load{full: true}, 0, throttling{0, s, 15 * s}, miB},
 		"a full epoch after the window":     {miB, load{full: true}, 0, throttling{0, s, 16 * s}, 2 * miB},
 	} {
-		require.Equal(t, tt.want, budgetAfterCommit(tt.budget, tt.load, tt.took, tt.throttled), name)
+		require.Equal(t, tt.want, budgetAfterCommit(tt.budget, timedLoad{tt.load, tt.took}, previous, tt.throttled), name)
 	}
 }
 
