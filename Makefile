@@ -18,10 +18,9 @@ NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 # All build tags, so that no file escapes a check.
 TAGS := slow,e2e,chaos,controls,kubernetes
 
-# Packages whose tests run goroutines against each other. internal/app/notifier is not among them, because Sarama v1.61.1
-# itself has a data race on the status of a transaction whose produce request fails.
+# Packages whose tests run goroutines against each other.
 CONCURRENT := ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
-	$(addprefix ./internal/,app/service base/oauth base/reload commands/corrections commands/simulation) \
+	$(addprefix ./internal/,app/notifier app/service base/oauth base/reload commands/corrections commands/simulation) \
 	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
 
 # Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -137,13 +136,9 @@ func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, er
 	return c.write(ctx, producer, state, records)
 }
 
-// checkCleanupPolicy returns an error if the topic deletes records by their age. Not every cluster
-// reports the policy, and not to every user.
 func (t *Topic) checkCleanupPolicy(client sarama.Client) error {
-	policy, err := (&kafka.Cluster{Client: client}).TopicConfig(t.Name, "cleanup.policy")
-	if err == nil && strings.Contains(policy, "delete") {
-		return fmt.Errorf("topic %s has cleanup.policy=%s, want compact: retention would delete thresholds and claims; "+
-			"deliverystat topics create --dry-run prints the command that fixes it", t.Name, policy)
+	if err := syncproducer.CheckCompacted(client, t.Name); err != nil {
+		return fmt.Errorf("%w: retention would delete thresholds and claims; deliverystat topics create --dry-run prints the command that fixes it", err)
 	}
 	return nil
 }

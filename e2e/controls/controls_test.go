@@ -231,7 +231,7 @@ var controls = []control{
 	},
 	{
 		"a new notification writer does not wait until it has caught up",
-		[]edit{{writer + "writer.go", "for caughtUp := false;", "for caughtUp := true;"}},
+		[]edit{{writer + "writer.go", "caughtUp := false", "caughtUp := true"}},
 		"TestANewWriterThatIsBehindUndoesNothing", `expected: "notifications are paused`,
 	},
 	{

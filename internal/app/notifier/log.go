@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"slices"
+	"time"
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/desk/store"
 	"deliverystat/internal/domain/notify"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors"
@@ -37,29 +39,34 @@ func fence(ctx context.Context, client kafka.ClientConfig, topics processors.Top
 	return &topicLog{producer, topics}, nil
 }
 
-var errNotCompacted = errors.New("want compact")
-
 // check returns an error if the topics are unusable, which would otherwise show only when the first notification is due, or at a failover.
 func (l *topicLog) check() error {
-	for _, name := range []string{l.topics.Notifications, l.topics.OpenNotifications, l.topics.Desk} {
+	names := []string{l.topics.Notifications, l.topics.OpenNotifications, l.topics.Desk}
+	for _, name := range names {
 		if _, err := kafka.DescribeTopic(l.Client, name); err != nil {
 			return err
 		}
 	}
-	on := func(name string) access.Resource { return access.Resource{Kind: sarama.AclResourceTopic, Name: name} }
-	if err := access.Check(l.Client, []access.Permission{
-		{Resource: on(l.topics.Notifications), Operation: sarama.AclOperationWrite},
-		{Resource: on(l.topics.OpenNotifications), Operation: sarama.AclOperationRead},
-		{Resource: on(l.topics.Desk), Operation: sarama.AclOperationRead},
-	}); err != nil {
+	needed := slices.DeleteFunc(access.Optional(access.Deployment{Topics: l.topics, Processors: true, Notify: true}), func(p access.Permission) bool {
+		return !slices.Contains(names, p.Resource.Name) || p.Operation == sarama.AclOperationDescribeConfigs
+	})
+	if err := access.Check(l.Client, needed); err != nil {
 		return err
 	}
-	// Not every cluster reports the policy, and not to every user.
-	policy, err := (&kafka.Cluster{Client: l.Client}).TopicConfig(l.topics.OpenNotifications, "cleanup.policy")
-	if err == nil && strings.Contains(policy, "delete") {
-		return fmt.Errorf("topic %s has cleanup.policy=%s, %w", l.topics.OpenNotifications, policy, errNotCompacted)
+	return syncproducer.CheckCompacted(l.Client, l.topics.OpenNotifications)
+}
+
+// caughtUp reports whether a replica reflects all that Kafka had at the fencing, as the previous writer may have. With less,
+// this one would undo its records. The version of the thresholds is read each time, because it starts again with a recreated topic.
+func (l *topicLog) caughtUp(ctx context.Context, r *Replica, fenced time.Time) (bool, error) {
+	if r.InputReadUntil.Before(fenced) {
+		return false, nil
 	}
-	return nil
+	desk, err := (&store.Topic{Name: l.topics.Desk}).Read(ctx, l.Client)
+	if err != nil {
+		return false, fmt.Errorf("reading the thresholds in topic %s: %w", l.topics.Desk, err)
+	}
+	return r.RulesVersion >= desk.Version(), nil
 }
 
 // restore reads the open notifications. It first commits a record of its own and reads up to that, because a broker
@@ -107,7 +114,11 @@ func (l *topicLog) commit(batch *notify.Batch) (offset int64, err error) {
 	if err := l.BeginTxn(); err != nil {
 		return 0, fmt.Errorf("beginning a transaction: %w", err)
 	}
-	if _, err := l.Send(messages); err != nil {
+	// A fenced writer finds that out with one record. Sarama v1.61.1 has a data race if several fail at the same time.
+	if _, err = l.Send(messages[:1]); err == nil {
+		_, err = l.Send(messages[1:])
+	}
+	if err != nil {
 		_ = l.AbortTxn() // or else the next writer aborts it
 		return 0, fmt.Errorf("writing to %s and %s: %w", l.topics.Notifications, l.topics.OpenNotifications, err)
 	}

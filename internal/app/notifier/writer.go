@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
 	"sync/atomic"
 	"time"
@@ -14,9 +15,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/codecs"
-	"deliverystat/desk/store"
 	"deliverystat/internal/base/backoff"
 	"deliverystat/internal/domain/notify"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/processors/kafka"
@@ -35,9 +36,8 @@ type Config struct {
 	// Observe returns the state of the replica, or an error that says why it cannot be judged now.
 	Observe func() (*Replica, error)
 
-	CreateTopics func() string // returns the command line that creates the topics
-	Registerer   prometheus.Registerer
-	Logger       *slog.Logger
+	Registerer prometheus.Registerer
+	Logger     *slog.Logger
 }
 
 // Replica is what a replica knows at one time.
@@ -63,31 +63,30 @@ func New(cfg Config) *Writer {
 	return w
 }
 
-// Run writes until ctx ends. After any error it takes over anew, so it never returns one.
-func (w *Writer) Run(ctx context.Context) error {
+// Run writes until ctx ends. After any error it takes over anew. createTopics is the command line that creates the topics.
+func (w *Writer) Run(ctx context.Context, createTopics string) {
 	retry := backoff.Exponential{Min: w.cfg.Interval / 4, Max: 5 * w.cfg.Interval}
-	for pause := retry.Min; kafka.Pause(ctx, pause) == nil; {
-		if pause = retry.Min; !w.cfg.Owner() {
+	for ctx.Err() == nil {
+		pause := retry.Min
+		if !w.cfg.Owner() {
 			w.status.Store(&status{})
-			continue
-		}
-		if err := w.write(ctx, retry.Reset); err != nil && ctx.Err() == nil {
-			if problem := w.explain(err); w.report(problem, time.Time{}) != problem {
+		} else if err := w.write(ctx, retry.Reset); err != nil && ctx.Err() == nil {
+			if problem := explain(err, createTopics); w.report(problem, time.Time{}) != problem {
 				w.cfg.Logger.Warn("failed to write notifications; retrying", "err", problem)
 			}
 			pause = retry.Next()
 		}
+		_ = kafka.Pause(ctx, pause) // the loop sees that ctx has ended
 	}
-	return nil
 }
 
 // explain adds the repair to an error of the setup.
-func (w *Writer) explain(err error) string {
+func explain(err error, createTopics string) string {
 	switch {
 	case errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition):
-		return fmt.Sprintf("notifications are off: %v; run: %s", err, w.cfg.CreateTopics())
-	case errors.Is(err, errNotCompacted):
-		return fmt.Sprintf("notifications are off: %v; run the commands printed by: %s --dry-run", err, w.cfg.CreateTopics())
+		return fmt.Sprintf("notifications are off: %v; run: %s", err, createTopics)
+	case errors.Is(err, syncproducer.ErrNotCompacted):
+		return fmt.Sprintf("notifications are off: %v; run the commands printed by: %s --dry-run", err, createTopics)
 	case errors.As(err, new(*access.MissingError)), errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed):
 		return fmt.Sprintf("notifications are off: %v; grant the ACLs printed by: deliverystat topics acls --notify", err)
 	}
@@ -107,35 +106,51 @@ func (w *Writer) write(ctx context.Context, worked func()) error {
 	if err := log.check(); err != nil {
 		return err
 	}
-	desk, err := (&store.Topic{Name: w.cfg.Topics.Desk}).Read(ctx, log.Client)
-	if err != nil {
-		return fmt.Errorf("reading the thresholds in topic %s: %w", w.cfg.Topics.Desk, err)
-	}
 	if err := log.restore(ctx, w.cfg.Instance, state); err != nil {
 		return err
 	}
 	w.report("", state.Clock())
 	w.cfg.Logger.Info("writing notifications", "topic", w.cfg.Topics.Notifications)
-	for caughtUp := false; kafka.Pause(ctx, w.cfg.Interval) == nil && w.cfg.Owner(); {
-		r, err := w.cfg.Observe()
-		// The previous writer may have known all that Kafka had when it was fenced. With less, this one would undo its records.
-		if caughtUp = caughtUp || err == nil && !r.InputReadUntil.Before(fenced) && r.RulesVersion >= desk.Version(); err == nil && !caughtUp {
-			err = errors.New("this replica has not caught up with the input and the thresholds yet")
-		}
-		if err == nil {
-			if err = state.Round(ctx, &r.Facts, func(b *notify.Batch) error { return w.commit(log, b) }); err != nil && !errors.Is(err, notify.ErrNotReady) {
+	caughtUp := false
+	for r := range w.observations(ctx) {
+		if !caughtUp {
+			if caughtUp, err = log.caughtUp(ctx, r, fenced); err != nil {
 				return err
 			}
 		}
-		if err != nil {
-			w.report("notifications are paused: "+err.Error(), time.Time{})
+		if !caughtUp {
+			w.paused(errBehind)
 			continue
 		}
-		worked()
-		w.completed(state, r)
+		switch err := state.Round(ctx, &r.Facts, func(b *notify.Batch) error { return w.commit(log, b) }); {
+		case errors.Is(err, notify.ErrNotReady):
+			w.paused(err)
+		case err != nil:
+			return err
+		default:
+			worked()
+			w.completed(state, r)
+		}
 	}
 	return nil
 }
+
+var errBehind = errors.New("this replica has not caught up with the input and the thresholds yet")
+
+// observations yields the state of the replica once per interval, while the process is the owner.
+func (w *Writer) observations(ctx context.Context) iter.Seq[*Replica] {
+	return func(yield func(*Replica) bool) {
+		for kafka.Pause(ctx, w.cfg.Interval) == nil && w.cfg.Owner() {
+			if r, err := w.cfg.Observe(); err != nil {
+				w.paused(err)
+			} else if !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+func (w *Writer) paused(why error) { w.report("notifications are paused: "+why.Error(), time.Time{}) }
 
 func (w *Writer) commit(log *topicLog, batch *notify.Batch) error {
 	if _, err := log.commit(batch); err != nil {

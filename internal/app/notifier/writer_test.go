@@ -2,6 +2,7 @@ package notifier_test
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"maps"
 	"strconv"
@@ -24,7 +25,10 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-const timeout = time.Minute
+const (
+	timeout = time.Minute
+	behind  = "notifications are paused: this replica has not caught up with the input and the thresholds yet"
+)
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.IgnoreTopFunction("github.com/rcrowley/go-metrics.(*meterArbiter).tick")) // one for the whole process
@@ -59,6 +63,19 @@ func (c *cluster) create(topic, policy string) {
 	}
 }
 
+// recreate deletes a compacted topic and creates it again.
+func (c *cluster) recreate(topic string) {
+	_, err := kadm.NewClient(c.client).DeleteTopic(c.t.Context(), topic)
+	require.NoError(c.t, err)
+	c.create(topic, "compact")
+}
+
+func (c *cluster) produce(topic, key, value string) (offset int64) {
+	r := &kgo.Record{Topic: topic, Key: []byte(key), Value: []byte(value)}
+	require.NoError(c.t, c.client.ProduceSync(c.t.Context(), r).FirstErr())
+	return r.Offset
+}
+
 func (c *cluster) withTopics() *cluster {
 	c.create(topics.Desk, "compact")
 	c.create(topics.OpenNotifications, "compact")
@@ -67,7 +84,7 @@ func (c *cluster) withTopics() *cluster {
 }
 
 // expect reads the next records, which must be like "D-1 raised".
-func (c *cluster) expect(want ...string) {
+func (c *cluster) expect(want ...string) (all []*codecs.Notification) {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), timeout)
 	defer cancel()
@@ -76,10 +93,12 @@ func (c *cluster) expect(want ...string) {
 		for _, r := range c.client.PollRecords(ctx, len(want)-len(got)).Records() {
 			n, err := codecs.NotificationCodec{}.Decode(r.Value)
 			require.NoError(c.t, err)
-			got = append(got, string(r.Key)+" "+n.(*codecs.Notification).State)
+			all = append(all, n.(*codecs.Notification))
+			got = append(got, string(r.Key)+" "+all[len(all)-1].State)
 		}
 	}
 	require.Equal(c.t, want, got)
+	return all
 }
 
 // replica has a table in which each delivery is stuck.
@@ -103,14 +122,14 @@ func (c *cluster) replica(name string, stuck ...string) *replica {
 	r.Writer = notifier.New(notifier.Config{
 		Client: kafka.ClientConfig{Brokers: c.brokers, ClientID: name, Hasher: kafka.Murmur2}, Topics: topics, Instance: name,
 		Lifecycle: codecs.BuiltinLifecycle(), Delay: time.Minute, Interval: 20 * time.Millisecond, Owner: r.owner.Load, Observe: r.observe,
-		CreateTopics: func() string { return "deliverystat topics create --notify" }, Registerer: r.registry, Logger: slog.New(slog.DiscardHandler),
+		Registerer: r.registry, Logger: slog.New(slog.DiscardHandler),
 	})
 	ctx, cancel := context.WithCancel(c.t.Context())
-	done := make(chan error, 1)
-	go func() { done <- r.Run(ctx) }()
+	var running sync.WaitGroup
+	running.Go(func() { r.Run(ctx, "deliverystat topics create --notify") })
 	c.t.Cleanup(func() {
 		cancel()
-		require.NoError(c.t, <-done)
+		running.Wait()
 	})
 	return r
 }
@@ -199,25 +218,23 @@ func TestAZombieCannotRepeatANotification(t *testing.T) {
 }
 
 func TestANewWriterThatIsBehindUndoesNothing(t *testing.T) {
-	const paused = "notifications are paused: this replica has not caught up with the input and the thresholds yet"
 	c := newCluster(t).withTopics()
 	first, next := c.replica("first", "D-1"), c.replica("next")
 	first.owner.Store(true)
 	c.expect("D-1 raised")
 	first.owner.Store(false)
-	rules := &kgo.Record{Topic: topics.Desk, Key: []byte("stuck-after"), Value: []byte(`{"version":3}`)}
-	require.NoError(t, c.client.ProduceSync(t.Context(), rules).FirstErr())
+	c.produce(topics.Desk, "stuck-after", `{"version":3}`)
 
 	next.behind.Store(true)
 	next.rulesVersion.Store(3)
 	next.owner.Store(true)
 	next.awaitRounds(t)
-	require.Equal(t, paused, next.Problem())
+	require.Equal(t, behind, next.Problem())
 	next.rulesVersion.Store(2)
 	next.awaitRounds(t)
 	next.behind.Store(false)
 	next.awaitRounds(t)
-	require.Equal(t, paused, next.Problem())
+	require.Equal(t, behind, next.Problem())
 
 	next.stuck.Store("D-1", true)
 	next.stuck.Store("D-2", true)
@@ -266,4 +283,34 @@ func TestTheOpenNotificationsSurviveATakeover(t *testing.T) {
 	require.Equal(t, map[string]int{
 		"deliverystat_notification_delay_seconds": 60, "deliverystat_notifications_open stuck": 4499, "deliverystat_notifications_total stuck cleared": 1,
 	}, got)
+}
+
+func TestANewWriterDoesNotWaitForTheThresholdsOfADeletedTopic(t *testing.T) {
+	c := newCluster(t).withTopics()
+	c.produce(topics.Desk, "stuck-after", `{"version":3}`)
+	r := c.replica("one", "D-1")
+	r.owner.Store(true)
+	r.awaitProblem(t, behind)
+
+	c.recreate(topics.Desk)
+	c.expect("D-1 raised")
+	r.awaitProblem(t, "")
+}
+
+func TestRecreatingTheTopicRepairsAnUnreadableOpenNotification(t *testing.T) {
+	c := newCluster(t).withTopics()
+	first, next := c.replica("first", "D-1"), c.replica("next", "D-1")
+	first.owner.Store(true)
+	c.expect("D-1 raised")
+	first.owner.Store(false)
+	offset := c.produce(topics.OpenNotifications, "stuck/D-1", "{")
+	next.owner.Store(true)
+	next.awaitProblem(t, fmt.Sprintf("reading offset %d of topic delivery-notifications-open: decoding the record: unexpected end of JSON input; "+
+		"delete and recreate the topic, which raises the open notifications again as backdated", offset))
+
+	c.recreate(topics.OpenNotifications)
+	require.True(t, c.expect("D-1 raised")[0].Backdated)
+	next.awaitProblem(t, "")
+	next.stuck.Delete("D-1")
+	c.expect("D-1 cleared")
 }

@@ -18,7 +18,7 @@ const notifyInterval = 2 * time.Second
 func (s *Service) newNotifier() *notifier.Writer {
 	return notifier.New(notifier.Config{
 		Client: s.o.Client, Topics: s.topics, Instance: s.o.Name(), Lifecycle: s.settings.Lifecycle, Delay: s.o.NotifyDelay, Interval: notifyInterval,
-		Owner: s.ownsCounts, Observe: s.observe, CreateTopics: func() string { return s.createTopics }, Registerer: s.registry, Logger: s.log,
+		Owner: s.ownsCounts, Observe: s.observe, Registerer: s.registry, Logger: s.log,
 	})
 }
 
@@ -38,24 +38,18 @@ func (s *Service) observe() (*notifier.Replica, error) {
 	if facts.OtherSettings {
 		return nil, errors.New("the table has other settings than this replica")
 	}
-	// Now is earlier than the staleness is measured, so the times that are derived from it are not too late.
-	until := func(age codecs.Age) time.Time {
-		if !age.Known {
-			return time.Time{}
-		}
-		return facts.Now.Add(-age.Staleness)
-	}
+	now := facts.Now // earlier than the staleness is measured, so the times that are derived from it are not too late
 	var input codecs.Age
 	_, input.Staleness, input.Known = s.views.Freshness.Of(position)
-	r := &notifier.Replica{InputReadUntil: until(input), Facts: notify.Facts{
-		Now: facts.Now, ReadUntil: until(s.views.Sources.Of(position).Age),
+	r := &notifier.Replica{InputReadUntil: reflectedAt(now, input), Facts: notify.Facts{
+		Now: now, ReadUntil: reflectedAt(now, s.views.Sources.Of(position).Age),
 		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken, Warnings: warnings.Of(facts),
 		RowsMissing: slices.ContainsFunc(table.Incidents(), func(in codecs.Incident) bool {
 			return (in.Cause == codecs.CauseRowsMissing || in.Cause == codecs.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),
 	}}
 	// A topic whose events are only waiting to be counted is not quiet, so it is judged at the time that the counts reflect.
-	if facts.Now = until(s.views.Sources.Of(counts.Position).Age); !facts.Now.IsZero() {
+	if facts.Now = reflectedAt(now, s.views.Sources.Of(counts.Position).Age); !facts.Now.IsZero() {
 		facts.Now = facts.Now.In(cmp.Or(codecs.Zone(s.o.TimeZone), time.UTC))
 		var awaited *codecs.TopicLedger
 		if r.CompleteUntil, awaited = warnings.CompleteUntil(facts); awaited != nil {

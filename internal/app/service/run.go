@@ -107,7 +107,10 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	}
 	s.startHistory(ctx, p, fail)
 	if s.notifier != nil {
-		p.views = append(p.views, start(ctx, "notifier", fail, s.notifier.Run))
+		p.views = append(p.views, start(ctx, "notifier", fail, func(ctx context.Context) error {
+			s.notifier.Run(ctx, s.createTopics)
+			return nil
+		}))
 	}
 	p.views = append(p.views, start(ctx, "warning logger", fail, s.logWarnings))
 	if s.o.Has(config.RoleProcessors) {

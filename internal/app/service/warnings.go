@@ -49,10 +49,16 @@ func (s *Service) readUntil(p codecs.Position, source string) time.Time {
 			age = other.Age
 		}
 	}
-	if !age.Known || s.o.FromFile {
+	age.Known = age.Known && !s.o.FromFile
+	return reflectedAt(time.Now(), age)
+}
+
+// reflectedAt returns the time of the data that has this age now, or the zero time if the age is unknown.
+func reflectedAt(now time.Time, age codecs.Age) time.Time {
+	if !age.Known {
 		return time.Time{}
 	}
-	return time.Now().Add(-age.Staleness)
+	return now.Add(-age.Staleness)
 }
 
 // warnings returns the warnings of the newest counts.

@@ -21,13 +21,23 @@ func optionalTime(ns int64) string {
 
 // Of returns the JSON form of d, with its thresholds and claim, at the time now.
 func Of(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codecs.Taken, thresholds *codecs.Limits, now int64) codecs.DeliveryObject {
+	out := Brief(lifecycle, d, claims, thresholds, now)
+	out.Timeline, out.Stays, out.Partial = make([]codecs.DeliveryStatusTimes, 0, len(d.Timeline)), stays(lifecycle, d.Stays), d.Partial
+	for _, t := range d.Timeline {
+		name := lifecycle.Name(t.Status)
+		out.Timeline = append(out.Timeline, codecs.DeliveryStatusTimes{Status: name, First: Time(t.First), Last: Time(t.Last), Correction: d.Corrections.OfStatus(name)})
+	}
+	return out
+}
+
+// Brief is [Of] without the timeline and the stays.
+func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codecs.Taken, thresholds *codecs.Limits, now int64) codecs.DeliveryObject {
 	out := codecs.DeliveryObject{
 		ID:         d.ID,
 		Status:     lifecycle.Name(d.Status),
 		RawStatus:  d.RawStatus,
 		OccurredAt: Time(d.OccurredAt),
 		Since:      Time(d.Since),
-		Timeline:   make([]codecs.DeliveryStatusTimes, 0, len(d.Timeline)),
 		OrderID:    d.Attributes[codecs.OrderID],
 		StoreID:    d.Attributes[codecs.StoreID],
 		Dimensions: codecs.DeliveryDimensions{Region: d.Attributes[codecs.Region], Service: d.Attributes[codecs.Service], StoreID: d.Attributes[codecs.StoreID]},
@@ -35,8 +45,6 @@ func Of(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codec
 		Correction: d.Correction,
 
 		LastEventAt:     Time(d.LastEventAt),
-		Stays:           stays(lifecycle, d.Stays),
-		Partial:         d.Partial,
 		PromisedBy:      optionalTime(d.PromisedBy),
 		FirstPromisedBy: optionalTime(d.FirstPromisedBy),
 		StartsAt:        optionalTime(d.StartsAt),
@@ -56,10 +64,6 @@ func Of(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]codec
 		if t.Until != codecs.None {
 			out.Taken.Until = new(Time(t.Until))
 		}
-	}
-	for _, t := range d.Timeline {
-		name := lifecycle.Name(t.Status)
-		out.Timeline = append(out.Timeline, codecs.DeliveryStatusTimes{Status: name, First: Time(t.First), Last: Time(t.Last), Correction: d.Corrections.OfStatus(name)})
 	}
 	return out
 }

@@ -28,9 +28,9 @@ type Facts struct {
 	ReadUntil, CompleteUntil time.Time
 
 	Table        Table
-	RowsMissing  bool // a delivery that the table lacks may still be live
-	Limits       *codecs.Limits
-	RulesVersion int64 // of the desk state that Limits are from
+	RowsMissing  bool           // a delivery that the table lacks may still be live
+	Limits       *codecs.Limits // immutable; each version has its own
+	RulesVersion int64          // of the desk state that Limits are from
 	Claims       map[string]codecs.Taken
 	Warnings     []codecs.Warning
 }
@@ -93,20 +93,24 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 
 // adoptRules makes the rules of a round the current ones, and remembers what tells news from their change.
 func (s *State) adoptRules(f *Facts) {
-	c := &s.checkpoint
-	thresholds, _ := json.Marshal(f.Limits) // it cannot fail; the version stands for the calendars, which it omits
-	if hash := xxhash.Sum64(thresholds) + uint64(f.RulesVersion); hash != c.Rules {
-		if c.Rules, c.RulesChangedAt = hash, f.Now.UTC(); s.round > 1 {
-			s.former = append(s.former, rules{s.rules.limits, f.Now})
-		}
-	}
-	s.rules.limits = f.Limits
-	if s.round > 1 {
+	c, before := &s.checkpoint, s.rules.limits
+	if f.Limits == before {
 		return
 	}
-	// A new writer does not know the former rules, so whatever was due when they changed may have been due because of that.
-	if c.NewsSince = later(c.NewsSince, c.RulesChangedAt); f.Now.Sub(c.WrittenAt) > maxPause {
+	s.rules.limits = f.Limits
+	thresholds, _ := json.Marshal(f.Limits) // it cannot fail; the version stands for the calendars, which it omits
+	hash := xxhash.Sum64(thresholds) + uint64(f.RulesVersion)
+	changed := hash != c.Rules
+	if changed {
+		c.Rules, c.RulesChangedAt = hash, f.Now.UTC()
+	}
+	switch newWriter := before == nil; {
+	case newWriter && f.Now.Sub(c.WrittenAt) > maxPause:
 		c.NewsSince = f.Now.UTC()
+	case newWriter: // it does not know the former rules, so whatever was due when they changed may have been due because of that
+		c.NewsSince = later(c.NewsSince, c.RulesChangedAt)
+	case changed:
+		s.former = append(s.former, rules{before, f.Now})
 	}
 }
 
@@ -142,8 +146,7 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 	var d *codecs.Delivery
 	var object *codecs.DeliveryObject
 	if found {
-		d, object = &row, new(deliveryjson.Of(s.lifecycle, &row, f.Claims, f.Limits, s.checkpoint.Clock.UnixNano()))
-		object.Timeline, object.Stays, object.Partial = nil, nil, false
+		d, object = &row, new(deliveryjson.Brief(s.lifecycle, &row, f.Claims, f.Limits, s.checkpoint.Clock.UnixNano()))
 	}
 	var open [numKinds]*condition
 	if known := s.open[id]; known != nil {

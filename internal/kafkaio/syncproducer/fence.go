@@ -2,6 +2,9 @@ package syncproducer
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -23,6 +26,19 @@ func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID str
 	s.Producer.Transaction.Retry.BackoffFunc = until(ctx, kafka.Backoff(5*time.Millisecond, 200*time.Millisecond))
 	kafka.CloseAfter(ctx, s)
 	return Open(c.Brokers, s, Options{Topic: topic, Retries: 10, Idempotent: true, TransactionalID: transactionalID, Partitioner: partitioner})
+}
+
+// ErrNotCompacted means that retention would delete the state that a writer keeps in a topic.
+var ErrNotCompacted = errors.New("want compact")
+
+// CheckCompacted returns [ErrNotCompacted] if a topic deletes records by their age. Not every cluster reports the policy,
+// and not to every user.
+func CheckCompacted(client sarama.Client, topic string) error {
+	policy, err := (&kafka.Cluster{Client: client}).TopicConfig(topic, "cleanup.policy")
+	if err == nil && strings.Contains(policy, "delete") {
+		return fmt.Errorf("topic %s has cleanup.policy=%s, %w", topic, policy, ErrNotCompacted)
+	}
+	return nil
 }
 
 // FailFast returns a client configuration that fails quickly if a broker is unavailable.
