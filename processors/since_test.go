@@ -3,6 +3,7 @@ package processors_test
 import (
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -63,4 +64,29 @@ func TestARowOfAnOlderReleaseKeepsTheSinceThatItShowed(t *testing.T) {
 	row.Repeats = nil
 	require.Equal(t, sec(4), processors.Since(row))
 	require.Equal(t, sec(4), processors.Since(s.Apply(row, event("ASSIGNED", 5), processors.NewStreamTime()).Row))
+}
+
+func TestAnUndoneClosingInterruptsNothingAfterItsStatusWasRenamed(t *testing.T) {
+	with := func(outcome codecs.StatusInfo) *processors.Settings {
+		l, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: "CREATED"}, outcome})
+		require.NoError(t, err)
+		s := processors.DefaultSettings()
+		s.Lifecycle = l
+		return s
+	}
+	before, after := with(codecs.StatusInfo{Name: "CANCELLED", Terminal: true}), with(codecs.StatusInfo{Name: "VOID", Terminal: true, Aliases: []string{"CANCELLED"}})
+	merge := func(s *processors.Settings, row *codecs.Row, name string, at float64, mark *codecs.Correction) *codecs.Row {
+		status, _ := s.Lifecycle.Parse(name)
+		e := &codecs.Event{DeliveryID: "a", Status: status, OccurredAt: sec(at), Correction: mark}
+		e.Hash = s.Lifecycle.HashEvent(e)
+		return s.Merge(row, e, processors.NewStreamTime()).Row
+	}
+	row := merge(before, nil, "CREATED", 1, nil)
+	row = merge(before, row, "CANCELLED", 2, &codecs.Correction{Kind: codecs.CorrectionClose, By: "desk", AsOf: time.Unix(0, sec(2))})
+	row = merge(before, row, "CREATED", 3, nil)
+	require.Equal(t, sec(1), processors.Since(row))
+
+	row, err := after.ReadRow(&codecs.RowBuffer{}, before.Lifecycle.AppendRow(nil, row))
+	require.NoError(t, err)
+	require.Equal(t, sec(1), processors.Since(merge(after, row, "CREATED", 4, nil)))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/counting"
 	"deliverystat/processors"
 )
 
@@ -117,9 +118,7 @@ func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *
 	}
 	corrections := append(row.Corrections.All(), history.Corrections.All()...)
 	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
-		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
-			return c.DeletedRow == "" && c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status)
-		})
+		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool { return c.DeletedRow == "" && counting.IsAt(l, &c, &e) })
 	})
 	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
 	h.realStatus, h.realAt, h.realOther = codecs.Unknown, row.OpenedAt(), 0

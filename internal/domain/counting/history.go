@@ -307,9 +307,7 @@ func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
 	l, latest, corrections := h.settings.Lifecycle, &row.Winner, row.Corrections.All()
 	since, interrupted := latest.OccurredAt, int64(codecs.None)
 	for _, e := range events {
-		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
-			return c.Terminal && c.OccurredAt == e.OccurredAt && c.Status == l.Name(e.Status)
-		})
+		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool { return c.Terminal && IsAt(l, &c, &e) })
 		if e.Status != latest.Status && !undone && (l.Final(e.Status) || !l.Final(latest.Status)) {
 			interrupted = h.orderTime(&e)
 		}

@@ -72,10 +72,18 @@ func (h *history) keyOf(c *codecs.CorrectedEvent) codecs.OrderKey {
 	return KeyOf(&codecs.Event{OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash})
 }
 
+// IsAt reports whether an event has the time and the status of a correction, whose status may have been renamed since.
+func IsAt(l *codecs.Lifecycle, c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
+	if e.OccurredAt != c.OccurredAt {
+		return false
+	}
+	status, _ := l.Parse(c.Status)
+	return e.Status == status
+}
+
 // isEventOf reports whether e is the event of a correction. A history has no hashes, and a timeline no sequences either.
 func (h *history) isEventOf(c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
-	return e.OccurredAt == c.OccurredAt && e.Status == h.keyOf(c).Status &&
-		(e.Hash == c.Hash || e.Hash == 0 && (!e.Sequenced() || !c.Sequenced || e.Sequence == c.Sequence))
+	return IsAt(h.settings.Lifecycle, c, e) && (e.Hash == c.Hash || e.Hash == 0 && (!e.Sequenced() || !c.Sequenced || e.Sequence == c.Sequence))
 }
 
 // correctionOf returns the correction of an event, or nil.
