@@ -36,15 +36,17 @@ func (e Envelope) Describe(c *Change) {
 		name, _, _ := strings.Cut(path, ".")
 		touched[name] = true
 	}
-	switch c.Overtaken = !absent && len(set) > 0; {
+	switch c.Partial, c.Overtaken = true, !absent && len(set) > 0; {
 	case absent:
 		c.Row = merge(c.Before, e.row(e.Member("documentKey")))
 	case c.Before != "": // the pre-image has the other fields as they were
 		c.Row = merge(c.Row, Columns(c.Before, func(name string, _ gjson.Result) bool { return !touched[name] }))
 	default: // the other fields are as before, and the old values of these are unknown
-		c.Before = with(c.Row, unknown)
+		if c.Before = with(c.Row, unknown); !c.Overtaken {
+			return // the usual case, in which the document is right as it is
+		}
 	}
-	c.Row, c.Partial = with(c.Row, set), true
+	c.Row = with(c.Row, set)
 }
 
 // maxDepth is the deepest nesting of a MongoDB document.
