@@ -38,7 +38,7 @@ func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
 	got := s.reconcile(t, undated, "--as-of=now", "--apply")
 	require.Zero(t, got.code, got.stdout+got.stderr)
 	require.Regexp(t, `\nnot proved by this export: 1 closings up to its oldest closed row \(.*\); the closing times of 4 deliveries .*; `+
-		`the closing times of 1 rows that the table lacks.*; counts by region \(it has no such column\)\n`, got.stdout)
+		`the closing times of 1 rows that the table lacks.*; counts by region \(no column was read as that: export one AS region\)\n`, got.stdout)
 	s.awaitCounts(t, map[string]int{"CREATED": 2, "DELIVERED": 3, "CANCELLED": 1})
 
 	got = s.reconcile(t, full, "--as-of=now", "--output=json")

@@ -66,6 +66,20 @@ func TestOtherColumnNamesAreListed(t *testing.T) {
 	require.Contains(t, file.Invalid.String(), `line 2: no delivery ID among the fields ["ship_no","state","changed"]`)
 }
 
+func TestAMissingColumnIsMappedWithTheProfileOfTheFile(t *testing.T) {
+	const rows = "\n7,CREATED,2025-11-30T10:05:00Z\n"
+	require.Equal(t, "line 2: occurred_at is missing: if the field has a different name, rename it (AS in SQL), or map it with --file-profile\n",
+		read(t, "delivery_id,status,geaendert_am"+rows, "").Invalid.String())
+
+	require.Len(t, read(t, "delivery_id,status,occurred_at"+rows, "").Rows, 1)
+	profile, err := codecs.ParseProfile([]byte("name: p\nevent: {delivery_id: delivery_id, status: status, occurred_at: geaendert_am}"))
+	require.NoError(t, err)
+	from := samples.NewReader(strings.NewReader("delivery_id,status,geaendert_am" + rows))
+	file, err := corrections.ReadFile(t.Context(), from, corrections.Format{Profile: profile}, processors.DefaultSettings(), nil, nil)
+	require.NoError(t, err)
+	require.Len(t, file.Rows, 1)
+}
+
 func BenchmarkReadFile(b *testing.B) {
 	const rows = 200_000
 	var text strings.Builder

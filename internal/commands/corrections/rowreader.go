@@ -265,7 +265,8 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 	case verdict.Reason == codecs.Future:
 		f.Invalid.Add(line, "the time is in the future: check the time zone of the export (--zone)")
 	case verdict.Reason != "":
-		f.Invalid.Add(line, "%s", cmp.Or(r.Why(), verdict.Detail))
+		// The decoder's advice is for a topic. A file is no reason to change the profile of the deployment.
+		f.Invalid.Add(line, "%s", cmp.Or(r.Why(), strings.Replace(verdict.Detail, "map it in a profile (--profile)", "rename it (AS in SQL), or map it with --file-profile", 1)))
 	case samples.IsShortened(d.Event.DeliveryID):
 		f.Invalid.Add(line, "a spreadsheet has shortened the delivery ID to %s. %s", d.Event.DeliveryID, samples.UnshortenAdvice)
 	default:

@@ -167,7 +167,7 @@ func (g gaps) list(c *comparer) []string {
 	}
 	for _, a := range c.settings.Dimensions {
 		if c.carried[a] && !c.columns[a] {
-			all = append(all, "counts by "+a.String()+" (it has no such column)")
+			all = append(all, fmt.Sprintf("counts by %s (no column was read as that: export one AS %[1]s)", a))
 		}
 	}
 	return all
