@@ -165,9 +165,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	}
 	printer := deadletters.NewTable(p.stdout)
 	if !c.DryRun {
-		if err := replay.Connect(cluster.Config); err != nil {
-			return exit.With(exit.Unreachable, err)
-		}
+		replay.SendWith(cluster.Config)
 	}
 	err = c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
 		chosen, err := replay.Offer(ctx, l)

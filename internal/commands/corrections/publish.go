@@ -21,9 +21,6 @@ import (
 // HeaderCorrection has the kind of a correction, so that other consumers of the input can skip it.
 const HeaderCorrection = "deliverystat.correction"
 
-// batchSize is how many records are sent before waiting for their acknowledgments.
-const batchSize = 5000
-
 // Record is an event to publish.
 type Record struct {
 	codecs.Event
@@ -61,50 +58,26 @@ func checkAccess(client sarama.Client, topic string) error {
 // publish sends the records in order, and returns the position that reflects them. progress, if
 // not nil, is called with the number of acknowledged records.
 //
-// If the topic limits the age of timestamps and rejects one, it iterates over records again, and
-// sends them with the current time. An event that is sent twice counts once.
+// If the topic limits the age of timestamps, records get the current time. An event that is sent twice then counts once.
 func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
-	stamped := false
-	at, err := in.send(ctx, records, progress, func(r *Record) time.Time {
-		stamped = stamped || !r.Timestamp.IsZero()
-		return r.Timestamp
-	})
-	if stamped && errors.Is(err, sarama.ErrInvalidTimestamp) {
-		return in.send(ctx, records, progress, func(*Record) time.Time { return time.Now() })
+	at := codecs.Position{Next: slices.Repeat([]int64{-1}, int(in.partitions))}
+	batch := &syncproducer.Batch{
+		Client: in.config, Partitioner: in.config.Hasher.Partitioner(),
+		Restamp: func(*sarama.ProducerMessage) time.Time { return time.Now() },
+		Written: func(p int32, offset int64) { at.Next[p] = max(at.Next[p], offset+1) },
 	}
-	return at, err
-}
-
-// send is one attempt of publish.
-func (in *input) send(ctx context.Context, records iter.Seq[*Record], progress func(sent int), timestamp func(*Record) time.Time) (at codecs.Position, err error) {
-	producer, err := syncproducer.Open(in.config.Brokers, in.config.Until(ctx).Sarama(), syncproducer.Options{
-		Partitioner: in.config.Hasher.Partitioner(), Retries: 50, Idempotent: true, MaxRequestRecords: batchSize,
-	})
-	if err != nil {
-		return at, err
-	}
-	defer producer.Close()
-
-	at.Next = slices.Repeat([]int64{-1}, int(in.partitions))
-	sent, batch := 0, make([]*sarama.ProducerMessage, 0, batchSize)
+	defer batch.Close()
 	flush := func() error {
-		err := ctx.Err()
-		if err == nil && len(batch) > 0 {
-			_, err = producer.Send(batch)
+		if err := batch.Flush(ctx); err != nil {
+			return fmt.Errorf("producing to %s after %d events: %w", in.topic, batch.Sent, err)
 		}
-		if err != nil {
-			return fmt.Errorf("producing to %s after %d events: %w", in.topic, sent, err)
-		}
-		for _, m := range batch {
-			at.Next[m.Partition] = max(at.Next[m.Partition], m.Offset+1)
-		}
-		if sent, batch = sent+len(batch), batch[:0]; progress != nil {
-			progress(sent)
+		if progress != nil {
+			progress(batch.Sent)
 		}
 		return nil
 	}
 	for r := range records {
-		if batch = append(batch, in.message(r, timestamp(r))); len(batch) == batchSize {
+		if batch.Add(in.message(r)); batch.Full() {
 			if err := flush(); err != nil {
 				return at, err
 			}
@@ -113,9 +86,9 @@ func (in *input) send(ctx context.Context, records iter.Seq[*Record], progress f
 	return at, flush()
 }
 
-func (in *input) message(r *Record, timestamp time.Time) *sarama.ProducerMessage {
+func (in *input) message(r *Record) *sarama.ProducerMessage {
 	m := &sarama.ProducerMessage{
-		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: timestamp,
+		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: r.Timestamp,
 		Value:   sarama.ByteEncoder(codecs.EncodeNative(&r.Event, in.lifecycle)),
 		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
 	}

@@ -250,8 +250,7 @@ func (t *Table) CheckWritable() error {
 }
 
 // Publish sends records to the input in order, and returns the position that reflects them.
-// progress, if not nil, is called with the number of acknowledged records. Records that have a
-// timestamp may be iterated over twice.
+// progress, if not nil, is called with the number of acknowledged records.
 func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
 	if err := t.CheckWritable(); err != nil {
 		return codecs.Position{}, err

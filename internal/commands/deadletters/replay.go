@@ -14,14 +14,7 @@ import (
 	"deliverystat/internal/domain/ledger"
 	"deliverystat/internal/domain/replacement"
 	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
-)
-
-// Limits of one batch.
-const (
-	maxBatchRecords = 500
-	maxBatchBytes   = 4 << 20
 )
 
 // Replay sends dead letters back to their topics in the order in which they are offered. Late
@@ -49,10 +42,8 @@ type Replay struct {
 
 	obstacle string // for the first of Dated
 	policies map[string]*timestampPolicy
-	written  []string // topics of the selected dead letters
-	producer *syncproducer.Producer
-	pending  []*sarama.ProducerMessage
-	size     int
+	written  []string            // topics of the selected dead letters
+	batch    *syncproducer.Batch // nil in a dry run
 	terminal []terminalEvent
 }
 
@@ -61,8 +52,8 @@ type terminalEvent struct {
 	message *sarama.ProducerMessage
 }
 
-// Connect opens the producer. Without it, the replay is a dry run.
-func (r *Replay) Connect(client kafka.ClientConfig) (err error) {
+// SendWith sets the client that sends. Without one, the replay is a dry run.
+func (r *Replay) SendWith(client kafka.ClientConfig) {
 	partitioner := func(topic string) sarama.Partitioner {
 		byKey := client.Hasher.Partitioner()(topic)
 		if topic == r.Topics[0] {
@@ -70,10 +61,7 @@ func (r *Replay) Connect(client kafka.ClientConfig) (err error) {
 		}
 		return samePartition{byKey}
 	}
-	r.producer, err = syncproducer.Open(client.Brokers, client.Sarama(), syncproducer.Options{
-		Partitioner: partitioner, Retries: 20, Idempotent: true, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
-	})
-	return err
+	r.batch = &syncproducer.Batch{Client: client, Partitioner: partitioner}
 }
 
 // samePartition returns a record of a source to the partition that it came from, because the
@@ -118,7 +106,7 @@ func (r *Replay) Offer(ctx context.Context, l *Letter) (bool, error) {
 	if !slices.Contains(r.written, topic) {
 		r.written = append(r.written, topic)
 	}
-	if r.producer == nil {
+	if r.batch == nil {
 		r.Sent++
 		return true, nil
 	}
@@ -165,12 +153,7 @@ func (r *Replay) timestamp(l *Letter, topic string) (at time.Time, possible bool
 
 // send buffers m, and flushes a full batch.
 func (r *Replay) send(ctx context.Context, m *sarama.ProducerMessage) error {
-	r.pending = append(r.pending, m)
-	r.size += m.Key.Length()
-	if m.Value != nil {
-		r.size += m.Value.Length()
-	}
-	if len(r.pending) < maxBatchRecords && r.size < maxBatchBytes {
+	if r.batch.Add(m); !r.batch.Full() {
 		return nil
 	}
 	return r.flush(ctx)
@@ -178,20 +161,16 @@ func (r *Replay) send(ctx context.Context, m *sarama.ProducerMessage) error {
 
 // flush sends the buffered messages and waits for their acknowledgments.
 func (r *Replay) flush(ctx context.Context) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	acknowledged, err := r.producer.Send(r.pending)
-	if r.Sent += acknowledged; err != nil {
+	err := r.batch.Flush(ctx)
+	if r.Sent = r.batch.Sent; err != nil {
 		return fmt.Errorf("replaying dead letters: %w", err)
 	}
-	r.pending, r.size = r.pending[:0], 0
 	return nil
 }
 
 // Close sends the buffered messages unless err is set, disconnects, and returns the first error.
 func (r *Replay) Close(ctx context.Context, err error) error {
-	if r.producer == nil {
+	if r.batch == nil {
 		return err
 	}
 	slices.SortStableFunc(r.terminal, func(a, b terminalEvent) int { return cmp.Compare(a.at, b.at) })
@@ -201,7 +180,7 @@ func (r *Replay) Close(ctx context.Context, err error) error {
 	if err == nil {
 		err = r.flush(ctx)
 	}
-	r.producer.Close()
+	r.batch.Close()
 	return err
 }
 

@@ -154,7 +154,6 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
-		published, report.KeptLive = nil, 0 // Publish may start over
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
 			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed or removed, which says nothing about how far the feed is

@@ -50,7 +50,7 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 		w.finish(w.begin(), completed)
 
 		w.requireFresh()
-		for _, m := range w.begin().batch {
+		for _, m := range w.begin().batch.Pending {
 			id := fmt.Sprintf("%s", m.Key)
 			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
 			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
@@ -327,8 +327,8 @@ const (
 // finish sends the replacements of a run while events arrive.
 func (w *world) finish(r *run, end fate) {
 	send := func(n int) {
-		records := make([]*kafka.Record, len(r.batch))
-		for i, m := range r.batch {
+		records := make([]*kafka.Record, len(r.batch.Pending))
+		for i, m := range r.batch.Pending {
 			records[i] = &kafka.Record{Timestamp: m.Timestamp}
 			records[i].Key, _ = m.Key.Encode()
 			records[i].Value, _ = m.Value.Encode()
@@ -338,19 +338,19 @@ func (w *world) finish(r *run, end fate) {
 			w.arrive(w.IntN(2))
 			w.produce(record, end != rejected)
 		}
-		r.batch = nil
+		r.batch.Pending = nil
 	}
-	if w.rt.Logf("at input offset %d: %d replacements, fate %d", len(w.input), len(r.batch), end); end != completed {
-		send(w.IntN(len(r.batch) + 1))
+	if w.rt.Logf("at input offset %d: %d replacements, fate %d", len(w.input), len(r.batch.Pending), end); end != completed {
+		send(w.IntN(len(r.batch.Pending) + 1))
 		return
 	}
-	send(len(r.batch))
+	send(len(r.batch.Pending))
 	require.NoError(w.rt, r.restoreOvertaken(w.t.Context(), func(yield func(*kafka.Record, error) bool) {
 		for _, record := range w.input[r.collection.rows[0].Position:] {
 			yield(record, nil)
 		}
 	}))
-	send(len(r.batch))
+	send(len(r.batch.Pending))
 }
 
 // requireFresh compares each delivery with that of the oracle, which reads the records that the source has lost as they were read then.

@@ -67,7 +67,7 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 	}
 	r.addReaders()
 	defer func() {
-		if r.close(); r.collection != nil {
+		if r.batch.Close(); r.collection != nil {
 			r.collection.close()
 		}
 	}()
@@ -115,7 +115,7 @@ func (r *run) execute(ctx context.Context) error {
 func newRun(table *corrections.Table, o Options, partitions int) *run {
 	r := &run{
 		Options: o, began: time.Now(), readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
-		publisher: publisher{table: table, dryRun: o.DryRun, sent: make([]sourceprogress.Range, partitions), mark: make([]sourceprogress.Range, partitions)},
+		publisher: newPublisher(table, o.DryRun, partitions),
 		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
 	}
 	r.accounts, r.check = accounts{input: table.Topics.Events, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged

@@ -1,0 +1,91 @@
+package syncproducer
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/kafka"
+)
+
+// Limits at which a [Batch] is full.
+const (
+	maxBatchRecords = 5000
+	maxBatchBytes   = 4 << 20
+)
+
+// Batch collects the records of a command, and sends them in order. It connects when it first has something to send.
+type Batch struct {
+	Client      kafka.ClientConfig
+	Partitioner sarama.PartitionerConstructor
+	// Restamp, if set, returns another timestamp for a record. Once the topic has rejected a timestamp as too old,
+	// the pending records are sent again with it, and so are all later ones. Some may thus arrive twice.
+	Restamp func(*sarama.ProducerMessage) time.Time
+	// Written, if set, is called with the partition and offset of each record of a batch that has succeeded.
+	Written func(partition int32, offset int64)
+
+	Pending []*sarama.ProducerMessage
+	Sent    int // acknowledged records
+
+	producer   *Producer
+	bytes      int // of Pending
+	restamping bool
+}
+
+// Add appends m to the pending records.
+func (b *Batch) Add(m *sarama.ProducerMessage) {
+	if b.restamping {
+		m.Timestamp = b.Restamp(m)
+	}
+	b.Pending, b.bytes = append(b.Pending, m), b.bytes+m.ByteSize(2)
+}
+
+// Full reports whether it is time to call [Batch.Flush].
+func (b *Batch) Full() bool { return len(b.Pending) >= maxBatchRecords || b.bytes >= maxBatchBytes }
+
+// Flush sends the pending records, and waits for their acknowledgments.
+func (b *Batch) Flush(ctx context.Context) (err error) {
+	if err := ctx.Err(); err != nil || len(b.Pending) == 0 {
+		return err
+	}
+	if b.producer == nil {
+		if b.producer, err = Open(b.Client.Brokers, b.Client.Until(ctx).Sarama(), Options{
+			Partitioner: b.Partitioner, Retries: 50, Idempotent: true,
+			MaxRequestRecords: maxBatchRecords, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
+		}); err != nil {
+			return err
+		}
+	}
+	acknowledged, err := b.producer.Send(b.Pending)
+	if errors.Is(err, sarama.ErrInvalidTimestamp) && b.Restamp != nil && !b.restamping {
+		b.Close()
+		b.restamping = true
+		for i, m := range b.Pending { // Sarama has left its state in them
+			b.Pending[i] = &sarama.ProducerMessage{
+				Topic: m.Topic, Partition: m.Partition, Key: m.Key, Value: m.Value, Headers: m.Headers, Metadata: m.Metadata, Timestamp: b.Restamp(m),
+			}
+		}
+		return b.Flush(ctx)
+	}
+	if b.Sent += acknowledged; err != nil {
+		return err
+	}
+	if b.Written != nil {
+		for _, m := range b.Pending {
+			b.Written(m.Partition, m.Offset)
+		}
+	}
+	b.Pending, b.bytes = b.Pending[:0], 0
+	return nil
+}
+
+// Close disconnects without sending the pending records.
+func (b *Batch) Close() {
+	if b.producer != nil {
+		b.producer.Close()
+		b.producer = nil
+	}
+}
