@@ -182,6 +182,7 @@ linters:
           files: ["**/processors/tablestore/*.go", "!$test"]
           allow:
             - deliverystat/internal/base/backoff
+            - deliverystat/internal/base/kafkaapi
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -238,6 +239,7 @@ linters:
           files: ["**/processors/audit/*.go", "!$test"]
           allow:
             - deliverystat/codecs
+            - deliverystat/internal/base/kafkaapi
             - deliverystat/internal/base/plural
             - deliverystat/internal/domain/closings
             - deliverystat/internal/domain/counting
@@ -252,6 +254,7 @@ linters:
           list-mode: lax
           files: ["**/processors/topics/*.go", "**/processors/access/*.go", "!$test"]
           allow:
+            - deliverystat/internal/base/kafkaapi
             - deliverystat/internal/base/plural
             - deliverystat/processors$
             - deliverystat/processors/exactlyonce
@@ -322,6 +325,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/desk$
             - deliverystat/internal/base/backoff
+            - deliverystat/internal/base/kafkaapi
             - deliverystat/internal/kafkaio
             - deliverystat/processors/kafka
           deny:

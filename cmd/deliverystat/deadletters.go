@@ -180,7 +180,7 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	if err := printer.Close(); err != nil {
 		return err
 	}
-	return c.conclude(p.stdout, replay)
+	return c.conclude(p, replay)
 }
 
 // rejectionLedgers returns the balances of rejected events in the checkpoint rows of a table. A replay
@@ -207,7 +207,7 @@ func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *bro
 		replay.Lifecycle = settings.Lifecycle
 		replay.Decoder, err = all.NewDecoder(settings)
 	}
-	return auditError(err)
+	return err
 }
 
 // corrected reads --from; nil without that flag.
@@ -237,7 +237,7 @@ func (c *deadLettersReplayCommand) corrected(stdin io.Reader) (iter.Seq2[*deadle
 	}, nil
 }
 
-func (c *deadLettersReplayCommand) conclude(w io.Writer, replay *deadletters.Replay) error {
+func (c *deadLettersReplayCommand) conclude(p *process, replay *deadletters.Replay) error {
 	did := "sent"
 	if c.DryRun {
 		did = "would be sent"
@@ -249,9 +249,7 @@ func (c *deadLettersReplayCommand) conclude(w io.Writer, replay *deadletters.Rep
 	if left := replay.LeftOut(); left != "" {
 		text += "; skipped: " + left
 	}
-	if _, err := fmt.Fprintln(w, text); err != nil {
-		return fmt.Errorf("printing result: %w", err)
-	}
+	p.printf("%s\n", text)
 	if n := replay.Incomplete + replay.Elsewhere + replay.Dated; n > 0 {
 		return fmt.Errorf("%d dead letters cannot be replayed", n)
 	}

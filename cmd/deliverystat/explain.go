@@ -38,7 +38,7 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 	}
 	x, err := source.Explain(ctx, c.ID, c.Partition)
 	if err != nil {
-		return auditError(err)
+		return err
 	}
 	if err := verification.Print(p.stdout, x); err != nil {
 		return err
@@ -49,9 +49,7 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 	}
 	for _, w := range active {
 		if w.Type == warnings.EventsSkipped || w.Type == warnings.EventsLost { // the others show in the delivery's own events
-			if _, err := fmt.Fprintln(p.stdout, "note: events of this delivery may be missing:", warningLine(&w)); err != nil {
-				return err
-			}
+			p.printf("note: events of this delivery may be missing: %s\n", warningLine(&w))
 		}
 	}
 	if x.Difference != "" {

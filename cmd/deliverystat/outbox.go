@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strconv"
-	"text/tabwriter"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -80,7 +78,7 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 		}
 		connectors = append([]outbox.Connector{}, found...) // nil would mean that Kafka Connect was not asked
 	}
-	return printLinks(p.stdout, outbox.Check(topic, tail, connectors))
+	return printLinks(p, outbox.Check(topic, tail, connectors))
 }
 
 // maxMessageBytes returns max.message.bytes of a topic, or 0 if it cannot be read.
@@ -91,18 +89,16 @@ func maxMessageBytes(client sarama.Client, topic string) int {
 }
 
 // printLinks prints a line for each link. It returns an error if one is wrong.
-func printLinks(w io.Writer, links []outbox.Link) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+func printLinks(p *process, links []outbox.Link) error {
+	var rows [][]string
 	wrong := 0
 	for _, l := range links {
 		if l.State == outbox.Wrong {
 			wrong++
 		}
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\n", l.Name, l.State, l.Text) // Flush returns the error
+		rows = append(rows, []string{l.Name, string(l.State), l.Text})
 	}
-	if err := table.Flush(); err != nil {
-		return fmt.Errorf("printing the checks: %w", err)
-	}
+	p.printTable(rows)
 	if wrong > 0 {
 		return fmt.Errorf("%d of %d outbox checks failed", wrong, len(links))
 	}

@@ -216,19 +216,19 @@ func (o *changeOptions) change(ctx context.Context, p *process, rule string, rea
 		return exit.With(exit.Usage, fmt.Errorf("--%w", rejection))
 	case rejected:
 		return exit.With(exit.Usage, reason(err))
-	case errors.As(err, new(*desk.UnconfirmedError)):
-		return exit.With(exit.Unreachable, err)
 	case err != nil:
 		return err
 	case now.Version() == before:
-		_, err = fmt.Fprintf(p.stdout, "no such %s is set; nothing changed\n", subject)
-		return err
+		p.printf("no such %s is set; nothing changed\n", subject)
+		return nil
 	}
 	o.warnOfUnknown(ctx, p, cluster, subject, change.where)
 	if rule == desk.WorkingDaysRule {
-		return printCalendars(p, now.WorkingDays.Calendars, terms.Zone, terms.Now)
+		printCalendars(p, now.WorkingDays.Calendars, terms.Zone, terms.Now)
+	} else {
+		printThresholds(p, desk.Rule(rule), now.Thresholds(desk.Rule(rule)).Valid(terms.Now), terms.Zone)
 	}
-	return printThresholds(p, desk.Rule(rule), now.Thresholds(desk.Rule(rule)).Valid(terms.Now), terms.Zone)
+	return nil
 }
 
 // warnOfUnknown warns if a rule applies to a dimension value that the newest history record lacks.

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"deliverystat/desk"
@@ -40,26 +38,23 @@ func (c *rulesGetCommand) run(ctx context.Context, p *process) error {
 			if thresholds.Version == 0 {
 				continue
 			}
-			_, _ = fmt.Fprintln(p.stdout) // the next write returns the error
+			p.printf("\n")
 		}
-		err := printThresholds(p, rule, thresholds.Valid(now), zone)
-		if err == nil && c.Changes {
-			_, _ = fmt.Fprintln(p.stdout, "\nchanges")
-			err = printTable(p, rule, thresholds.Changes, zone)
-		}
-		if err != nil {
-			return err
+		printThresholds(p, rule, thresholds.Valid(now), zone)
+		if c.Changes {
+			p.printf("\nchanges\n")
+			printLimits(p, rule, thresholds.Changes, zone)
 		}
 	}
-	if set.WorkingDays.Version == 0 {
-		return nil
+	if set.WorkingDays.Version > 0 {
+		p.printf("\n")
+		printCalendars(p, set.WorkingDays.Calendars, zone, now)
+		if c.Changes {
+			p.printf("\nchanges\n")
+			printCalendars(p, set.WorkingDays.Changes, zone, now)
+		}
 	}
-	_, _ = fmt.Fprintln(p.stdout)
-	if err := printCalendars(p, set.WorkingDays.Calendars, zone, now); err != nil || !c.Changes {
-		return err
-	}
-	_, _ = fmt.Fprintln(p.stdout, "\nchanges")
-	return printCalendars(p, set.WorkingDays.Changes, zone, now)
+	return nil
 }
 
 // printRulesJSON prints the record of the stuck thresholds, with a member for each other rule that was ever set.
@@ -83,21 +78,20 @@ func printRulesJSON(p *process, set *desk.State) error {
 }
 
 // printThresholds prints the effective thresholds of a rule, or else its default.
-func printThresholds(p *process, rule desk.Rule, valid []desk.Limit, zone *time.Location) error {
+func printThresholds(p *process, rule desk.Rule, valid []desk.Limit, zone *time.Location) {
 	if len(valid) > 0 {
-		return printTable(p, rule, valid, zone)
+		printLimits(p, rule, valid, zone)
+		return
 	}
-	_, err := fmt.Fprintln(p.stdout, map[desk.Rule]string{
+	p.printf("%s\n", map[desk.Rule]string{
 		desk.StuckAfter:   "no thresholds are set: the defaults of serve --stuck-after apply",
 		desk.SilentAfter:  "no silence thresholds are set",
 		desk.AtRiskWithin: "no at-risk margins are set: the default of " + desk.DurationText(new(int64(desk.DefaultMargin/time.Second))) + " applies",
 	}[rule])
-	return err
 }
 
-func printTable(p *process, rule desk.Rule, thresholds []desk.Limit, zone *time.Location) error {
-	w := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintf(w, "STATUS\t%s\tWHERE\tUNTIL\tSET BY\tSET AT\n", strings.ToUpper(strings.ReplaceAll(string(rule), "-", " "))) // Flush returns the error
+func printLimits(p *process, rule desk.Rule, thresholds []desk.Limit, zone *time.Location) {
+	rows := [][]string{{"STATUS", strings.ToUpper(strings.ReplaceAll(string(rule), "-", " ")), "WHERE", "UNTIL", "SET BY", "SET AT"}}
 	for _, l := range thresholds {
 		after, until := desk.DurationText(l.After), "-"
 		if l.Removed {
@@ -106,18 +100,17 @@ func printTable(p *process, rule desk.Rule, thresholds []desk.Limit, zone *time.
 		if l.Until != nil {
 			until = shortTime(*l.Until, zone)
 		}
-		_, _ = fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\n", l.Status, after, whereText(l.Where), until, l.By, shortTime(l.At, zone))
+		rows = append(rows, []string{l.Status, after, whereText(l.Where), until, l.By, shortTime(l.At, zone)})
 	}
-	return w.Flush()
+	p.printTable(rows)
 }
 
-func printCalendars(p *process, calendars []desk.Calendar, zone *time.Location, now time.Time) error {
+func printCalendars(p *process, calendars []desk.Calendar, zone *time.Location, now time.Time) {
 	if len(calendars) == 0 {
-		_, err := fmt.Fprintln(p.stdout, "no working days are set: thresholds count every day")
-		return err
+		p.printf("no working days are set: thresholds count every day\n")
+		return
 	}
-	w := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
-	_, _ = fmt.Fprintln(w, "WORKING DAYS\tZONE\tHOLIDAYS\tNEXT HOLIDAY\tWHERE\tSET BY\tSET AT") // Flush returns the error
+	rows := [][]string{{"WORKING DAYS", "ZONE", "HOLIDAYS", "NEXT HOLIDAY", "WHERE", "SET BY", "SET AT"}}
 	for _, c := range calendars {
 		days, next := desk.DaysText(c.Days), "-"
 		if c.Removed {
@@ -126,9 +119,9 @@ func printCalendars(p *process, calendars []desk.Calendar, zone *time.Location, 
 		if i, _ := slices.BinarySearch(c.Holidays, now.In(zone).Format(time.DateOnly)); i < len(c.Holidays) {
 			next = c.Holidays[i]
 		}
-		_, _ = fmt.Fprintln(w, strings.Join([]string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, shortTime(c.At, zone)}, "\t"))
+		rows = append(rows, []string{days, cmp.Or(c.Zone, "-"), strconv.Itoa(len(c.Holidays)), next, whereText(c.Where), c.By, shortTime(c.At, zone)})
 	}
-	return w.Flush()
+	p.printTable(rows)
 }
 
 func whereText(where map[string]string) string {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,14 +10,17 @@ import (
 	"os"
 	"reflect"
 	"strings"
+	"text/tabwriter"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
+	"deliverystat/desk"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
+	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )
 
@@ -57,6 +61,7 @@ type process struct {
 	common   *config.Common
 	logger   *slog.Logger
 	clusters []*brokers.Cluster // open until the command has run
+	printErr error              // the first failure of printf or printTable
 }
 
 // connect connects to Kafka with the client ID deliverystat-NAME, and fails unless the required topics
@@ -72,6 +77,21 @@ func (p *process) connect(ctx context.Context, name string, flags *config.Kafka,
 	}
 	p.clusters = append(p.clusters, cluster)
 	return cluster, cluster.Require(required...)
+}
+
+// printf prints to standard output. If that fails, the command goes on, and fails at its end.
+func (p *process) printf(format string, args ...any) {
+	_, err := fmt.Fprintf(p.stdout, format, args...)
+	p.printErr = cmp.Or(p.printErr, err)
+}
+
+// printTable is printf for aligned columns.
+func (p *process) printTable(rows [][]string) {
+	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
+	for _, row := range rows {
+		_, _ = fmt.Fprintln(table, strings.Join(row, "\t")) // Flush returns the error
+	}
+	p.printErr = cmp.Or(p.printErr, table.Flush())
 }
 
 // command is implemented by all commands.
@@ -121,6 +141,9 @@ func run(ctx context.Context, p process) int {
 		} else {
 			err = selected.run(ctx, &p)
 		}
+		if err == nil && p.printErr != nil {
+			err = fmt.Errorf("printing: %w", p.printErr)
+		}
 	}
 	for _, cluster := range p.clusters {
 		cluster.Close()
@@ -140,6 +163,12 @@ func report(w io.Writer, err error) int {
 		return exit.Usage
 	}
 	_, _ = fmt.Fprintln(w, "deliverystat: "+oneLine(err)) // as above
+	switch {
+	case errors.As(err, new(*audit.UnusableError)):
+		err = exit.With(exit.Usage, err)
+	case errors.As(err, new(*desk.UnconfirmedError)):
+		err = exit.With(exit.Unreachable, err)
+	}
 	return exit.Code(err)
 }
 

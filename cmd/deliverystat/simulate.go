@@ -96,10 +96,7 @@ func (c *simulateCommand) run(ctx context.Context, p *process) error {
 			return err
 		}
 	}
-	_, err = fmt.Fprintf(p.stdout, "%d events sent to %s\n", producer.Sent(), topic)
-	if err != nil {
-		return fmt.Errorf("printing result: %w", err)
-	}
+	p.printf("%d events sent to %s\n", producer.Sent(), topic)
 	return nil
 }
 

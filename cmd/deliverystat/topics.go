@@ -283,23 +283,19 @@ func (c *topicsCheckCommand) run(ctx context.Context, p *process) error {
 			settings = settings || f.Setting != ""
 		}
 		missing = missing || f.Missing
-		if _, err := fmt.Fprintf(p.stdout, "%s: %s\n", label, f.Text); err != nil {
-			return fmt.Errorf("printing findings: %w", err)
-		}
+		p.printf("%s: %s\n", label, f.Text)
 	}
 	for _, note := range c.notes(ctx, cluster) {
-		if _, err := fmt.Fprintf(p.stdout, "note: %s\n", note); err != nil {
-			return fmt.Errorf("printing findings: %w", err)
-		}
+		p.printf("note: %s\n", note)
 	}
 	create := topics.OnBrokers(p.parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
 	switch {
-	case failures == 0 && missing:
-		_, err := fmt.Fprintf(p.stdout, "create the missing topics with: %s\n%d topics are configured correctly\n", create, len(cluster.existing)+len(c.Names()))
-		return err
 	case failures == 0:
-		_, err := fmt.Fprintf(p.stdout, "%d topics are configured correctly\n", len(cluster.existing)+len(c.Names()))
-		return err
+		if missing {
+			p.printf("create the missing topics with: %s\n", create)
+		}
+		p.printf("%d topics are configured correctly\n", len(cluster.existing)+len(c.Names()))
+		return nil
 	case missing && !added:
 		return fmt.Errorf("topic check failed with %d errors; create the missing topics with: %s", failures, create)
 	case settings:

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -61,10 +60,6 @@ func (c *topicsACLsCommand) run(_ context.Context, p *process) error {
 		}
 		lines = []string{policy}
 	}
-	for _, line := range lines {
-		if _, err := fmt.Fprintln(p.stdout, line); err != nil {
-			return fmt.Errorf("printing: %w", err)
-		}
-	}
+	p.printf("%s\n", strings.Join(lines, "\n"))
 	return nil
 }

@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"errors"
 	"net/url"
 	"time"
 
 	"deliverystat/api"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/verification"
 	"deliverystat/internal/domain/warnings"
@@ -70,7 +68,7 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 		report, err = source.Replica(ctx, &c.replica, c.From == "events")
 	}
 	if err != nil {
-		return auditError(err)
+		return err
 	}
 	active, err := activeWarnings(ctx, cluster, &c.Deployment)
 	if err != nil {
@@ -93,12 +91,4 @@ func (c *verifyCommand) splitWarnings(active []codecs.Warning) (losses, others [
 		}
 	}
 	return losses, others
-}
-
-// auditError gives an error of package audit its exit code.
-func auditError(err error) error {
-	if _, ok := errors.AsType[*audit.UnusableError](err); ok {
-		return exit.With(exit.Usage, err)
-	}
-	return err
 }

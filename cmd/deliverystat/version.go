@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	_ "embed"
-	"fmt"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -26,17 +25,12 @@ type versionCommand struct {
 
 func (c *versionCommand) run(_ context.Context, p *process) error {
 	if c.Licenses {
-		if _, err := fmt.Fprint(p.stdout, licenses); err != nil {
-			return fmt.Errorf("printing licenses: %w", err)
-		}
+		p.printf("%s", licenses)
 		return nil
 	}
 	b := readBuild()
-	_, err := fmt.Fprintf(p.stdout, "deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
+	p.printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
 		b.version, b.revision, b.goVersion, b.goka, b.sarama, codecs.ZoneDatabase)
-	if err != nil {
-		return fmt.Errorf("printing version: %w", err)
-	}
 	return nil
 }
 

@@ -3,9 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"time"
@@ -13,7 +11,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/verification"
@@ -53,29 +50,24 @@ func (c *warningsListCommand) run(ctx context.Context, p *process) error {
 	facts.Calendar = calendarOf(state)
 	incidents := warnings.Incidents(facts)
 	if len(incidents) == 0 {
-		_, err = fmt.Fprintln(p.stdout, "no recorded warnings")
-		return err
+		p.printf("no recorded warnings\n")
 	}
-	if err := printIncidents(p.stdout, facts, incidents, state); err != nil {
-		return err
-	}
-	return printRewind(p.stdout, incidents, c.Topics().Events)
+	printIncidents(p, facts, incidents, state)
+	printRewind(p, incidents, c.Topics().Events)
+	return nil
 }
 
 // printRewind prints the first skipped offset of every partition, since a warning names only a few.
-func printRewind(w io.Writer, incidents []codecs.Incident, input string) error {
+func printRewind(p *process, incidents []codecs.Incident, input string) {
 	var lines []string
 	for _, in := range incidents {
 		if in.Cause == codecs.CauseOffsetReset {
 			lines = append(lines, fmt.Sprintf("%s,%d,%d\n", cmp.Or(in.Source, input), in.Partition, in.From))
 		}
 	}
-	if lines == nil {
-		return nil
+	if slices.Sort(lines); lines != nil {
+		p.printf("\nFirst skipped offsets, for kafka-consumer-groups.sh --reset-offsets --from-file:\n%s", strings.Join(lines, ""))
 	}
-	slices.Sort(lines)
-	_, err := io.WriteString(w, "\nFirst skipped offsets, for kafka-consumer-groups.sh --reset-offsets --from-file:\n"+strings.Join(lines, ""))
-	return err
 }
 
 type warningsAcknowledgeCommand struct {
@@ -122,16 +114,14 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 		}
 		return state.Acknowledge(desk.Acknowledgment{By: c.By, Note: c.Note, At: time.Now()}, chosen, warnings.Incidents(facts)), nil
 	})
-	switch {
-	case errors.As(err, new(*desk.UnconfirmedError)):
-		return exit.With(exit.Unreachable, err)
-	case err != nil:
-		return err
-	case len(chosen) == 0:
-		_, err = fmt.Fprintf(p.stdout, "no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
+	if err != nil {
 		return err
 	}
-	return printIncidents(p.stdout, facts, chosen, state)
+	if len(chosen) == 0 {
+		p.printf("no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
+	}
+	printIncidents(p, facts, chosen, state)
+	return nil
 }
 
 // checkpointRows returns the checkpoint row of each partition of a delivery table, nil where there is none.
@@ -203,7 +193,7 @@ func warningLine(w *codecs.Warning) string {
 }
 
 // printIncidents prints one line for each warning about some of the incidents of facts.
-func printIncidents(w io.Writer, facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) error {
+func printIncidents(p *process, facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) {
 	grouped := map[*desk.Acknowledgment][]codecs.Incident{}
 	for _, in := range incidents {
 		a := state.Acknowledgment(&in)
@@ -223,6 +213,5 @@ func printIncidents(w io.Writer, facts *warnings.Facts, incidents []codecs.Incid
 		}
 	}
 	slices.Sort(lines)
-	_, err := io.WriteString(w, strings.Join(lines, ""))
-	return err
+	p.printf("%s", strings.Join(lines, ""))
 }

@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/desk"
 	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )
@@ -79,11 +80,11 @@ func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error)
 			return state, nil
 		case rejected:
 			return nil, rejection.error
-		case unauthorized(err) && c.written == nil:
+		case kafkaapi.Forbidden(err) && c.written == nil:
 			return nil, fmt.Errorf("%w; %s", err, aclHint)
 		}
 		// The jitter keeps two writers from fencing each other in turns.
-		if ctx.Err() != nil || unauthorized(err) || kafka.Pause(ctx, rand.N(retry.Next())) != nil {
+		if ctx.Err() != nil || kafkaapi.Forbidden(err) || kafka.Pause(ctx, rand.N(retry.Next())) != nil {
 			return nil, &desk.UnconfirmedError{Maybe: c.written != nil, Cause: err}
 		}
 	}
@@ -91,11 +92,6 @@ func (c *change) run(ctx context.Context, base *desk.State) (*desk.State, error)
 
 // rejectedError is the rejection of a change, which is not retried.
 type rejectedError struct{ error }
-
-func unauthorized(err error) bool {
-	return errors.Is(err, sarama.ErrTopicAuthorizationFailed) || errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed) ||
-		errors.Is(err, sarama.ErrClusterAuthorizationFailed)
-}
 
 // attempt fences the previous producer, reads, decides and writes.
 func (c *change) attempt(ctx context.Context, base *desk.State) (*desk.State, error) {

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"
@@ -47,17 +46,13 @@ func (s *Source) consumedSources(ctx context.Context) (*consumed, error) {
 		switch _, missing := errors.AsType[*kafka.TopicError](err); {
 		case missing:
 			c.faults = append(c.faults, "source "+topic+" does not exist")
-		case forbidden(err):
+		case kafkaapi.Forbidden(err):
 			c.notes = append(c.notes, fmt.Sprintf("not compared: source %s: %v", topic, err))
 		case err != nil:
 			return nil, err
 		}
 	}
 	return c, nil
-}
-
-func forbidden(err error) bool {
-	return errors.Is(err, sarama.ErrTopicAuthorizationFailed) || errors.Is(err, sarama.ErrGroupAuthorizationFailed)
 }
 
 // consumedSource adds the partitions of one source to c. One that advances is compared up to its

@@ -2,16 +2,15 @@ package tablestore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
@@ -113,11 +112,7 @@ func TopicSetting(c *kafka.Cluster, topic, name string) (string, error) {
 		return "", err
 	}
 	entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: topic}) //nolint:staticcheck // one resource is all that is asked for
-	hidden := []error{
-		sarama.ErrInvalidConfig, sarama.ErrPolicyViolation, sarama.ErrInvalidRequest, sarama.ErrUnsupportedVersion,
-		sarama.ErrTopicAuthorizationFailed, sarama.ErrClusterAuthorizationFailed,
-	}
-	if err != nil && !slices.ContainsFunc(hidden, func(code error) bool { return errors.Is(err, code) }) {
+	if err != nil && !kafkaapi.Unsupported(err) && !kafkaapi.Forbidden(err) {
 		return "", fmt.Errorf("describing the configuration of topic %s: %w", topic, err)
 	}
 	for _, e := range entries {

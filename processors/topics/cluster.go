@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/base/kafkaapi"
 )
 
 // DefaultReplicas is the replication factor of new topics: one broker may fail while another is
@@ -39,7 +41,7 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 		switch {
 		case errors.Is(d.Err, sarama.ErrUnknownTopicOrPartition):
 			continue
-		case optional[d.Name] && forbidden(d.Err): // unusable, whether or not it exists
+		case optional[d.Name] && kafkaapi.Forbidden(d.Err): // unusable, whether or not it exists
 			continue
 		case !errors.Is(d.Err, sarama.ErrNoError):
 			return nil, fmt.Errorf("describing topic %s: %w", d.Name, d.Err)
@@ -51,7 +53,7 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 			}
 		}
 		entries, err := admin.DescribeConfig(sarama.ConfigResource{Type: sarama.TopicResource, Name: d.Name})
-		if err != nil && !unsupported(err) && !forbidden(err) {
+		if err != nil && !kafkaapi.Unsupported(err) && !kafkaapi.Forbidden(err) {
 			return nil, fmt.Errorf("describing the configuration of topic %s: %w", d.Name, err)
 		}
 		for _, e := range entries {
@@ -62,18 +64,6 @@ func Describe(admin Admin, specs []Spec) (map[string]Topic, error) {
 		existing[d.Name] = topic
 	}
 	return existing, nil
-}
-
-// unsupported reports whether err means that the cluster does not support a request. Managed Kafka
-// services respond with one of these errors.
-func unsupported(err error) bool {
-	return errors.Is(err, sarama.ErrInvalidConfig) || errors.Is(err, sarama.ErrPolicyViolation) ||
-		errors.Is(err, sarama.ErrInvalidRequest) || errors.Is(err, sarama.ErrUnsupportedVersion)
-}
-
-// forbidden reports whether err is an authorization failure.
-func forbidden(err error) bool {
-	return errors.Is(err, sarama.ErrTopicAuthorizationFailed) || errors.Is(err, sarama.ErrClusterAuthorizationFailed)
 }
 
 // Missing returns those of the topics that do not exist.
@@ -137,7 +127,7 @@ const defaultPartitions = 8
 // of a table.
 func Create(admin Admin, topic New) error {
 	err := admin.CreateTopic(topic.Name, topic.detail(topic.Settings), false)
-	if err != nil && unsupported(err) {
+	if err != nil && kafkaapi.Unsupported(err) {
 		accepted := topic.accepted(admin)
 		if _, ok := accepted[cleanupPolicy]; ok || topic.Kind != Table {
 			err = admin.CreateTopic(topic.Name, topic.detail(accepted), false)
@@ -148,7 +138,7 @@ func Create(admin Admin, topic New) error {
 		return nil
 	case errors.Is(err, sarama.ErrInvalidReplicationFactor):
 		return fmt.Errorf("creating topic %s with --replication-factor=%d: not enough brokers; set --replication-factor to at most the number of brokers", topic.Name, topic.ReplicationFactor)
-	case unsupported(err), forbidden(err):
+	case kafkaapi.Unsupported(err), kafkaapi.Forbidden(err):
 		return fmt.Errorf("creating topic %s: %w; topics create --dry-run prints the commands to create the topics manually", topic.Name, err)
 	default:
 		return fmt.Errorf("creating topic %s: %w", topic.Name, err)

@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/internal/domain/notify"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors"
@@ -87,7 +88,7 @@ func explain(err error, createTopics string) string {
 		return fmt.Sprintf("notifications are off: %v; run: %s", err, createTopics)
 	case errors.Is(err, syncproducer.ErrNotCompacted):
 		return fmt.Sprintf("notifications are off: %v; run the commands printed by: %s --dry-run", err, createTopics)
-	case errors.As(err, new(*access.MissingError)), errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed):
+	case errors.As(err, new(*access.MissingError)), kafkaapi.Forbidden(err):
 		return fmt.Sprintf("notifications are off: %v; grant the ACLs printed by: deliverystat topics acls --notify", err)
 	}
 	return err.Error()

@@ -1,3 +1,3 @@
 // Package kafkaapi has the parts of the Kafka protocol that Sarama's client does not expose:
-// ListOffsets with an isolation level, and which errors are retriable.
+// ListOffsets with an isolation level, and what kind of failure an error is.
 package kafkaapi

@@ -8,10 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
@@ -31,7 +30,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 	}
 	for _, source := range sources {
 		switch err := t.AwaitSource(ctx, source); {
-		case errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrGroupAuthorizationFailed):
+		case kafkaapi.Forbidden(err):
 			return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections --sources=%s prints the ACLs", err, source))
 		case errors.As(err, new(*kafka.TopicError)):
 			if note := "source " + source + " does not exist"; !slices.Contains(t.Notes, note) {

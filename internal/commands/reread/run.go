@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/domain/replacement"
@@ -72,7 +73,7 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 		}
 	}()
 	switch err := r.execute(ctx); {
-	case errors.Is(err, sarama.ErrTopicAuthorizationFailed), errors.Is(err, sarama.ErrGroupAuthorizationFailed):
+	case kafkaapi.Forbidden(err):
 		return nil, exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections, with the same --sources, prints the ACLs", err))
 	case err != nil:
 		return nil, err

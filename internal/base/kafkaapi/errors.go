@@ -24,3 +24,16 @@ func Retriable(err error) bool {
 		return false
 	}
 }
+
+// Forbidden reports whether a request failed for lack of an ACL.
+func Forbidden(err error) bool {
+	return errors.Is(err, sarama.ErrTopicAuthorizationFailed) || errors.Is(err, sarama.ErrGroupAuthorizationFailed) ||
+		errors.Is(err, sarama.ErrTransactionalIDAuthorizationFailed) || errors.Is(err, sarama.ErrClusterAuthorizationFailed)
+}
+
+// Unsupported reports whether err means that the cluster does not support a request. Managed Kafka
+// services respond with one of these errors.
+func Unsupported(err error) bool {
+	return errors.Is(err, sarama.ErrInvalidConfig) || errors.Is(err, sarama.ErrPolicyViolation) ||
+		errors.Is(err, sarama.ErrInvalidRequest) || errors.Is(err, sarama.ErrUnsupportedVersion)
+}
