@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"net"
 	"path/filepath"
 	"regexp"
@@ -239,6 +240,17 @@ func TestVersionNamesTheLibraries(t *testing.T) {
 	require.Equal(t, 0, got.code)
 	require.Empty(t, got.stderr)
 	require.Regexp(t, `^deliverystat .+ \(revision .+\)\ngo go1\.\d+.*\ngoka .+\nsarama .+\ntzdata 20\d\d[a-z]+\n$`, got.stdout)
+}
+
+func TestACommandFailsIfItCannotPrint(t *testing.T) {
+	reader, stdout := io.Pipe()
+	require.NoError(t, reader.Close())
+	var stderr buffer
+
+	code := run(t.Context(), process{args: []string{"version"}, stdout: stdout, stderr: &stderr})
+
+	require.Equal(t, 1, code)
+	require.Equal(t, "deliverystat: printing: io: read/write on closed pipe\n", stderr.String())
 }
 
 // The image has no file but the binary, so that has to bring the texts that its

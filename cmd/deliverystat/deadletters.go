@@ -110,10 +110,10 @@ func (c *deadLettersListCommand) run(ctx context.Context, p *process) error {
 		return err
 	}
 	printer := deadletters.NewTable(p.stdout)
-	if c.Output == "json" {
-		printer = deadletters.NewJSON(p.stdout)
-	}
 	err = c.forEach(deadletters.Read(ctx, cluster.Client, topic, c.filter.Since), func(l *deadletters.Letter) (bool, error) {
+		if c.Output == "json" {
+			return true, deadletters.PrintJSON(p.stdout, l)
+		}
 		return true, printer.Print(l)
 	})
 	if err != nil {

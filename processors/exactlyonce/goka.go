@@ -265,11 +265,6 @@ type topicManager struct {
 // Close implements goka.TopicManager. The client has another owner.
 func (*topicManager) Close() error { return nil }
 
-// Partitions implements goka.TopicManager.
-func (t *topicManager) Partitions(topic string) ([]int32, error) {
-	return t.Cluster.Partitions(topic)
-}
-
 // EnsureTopicExists implements goka.TopicManager.
 func (t *topicManager) EnsureTopicExists(topic string, n, _ int, _ map[string]string) error {
 	parts, err := t.Cluster.Partitions(topic)

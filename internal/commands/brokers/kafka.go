@@ -98,8 +98,6 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 // first.
 func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
 	const pause, logInterval = time.Second, 10 * time.Second
-	ticker := time.NewTicker(pause)
-	defer ticker.Stop()
 	var logged time.Time
 	for {
 		c, err := connect(ctx, cfg, logger)
@@ -113,10 +111,8 @@ func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*C
 			logger.Warn("waiting for Kafka", "brokers", strings.Join(cfg.Brokers, ","), "err", err)
 			logged = time.Now()
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := kafka.Pause(ctx, pause); err != nil {
+			return nil, err
 		}
 	}
 }

@@ -36,7 +36,7 @@ func TestPropertyDeadLettersSurviveJSON(t *testing.T) {
 			Headers: []deadletters.Header{{Key: "a", Value: anyBytes().Draw(t, "header")}, {Key: "a", Value: nil}},
 		}
 		var out bytes.Buffer
-		require.NoError(t, deadletters.NewJSON(&out).Print(want))
+		require.NoError(t, deadletters.PrintJSON(&out, want))
 		require.Equal(t, 1, strings.Count(out.String(), "\n"))
 
 		got, err := deadletters.Parse(&out)

@@ -10,27 +10,11 @@ import (
 // shownBytes is how much of a key or value a table shows.
 const shownBytes = 60
 
-// Printer writes dead letters, one per line.
-type Printer interface {
-	Print(l *Letter) error
-	// Close flushes buffered output.
-	Close() error
-}
-
-// NewJSON returns a printer of JSON lines.
-func NewJSON(w io.Writer) Printer { return jsonLines{w} }
-
-// NewTable returns a printer of a human-readable table.
-func NewTable(w io.Writer) Printer {
-	return &table{writer: tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)}
-}
-
-type jsonLines struct{ w io.Writer }
-
-func (p jsonLines) Print(l *Letter) error {
+// PrintJSON writes a dead letter as one line, which [Parse] reads.
+func PrintJSON(w io.Writer, l *Letter) error {
 	line, err := plainJSON(l)
 	if err == nil {
-		_, err = p.w.Write(append(line, '\n'))
+		_, err = w.Write(append(line, '\n'))
 	}
 	if err != nil {
 		return fmt.Errorf("printing dead letter %d/%d: %w", l.Partition, l.Offset, err)
@@ -38,14 +22,19 @@ func (p jsonLines) Print(l *Letter) error {
 	return nil
 }
 
-func (jsonLines) Close() error { return nil }
-
-type table struct {
+// Table prints dead letters for people, one per line.
+type Table struct {
 	writer *tabwriter.Writer
 	lines  int
 }
 
-func (p *table) Print(l *Letter) error {
+// NewTable returns a table that writes to w.
+func NewTable(w io.Writer) *Table {
+	return &Table{writer: tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)}
+}
+
+// Print adds a line, which may be buffered until [Table.Close].
+func (p *Table) Print(l *Letter) error {
 	if p.lines == 0 {
 		_, _ = fmt.Fprintln(p.writer, "REFUSED\tREASON\tRECORD\tKEY\tVALUE\tDETAIL") // errors show in Flush
 	}
@@ -62,7 +51,8 @@ func (p *table) Print(l *Letter) error {
 	return nil
 }
 
-func (p *table) Close() error {
+// Close flushes buffered output.
+func (p *Table) Close() error {
 	if err := p.writer.Flush(); err != nil {
 		return fmt.Errorf("printing dead letters: %w", err)
 	}

@@ -1,0 +1,52 @@
+package syncproducer_test
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/internal/kafkaio/syncproducer"
+	"deliverystat/processors/kafka"
+)
+
+func TestABatchRestampsAllRecordsFromTheFirstRejection(t *testing.T) {
+	t.Parallel()
+	cluster := newCluster(t)
+	var rejections atomic.Int32
+	cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		request := r.(*kmsg.ProduceRequest)
+		var batch kmsg.RecordBatch
+		if batch.ReadFrom(request.Topics[0].Partitions[0].Records) != nil || time.Since(time.UnixMilli(batch.FirstTimestamp)) < time.Hour {
+			return nil, nil, false
+		}
+		cluster.KeepControl()
+		rejections.Add(1)
+		response := request.ResponseKind().(*kmsg.ProduceResponse)
+		response.Topics = []kmsg.ProduceResponseTopic{{Topic: topic, Partitions: []kmsg.ProduceResponseTopicPartition{
+			{Partition: 2, ErrorCode: int16(sarama.ErrInvalidTimestamp)},
+		}}}
+		return response, nil, true
+	})
+	var offsets []int64
+	b := &syncproducer.Batch{
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Partitioner: sarama.NewManualPartitioner,
+		Restamp: func(*sarama.ProducerMessage) time.Time { return time.Now() },
+		Written: func(_ int32, offset int64) { offsets = append(offsets, offset) },
+	}
+	defer b.Close()
+
+	for range 2 {
+		m := message(1)
+		m.Timestamp = time.Now().Add(-24 * time.Hour)
+		b.Add(m)
+		require.NoError(t, b.Flush(t.Context()))
+	}
+
+	require.EqualValues(t, 1, rejections.Load())
+	require.Equal(t, []int64{0, 1}, offsets)
+	require.Equal(t, 2, b.Sent)
+}
