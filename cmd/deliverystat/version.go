@@ -23,7 +23,7 @@ type versionCommand struct {
 	Licenses bool `help:"Print the licenses of all included modules instead."`
 }
 
-func (c *versionCommand) run(_ context.Context, p *process) error {
+func (c *versionCommand) run(_ context.Context, p *process) error { //nolint:unparam // it implements command
 	if c.Licenses {
 		p.printf("%s", licenses)
 		return nil

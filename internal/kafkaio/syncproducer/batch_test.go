@@ -20,7 +20,8 @@ func TestABatchRestampsAllRecordsFromTheFirstRejection(t *testing.T) {
 	cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		request := r.(*kmsg.ProduceRequest)
 		var batch kmsg.RecordBatch
-		if batch.ReadFrom(request.Topics[0].Partitions[0].Records) != nil || time.Since(time.UnixMilli(batch.FirstTimestamp)) < time.Hour {
+		readable := batch.ReadFrom(request.Topics[0].Partitions[0].Records) == nil
+		if !readable || time.Since(time.UnixMilli(batch.FirstTimestamp)) < time.Hour {
 			return nil, nil, false
 		}
 		cluster.KeepControl()
