@@ -153,6 +153,33 @@ func TestOnlyRetriableErrorsAreRetried(t *testing.T) {
 	}
 }
 
+// Sarama asks twice, which is too quick for an election. Commands such as verify would fail.
+func TestVisibleBoundsWaitsForALeaderElection(t *testing.T) {
+	const topic = "events"
+	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
+	require.NoError(t, err)
+	t.Cleanup(fake.Close)
+	rejections := 4
+	fake.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		if rejections--; rejections == 0 {
+			fake.DropControl()
+		}
+		response := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+		response.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: topic, Partitions: []kmsg.ListOffsetsResponseTopicPartition{
+			{ErrorCode: int16(sarama.ErrNotLeaderForPartition)},
+		}}}
+		return response, nil, true
+	})
+	cluster, err := NewCluster(ClientConfig{Brokers: fake.ListenAddrs()}, topic)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+
+	_, _, err = (&Log{Client: cluster, Topic: topic}).VisibleBounds(t.Context(), 0)
+
+	require.NoError(t, err)
+}
+
 // A former leader responds as a follower, whose log may be behind.
 func TestOutOfRangeFromAFormerLeaderIsRetried(t *testing.T) {
 	const topic = "events"

@@ -50,9 +50,16 @@ func (l *Log) Bounds() (start, end int64, err error) {
 
 // VisibleBounds returns the range of offsets that a read_committed consumer can read now, from
 // an offset on. start is that offset or the log start offset, whichever is greater; end is the
-// [VisibleEnd]. They are equal if there is nothing to read.
+// [VisibleEnd]. They are equal if there is nothing to read. It waits for a leader election.
 func (l *Log) VisibleBounds(ctx context.Context, from int64) (start, end int64, err error) {
-	if start, end, err = l.Bounds(); err != nil {
+	start, end, err = l.Bounds()
+	if errors.Is(err, sarama.ErrNotLeaderForPartition) || errors.Is(err, sarama.ErrLeaderNotAvailable) || errors.Is(err, sarama.ErrOffsetNotAvailable) {
+		err = l.retry(ctx, offsetRetries, func() (err error) {
+			start, end, err = l.Bounds()
+			return err
+		})
+	}
+	if err != nil {
 		return 0, 0, err
 	}
 	start = max(start, from)
