@@ -301,6 +301,7 @@ func FuzzProfile(f *testing.F) {
 	}
 	f.Add([]byte(`{"id":1,"status":"null","":"~"}`), []byte(`{"id":"1","status":"true","time":[2026,1,2]}`))
 	f.Add([]byte(`{"id":1,"status":"new","a":""}`), []byte(`{"id":1,"status":"done","a":true}`))
+	f.Add([]byte(`{"id":1,"a":""}`), []byte(`{"id":1,"a":"new\tly"}`))
 	f.Fuzz(func(t *testing.T, one, other []byte) {
 		var sample proposal.Sample
 		for _, value := range [][]byte{one, other, one} {

@@ -45,6 +45,9 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	bySent, bySpelling := map[string]*status{}, map[string]*status{}
 	short := shortener(r.status.order)
 	for _, sent := range sortedValues(r.sent)[:min(len(r.sent.values), maxStatuses)] {
+		if !codecs.ValidID(sent) { // no profile can name it either; the replay reports its records
+			continue
+		}
 		spelling := strings.ReplaceAll(words(sent), "_", "")
 		if !strings.ContainsFunc(sent, unicode.IsLetter) { // -1 is not 1
 			spelling = sent

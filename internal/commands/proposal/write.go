@@ -118,7 +118,7 @@ func oneLine(text string) string {
 func (w *writer) path(path string) string {
 	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
 		if l := w.sample.lists[path[:i]]; path[:i] == w.list {
-			return strings.TrimPrefix(path[i+len(".-1"):], ".")
+			return cmp.Or(strings.TrimPrefix(path[i+len(".-1"):], "."), path) // no path names the element itself
 		} else if l != nil && l.notLast > 0 && l.notFirst == 0 {
 			path = path[:i] + ".0" + path[i+len(".-1"):]
 		}
