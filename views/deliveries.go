@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -40,11 +41,11 @@ type Deliveries struct {
 	cfg          DeliveriesConfig
 	table        Table
 	index        *index.Index
-	lists        semaphore     // one list of live deliveries per core, which leaves time for other requests
-	searches     semaphore     // one search or list of closed deliveries
-	aggregations semaphore     // one call of Groups
-	reset        chan struct{} // signals that a partition must be indexed again
-	waiting      atomic.Int32  // lists that wait for the index
+	lists        *semaphore.Weighted // one list of live deliveries per core, which leaves time for other requests
+	searches     *semaphore.Weighted // one search or list of closed deliveries
+	aggregations *semaphore.Weighted // one call of Groups
+	reset        chan struct{}       // signals that a partition must be indexed again
+	waiting      atomic.Int32        // lists that wait for the index
 	// caughtUp reports whether the deliveries have caught up with the input; nil means always.
 	caughtUp func() bool
 	// backlog reports whether a source is known to have a large lag; nil means never.
@@ -70,9 +71,9 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 	d := &Deliveries{
 		cfg:          cfg,
 		index:        index.New(cfg.Settings, cfg.Dir, cfg.Logger),
-		lists:        make(semaphore, runtime.GOMAXPROCS(0)),
-		searches:     make(semaphore, 1),
-		aggregations: make(semaphore, 1),
+		lists:        semaphore.NewWeighted(int64(runtime.GOMAXPROCS(0))),
+		searches:     semaphore.NewWeighted(1),
+		aggregations: semaphore.NewWeighted(1),
 		reset:        make(chan struct{}, 1),
 		announced:    map[int32]*codecs.Progress{},
 		next:         make(chan struct{}),

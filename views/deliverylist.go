@@ -36,10 +36,10 @@ func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery) (page codecs
 		return d.closedPage(ctx, q)
 	}
 	found := d.search(ctx, q)
-	if ctx.Err() != nil || q.Search != "" && found == nil || !d.lists.acquire(ctx) {
+	if ctx.Err() != nil || q.Search != "" && found == nil || d.lists.Acquire(ctx, 1) != nil {
 		return codecs.LivePage{}, false
 	}
-	defer d.lists.release()
+	defer d.lists.Release(1)
 	// The first attempt unlocks the index before it reads rows, so that no batch waits for the disk.
 	// The second keeps the lock, because retries alone might never finish under load.
 	page, ready, err := d.listLive(ctx, q, found, false)
@@ -63,28 +63,13 @@ func (d *Deliveries) awaitPublished(ctx context.Context, p codecs.Position) erro
 	return d.Wait(ctx, p)
 }
 
-// semaphore limits concurrent queries to its capacity.
-type semaphore chan struct{}
-
-// acquire returns false if ctx ends first.
-func (s semaphore) acquire(ctx context.Context) bool {
-	select {
-	case s <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-func (s semaphore) release() { <-s }
-
 // search returns nil if q has no search or the index is unavailable. Searches have their own
 // semaphore, so that other lists do not wait for them.
 func (d *Deliveries) search(ctx context.Context, q *codecs.LiveQuery) index.Matches {
-	if q.Search == "" || !d.searches.acquire(ctx) {
+	if q.Search == "" || d.searches.Acquire(ctx, 1) != nil {
 		return nil
 	}
-	defer d.searches.release()
+	defer d.searches.Release(1)
 	if locked := d.index.Lock(d.table.Partitions()); locked != nil {
 		return locked.Search(ctx, q.Search)
 	}
@@ -198,10 +183,10 @@ const unlockedAttempts = 3
 
 // closedPage is List for closed deliveries. It scans, so it shares the semaphore of searches.
 func (d *Deliveries) closedPage(ctx context.Context, q *codecs.LiveQuery) (page codecs.LivePage, ready bool) {
-	if !d.searches.acquire(ctx) {
+	if d.searches.Acquire(ctx, 1) != nil {
 		return codecs.LivePage{}, false
 	}
-	defer d.searches.release()
+	defer d.searches.Release(1)
 	err := errMoved
 	for attempt := 0; attempt <= unlockedAttempts && errors.Is(err, errMoved); attempt++ {
 		page, ready, err = d.listClosed(ctx, q, attempt == unlockedAttempts)
@@ -252,10 +237,10 @@ func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLo
 // is for List.
 func (d *Deliveries) Groups(ctx context.Context, q *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool) {
 	return withIndex(ctx, d, func() (codecs.LiveGroups, bool) {
-		if !d.aggregations.acquire(ctx) {
+		if d.aggregations.Acquire(ctx, 1) != nil {
 			return codecs.LiveGroups{}, false
 		}
-		defer d.aggregations.release()
+		defer d.aggregations.Release(1)
 		groups, ready := d.groups(q)
 		return groups, ready && d.awaitPublished(ctx, groups.At.Position) == nil
 	})
