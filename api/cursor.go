@@ -8,12 +8,16 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"deliverystat/codecs"
 )
 
 // A cursor is a version byte, a checksum, and the sort key of the last item of a page. It needs no
 // server state, so it survives restarts and works on every replica.
+//
+// Urgency changes with time alone, which would move deliveries between pages. So with attention, the sort
+// key starts with the time of the first page, at which all pages are judged.
 const (
 	cursorVersion = 1
 	checksumSize  = 8 // bytes
@@ -46,8 +50,11 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	if q.stuck {
 		canonical = append(canonical, " stuck"...)
 	}
-	if promise := q.promise(); promise != codecs.NotJudged {
-		canonical = fmt.Appendf(canonical, " %s", promise)
+	if q.overdue || q.atRisk {
+		canonical = fmt.Appendf(canonical, " %s", q.promise())
+	}
+	if q.attention {
+		canonical = append(canonical, " attention"...)
 	}
 	if q.minLive != 0 {
 		canonical = fmt.Appendf(canonical, " of at least %d", q.minLive)
@@ -72,27 +79,38 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 
 // nextCursor returns the cursor of the page that starts after key.
 func (q *query) nextCursor(key *codecs.LiveKey) string {
-	sortKey := binary.AppendVarint(nil, key.Time)
+	var sortKey []byte
+	if q.attention {
+		sortKey = binary.AppendVarint(nil, q.judgedAt)
+	}
+	sortKey = binary.AppendVarint(sortKey, key.Time)
 	sortKey = binary.AppendUvarint(sortKey, uint64(key.Partition))
 	sortKey = append(sortKey, key.ID...)
 	sum := q.checksum(sortKey)
 	return base64.RawURLEncoding.EncodeToString(slices.Concat([]byte{cursorVersion}, sum[:], sortKey))
 }
 
-// readCursor returns the sort key in q.cursor, or nil if there is no cursor.
-func (q *query) readCursor() (*codecs.LiveKey, error) {
+// readCursor sets after and judgedAt from q.cursor, if there is one.
+func (q *query) readCursor() error {
 	if q.cursor == "" {
-		return nil, nil
+		return nil
 	}
 	b, err := base64.RawURLEncoding.Strict().DecodeString(q.cursor)
-	if err != nil || len(b) < 1+checksumSize || b[0] != cursorVersion {
-		return nil, errors.New(detailCursor)
+	if err != nil || len(b) < 1+checksumSize || b[0] != cursorVersion || [checksumSize]byte(b[1:]) != q.checksum(b[1+checksumSize:]) {
+		return errors.New(detailCursor)
 	}
-	sortKey := b[1+checksumSize:]
+	sortKey, n := b[1+checksumSize:], 0
+	if q.attention { // the clock of another replica may be ahead, but not by a day
+		if q.judgedAt, n = binary.Varint(sortKey); q.judgedAt <= 0 || q.judgedAt > time.Now().Add(24*time.Hour).UnixNano() {
+			return errors.New(detailCursor)
+		}
+		sortKey = sortKey[n:]
+	}
 	since, n := binary.Varint(sortKey)
 	partition, m := binary.Uvarint(sortKey[max(n, 0):])
-	if n <= 0 || m <= 0 || partition > math.MaxInt32 || [checksumSize]byte(b[1:]) != q.checksum(sortKey) {
-		return nil, errors.New(detailCursor)
+	if n <= 0 || m <= 0 || partition > math.MaxInt32 {
+		return errors.New(detailCursor)
 	}
-	return &codecs.LiveKey{Time: since, Partition: int32(partition), ID: string(sortKey[n+m:])}, nil
+	q.after = &codecs.LiveKey{Time: since, Partition: int32(partition), ID: string(sortKey[n+m:])}
+	return nil
 }

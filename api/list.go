@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/attention"
 	"deliverystat/internal/domain/deliveryjson"
 )
 
@@ -33,8 +35,9 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if problem := a.awaitRows(r, &q); problem != nil {
 		return problem
 	}
-	now := time.Now()
-	live := a.liveQuery(&q, now)
+	now := time.Now().UnixNano()
+	q.judgedAt = cmp.Or(q.judgedAt, now)
+	live := a.liveQuery(&q)
 	page, ready := a.options.Deliveries.List(r.Context(), ignoreNameCase(live))
 	if !ready {
 		return problemRecovering.with(detailNoLists)
@@ -46,13 +49,13 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
 		warnings = a.withUnknownValues(warnings, &q)
 	}
-	return a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now.UnixNano())), []byte(warnings)))
+	return a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now)), []byte(warnings)))
 }
 
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
 // replica's wall clock; nothing stored or counted depends on it. The closed deliveries of an order get
 // a member of their own, so that total keeps its meaning.
-func (a *API) liveQuery(q *query, now time.Time) *codecs.LiveQuery {
+func (a *API) liveQuery(q *query) *codecs.LiveQuery {
 	out := &codecs.LiveQuery{
 		Status: q.status, Where: q.where, OrderID: q.orderID, Search: q.search,
 		TakenBy: q.claimedBy, Taken: a.claims(),
@@ -63,15 +66,15 @@ func (a *API) liveQuery(q *query, now time.Time) *codecs.LiveQuery {
 		Promise: q.promise(),
 	}
 	if q.olderThan >= 0 {
-		out.Before = now.Add(-q.olderThan).UnixNano()
+		out.Before = q.judgedAt - int64(q.olderThan)
 	}
-	if q.stuck {
+	if q.stuck || out.Promise == attention.Any {
 		out.Stuck = a.thresholds()
 	}
-	if q.stuck || q.overdue || q.atRisk {
-		out.Now = now.UnixNano()
+	if q.stuck || out.Promise != codecs.NotJudged {
+		out.Now = q.judgedAt
 	}
-	if q.atRisk {
+	if q.atRisk || q.attention {
 		out.Margins = a.thresholds().AtRisk
 	}
 	return out

@@ -398,8 +398,8 @@ paths:
         The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
 
         The list has live deliveries, unless `closed` is true or `status` is terminal. It then has the closed deliveries that are
-        not evicted yet, which may reach further back than the window of the counts. `stuck`, `overdue`, `at_risk`, `older_than`,
-        `taken_by` and `snoozed` apply only to live deliveries.
+        not evicted yet, which may reach further back than the window of the counts. `attention`, `stuck`, `overdue`, `at_risk`,
+        `older_than`, `taken_by` and `snoozed` apply only to live deliveries.
 
         A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
         with the replica's clock at the time of the request, as `deliverystat_stuck_deliveries` does.
@@ -438,6 +438,12 @@ paths:
             Only deliveries whose delivery ID or order ID contains this text. Case and surrounding spaces are ignored.
           schema: {type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
           example: a1b
+        - name: attention
+          in: query
+          description: |
+            Only live deliveries that are stuck, overdue or at risk, each once. `stuck_at` and `promise` say which. Later pages
+            are selected and ordered as of the time of the first, so that the passing of time moves no delivery between pages.
+          schema: {type: boolean}
         - name: overdue
           in: query
           description: Only live deliveries past their latest promise, by the replica's clock.
@@ -470,8 +476,10 @@ paths:
             `excess`: furthest over its threshold first; the default with `stuck`, which it requires.
             `promise`: the earliest promise first; the default with `overdue` or `at_risk`, which it requires.
             `recent`: those that became stuck, or else overdue, most recently first; it requires `stuck` or `overdue`.
+            `urgency`: those at risk and stuck, then those at risk, each with the least time left first; then the overdue ones,
+            then those that are only stuck, each with the most recent first. It is the default with `attention`, which it requires.
             Closed deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
-          schema: {type: string, enum: [id, since, excess, promise, recent, closed_at]}
+          schema: {type: string, enum: [id, since, excess, promise, recent, urgency, closed_at]}
         - name: snoozed
           in: query
           description: Puts snoozed deliveries after all others, except in the order `id`.
@@ -1811,7 +1819,7 @@ components:
           type: array
           description: >-
             The closed deliveries of `order_id`, most recent first, at most `limit`; absent if there are none. Only on the first page
-            of live deliveries, and not with `status`, `stuck`, `overdue`, `at_risk`, `older_than` or `taken_by`.
+            of live deliveries, and not with `status`, `attention`, `stuck`, `overdue`, `at_risk`, `older_than` or `taken_by`.
           maxItems: 500
           items: {$ref: "#/components/schemas/Row"}
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/attention"
 )
 
 // The query parameters that are not dimensions.
@@ -33,6 +34,7 @@ const (
 	paramSnoozed   = "snoozed"
 	paramOverdue   = "overdue"
 	paramAtRisk    = "at_risk"
+	paramAttention = "attention"
 
 	// Of /v1/counts, which also accepts paramStuck and pagingParams.
 	paramDurations   = "durations"
@@ -71,11 +73,13 @@ type query struct {
 	claimedBy       *string        // and claimed by this person, if not nil; "" is unclaimed
 	stuck           bool           // and in their status for longer than its threshold
 	overdue, atRisk bool           // and past its promise, or within the margin of it
+	attention       bool           // and stuck, overdue or at risk
 	olderThan       time.Duration  // and longer in their status than this; negative: any
 	order           codecs.ListOrder
 	limit           int
 	cursor          string
 	after           *codecs.LiveKey // the sort key in cursor
+	judgedAt        int64           // with attention, the time of the first page in Unix nanoseconds
 	closed          bool            // closed deliveries instead of live ones
 	snoozedLast     bool
 
@@ -125,6 +129,8 @@ func (q *query) promise() codecs.Punctuality {
 		return codecs.Overdue
 	case q.atRisk:
 		return codecs.AtRisk
+	case q.attention && !q.stuck: // each of the three filters selects a part of it
+		return attention.Any
 	}
 	return codecs.NotJudged
 }
@@ -159,7 +165,7 @@ func (s *querySpec) notCounted(name string) error {
 func listParams() []string {
 	return []string{
 		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
-		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk,
+		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk, paramAttention,
 	}
 }
 
@@ -169,6 +175,7 @@ func consistencyParams() []string { return []string{paramMinPosition, paramWait,
 func listOrders() map[string]codecs.ListOrder {
 	return map[string]codecs.ListOrder{
 		"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing, "promise": codecs.ByPromise, "recent": codecs.ByRecency,
+		"urgency": attention.ByUrgency,
 	}
 }
 
@@ -176,6 +183,8 @@ func (q *query) defaultOrder() codecs.ListOrder {
 	switch {
 	case q.closed:
 		return codecs.ByClosing
+	case q.attention:
+		return attention.ByUrgency
 	case q.stuck:
 		return codecs.ByExcess
 	case q.overdue || q.atRisk:

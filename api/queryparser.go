@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/duration"
+	"deliverystat/internal/domain/attention"
 )
 
 // queryParser builds a query from the parameters of one request, and collects all errors.
@@ -48,6 +49,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramPromises:     func(p *queryParser, v string) error { return parseBool(&p.promises, v) },
 	paramOverdue:      func(p *queryParser, v string) error { return parseBool(&p.overdue, v) },
 	paramAtRisk:       func(p *queryParser, v string) error { return parseBool(&p.atRisk, v) },
+	paramAttention:    func(p *queryParser, v string) error { return parseBool(&p.attention, v) },
 	paramMinLive:      (*queryParser).parseMinLive,
 	paramOrderStatus:  (*queryParser).parseOrderStatus,
 	paramAt:           func(p *queryParser, v string) error { return parseTime(&p.at, v) },
@@ -248,8 +250,7 @@ func (p *queryParser) checkCombinations() {
 	} else if list {
 		p.checkList()
 	}
-	var err error
-	if p.after, err = p.readCursor(); err != nil { // its checksum covers the order, which is now set
+	if err := p.readCursor(); err != nil { // its checksum covers the order, which is now set
 		p.reject(paramCursor, "%s", err)
 	}
 	if past && (p.hasPosition || p.maxStaleness >= 0 || p.combined()) {
@@ -316,7 +317,7 @@ func (p *queryParser) checkList() {
 	}
 	for name, given := range map[string]bool{
 		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,
-		paramOverdue: p.overdue, paramAtRisk: p.atRisk,
+		paramOverdue: p.overdue, paramAtRisk: p.atRisk, paramAttention: p.attention,
 	} {
 		if given && p.closed {
 			p.reject(name, "applies only to live deliveries")
@@ -336,13 +337,15 @@ func (p *queryParser) checkList() {
 	case p.closed && (!known || order != codecs.ByID && order != codecs.ByClosing):
 		p.reject(paramOrder, "must be id or closed_at for closed deliveries")
 	case !known || !p.closed && order == codecs.ByClosing:
-		p.reject(paramOrder, "must be id, since, excess, promise or recent")
+		p.reject(paramOrder, "must be id, since, excess, promise, recent or urgency")
 	case order == codecs.ByExcess && !p.stuck:
 		p.reject(paramOrder, "excess requires %s", paramStuck)
-	case order == codecs.ByPromise && p.promise() == codecs.NotJudged:
+	case order == codecs.ByPromise && !p.overdue && !p.atRisk:
 		p.reject(paramOrder, "promise requires %s or %s", paramOverdue, paramAtRisk)
 	case order == codecs.ByRecency && !p.stuck && !p.overdue:
 		p.reject(paramOrder, "recent requires %s or %s", paramStuck, paramOverdue)
+	case order == attention.ByUrgency && !p.attention:
+		p.reject(paramOrder, "urgency requires %s", paramAttention)
 	}
 	p.order = order
 }

@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/attention"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -25,7 +26,7 @@ type modelled struct {
 	id, region, service, order string
 	partition                  int32
 	status                     codecs.Status
-	since                      int64
+	since, promise             int64 // promise is 0 if there is none
 }
 
 var builtin = codecs.BuiltinLifecycle()
@@ -38,6 +39,9 @@ func (m modelled) change() tablestore.Change {
 	}
 	row.Attributes[codecs.Region].Value, row.Attributes[codecs.Service].Value = m.region, m.service
 	row.Attributes[codecs.OrderID].Value = m.order
+	if m.promise != 0 {
+		row.Schedule = codecs.Schedule{{PromisedBy: m.promise, OccurredAt: m.since, Status: m.status}}
+	}
 	return tablestore.Change{Key: m.id, Value: builtin.AppendRow(nil, &row)}
 }
 
@@ -49,16 +53,37 @@ func (m modelled) snoozed(q *codecs.LiveQuery) int {
 	return 0
 }
 
-// sortKey is the time by which a list is ordered.
-func (m modelled) sortKey(q *codecs.LiveQuery) int64 {
-	switch q.Order {
-	case codecs.BySince:
-		return m.since
-	case codecs.ByExcess:
-		return m.since + int64(q.Stuck.Of(m.status, &[codecs.NumAttributes]string{codecs.Region: m.region}))
-	default:
-		return 0
+func (m modelled) threshold(limits *codecs.Limits) int64 {
+	return int64(limits.Of(m.status, &[codecs.NumAttributes]string{codecs.Region: m.region}))
+}
+
+func (m modelled) stuck(q *codecs.LiveQuery) bool {
+	return m.threshold(q.Stuck) != 0 && m.since+m.threshold(q.Stuck) < q.Now
+}
+
+func (m modelled) overdue(q *codecs.LiveQuery) bool { return m.promise != 0 && m.promise < q.Now }
+
+func (m modelled) atRisk(q *codecs.LiveQuery) bool {
+	return m.promise >= q.Now && m.threshold(q.Margins) != 0 && m.promise-q.Now <= m.threshold(q.Margins)
+}
+
+// sortKey is what a list is ordered by.
+func (m modelled) sortKey(q *codecs.LiveQuery) []int64 {
+	switch urgency := q.Order == attention.ByUrgency; {
+	case q.Order == codecs.BySince:
+		return []int64{m.since}
+	case q.Order == codecs.ByExcess:
+		return []int64{m.since + m.threshold(q.Stuck)}
+	case urgency && m.atRisk(q) && m.stuck(q):
+		return []int64{0, m.promise}
+	case urgency && m.atRisk(q):
+		return []int64{1, m.promise}
+	case urgency && m.overdue(q):
+		return []int64{2, -m.promise}
+	case urgency:
+		return []int64{3, -m.since - m.threshold(q.Stuck)}
 	}
+	return nil
 }
 
 // wants reports whether the delivery matches a query, apart from its status filter.
@@ -74,10 +99,12 @@ func (m modelled) wants(q *codecs.LiveQuery) bool {
 			return false
 		}
 	}
-	if q.Stuck != nil {
-		if after := q.Stuck.Of(m.status, &[codecs.NumAttributes]string{codecs.Region: m.region}); after == 0 || m.since+int64(after) >= q.Now {
+	if q.Promise == attention.Any {
+		if !m.stuck(q) && !m.overdue(q) && !m.atRisk(q) {
 			return false
 		}
+	} else if q.Stuck != nil && !m.stuck(q) || q.Promise == codecs.Overdue && !m.overdue(q) || q.Promise == codecs.AtRisk && !m.atRisk(q) {
+		return false
 	}
 	part := strings.ToLower(q.Search)
 	return (q.OrderID == "" || q.OrderID == m.order) && (q.Before == 0 || m.since < q.Before) &&
@@ -185,6 +212,9 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 			partition: int32(p), status: codecs.Status(rapid.IntRange(0, 8).Draw(t, "status")), // one of them terminal
 			since: epoch + rapid.SampledFrom([]int64{0, 0, minute, 30 * hour}).Draw(t, "long") + int64(rapid.IntRange(0, 9).Draw(t, "since")),
 		}
+		if rapid.Bool().Draw(t, "promised") {
+			events[i].promise = epoch + int64(rapid.IntRange(0, 25).Draw(t, "promise"))
+		}
 		tombstoned[i] = rapid.IntRange(0, 5).Draw(t, "deleted") == 0
 	}
 	later := rapid.SampledFrom([]int64{0, 0, 0, 0, 0, 0, 1, hour, 168 * hour}).Draw(t, "later")
@@ -217,7 +247,7 @@ func (m *market) live(q *codecs.LiveQuery) []modelled {
 		}
 	}
 	slices.SortFunc(out, func(a, b modelled) int {
-		return cmp.Or(cmp.Compare(a.snoozed(q), b.snoozed(q)), cmp.Compare(a.sortKey(q), b.sortKey(q)), strings.Compare(a.id, b.id), cmp.Compare(a.partition, b.partition))
+		return cmp.Or(cmp.Compare(a.snoozed(q), b.snoozed(q)), slices.Compare(a.sortKey(q), b.sortKey(q)), strings.Compare(a.id, b.id), cmp.Compare(a.partition, b.partition))
 	})
 	return out
 }
@@ -270,6 +300,34 @@ func TestPropertyListsEqualAScanOfTheTable(t *testing.T) {
 			}
 		}
 		m.check(t, anyQuery(t))
+	})
+}
+
+// The same holds for the deliveries that need attention, with any other filter.
+func TestPropertyAttentionListsEachDeliveryOnceByUrgency(t *testing.T) {
+	t.Parallel()
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(3)
+		indexed(m.deliveries)
+		for range rapid.IntRange(5, 40).Draw(t, "epochs") {
+			m.epoch(t)()
+		}
+		limits := func(what string) *codecs.Limits {
+			after := func() time.Duration { return time.Duration(rapid.IntRange(0, 9).Draw(t, what)) }
+			l := &codecs.Limits{Status: map[codecs.Status]time.Duration{}, Where: []codecs.ValueLimit{{Status: 2, Dimension: codecs.Region, Value: "a", After: after()}}}
+			for status := range codecs.Status(7) {
+				l.Status[status] = after()
+			}
+			return l
+		}
+		// Several filters together match few deliveries, so the list is also checked without any.
+		for _, q := range []*codecs.LiveQuery{{Limit: rapid.IntRange(1, 4).Draw(t, "limit")}, anyQuery(t), anyQuery(t)} {
+			q.Stuck, q.Margins = limits("threshold"), limits("margin")
+			q.Now = epoch + rapid.SampledFrom([]int64{0, 0, minute}).Draw(t, "later") + int64(rapid.IntRange(0, 20).Draw(t, "now"))
+			q.Promise = rapid.SampledFrom([]codecs.Punctuality{attention.Any, attention.Any, attention.Any, codecs.NotJudged, codecs.Overdue, codecs.AtRisk}).Draw(t, "part")
+			q.Order = rapid.SampledFrom([]codecs.ListOrder{attention.ByUrgency, attention.ByUrgency, attention.ByUrgency, codecs.ByID, codecs.BySince}).Draw(t, "order")
+			m.check(t, q)
+		}
 	})
 }
 

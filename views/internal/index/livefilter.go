@@ -6,6 +6,7 @@ import (
 	"math/bits"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/attention"
 )
 
 // liveFilter selects the rows of a partition that match a query, apart from its status filter.
@@ -62,7 +63,7 @@ func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) 
 	limits := *cmp.Or(q.Stuck, &codecs.Limits{})
 	limits.AtRisk = q.Margins
 	j := newJudge(p.rows, &limits, q.Now)
-	if q.Promise != codecs.NotJudged || j.needsRows() {
+	if q.Promise != codecs.NotJudged || q.Order == attention.ByUrgency || j.needsRows() {
 		f.judge = j
 		return f
 	}
@@ -96,18 +97,28 @@ func matchesAll(where []codecs.DimensionValue, values *attributes) bool {
 func (f *liveFilter) ignoresTime() bool { return f.q.Before == 0 && f.q.Stuck == nil }
 
 // needsLookup reports whether matching rows must be visited one by one instead of counted in bulk.
-func (f *liveFilter) needsLookup() bool {
-	return f.judge != nil || f.q.OrderID != "" || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
+func (f *liveFilter) needsLookup() bool { return f.judge != nil || f.hasCandidates() }
+
+// hasCandidates reports whether the query names rows that can be found without a scan.
+func (f *liveFilter) hasCandidates() bool {
+	return f.q.OrderID != "" || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
 }
 
 func (f *liveFilter) matches(n uint32) bool {
 	r := &f.rows.rows[n]
 	return r.since < f.cutoffs[r.status].of(r.group) &&
-		(f.q.Promise == codecs.NotJudged || f.judge.punctuality(n) == f.q.Promise) &&
-		(f.judge == nil || f.q.Stuck == nil || f.judge.stuck(n)) &&
+		(f.judge == nil || f.judged(n)) &&
 		(f.search == nil || f.found(r.text)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.TakenBy == nil || *f.q.TakenBy == f.claimedBy(n))
+}
+
+// judged reports whether a row matches the filters by promise and threshold.
+func (f *liveFilter) judged(n uint32) bool {
+	if f.q.Promise == attention.Any {
+		return f.judge.punctuality(n) != codecs.NotJudged || f.judge.stuck(n)
+	}
+	return (f.q.Promise == codecs.NotJudged || f.judge.punctuality(n) == f.q.Promise) && (f.q.Stuck == nil || f.judge.stuck(n))
 }
 
 // found reports whether a record matches the search.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/attention"
 )
 
 // Page is one page of a list.
@@ -61,6 +62,8 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 		f := newLiveFilter(q, p, search)
 		f.addSnoozed(&first)
 		switch {
+		case q.Promise == attention.Any && q.Order == attention.ByUrgency && !f.hasCandidates():
+			f.scanUrgent(&first, out.counts)
 		case f.needsLookup():
 			f.lookUp(&first, out.counts)
 		case q.After == nil:
@@ -180,6 +183,8 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 		return f.stuckAt(n)
 	case order == codecs.ByPromise:
 		return f.rows.plan(n).promise
+	case order == attention.ByUrgency:
+		return f.urgency(n)
 	case order == codecs.ByRecency && f.q.Stuck != nil:
 		return -f.stuckAt(n)
 	case order == codecs.ByRecency:

@@ -1,0 +1,44 @@
+package index
+
+import (
+	"deliverystat/codecs"
+	"deliverystat/internal/domain/attention"
+)
+
+// urgency returns the sort key of a row that needs attention.
+func (f *liveFilter) urgency(n uint32) int64 {
+	promise := f.judge.punctuality(n)
+	if promise == codecs.NotJudged {
+		return attention.Key(true, promise, f.stuckAt(n), f.q.Now)
+	}
+	return attention.Key(promise == codecs.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
+}
+
+// scanUrgent is lookUp for all rows that need attention, by urgency. In an outage that is nearly every row, so it
+// avoids two costs, which BenchmarkAttention shows.
+//
+// Rows are roughly in the order of arrival, in which each would displace an earlier one from the page. So a sample fills
+// the page first. And the time at which a row became stuck is slow to compute, so a second judge rules out those
+// that were stuck too early to be on the page.
+func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
+	const sample = 64 // every so many rows
+	var tooEarly *judge
+	for _, step := range []int{sample, 1} {
+		if tooEarly == nil && first.last != nil && first.last.time < snoozedLater {
+			tooEarly = newJudge(f.rows, f.q.Stuck, attention.StuckFrom(first.last.time, f.q.Now))
+		}
+		for i := 0; i < len(f.rows.rows); i += step {
+			n, r := uint32(i), &f.rows.rows[i]
+			if step == 1 && i%sample == 0 || r.text == 0 || r.since >= f.cutoffs[r.status].of(r.group) {
+				continue
+			}
+			onlyIfStuck := f.judge.punctuality(n) == codecs.NotJudged
+			if onlyIfStuck && !f.judge.stuck(n) || f.q.TakenBy != nil && f.claimedBy(n) != *f.q.TakenBy {
+				continue
+			}
+			if counts[r.status]++; !onlyIfStuck || tooEarly == nil || !tooEarly.stuck(n) {
+				first.add(f, n)
+			}
+		}
+	}
+}
