@@ -276,6 +276,7 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/internal/base/backoff
+            - deliverystat/internal/domain/attention
             - deliverystat/internal/domain/closings
             - deliverystat/internal/domain/counting
             - deliverystat/internal/base/intern
@@ -302,6 +303,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/desk$
             - deliverystat/internal/domain/apiaccess
+            - deliverystat/internal/domain/attention
             - deliverystat/internal/domain/deliveryjson
             - deliverystat/internal/base/reload
             - deliverystat/internal/base/tlsconfig
