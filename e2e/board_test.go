@@ -219,10 +219,10 @@ func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	click(t, page, "#limits-button")
 	setThreshold(t, page, "5m", "")
 	old := waitShown(t, page, "that the numbers grow old", isNotCurrent)
-	require.Regexp(t, `numbers from \d\d:\d\d:\d\d, \d+ (s|min) old`, old.Words)
+	require.Regexp(t, `no recent response from Kafka · numbers from \d\d:\d\d:\d\d, \d+ (s|min) old`, old.Words)
 	require.Equal(t, before.Live, old.Live)
 	waitText(t, page, "limits-error", "nothing was saved")
-	waitValue(t, page, thresholdLines, "2 h, default, Change")
+	waitValue(t, page, thresholdLines, "2 h default, , Change")
 	click(t, page, "#limits .close")
 	require.NoError(t, page.Screenshot("not-current"))
 	cluster.Proxies[0].Block(false)
@@ -402,7 +402,7 @@ func TestTheBoardIsAccessible(t *testing.T) {
 		name          string
 		width, height int64
 		delivery      string // where it opens, seen from the list
-	}{{"phone", 390, 844, "above"}, {"desk", 1440, 900, "beside"}, {"wide", 1920, 1080, "beside"}} {
+	}{{"phone", 390, 844, "over"}, {"desk", 1440, 900, "beside"}, {"wide", 1920, 1080, "beside"}} {
 		for _, readBoard := range []struct{ lang, theme string }{{"en", "light"}, {"ko", "dark"}} {
 			name := strings.Join([]string{width.name, readBoard.lang, readBoard.theme}, "-")
 			require.NoError(t, page.Size(width.width, width.height))
@@ -429,7 +429,7 @@ func TestTheBoardIsAccessible(t *testing.T) {
 			require.NoError(t, err)
 			require.False(t, wider, "%s: nothing is wider than the window", name)
 			waitValue(t, page, `(() => { const [delivery, list] = ["delivery", "list-card"].map((id) => document.getElementById(id).getBoundingClientRect());
-				return delivery.bottom <= list.top ? "above" : delivery.left >= list.right ? "beside" : "elsewhere"; })()`, width.delivery)
+				return delivery.width === innerWidth ? "over" : delivery.left >= list.right ? "beside" : "elsewhere"; })()`, width.delivery)
 			require.NoError(t, page.Screenshot(name))
 		}
 	}
@@ -563,6 +563,46 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return [q({stuck: true, order: "excess"}), q({status: "A", whose: ""}), q({find: "0&1", whose: "kim", order: "id"})];`,
 			`["v1/deliveries?region=a+b&stuck=true&order=excess&limit=50","v1/deliveries?region=a+b&status=A&taken_by=&order=since&limit=50",` +
 				`"v1/deliveries?region=a+b&search=0%261&taken_by=kim&order=id&limit=50"]`,
+		},
+		"why numbers are old": {
+			`const {whyOld} = await import("/board/freshness.js"); const why = (asOf, now = 1000) => whyOld({at: 0, asOf}, now);
+			return [why({lag_records: 0}), why({lag_records: null}), why({lag_records: 9}), why({sources: [{state: "not_found"}]}), why({lag_records: 9}, 7001)];`,
+			`["noKafka","noKafka","lagging","sourceTrouble","noAnswer"]`,
+		},
+		"a warning is legible at each instant while the header turns red and back": {
+			`const pairs = new Set(), {classList} = document.body, before = classList.value;
+			const look = () => pairs.add(getComputedStyle(document.getElementById("meanings")).color + " on " + getComputedStyle(document.querySelector("header")).backgroundColor);
+			document.documentElement.dataset.theme = "light"; document.getElementById("warnings").hidden = false;
+			for (const state of ["doubtful", "not-current", "doubtful"]) {
+				classList.value = state;
+				look();
+				for (const at of [50, 250, 350, 1000]) { for (const a of document.getAnimations()) a.currentTime = at; look(); }
+			}
+			classList.value = before;
+			return [...pairs];`,
+			`["rgb(31, 22, 0) on rgb(255, 201, 77)","rgb(255, 255, 255) on rgb(179, 38, 30)"]`,
+		},
+		"reasons in words": {
+			`const {reasons} = await import("/board/reasons.js"), {Words} = await import("/board/words.js"); const t = (minutes) => new Date(minutes * 60_000).toISOString();
+			const all = [{promise: "at_risk", promised_by: t(4)}, {promise: "at_risk", promised_by: t(-0.5)}, {promise: "overdue", promised_by: t(-37), stuck_at: t(-12)},
+				{stuck_at: t(-60), silent_at: t(-60), last_event_at: t(-2880)}, {promised_by: t(60), stuck_at: t(1)}, {closed: true, promised_by: t(-5)}];
+			return [...all.map((d) => [d, "en"]), [all[2], "ko"]].map(([d, language]) => reasons({since: t(-42), ...d}, new Words(language), 0).join());`,
+			`["4 min left","<1 min late","37 min late,stuck for 12 min","no scan for 2 d","","","37분 지연,12분째 정체"]`,
+		},
+		"a held list keeps its rows, and adds only its continuation": {
+			`const {Lineup} = await import("/board/lineup.js"); const l = new Lineup();
+			const take = (ids, total, hold = true, snoozed = "") => {
+				l.take({deliveries: Array.from(ids, (id) => ({delivery_id: id, taken: {until: id === snoozed}})), total}, hold);
+				return [l.entries.map((e) => e.absent ? "-" : e.delivery.delivery_id).join(""), l.waiting.join("")].join();
+			};
+			return [take("abc", 9), take("xac", 9), take("xadef", 9), take("xadefg", 9), take("ayghf", 9, true, "f"), take("ba", 2, false), take("abz", 3)];`,
+			`["abc,","a-c,x","a--def,x","a--defg,x","a----fgh,y","ba,","ba,z"]`,
+		},
+		"a change of the last hour names its span": {
+			`const {Board} = await import("/board/board.js"); let now; const b = new Board(() => now);
+			for (now of [0, 3540_000]) b.numbers.take({counts: {A: now ? 7 : 100}, live: 0, closed: {}, as_of: {position: "0:1"}});
+			return b.numbers.tile("A", 7).querySelector(".moved").textContent;`,
+			`"−93 in 1 h"`,
 		},
 		"beyond its limit": {
 			`const {row} = await import("/board/deliveries.js"); const d = (stuck_after_seconds, closed = false) => row({since: new Date(0).toISOString(), stuck_after_seconds, closed}, 60_000);

@@ -17,14 +17,14 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// insist is a script that sends a change again if Kafka was too slow for it, as a person
-// would. On a busy machine that happens.
+// insist is a script that sends a change again if Kafka was too slow for it, or the replica stale, as a
+// person would. On a busy machine that happens.
 const insist = `{ const send = fetch;
 	window.fetch = async (path, options) => {
 		if (!["PUT", "DELETE"].includes(options?.method)) return send(path, options);
 		for (;;) {
 			const answer = await send(path, {...options, signal: null});
-			if (!(await answer.clone().text()).includes("in time, and nothing was saved")) return answer;
+			if (!/in time, and nothing was saved|problems\/too-stale/.test(await answer.clone().text())) return answer;
 		}
 	}; }`
 

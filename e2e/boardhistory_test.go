@@ -43,5 +43,6 @@ func TestLastWeekOnTheBoard(t *testing.T) {
 
 	waitValue(t, page, `Array.from(document.querySelectorAll("#chart polyline.then"), (l) => l.getAttribute("points")).join(" | ")`,
 		"0,90.0 5,80.0 | 600,0.0 605,50.0")
+	waitValue(t, page, texts("#chart :is(.legend, .hours span)"), "today|last week|00:00|12:00|24:00")
 	require.Empty(t, page.Problems())
 }

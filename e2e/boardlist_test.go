@@ -86,7 +86,8 @@ func TestTheListOfTheBoard(t *testing.T) {
 		fillIn(t, page, "#alone", "2 h")
 		click(t, page, "#take")
 		waitText(t, page, "taken", "called · snoozed until")
-		waitValue(t, page, `Array.from(document.querySelectorAll("#list tr:has(.over)"), (r) => r.dataset.id)`, "D-Abc-1,000123")
+		waitValue(t, page, `Array.from(document.querySelectorAll("#list tr.unclaimed"), (r) => r.dataset.id)`, "D-Abc-1,000123")
+		click(t, page, "#fresh") // the open delivery holds the rows in place
 		waitValue(t, page, listed, "D-Abc-1,000123,D-Abc-2")
 		waitText(t, page, "stuck-total", "3")
 		click(t, page, "#whose [value=mine]")

@@ -23,9 +23,9 @@ func TestTheOverviewOfTheBoard(t *testing.T) {
 	api := getBreakdown(t, r, "/v1/counts?by=region&stuck=true&order=stuck_share&wait=30s&min_position="+d.end())
 	page := openBoard(t, r, "")
 	require.NoError(t, page.Size(1440, 900))
-	open := func(query string) { require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"+query)) }
+	open := func(query string) { require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&overview=1"+query)) }
 	const (
-		names  = `Array.from(document.querySelectorAll("#overview tbody th"), (th) => th.textContent)`
+		names  = `Array.from(document.querySelectorAll("#overview tbody th button"), (th) => th.textContent)`
 		listed = `document.querySelector("#list-title").textContent`
 	)
 
@@ -33,8 +33,8 @@ func TestTheOverviewOfTheBoard(t *testing.T) {
 		open("")
 		daegu := api.Groups[0]
 		waitValue(t, page, names, "daegu,busan,seoul,no region,Total")
-		waitValue(t, page, `Array.from(document.querySelector("#overview tbody tr").cells, (c) => c.textContent).slice(1, 6)`,
-			fmt.Sprintf("%d,%d,%.1f%%,0,%d", daegu.Live, daegu.StuckTotal, 100*float64(daegu.StuckTotal)/float64(daegu.Live), daegu.Counts["CREATED"]))
+		waitValue(t, page, `Array.from(document.querySelector("#overview tbody tr").cells, (c) => c.textContent).slice(1, 5)`,
+			fmt.Sprintf("%d,%d,%.1f%%,%d", daegu.Live, daegu.StuckTotal, 100*float64(daegu.StuckTotal)/float64(daegu.Live), daegu.Counts["CREATED"]))
 		click(t, page, "#overview [data-sort=natural]")
 		waitValue(t, page, names, "no region,busan,daegu,seoul,Total")
 		click(t, page, "#overview th [data-value=daegu]")
@@ -87,7 +87,7 @@ func TestTheOverviewOfTheBoard(t *testing.T) {
 	t.Run("accessible when open", func(t *testing.T) {
 		for _, width := range []int64{390, 1440} {
 			require.NoError(t, page.Size(width, 900))
-			open("&overview=1&view=time&by=store_id&status=FAILED")
+			open("&view=time&by=store_id&status=FAILED")
 			waitText(t, page, "overview-end", "5 of")
 			waitText(t, page, "list", "Failed")
 			broken, err := page.Axe()

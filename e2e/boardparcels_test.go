@@ -56,10 +56,10 @@ func TestParcelsOnTheBoard(t *testing.T) {
 	open := func(query string) { require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"+query)) }
 
 	t.Run("the first screen", func(t *testing.T) {
-		open("")
+		open("&overview=1")
 		waitValue(t, page, listedIDs, "de-0,de-1,old")
-		waitValue(t, page, texts("#list tbody tr:first-child td:nth-child(4)"), "3 d")
-		waitValue(t, page, texts("#overview tbody th"), "DE|MT|no region|Total") // 2 of 12 before 1 of 1
+		waitValue(t, page, texts("#list tbody tr:first-child .age + td"), "3 d")
+		waitValue(t, page, texts("#overview tbody th button"), "DE|MT|no region|Total") // 2 of 12 before 1 of 1
 		waitValue(t, page, texts("#yesterday, #closed-total"), "1|Yesterday: 2")
 		waitValue(t, page, texts("[data-dimension=store_id] option:first-child"), "Warehouse: all")
 		waitValue(t, page, `document.getElementById("promises").checkVisibility()`, "false")
@@ -86,7 +86,7 @@ func TestParcelsOnTheBoard(t *testing.T) {
 		fillIn(t, page, "#limit-after", "36h")
 		click(t, page, "#limit-form button")
 		waitValue(t, page, listedIDs, "silent,de-0,de-1,old")
-		waitValue(t, page, texts("#list [data-id=silent] .note"), "silent for 2 d")
+		waitValue(t, page, texts("#list [data-id=silent] .why"), "no scan for 2 d")
 
 		click(t, page, "#limits-rule [value=working-days]")
 		fillIn(t, page, "#calendar-where", `{"region":"DE"}`)

@@ -102,14 +102,14 @@ func TestPromisesOnTheBoard(t *testing.T) {
 
 	waitValue(t, page, texts("#promises .figure, #on-time, #closed-share"), "2|1|66.7% on time today\n75.0% had a promise|20.0% unsuccessful")
 	waitValue(t, page, texts("#overview tbody tr:has([data-value=seoul]) > :nth-child(-n+5)"), "seoul|3|1|1|1")
-	waitValue(t, page, listedIDs, "just-overdue,leftover") // stuck; the scheduled order has not started
+	waitValue(t, page, listedIDs, "at-risk,just-overdue,leftover") // the scheduled order has not started
 	click(t, page, "#show-overdue")
 	waitText(t, page, "list-title", "Overdue deliveries 2")
 	waitValue(t, page, listedIDs, "just-overdue,leftover")
 	click(t, page, "#list-why button")
 	waitValue(t, page, listedIDs, "leftover,just-overdue")
 	click(t, page, "#overview [data-value=seoul][data-show=at_risk]")
-	waitValue(t, page, texts("#list td button, #list td.promise"), "at-risk|at risk "+d.minutesOn(120).In(zone).Format("15:04"))
+	waitValue(t, page, texts("#list td button, #list td.promise"), "at-risk|"+d.minutesOn(120).In(zone).Format("15:04"))
 	requireAccessible(t, page)
 
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&show=all&delivery=late"))

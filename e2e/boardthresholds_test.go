@@ -78,7 +78,7 @@ func TestThresholdsOnTheBoard(t *testing.T) {
 	waitValue(t, page, thresholdLines, "40 min, forever, Change, Reset to default")
 
 	click(t, page, "#limits-table [value=unset]")
-	waitValue(t, page, thresholdLines, "1 h, default, Change")
+	waitValue(t, page, thresholdLines, "1 h default, , Change")
 
 	givesUp.Store(true)
 	setThreshold(t, page, "10m", "")

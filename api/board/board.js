@@ -2,6 +2,7 @@
 
 import { Address } from "./address.js";
 import { Alarm } from "./alarm.js";
+import { Batch } from "./batch.js";
 import { Calendars } from "./calendars.js";
 import { Closing } from "./closing.js";
 import { Connection } from "./connection.js";
@@ -18,8 +19,10 @@ import { Numbers } from "./numbers.js";
 import { Overview } from "./overview.js";
 import { Past } from "./past.js";
 import { Promises } from "./promises.js";
+import { Queue } from "./queue.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
+import { Selection } from "./selection.js";
 import { SignIn } from "./signin.js";
 import { Taking } from "./taking.js";
 import { Today } from "./today.js";
@@ -63,6 +66,9 @@ export class Board {
     this.alarm = new Alarm(this);
     this.wall = new Wall(this);
     this.list = new List(this);
+    this.queue = new Queue(this);
+    this.selection = new Selection(this);
+    this.batch = new Batch(this);
     this.search = new Search(this);
     this.delivery = new Delivery(this);
     this.taking = new Taking(this);
@@ -74,9 +80,9 @@ export class Board {
     this.connection = new Connection(this);
     // A part may listen to the reader, take in what was chosen, look at the service
     // every so many milliseconds, and show itself.
-    this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.search, this.delivery, this.taking,
-      this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch, this.today, this.yesterday, this.promises,
-      this.overview, this.signIn, this.warnings, this.connection];
+    this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.queue, this.selection, this.batch,
+      this.search, this.delivery, this.taking, this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch,
+      this.today, this.yesterday, this.promises, this.overview, this.signIn, this.warnings, this.connection];
     this.speak();
   }
 
@@ -240,6 +246,9 @@ export class Board {
     return labels[this.words.language] ?? labels.en ?? name;
   }
 
+  /** inOrder returns the live statuses to show. Unknown is usually empty, so it comes last, and only if it is in use. */
+  inOrder(names, unknownInUse) { return [...names.filter((name) => name !== "UNKNOWN"), ...unknownInUse && names.includes("UNKNOWN") ? ["UNKNOWN"] : []]; }
+
   /** show draws everything. */
   show() {
     const { words: w } = this;
@@ -248,6 +257,7 @@ export class Board {
     for (const e of document.querySelectorAll("[data-hint]")) e.placeholder = w.text(e.dataset.hint);
     const stuck = this.alarm.above !== null && this.list.stuck?.total; // else it is not current in the background
     document.title = (stuck ? w.text("stuckHere", { n: w.number(stuck) }) + " · " : "") + w.text("title");
+    for (const e of document.querySelectorAll("[data-span]")) put(e, w.span(Number(e.dataset.span)));
     at("counts-only").hidden = !this.countsOnly;
     at("language").value = w.language;
     at("theme").value = document.documentElement.dataset.theme;

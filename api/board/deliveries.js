@@ -5,13 +5,15 @@ export const page = 50;
 export const most = 500;
 
 /** question asks for live deliveries: those of a filter by dimension, with a status, a part
- * of an ID (find) and a person (whose, "" for nobody) unless they are null. promise is
- * "overdue" or "at_risk" for only those. With closed, it asks for closed ones instead, since a time if there is one. */
-export function question({ filter, status, find, whose, stuck, promise, order, closed, since }, limit) {
+ * of an ID (find) and a person (whose, "" for nobody) unless they are null. attention asks for
+ * those that need it, and promise is "overdue" or "at_risk" for only those. With closed, it asks for closed ones
+ * instead, since a time if there is one. */
+export function question({ filter, status, find, whose, attention, stuck, promise, order, closed, since }, limit) {
   const query = new URLSearchParams(filter);
   if (status !== null) query.set("status", status);
   if (find !== null) query.set("search", find);
   if (whose !== null) query.set("taken_by", whose);
+  if (attention) query.set("attention", "true");
   if (stuck) query.set("stuck", "true");
   if (promise) query.set(promise, "true");
   if (closed) query.set("closed", "true");

@@ -1,8 +1,9 @@
-// The delivery that is open beside the list, followed while it is shown.
+// The delivery that is open beside the list, or on a narrow screen over it, followed while it is shown.
 
 import { correctionLine } from "./closing.js";
 import { legs, link, row } from "./deliveries.js";
-import { at, make, put, reveal } from "./dom.js";
+import { at, make, put } from "./dom.js";
+import { reasons } from "./reasons.js";
 
 export class Delivery {
   constructor(board) {
@@ -16,7 +17,7 @@ export class Delivery {
   }
 
   listen() {
-    at("close").addEventListener("click", () => this.close());
+    for (const id of ["close", "backdrop"]) at(id).addEventListener("click", () => this.close());
     at("facts").addEventListener("click", (e) => {
       if (e.target.closest("button")) this.board.search.choose(e.target.textContent, true);
     });
@@ -24,26 +25,30 @@ export class Delivery {
 
   get id() { return this.board.address.get("delivery"); }
 
+  /** covers says whether the panel is open as a sheet over the list. */
+  get covers() { return Boolean(this.id) && matchMedia("(max-width: 58rem)").matches; }
+
   /** open shows a delivery. */
   open(id, step = true) {
+    if (this.board.queue.lineup.find(id)) this.board.queue.goTo(id, true);
     this.board.address.choose({ delivery: id }, step);
-    reveal(at("delivery"));
+    at("delivery").scrollTop = 0;
+    if (this.covers && !at("delivery").contains(document.activeElement)) at("delivery-title").focus({ preventScroll: true });
     const { found } = this;
-    if (found) this.board.head.say([id, this.board.label(found.status), at("taken").textContent].join(", "));
+    if (found) this.board.head.say([id, ...reasons(found, this.board.words, this.board.serverNow()), this.board.label(found.status), at("taken").textContent].join(", "));
   }
 
   close() {
-    const { id } = this;
     this.board.address.choose({ delivery: null });
-    const line = Array.from(at("list").querySelectorAll("tr")).find((tr) => tr.dataset.id === id);
-    line?.querySelector("button").focus({ preventScroll: true });
-    line?.scrollIntoView({ block: "nearest" });
+    this.board.queue.focus();
   }
 
   chosen() {
     if (this.id === this.shown) return;
     this.shown = this.id;
-    this.found = this.board.list.listed?.deliveries.find((d) => d.delivery_id === this.id) ?? null;
+    const entry = this.board.queue.lineup.find(this.id);
+    if (entry) this.board.queue.goTo(this.id, true); // also by the buttons of the browser
+    this.found = entry && !entry.gone && (!entry.absent || entry.checked) ? entry.delivery : null;
     this.seen = this.found && this.board.list.seen;
     this.why = "";
     this.look();
@@ -67,34 +72,41 @@ export class Delivery {
 
   show() {
     const { id, found, why } = this, now = this.board.serverNow();
-    at("delivery").hidden = !id;
+    at("delivery").hidden = at("backdrop").hidden = !id;
+    document.body.classList.toggle("with-panel", Boolean(id));
+    for (const e of document.querySelectorAll("#summary, #list-card, footer")) e.inert = this.covers;
     if (!id) return;
     put(at("delivery-title"), id);
-    put(at("facts"), ...(found ? this.facts(found, now) : [make("p", {}, why)]));
+    put(at("standing"), ...(found ? this.standing(found, now) : [make("p", {}, why)]));
+    put(at("facts"), ...(found ? this.facts(found, now) : []));
     put(at("timeline"), ...(found ? this.timeline(found, now) : []));
     at("timeline-partial").hidden = !found?.stays_partial;
     this.board.taking.show();
     this.board.closing.show();
   }
 
-  /** facts are where the delivery stands, and where it belongs. */
-  facts(found, now) {
-    const { words: w } = this.board, { seconds, limit, stuckAt, shifted, over, silence, onlySilent } = row(found, now), age = w.age(seconds);
+  /** standing is why the delivery needs attention, and for how long it has been in its status. */
+  standing(found, now) {
+    const { words: w } = this.board, { seconds, limit, silence } = row(found, now), age = w.age(seconds), why = reasons(found, w, now);
     const status = this.board.label(found.status) + (found.raw_status ? " (" + found.raw_status + ")" : "");
     const standing = limit === null ? w.text("isFor", { status, age }) : w.text("isForOf", { status, age, limit: w.span(limit) });
+    return [...(why.length > 0 ? [make("p", { class: found.taken ? "why" : "why unclaimed" }, why.join(" · "))] : []), make("p", {}, found.closed ? status : standing),
+      ...(silence === null ? [] : [make("p", {}, w.text("silentOver", { age: w.age(silence), limit: w.span(found.silent_after_seconds) }))])];
+  }
+
+  /** facts are the times of the delivery, and where it belongs. */
+  facts(found, now) {
+    const { words: w } = this.board, { stuckAt, shifted } = row(found, now);
     const time = (when) => when && w.minute(when, now), url = link(this.board.deliveryURL, found);
     // A closed delivery is judged by its first promise, a live one by its latest.
-    const promise = (when, judged) => when && (judged && found.promise ?
-      make("span", { class: found.promise }, time(when) + ", " + w.text("promise_" + found.promise)) : time(when));
+    const promise = (when, judged) => when && time(when) + (judged && found.promise ? ", " + w.text("promise_" + found.promise) : "");
     const revised = found.first_promised_by && found.first_promised_by !== found.promised_by;
     const rows = [
       ["promised", promise(found.promised_by, !revised || !found.closed)], ["firstPromised", revised && promise(found.first_promised_by, found.closed)],
       ["startsAt", time(found.starts_at)], ["stuckFrom", shifted && time(stuckAt)], ["lastEventAt", time(found.last_event_at)],
       ["order", found.order_id && make("button", { type: "button" }, found.order_id)], ...Object.entries(found.dimensions),
     ].filter(([, value]) => value);
-    return [make("p", { class: over && !onlySilent ? "standing over" : "standing" }, found.closed ? status : standing),
-      ...(silence === null ? [] : [make("p", { class: "standing over" }, w.text("silentOver", { age: w.age(silence), limit: w.span(found.silent_after_seconds) }))]),
-      make("dl", {}, ...rows.flatMap(([name, value]) => [make("dt", {}, w.text(name)), make("dd", {}, value)])),
+    return [make("dl", {}, ...rows.flatMap(([name, value]) => [make("dt", {}, w.text(name)), make("dd", {}, value)])),
       ...(url ? [make("a", { href: url.href, target: "_blank", rel: "noopener noreferrer" }, w.text("ownPage", { host: url.host }))] : [])];
   }
 

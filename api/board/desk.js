@@ -63,28 +63,35 @@ export class Desk {
     const { limits: known, taken: before } = this.versions;
     this.versions = { limits, taken };
     if (limits !== known || taken === before) await this.board.learn().catch(() => {});
-    this.board.list.look();
+    this.board.list.follow();
     this.board.delivery.look();
     if (limits !== known) for (const part of [this.board.overview, this.board.promises]) part.look();
   }
 
   /** change sends a change in the name of the reader, and returns why it was refused: ""
    * if it was saved. */
-  async change(method, path, body) {
-    const { words: w } = this.board;
+  async change(method, path, body) { return (await this.attempt(method, path, body)).why; }
+
+  /** attempt is change, and also returns the HTTP status of a refusal. */
+  async attempt(method, path, body) {
     const by = this.rules.you.name ? {} : { by: await this.me() };
-    if (by.by === "") return w.text("needName");
+    if (by.by === "") return { why: this.board.words.text("needName"), status: 0 };
     try {
       await this.board.change(method, path, { ...body, ...by });
-      return "";
-    } catch ({ status, message, problem, signInRequired }) {
-      if (signInRequired) return w.text("signInToSave");
-      // A proxy that gives up does not know what became of the change.
-      if (!status || status >= 500 && !problem.type?.startsWith("/problems/")) return w.text("maybeSaved");
-      if (problem.taken) return w.text("alreadyTaken", { by: problem.taken.by, time: w.time(problem.taken.at, this.board.serverNow()) });
-      if (problem.type === "/problems/not-saved") return problem.detail; // it may have been
-      return w.text("notSaved", { why: problem.errors?.map((e) => w.refusal(e)).join("; ") || problem.detail || message });
+      return { why: "", status: 0 };
+    } catch (error) {
+      return { why: this.refusal(error), status: error.status ?? 0 };
     }
+  }
+
+  refusal({ status, message, problem, signInRequired }) {
+    const { words: w } = this.board;
+    if (signInRequired) return w.text("signInToSave");
+    // A proxy that gives up does not know what became of the change.
+    if (!status || status >= 500 && !problem.type?.startsWith("/problems/")) return w.text("maybeSaved");
+    if (problem.taken) return w.text("alreadyTaken", { by: problem.taken.by, time: w.minute(problem.taken.at, this.board.serverNow()) });
+    if (problem.type === "/problems/not-saved") return problem.detail; // it may have been
+    return w.text("notSaved", { why: problem.errors?.map((e) => w.refusal(e)).join("; ") || problem.detail || message });
   }
 
   show() {

@@ -33,6 +33,10 @@ export function put(place, ...content) {
   while (place.childNodes.length > content.length) place.lastChild.remove();
 }
 
+/** unbroken returns a text as content in which no line breaks inside a duration, such as "1 h 29 min". */
+export const unbroken = (text) => text.split(/(\d+ (?:s|min|h|d)\b(?: \d+ (?:min|h)\b)?|\d+(?:일|시간) \d+(?:시간|분))/)
+  .map((part, i) => i % 2 ? make("span", { class: "value" }, part) : part);
+
 /** reveal scrolls to an element unless its beginning is well to be seen. */
 export function reveal(element) {
   const { top } = element.getBoundingClientRect();

@@ -20,3 +20,10 @@ export function judge(seen, now, trouble, most = tolerance) {
   if (asOf.stale || age > most) return { state: "notCurrent", age, why: "old" };
   return { state: "current", age, why: "" };
 }
+
+/** whyOld names the text that says why numbers have grown old although the connection stands. */
+export function whyOld({ at, asOf }, now) {
+  if (now - at > 1000 * tolerance) return "noAnswer";
+  if (asOf.lag_records > 0) return "lagging";
+  return asOf.sources?.some((s) => ["stalled", "unassigned", "not_found"].includes(s.state)) ? "sourceTrouble" : "noKafka";
+}

@@ -1,7 +1,7 @@
 // The first line, which says whether the numbers are current, and why not.
 
-import { at, put } from "./dom.js";
-import { judge, listTolerance } from "./freshness.js";
+import { at, put, unbroken } from "./dom.js";
+import { judge, listTolerance, whyOld } from "./freshness.js";
 import { lastEvent } from "./warnings.js";
 
 export class Head {
@@ -32,14 +32,14 @@ export class Head {
     document.body.classList.toggle("doubtful", doubtful);
     document.body.classList.toggle("not-current", state === "notCurrent");
     document.body.classList.toggle("waiting", state === "waiting");
-    const asOf = this.seen?.asOf, reason = why === "old" ? "" : w.has(why) ? w.text(why) : why;
+    const asOf = this.seen?.asOf, reason = why === "old" ? w.text(whyOld(this.seen, this.board.now())) : w.has(why) ? w.text(why) : why;
     const parts = [reason];
     // Beside a warning, "at most 1 s old" would read as an all-clear.
     if (state === "current" && !doubtful) parts.push(w.text("atMost", { age: w.age(Math.ceil(age)) }));
     if (state !== "current" && age !== null) parts.push(w.text("old", { age: w.age(age), time: w.time(now - age * 1000, now) }));
     if (state === "notCurrent" && asOf?.lag_records > 0) parts.push(w.count("behind", asOf.lag_records));
     put(at("state"), verdict);
-    put(at("age"), parts.filter(Boolean).join(" · "));
+    put(at("age"), ...unbroken(parts.filter(Boolean).join(" · ")));
     const last = asOf ? lastEvent(asOf, warnings.active) : null;
     put(at("last-event"), !asOf ? "" : "· " + (last === null ? w.text("noEvents") : w.text("lastEvent", { age: w.age((now - last) / 1000) })));
     at("last-event").title = last === null ? "" : w.time(last, now);

@@ -11,16 +11,24 @@ export function letter({ key, code }) {
 export class Keys {
   constructor(board) {
     this.board = board;
-    const { list, delivery, address, taking, desk } = board, shared = () => desk.shared;
-    const may = () => taking.possible, rules = () => Boolean(desk.rules);
+    const { list, delivery, address, taking, desk, queue, selection, batch } = board, shared = () => desk.shared;
+    const some = () => selection.ids.size > 0, target = () => some() ? batch : taking; // the selection, or else the open delivery
+    const may = () => some() || taking.possible, selectable = () => selection.possible, rules = () => Boolean(desk.rules);
     // Each with what it does, and when there is such a thing.
     this.keys = [
       ["/", "keyFind", () => { at("find").focus(); at("find").select(); }],
-      ["j", "keyNext", () => this.move(1)], ["k", "keyPrevious", () => this.move(-1)],
+      ["j", "keyNext", () => queue.move(1)], ["k", "keyPrevious", () => queue.move(-1)],
       ["Enter", "keyInto", () => at("delivery-title").focus(), () => Boolean(delivery.id)],
-      ["t", "keyTake", () => taking.toggle(), may, shared],
-      ["n", "keyNote", () => at("note").select(), may, shared],
-      ["s", "keyStuck", () => list.everything({ show: null })], ["a", "keyAll", () => list.everything({ show: "all" })],
+      ["t", "keyTake", () => target().toggle(), may, shared],
+      ["n", "keyNote", () => at(some() ? "batch-note" : "note").select(), may, shared],
+      ["z", "keySnooze", () => some() ? batch.claim("15m") : taking.snooze("15m"), may, shared],
+      ["x", "keySelect", () => selection.toggleHere(), selectable, selectable],
+      ["Shift+j", "keySelectNext", () => selection.extend(1), selectable, selectable],
+      ["Shift+k", "keySelectPrevious", () => selection.extend(-1), selectable, selectable],
+      ["*", "selectAll", () => selection.toggleAll(), selectable, selectable],
+      ["r", "keyRefresh", () => queue.refresh()],
+      ["q", "attention", () => list.everything({ show: null })],
+      ["s", "keyStuck", () => list.everything({ show: "stuck" })], ["a", "keyAll", () => list.everything({ show: "all" })],
       ["u", "keyNobodys", () => list.of("nobody"), shared, shared], ["m", "keyMine", () => list.of("mine"), shared, shared],
       ["1–9", "keyStatus", () => {}],
       ["f", "keyFilter", () => at("filters").firstElementChild?.focus()],
@@ -29,7 +37,8 @@ export class Keys {
       ["w", "keyWall", () => board.wall.toggle()], ["?", "keys", () => this.open()],
       ["Esc", "keyEscape", () => {}],
     ];
-    this.escape = () => address.has("wall") ? board.wall.toggle() : delivery.id ? delivery.close() : list.everything({ show: null });
+    this.escape = () => address.has("wall") ? board.wall.toggle() : batch.open && !delivery.covers ? batch.dismiss() :
+      delivery.id ? delivery.close() : list.everything({ show: null });
   }
 
   /** on is false for who does not want single keys to do anything. */
@@ -47,9 +56,10 @@ export class Keys {
 
   press(e) {
     if (e.ctrlKey || e.metaKey || e.altKey || e.isComposing || document.querySelector("dialog[open], :popover-open")) return;
-    const writing = /^(input|select|textarea)$/i.test(e.target.tagName);
+    const writing = /^(input|select|textarea)$/i.test(e.target.tagName) && e.target.type !== "checkbox";
     if (e.key === "Escape") {
-      if (writing) e.target.blur();
+      if (writing && e.target.closest("#delivery, #batch")) this.board.queue.focus();
+      else if (writing) e.target.blur();
       else this.escape();
       return;
     }
@@ -57,21 +67,12 @@ export class Keys {
     if (writing || !this.on || e.key === "Enter" && onButton && !e.target.closest("tr.chosen")) return;
     const key = { ArrowDown: "j", ArrowUp: "k" }[e.key] ?? letter(e);
     if (e.key.startsWith("Arrow") && !e.target.closest("#list")) return; // they scroll the page
-    const [, , run, possible = () => true] = this.keys.find(([k]) => k === key) ?? [], tile = /^[1-9]$/.test(key) && at("live").children[key - 1];
+    const named = (name) => this.keys.find(([k]) => k === name);
+    const [, , run, possible = () => true] = e.shiftKey && named("Shift+" + key) || named(key) || [], tile = /^[1-9]$/.test(key) && at("live").children[key - 1];
     if (tile) this.board.list.inStatus(tile.dataset.status);
     else if (!run || !possible()) return;
     else run();
     e.preventDefault();
-  }
-
-  /** move opens the next delivery of the list, or the one before. */
-  move(by) {
-    const rows = Array.from(at("list").tBodies[0].rows), now = rows.findIndex((r) => r.dataset.id === this.board.delivery.id);
-    const row = rows[now < 0 ? 0 : Math.max(0, Math.min(rows.length - 1, now + by))];
-    if (!row) return;
-    this.board.delivery.open(row.dataset.id, now < 0);
-    row.querySelector("button").focus({ preventScroll: true });
-    row.scrollIntoView({ block: "nearest" });
   }
 
   open() {

@@ -139,12 +139,13 @@ export class Limits {
   line(l, i, now) {
     const { words: w, desk } = this.board, cell = (text, name = "") => make("td", { class: name }, text);
     const button = (value, text) => make("button", { type: "button", value, disabled: value === "unset" && this.sending }, w.text(text));
-    const until = l.until ? w.minute(l.until, now) : w.text(l.set ? "forEver" : "usual");
+    const until = l.until ? w.minute(l.until, now) : l.set ? w.text("forEver") : "";
     const removal = l.until ? "endNow" : same(l.where, {}) ? "unset" : "remove";
     const removable = l.set && !l.from; // the service removes the one that holds
     return make("tr", { "data-line": String(i), class: l.from ? "covered" : l.set ? "set" : "" },
-      cell(this.board.label(l.status)), cell(this.of(l.where)), cell(this.after(l.after_seconds), "number"),
-      cell(l.from ? w.text("againFrom", { until, time: w.minute(l.from, now) }) : until),
+      cell(this.board.label(l.status)), cell(this.of(l.where)),
+      make("td", { class: "number" }, this.after(l.after_seconds), ...(l.set ? [] : [" ", make("span", { class: "note" }, w.text("usual"))])),
+      cell([until, l.from && w.text("againFrom", { time: w.minute(l.from, now) })].filter(Boolean).join(", ")),
       cell(l.set ? l.changed_by + ", " + w.minute(l.changed_at, now) : ""),
       make("td", { class: "row" }, ...(desk.may ? [button("fill", "change")] : []), ...(desk.may && removable ? [button("unset", removal)] : [])));
   }

@@ -1,8 +1,11 @@
-// The list of deliveries: the stuck ones, unless the reader chose others.
+// The list of deliveries: those that need attention, unless the reader chose others.
 
 import { most, page, question, row } from "./deliveries.js";
 import { at, reveal } from "./dom.js";
 import { Rows } from "./rows.js";
+
+/** retryAfter is how long the list does without attention=true after a replica has rejected it, in milliseconds. */
+const retryAfter = 300_000;
 
 export class List {
   constructor(board) {
@@ -16,20 +19,23 @@ export class List {
     this.why = "";       // what went wrong with the question
     this.seen = null;    // how current all of it was: {at, asOf}
     this.hasLastEvents = false; // a listed delivery has had an event after entering its status, or has a silence threshold
+    this.rejectedAt = null; // when a replica could not list those that need attention
     this.turn = 0;
     this.drawing = new Rows(board, this);
   }
 
   listen() {
     const { address } = this.board;
-    at("show-stuck").addEventListener("click", () => this.everything({ show: null }));
+    at("show-stuck").addEventListener("click", () => this.everything({ show: "stuck" }));
     at("list").tBodies[0].addEventListener("click", (e) => {
       const line = e.target.closest("tr");
-      if (line && getSelection().isCollapsed) this.board.delivery.open(line.dataset.id);
+      if (!line || e.target.closest(".pick")) return;
+      if (e.shiftKey && this.board.selection.possible) this.board.selection.toggle(line.dataset.id, true);
+      else if (getSelection().isCollapsed) this.board.delivery.open(line.dataset.id);
     });
     for (const place of [at("list").tHead, at("list-why")]) place.addEventListener("click", (e) => {
       const button = e.target.closest("button");
-      if (button) address.choose({ order: button.value === this.orders[0] ? null : button.value });
+      if (button) address.choose({ order: button.value === this.orders[0] ? null : button.value, ...this.onlyStuck && { show: "stuck" } });
     });
     const chosen = (e, take) => { if (e.target.closest("button")) take.call(this, e.target.closest("button").value); };
     at("which").addEventListener("click", (e) => chosen(e, this.only));
@@ -51,24 +57,26 @@ export class List {
     return this.closed || whose === "mine" && !this.board.desk.name ? null : whose;
   }
 
-  /** promise is "overdue" or "at_risk" if only those are listed. */
-  get promise() {
-    const show = this.board.address.get("show");
-    return !this.closed && ["overdue", "at_risk"].includes(show) ? show : null;
+  /** kind is which live deliveries are listed: "attention", "stuck", "overdue", "at_risk" or "all". Who asks for a status, a
+   * part of an ID or the own ones wants all of them. Links of older releases name the stuck ones only by their order. */
+  get kind() {
+    const { address } = this.board, usual = ["recent", "excess"].includes(address.get("order")) ? "stuck" : "attention";
+    const kind = this.closed ? "all" : address.get("show") || (this.status || this.find || this.mine === "mine" ? "all" : usual);
+    if (kind === "attention") return this.rejectedAt === null ? kind : "stuck";
+    return ["stuck", "overdue", "at_risk"].includes(kind) ? kind : "all";
   }
 
-  /** onlyStuck: who asks for a status, a part of an ID or the own ones wants all of them. */
-  get onlyStuck() {
-    const show = this.board.address.get("show");
-    if (this.closed) return false;
-    return show ? show === "stuck" : !this.status && !this.find && this.mine !== "mine";
-  }
+  get attention() { return this.kind === "attention"; }
+  get onlyStuck() { return this.kind === "stuck"; }
+
+  /** promise is "overdue" or "at_risk" if only those are listed. */
+  get promise() { return ["overdue", "at_risk"].includes(this.kind) ? this.kind : null; }
 
   /** orders are those of the API that suit the list. The first is the default: deliveries that have
    * just become stuck or overdue can still be saved, unlike the leftovers of earlier days. */
   get orders() {
     if (this.closed) return ["closed_at", "id"];
-    const own = this.onlyStuck ? ["recent", "excess"] : { overdue: ["recent", "promise"], at_risk: ["promise"] }[this.promise] ?? [];
+    const own = this.attention ? ["urgency"] : this.onlyStuck ? ["recent", "excess"] : { overdue: ["recent", "promise"], at_risk: ["promise"] }[this.promise] ?? [];
     return [...own, "since", "id"];
   }
 
@@ -76,15 +84,15 @@ export class List {
 
   /** question is what the list answers; with other choices, what it would. */
   question(limit, other = {}) {
-    const { board, status, find, mine, onlyStuck: stuck, promise, order } = this;
+    const { board, status, find, mine, attention, onlyStuck: stuck, promise, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : null;
     const closed = this.closed && !("status" in other) && { closed: true, since: board.today.since };
-    return question({ filter: board.filters.value, status, find, whose, stuck, promise, order, ...closed, ...other }, limit);
+    return question({ filter: board.filters.value, status, find, whose, attention, stuck, promise, order, ...closed, ...other }, limit);
   }
 
   /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
   questions(limit) {
-    const all = this.find && !this.status && !this.mine && !this.onlyStuck && !this.promise;
+    const all = this.find && !this.status && !this.mine && this.kind === "all";
     return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 
@@ -102,7 +110,7 @@ export class List {
   }
 
   /** plain is the question for all stuck ones, which the numbers above are about. */
-  plain(limit) { return this.question(limit, { status: null, find: null, whose: null, stuck: true, promise: null, order: "excess" }); }
+  plain(limit) { return this.question(limit, { status: null, find: null, whose: null, attention: false, stuck: true, promise: null, order: "excess" }); }
 
   everything(more) { this.go({ status: null, find: null, whose: null, order: null, ...more }); }
 
@@ -112,10 +120,10 @@ export class List {
     reveal(at("list-card"));
   }
 
-  /** inStatus lists a status; once more, the stuck ones. */
+  /** inStatus lists a status; once more, those that need attention. */
   inStatus(status) { this.go({ status: status === this.status ? null : status, find: null, show: null }); }
 
-  only(which) { this.board.address.choose({ show: which, ...this.closed && { status: null } }); }
+  only(which) { this.board.address.choose({ show: which, order: null, ...this.closed && { status: null } }); }
 
   /** of lists those of somebody: mine, nobody's; once more, everybody's. */
   async of(whose) {
@@ -142,8 +150,19 @@ export class List {
   /** look asks for the list, and for what is counted beside it. */
   look() { return (this.looking = this.ask()); }
 
+  /** follow is look for changes that come in bursts, as when somebody claims 40 deliveries: it waits for the look
+   * that is under way, which a new one would overtake. */
+  async follow() {
+    if (this.following) return;
+    this.following = true;
+    await this.looking;
+    this.following = false;
+    await this.look();
+  }
+
   /** ask ends when the list is answered, also if a later look has overtaken it. */
   async ask() {
+    if (this.rejectedAt !== null && this.board.now() - this.rejectedAt > retryAfter && !this.board.queue.held) this.rejectedAt = null;
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
     const { shared, name } = board.desk;
@@ -154,20 +173,30 @@ export class List {
       if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
+      board.queue.take(listed, asked === this.asked);
       Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });
       this.hasLastEvents ||= listed.deliveries.some((d) => !d.closed && (d.silent_after_seconds || Date.parse(d.last_event_at) > Date.parse(d.since)));
       if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
     } catch (error) {
+      if (turn === this.turn && this.attention && unsupported(error)) {
+        this.rejectedAt = board.now();
+        return this.look();
+      }
       if (turn !== this.turn || asked === this.asked) return; // it stays, and grows old
+      board.queue.take({ deliveries: [], total: 0 }, false);
       Object.assign(this, { asked, listed: null, why: board.whyNot(error) });
     }
     board.alarm.judge(this.stuck?.total);
     board.show();
     this.fill();
+    board.queue.check();
   }
 
   /** rows are those that are shown. */
-  get rows() { return (this.listed?.deliveries ?? []).map((d) => row(d, this.board.serverNow())); }
+  get rows() { return this.board.queue.lineup.entries.map((entry) => ({ ...entry, ...row(entry.delivery, this.board.serverNow()) })); }
 
   show() { this.drawing.show(); }
 }
+
+/** unsupported says whether a replica is of a release without attention=true, or its table of one without promises. */
+const unsupported = ({ problem }) => problem?.type === "/problems/promises-unavailable" || problem?.errors?.some((e) => e.parameter === "attention");

@@ -13,11 +13,15 @@ export class Numbers {
   }
 
   listen() {
+    at("all-figures").addEventListener("click", () => this.board.address.choose({ figures: this.unfolded ? null : "1" }, false));
     at("live").addEventListener("click", (e) => {
       const tile = e.target.closest("li");
       if (tile) this.board.list.inStatus(tile.dataset.status);
     });
   }
+
+  /** unfolded says whether a narrow screen shows all figures, and not only the counts of problems. */
+  get unfolded() { return this.board.address.has("figures") || this.board.countsOnly || this.board.wall.on; }
 
   /** forget begins anew, as with other deliveries. */
   forget() {
@@ -61,36 +65,40 @@ export class Numbers {
   /** moved says how the total has changed. */
   get moved() {
     const { words: w } = this.board, moved = this.series.get("")?.change();
-    return moved ? w.text("moved", { change: w.change(moved.by), age: w.age(moved.seconds) }) : "";
+    return moved ? w.text("moved", { change: w.change(moved.by), age: w.age(roughly(moved.seconds)) }) : "";
   }
 
   /** show draws them; dashes before there are any. */
   show() {
     const { words: w, statuses, filters } = this.board, { answer } = this;
-    const moved = this.series.get("")?.change();
+    at("summary").classList.toggle("folded", !this.unfolded);
+    at("all-figures").setAttribute("aria-expanded", String(this.unfolded));
     put(at("total"), w.number(answer?.live));
-    put(at("trend"), moved ? w.text("trend", { age: w.age(moved.seconds) }) : "");
     put(at("flow-title"), w.text(Object.keys(filters.value).length ? "flowOfAll" : "flow"));
     put(at("flow"), w.number(this.perMinute));
     put(at("flow-line"), line(this.flow));
     // In the order of the answer, which is that of the lifecycle.
-    const names = statuses.filter((s) => !s.terminal).map((s) => [s.name, undefined]);
-    put(at("live"), ...(answer ? Object.entries(answer.counts) : names).map(([name, n]) => this.tile(name, n)));
+    const names = statuses.filter((s) => !s.terminal).map((s) => s.name);
+    const shown = this.board.inOrder(answer ? Object.keys(answer.counts) : names, answer?.counts.UNKNOWN > 0 || this.board.list.status === "UNKNOWN");
+    put(at("live"), ...shown.map((name) => this.tile(name, answer?.counts[name])));
   }
 
   /** tile is one live status; it lists the deliveries in it. */
   tile(name, n) {
     const { words: w, list } = this.board;
-    const series = this.series.get(name), moved = series?.change()?.by, stuck = list.stuck?.stuck[name];
+    const series = this.series.get(name), moved = series?.change(), stuck = list.stuck?.stuck[name];
     return make("li", { "data-status": name, class: n ? "" : "zero" },
       make("button", { type: "button", "aria-pressed": String(list.status === name) },
         make("span", { class: "name" }, this.board.label(name)), " ",
         make("span", { class: "late" }, stuck ? w.text("stuckHere", { n: w.number(stuck) }) : ""), " ",
         make("b", {}, w.number(n)), " ",
-        make("span", { class: "moved" }, moved ? w.change(moved) : ""), " ",
+        make("span", { class: "moved" }, moved?.by ? w.text("moved", { change: w.change(moved.by), age: w.age(roughly(moved.seconds)) }) : ""), " ",
         make("span", { class: "line" }, line(series))));
   }
 }
+
+/** roughly rounds the span of a full series, which is up to one point of the history short of an hour. */
+const roughly = (seconds) => seconds >= 3300 ? 3600 : seconds;
 
 /** line draws a series, which begins at 0. */
 function line(series) {

@@ -64,10 +64,10 @@ export class Overview {
     });
   }
 
-  /** On a phone or a wall, the list needs the space unless the address asks for the overview. */
+  /** The list needs the space, unless the address asks for the overview. Links of older releases name only its choices. */
   get open() {
     const { address, wall } = this.board, chosen = address.get("overview");
-    return chosen ? chosen === "1" : !wall.on && innerWidth > 640;
+    return chosen ? chosen === "1" : !wall.on && ["by", "view", "sort"].some((name) => address.has(name));
   }
 
   /** @returns {string | undefined} the dimension of the rows */
@@ -80,6 +80,9 @@ export class Overview {
 
   /** @returns {string[]} */
   get statuses() { return this.board.statuses.filter((/** @type {any} */ s) => !s.terminal).map((/** @type {any} */ s) => s.name); }
+
+  /** @returns {string[]} the statuses that have a column */
+  get columns() { return this.board.inOrder(this.statuses, Boolean(this.answer?.counts?.UNKNOWN) || this.sort === "UNKNOWN"); }
 
   /** The sorted column: a status, or an order of the API. Among stores, a share of one in one would say little. */
   get sort() {
@@ -172,7 +175,8 @@ export class Overview {
     table.dataset.view = view;
     table.classList.toggle("asking", this.asked !== this.path);
     put(table.rows[0], ...this.heads());
-    put(table.tBodies[0], ...groups.map((group) => this.row(group, by && group[by])), ...(answer ? [this.row(answer)] : []));
+    put(table.tBodies[0], ...groups.map((group) => this.row(group, by && group[by])),
+      ...(answer && groups.length > 0 && groups.length < total && !this.search ? [this.others(answer, groups, total - groups.length)] : []), ...(answer ? [this.row(answer)] : []));
     put(element("overview-end"), ...this.end(groups.length, total));
   }
 
@@ -187,7 +191,7 @@ export class Overview {
       ["natural", this.text(by ?? "limitOf"), ""], ["live", this.text("live"), summary],
       ...this.board.promises.used ? [["overdue", this.text("overdue"), summary], ["", this.text("at_risk"), summary]] : [],
       ["stuck", this.text("stuck"), summary], ["stuck_share", this.text("stuckShare"), summary + " last"],
-      ...this.statuses.map((status) => [status, this.board.label(status), this.column(status)]),
+      ...this.columns.map((status) => [status, this.board.label(status), this.column(status)]),
     ];
     return columns.map(([sort, text, name], i) => make("th",
       { scope: "col", class: name, "aria-sort": Boolean(by) && sort === this.sort && (i > 0 ? "descending" : "ascending") },
@@ -205,7 +209,7 @@ export class Overview {
     /** @type {(n: number | undefined, show: string, status?: string) => Element} */
     const count = (n, show, status) => make("td", { class: (status ? this.column(status) : "number summary") + (n ? "" : " none") },
       n ? link(show, status, this.number(n) ?? "") : this.number(n));
-    const cells = this.statuses.map((status) => {
+    const cells = this.columns.map((status) => {
       if (view !== "time") return view === "stuck" ? count(group.stuck?.[status], "stuck", status) : count(group.counts?.[status], "all", status);
       const now = this.times(group.durations?.[status]), then = group.durations_last_week;
       return make("td", { class: this.column(status) }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
@@ -214,9 +218,33 @@ export class Overview {
     const few = value !== undefined && group.live < minLive;
     const chosen = by !== undefined && value !== undefined && this.board.filters.value[by] === value;
     return make("tr", { class: value === undefined ? "total" : chosen && "chosen" },
-      make("th", { scope: "row" }, link("stuck", undefined, name)), count(group.live, "all"),
+      make("th", { scope: "row" }, link("stuck", undefined, name), ...value === undefined ? this.asOf() : []), count(group.live, "all"),
       ...this.board.promises.used ? [count(group.promises?.overdue, "overdue"), count(group.promises?.at_risk, "at_risk")] : [], count(group.stuck_total, "stuck"),
       make("td", { class: "number summary last" + (few ? " none" : ""), title: few && this.text("fewLive", { n: minLive }) }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells);
+  }
+
+  /** The overview is older than the figures above it, so its total says of when it is. */
+  asOf() {
+    const { board, seen } = this;
+    return seen ? [" ", make("span", { class: "note" }, this.text("asOfTime", { time: board.words?.time(seen.at + board.ahead, board.serverNow()) }))] : [];
+  }
+
+  /**
+   * Returns the row of the groups that are not shown, with which the rows add up to the total.
+   * @param {Group} all
+   * @param {Group[]} shown
+   * @param {number} n how many others there are
+   */
+  others(all, shown, n) {
+    /** @type {(of: (group: Group) => number | undefined) => number} */
+    const rest = (of) => shown.reduce((left, group) => left - (of(group) ?? 0), of(all) ?? 0);
+    const live = rest((g) => g.live), stuck = rest((g) => g.stuck_total), { view } = this;
+    const summary = [live, ...this.board.promises.used ? [rest((g) => g.promises?.overdue), rest((g) => g.promises?.at_risk)] : [], stuck];
+    return make("tr", { class: "others" }, make("th", { scope: "row" }, this.board.words?.count("others", n)),
+      ...summary.map((count) => make("td", { class: "number summary" }, this.number(count))),
+      make("td", { class: "number summary last" }, percent(live > 0 ? stuck / live : 0)),
+      ...this.columns.map((status) => make("td", { class: this.column(status) },
+        view === "time" ? "" : this.number(rest((g) => (view === "stuck" ? g.stuck : g.counts)?.[status])))));
   }
 
   /** @param {Durations[string]} of */

@@ -79,7 +79,7 @@ export class Past {
     const then = valueAt(this.lastWeek, looked ?? minute), time = w.minute(midnight(now) + (looked ?? minute) * 60_000);
     if (looked === null) put(at("change"), then === null ? numbers.moved : w.text("lastWeek", { day, n: w.number(then) }));
     else put(at("change"), w.text("atTime", { time, day, n: w.number(valueAt(today, looked)), then: w.number(then) }));
-    return this.draw(this.lastWeek, today, ["0", "6", "12", "18", "24"]);
+    return this.draw(this.lastWeek, today, ["00:00", "12:00", "24:00"]);
   }
 
   /** recent draws what the page has seen itself. */
@@ -101,8 +101,9 @@ export class Past {
       const area = `${piece[0][0].toFixed(0)},100 ${points} ${piece.at(-1)[0].toFixed(0)},100`;
       return [make("polygon", { class: name, points: area }), make("polyline", { class: name, points })];
     });
+    const { words: w } = this.board, legend = (name) => make("span", { class: "legend " + name }, w.text("legend_" + name));
     const end = polyline([today.at(-1).at(-1)], most), x = this.looked?.toFixed(0);
-    put(at("chart"), make("span", { class: "top" }, this.board.words.number(most)),
+    put(at("chart"), make("span", { class: "top" }, make("span", {}, w.number(most)), ...then.length ? [legend("today"), legend("then")] : []),
       make("svg", { viewBox: "0 0 1440 100", preserveAspectRatio: "none" }, ...lines(then, "then"), ...lines(today, "today"),
         make("polyline", { class: "end", points: end + " " + end }),
         make("polyline", { class: "looked", points: x && then.length ? `${x},0 ${x},100` : "" })),

@@ -2,11 +2,12 @@
 
 import { most } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
+import { reasons } from "./reasons.js";
 
 const cell = (text, name = "") => make("td", { class: name }, text);
 
-/** side is the class of the column of a dimension. A narrow list keeps the first one longest. */
-const side = (i) => i === 0 ? "side first" : "side";
+/** side is the class of the column of a dimension. A narrow list keeps the first ones longest. */
+const side = (i) => ["side first", "side second"][i] ?? "side";
 
 export class Rows {
   constructor(board, list) {
@@ -16,7 +17,7 @@ export class Rows {
 
   show() {
     const { words: w } = this.board, { list } = this, total = list.listed?.total;
-    const title = list.find ? w.text("foundIDs", list) : w.text(list.closed ? "closedList" : list.onlyStuck ? "stuckList" : (list.promise ?? "live") + "List");
+    const title = list.find ? w.text("foundIDs", list) : w.text((list.closed ? "closed" : list.kind === "all" ? "live" : list.kind) + "List");
     const whose = this.board.wall.on && list.mine ? " · " + w.text(list.mine === "mine" ? "mine" : "nobodys") : ""; // a wall hides the buttons
     put(at("list-title"), title + (list.status ? ": " + this.board.label(list.status) : "") + whose, " ",
       make("b", {}, total === undefined ? "" : w.number(total)));
@@ -24,7 +25,7 @@ export class Rows {
     at("list-card").dataset.extra = String(Number(list.hasLastEvents) + Number(this.board.promises.used)); // columns that need space
     this.buttons();
     at("list").classList.toggle("asking", list.question(0) !== list.asked);
-    at("list").hidden = !total;
+    at("list").hidden = this.board.queue.lineup.entries.length === 0;
     this.heads();
     this.lines();
     put(at("list-end"), ...(list.find && total === 0 ? this.notListed() : [this.end()]));
@@ -34,81 +35,85 @@ export class Rows {
   /** order names the order. Where the most recent ones come first by default, it is a button for the reverse. */
   order() {
     const { words: w } = this.board, { order, orders: [usual, reverse], onlyStuck } = this.list;
-    const name = { since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst" }[order];
+    const name = { urgency: "urgentFirst", since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst" }[order];
+    if (usual === "urgency" && order !== usual) return make("button", { type: "button", value: usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
     if (usual !== "recent") return name ? w.text(name) : "";
     return make("button", { type: "button", value: order === usual ? reverse : usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
   }
 
   /** end is what stands below the list, or instead of it. */
   end() {
-    const { words: w } = this.board, { listed, why, mine, onlyStuck, promise, many } = this.list;
+    const { words: w } = this.board, { listed, why, mine, kind, many } = this.list;
     if (why) return w.text("notAsked", { why });
     if (!listed) return "";
     if (listed.total > listed.deliveries.length && many >= most) return w.text("firstOf", { n: w.number(most), total: w.number(listed.total) });
-    if (listed.total > 0) return "";
-    return w.text(mine === "mine" ? "nothingMine" : onlyStuck ? "nobodyStuck" : promise ? "none_" + promise : "nobodyHere");
+    if (listed.total > 0 || !at("list").hidden) return "";
+    return w.text(mine === "mine" ? "nothingMine" : kind === "all" || mine ? "nobodyHere" : "none_" + kind);
   }
 
   /** notListed says why a search lists nothing. */
   notListed() {
-    const { words: w, numbers, search, filters } = this.board, { status, mine, onlyStuck, promise } = this.list;
+    const { words: w, numbers, search, filters } = this.board, { status, mine, kind } = this.list;
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
     const on = [...Object.entries(filters.value).map(([dimension, value]) => value || w.text("without_" + dimension)),
-      status && this.board.label(status), onlyStuck && w.text("onlyStuck"), promise && w.text(promise), mine && w.text(mine === "mine" ? "mine" : "nobodys")].filter(Boolean);
+      status && this.board.label(status), kind !== "all" && w.text(kind), mine && w.text(mine === "mine" ? "mine" : "nobodys")].filter(Boolean);
     if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) })];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }
 
   /** buttons choose which deliveries are listed, and whose. */
   buttons() {
-    const { words: w, desk } = this.board, { onlyStuck, promise, mine, whose } = this.list;
+    const { words: w, desk } = this.board, { kind, closed, rejectedAt, mine, whose } = this.list;
     const button = (value, pressed, text, n) => {
       const count = n === undefined ? [] : [" ", make("b", {}, w.number(n))];
       return make("button", { type: "button", value, "aria-pressed": String(pressed) }, w.text(text), ...count);
     };
-    const promised = this.board.promises.used ? ["overdue", "at_risk"].map((name) => button(name, promise === name, name)) : [];
-    put(at("which"), button("stuck", onlyStuck, "onlyStuck"), ...promised, button("all", !onlyStuck && !promise && !this.list.closed, "allLive"));
+    const kinds = [...rejectedAt === null ? ["attention"] : [], "stuck", ...this.board.promises.used ? ["overdue", "at_risk"] : []];
+    put(at("which"), ...kinds.map((name) => button(name, kind === name, name)), button("all", kind === "all" && !closed, "allLive"));
     at("whose").hidden = !desk.shared;
     put(at("whose"), button("nobody", mine === "nobody", "nobodys", whose.nobody), button("mine", mine === "mine", "mine", whose.mine));
   }
 
   /** heads are those of the columns; some of them order the list. */
   heads() {
-    const { words: w, dimensions, desk, promises } = this.board, { order: chosen, onlyStuck, promise } = this.list;
+    const { words: w, dimensions, desk, promises, selection } = this.board, { order: chosen, attention, onlyStuck, promise, closed } = this.list;
     const head = (text, name = "", order = "") => {
       const sort = order === chosen && (["id", "promise"].includes(order) ? "ascending" : "descending");
       const content = order ? make("button", { type: "button", value: order }, w.text(text)) : w.text(text);
       return make("th", { scope: "col", class: name, "aria-sort": sort }, content);
     };
-    put(at("list").tHead.rows[0], head("delivery", "", "id"), head("status"), this.list.closed ? head("closedAt", "number", "closed_at") : head("inStatus", "number", "since"),
+    put(at("list").tHead.rows[0], ...(selection.possible ? [make("td", { class: "pick" }, selection.checkbox())] : []),
+      head("delivery", "id", "id"), ...(closed ? [] : [head("reason", "why", attention ? "urgency" : "")]), head("status", "status"),
+      closed ? head("closedAt", "number age", "closed_at") : head("inStatus", "number age", "since"),
       head("limit", "number side", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
-      ...(promises.used ? [head("promised", "number promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
+      ...(promises.used ? [head("promised", "number side promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
       ...(desk.shared ? [head("takenBy", "taken")] : []));
   }
 
   lines() {
-    const body = at("list").tBodies[0], focused = body.contains(document.activeElement) && document.activeElement.textContent;
+    const body = at("list").tBodies[0], { activeElement: focused } = document, id = body.contains(focused) && focused.closest("tr").dataset.id;
     put(body, ...this.list.rows.map((row) => this.line(row)));
-    // A line may have become that of another delivery under who is about to open it.
-    if (focused) Array.from(body.querySelectorAll("button")).find((b) => b.textContent === focused)?.focus();
+    // In another list, the line with the focus is that of another delivery.
+    if (id) Array.from(body.rows).find((line) => line.dataset.id === id)?.querySelector(focused.tagName)?.focus({ preventScroll: true });
   }
 
-  line({ delivery: d, seconds, limit, over, silence, onlySilent }) {
-    const { words: w, dimensions, delivery, desk, promises } = this.board, open = d.delivery_id === delivery.id, now = this.board.serverNow();
-    const alarming = over && !d.taken?.until; // snoozed: still stuck, but not red
-    const note = (text, name = "") => text ? [" ", make("span", { class: "note " + name }, text)] : [];
+  /** line is red only if the delivery needs attention and is known to be unclaimed. */
+  line({ delivery: d, absent, checked, gone, seconds, limit }) {
+    const { words: w, dimensions, delivery, desk, promises, queue, selection } = this.board, id = d.delivery_id, now = this.board.serverNow();
+    const why = gone ? [] : reasons(d, w, now), resolved = why.length === 0 && absent && (gone || d.closed || this.list.kind !== "all");
+    const classes = { chosen: id === delivery.id, selected: selection.ids.has(id), fresh: queue.fresh.has(id), resolved, unclaimed: why.length > 0 && !d.taken && (!absent || checked) };
     const time = (when) => when ? w.minute(when, now) : "";
-    return make("tr", { "data-id": d.delivery_id, class: open ? "chosen" : "" },
-      make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(open) }, d.delivery_id),
-        make("small", {}, [d.dimensions[dimensions[0]], d.taken && this.person(d.taken)].filter(Boolean).join(" · "))),
-      make("td", {}, this.board.label(d.status),
-        ...note(silence !== null && w.text("silentFor", { age: w.age(silence) }), alarming ? "over" : ""),
-        ...note(!d.closed && Date.parse(d.starts_at) > Date.parse(d.since) && w.text("startsAtTime", { time: time(d.starts_at) }))),
-      make("td", { class: alarming && !onlySilent ? "number over" : "number" }, d.closed ? this.closing(d) : w.age(seconds),
-        ...(d.promised_by ? [make("small", { class: d.promise ?? false }, w.text("dueTime", { time: time(d.promised_by) }))] : [])),
+    const start = !d.closed && Date.parse(d.starts_at) > Date.parse(d.since) ? [" ", make("span", { class: "note" }, w.text("startsAtTime", { time: time(d.starts_at) }))] : [];
+    return make("tr", { "data-id": id, class: Object.keys(classes).filter((name) => classes[name]).join(" ") },
+      ...(selection.possible ? [make("td", { class: "pick" }, ...(gone || d.closed ? [] : [selection.checkbox(id)]))] : []),
+      make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(id === delivery.id) }, id),
+        make("small", {}, ...(d.taken ? [make("b", {}, this.person(d.taken)), " · "] : []), [this.board.label(d.status), d.dimensions[dimensions[0]]].filter(Boolean).join(" · "))),
+      ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [w.text(gone ? "noLongerKnown" : "resolved")] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
+      make("td", { class: "status" }, this.board.label(d.status), ...start),
+      cell(d.closed ? this.closing(d) : w.age(seconds), "number age"),
       cell(limit === null ? "–" : w.span(limit), "number side"),
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
-      ...(promises.used ? [make("td", { class: "number promise" }, ...note(d.promise && w.text("promise_" + d.promise), d.promise), " " + time(d.promised_by))] : []),
+      ...(promises.used ? [cell([d.closed && d.promise && w.text("promise_" + d.promise), time(d.promised_by)].filter(Boolean).join(" "), "number side promise")] : []),
       ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
       cell(d.order_id, "side more"),
       ...(desk.shared ? [this.takenBy(d.taken)] : []));
@@ -122,8 +127,8 @@ export class Rows {
   takenBy(taken) {
     const { words: w } = this.board;
     if (!taken) return cell("", "taken");
-    const until = taken.until && w.text("untilTime", { time: w.minute(taken.until, this.board.serverNow()) });
-    return make("td", { class: "taken" }, make("b", {}, this.person(taken)), " " + [taken.note, until].filter(Boolean).join(" · "));
+    const until = taken.until && w.text("aloneUntil", { time: w.minute(taken.until, this.board.serverNow()) });
+    return make("td", { class: "taken" }, make("b", {}, this.person(taken)), " " + [until, taken.note].filter(Boolean).join(" · "));
   }
 
   person(taken) { return taken.by === this.board.desk.name ? this.board.words.text("you") : taken.by; }

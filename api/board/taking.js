@@ -10,10 +10,19 @@ export class Taking {
     this.of = "";  // what the fields are about
     this.filled = {}; // what they were filled with, by ID
     this.why = ""; // why the last change was refused
+    this.sending = new Set(); // the IDs whose change is under way; the reader need not wait for them
   }
 
   listen() {
     at("taking").addEventListener("submit", (e) => { e.preventDefault(); this.take(); });
+    // Somebody may have claimed it while the note was being written. Enter does not take it from them: the button is next.
+    at("taking").addEventListener("keydown", (e) => {
+      if (e.key === "Enter" && e.repeat) e.preventDefault();
+      if (e.key !== "Enter" || e.isComposing || e.target.tagName !== "INPUT" || !this.others) return;
+      e.preventDefault();
+      at("take").focus();
+    });
+    at("alone-spans").addEventListener("click", (e) => { if (e.target.value) this.snooze(e.target.value); });
     at("give-back").addEventListener("click", () => this.giveBack());
   }
 
@@ -21,6 +30,9 @@ export class Taking {
   get taken() { return this.board.delivery.found?.taken; }
 
   get mine() { return Boolean(this.taken) && this.taken.by === this.board.desk.name; }
+
+  /** others says whether somebody else has it. */
+  get others() { return Boolean(this.taken) && !this.mine; }
 
   /** possible says whether the reader could take the open delivery. */
   get possible() {
@@ -31,14 +43,16 @@ export class Taking {
   /** toggle takes the open delivery, or gives it back. What somebody else has is not taken by
    * one key: the button that takes it over is next. */
   toggle() {
-    if (this.taken && !this.mine) at("take").focus();
+    if (this.others) at("take").focus();
     else return this.mine ? this.giveBack() : this.take();
   }
 
-  take() {
-    const body = { note: at("note").value.trim(), until: "", ...until(at("alone").value) };
-    if (this.taken && !this.mine) body.from = this.taken.by; // whom the reader saw
-    if (body.from && at("alone").value === this.filled.alone) delete body.until; // the service keeps it to the second
+  snooze(span) { return this.others ? at("take").focus() : this.take(span); }
+
+  take(end = at("alone").value) {
+    const body = { note: at("note").value.trim(), until: "", ...until(end) };
+    if (this.others) body.from = this.taken.by; // whom the reader saw
+    if (body.from && end === this.filled.alone) delete body.until; // the service keeps it to the second
     return this.send("PUT", "", body);
   }
 
@@ -46,26 +60,31 @@ export class Taking {
 
   async send(method, query, body) {
     const { board } = this, { id } = board.delivery;
-    if (!this.possible || this.sending) return;
-    this.sending = true;
+    if (!this.possible || this.sending.has(id)) return;
+    this.sending.add(id);
+    if (at("taking").contains(document.activeElement)) board.queue.focus(); // so that the next key is no part of the note
     this.show();
     const why = await board.desk.change(method, "v1/deliveries/" + encodeURIComponent(id) + "/taken" + query, body);
-    this.why = why && id !== board.delivery.id ? id + ": " + why : why; // the reader may have gone on
-    this.sending = false;
+    if (id === board.delivery.id) this.why = why;
+    else if (why) board.batch.report(id, why); // the reader has gone on
+    this.sending.delete(id);
     // What is shown is what the service says, not what was sent.
     await Promise.all([board.delivery.look(), board.list.look()]);
     this.show(); // also if the service could not be read
-    if (!this.why) board.head.say(at("taken").textContent);
+    if (!why && id === board.delivery.id) board.head.say(at("taken").textContent);
   }
 
   show() {
     const { words: w, desk, delivery: { found } } = this.board, taken = found?.taken, now = this.board.serverNow();
     at("taking").hidden = !desk.shared || !found || found.closed;
+    if (this.why && this.id !== this.board.delivery.id) { // the reader may have gone on without seeing it
+      this.board.batch.report(this.id, this.why);
+      this.why = "";
+    }
     if (at("taking").hidden) return;
     const of = found.delivery_id + (taken ? ` ${taken.at} ${taken.by}` : "");
     const present = { note: taken?.note ?? "", alone: taken?.until ? w.typed(taken.until, now) : "" };
     const other = this.id !== found.delivery_id;
-    if (other) this.why = "";
     for (const [id, value] of Object.entries(present)) {
       // A note that is being written stays while others take the delivery.
       if (other || of !== this.of && (this.mine || this.had) || at(id).value === this.filled[id] && value !== this.filled[id]) at(id).value = value;
@@ -77,7 +96,7 @@ export class Taking {
     put(at("taking-not"), desk.whyNot);
     put(at("take"), !taken ? w.text("take") : this.mine ? w.text("save") : w.text("takeOver", taken));
     at("give-back").hidden = !this.mine;
-    for (const button of at("taking").querySelectorAll("button")) button.disabled = Boolean(this.sending);
+    for (const button of at("taking").querySelectorAll("button")) button.disabled = this.sending.has(found.delivery_id) || this.others && Boolean(button.value);
     put(at("taking-why"), this.why);
   }
 }

@@ -70,6 +70,9 @@ export class Words {
     return this.two(Math.floor(s / 86400) + unit.d, Math.floor(s % 86400 / 3600), unit.h);
   }
 
+  /** minutes is age without seconds, for what is redrawn too seldom to show them: "<1 min", "1 min". */
+  minutes(seconds) { return seconds < 120 ? (seconds < 60 ? "<1" : "1") + units[this.language].min : this.age(seconds); }
+
   two(first, rest, unit) { return rest === 0 ? first : first + " " + rest + unit; }
 
   /** span writes a configured duration exactly: "90 min", "36 h", "1 d", "2 d 12 h". */

@@ -31,7 +31,7 @@ func (p *Page) Axe() ([]Violation, error) {
 	if _, err := Eval[bool](p, string(script)+";true"); err != nil {
 		return nil, fmt.Errorf("loading axe-core: %w", err)
 	}
-	return Eval[[]Violation](p, `axe.run(document).then(r => r.violations.map(v => ({id: v.id, help: v.help, nodes: v.nodes.map(n => n.html + " " + n.failureSummary)})))`)
+	return Eval[[]Violation](p, settled+`.then(() => axe.run(document)).then(r => r.violations.map(v => ({id: v.id, help: v.help, nodes: v.nodes.map(n => n.html + " " + n.failureSummary)})))`)
 }
 
 // axe returns the script, which npm fetches once.

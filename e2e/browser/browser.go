@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,15 +18,20 @@ import (
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/heapprofiler"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"deliverystat/e2e/broker"
 )
 
 // patience bounds each action in the browser.
 const patience = 2 * time.Minute
+
+// settled is a promise that the page's transitions have ended.
+const settled = `Promise.allSettled(document.getAnimations().map((a) => a.finished)).then(() => true)`
 
 // Page is a page in a browser of its own.
 type Page struct {
@@ -129,9 +135,34 @@ func Eval[T any](p *Page, expression string) (T, error) {
 	return run(p, "evaluating "+expression[:min(len(expression), 200)], chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
 }
 
-// Type types keys into what has the focus.
+// Type types keys into what has the focus. As on a keyboard, a key whose keydown the page handles writes
+// nothing; chromedp.KeyEvent would send its character regardless.
 func (p *Page) Type(keys string) error {
-	_, err := run(p, "typing", chromedp.KeyEvent(keys))
+	for _, key := range keys {
+		events := kb.Encode(key)
+		if len(events) == 3 { // down, character and up
+			events[0].Text, events[0].UnmodifiedText = events[1].Text, events[1].UnmodifiedText
+			events = slices.Delete(events, 1, 2)
+		}
+		for _, event := range events {
+			if _, err := call(p, "typing", input.DispatchKeyEvent, *event); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Point moves the mouse to a position in the viewport.
+func (p *Page) Point(x, y float64) error {
+	_, err := run(p, "moving the mouse", chromedp.MouseEvent(chromedp.MouseMoved, x, y))
+	return err
+}
+
+// Click clicks at a position in the viewport, with or without the Shift key.
+func (p *Page) Click(x, y float64, shift bool) error {
+	modifier := map[bool]chromedp.Modifier{true: chromedp.ModifierShift, false: chromedp.ModifierNone}[shift]
+	_, err := run(p, "clicking", chromedp.MouseClickXY(x, y, chromedp.ButtonModifiers(modifier)))
 	return err
 }
 
@@ -182,7 +213,7 @@ func (p *Page) HeapBytes() (int64, error) {
 // Screenshot keeps a picture of the whole page, once nothing moves, as
 // e2e/.cache/board/NAME.png.
 func (p *Page) Screenshot(name string) error {
-	if _, err := Eval[bool](p, `Promise.all(document.getAnimations().map((a) => a.finished)).then(() => true, () => true)`); err != nil {
+	if _, err := Eval[bool](p, settled); err != nil {
 		return err
 	}
 	cache, err := broker.CacheDir()

@@ -1,0 +1,124 @@
+// The bar below the list: it claims, snoozes or releases the selected deliveries, and reports which were not saved.
+// Each is a request of its own, so the service decides for each who was first.
+
+import { until } from "./desk.js";
+import { at, make, put } from "./dom.js";
+import { inTurns } from "./pool.js";
+
+/** @param {string} id */
+const element = (id) => /** @type {HTMLElement} */ (at(id));
+
+/** @param {string} id */
+const field = (id) => /** @type {HTMLInputElement} */ (at(id));
+
+export class Batch {
+  /** @param {import("./board.js").Board} board */
+  constructor(board) {
+    this.board = board;
+    this.sending = false;
+    /** @type {{action: string, saved: number, of: number} | null} The batch that is being sent, or the last one. */
+    this.progress = null;
+    /** @type {Map<string, string>} Why a change was not saved, by delivery ID. */
+    this.failures = new Map();
+  }
+
+  listen() {
+    const { board } = this;
+    element("batch-form").addEventListener("submit", (event) => {
+      event.preventDefault();
+      this.claim();
+    });
+    element("batch-spans").addEventListener("click", (event) => {
+      const button = /** @type {Element} */ (event.target).closest("button");
+      if (button) this.claim(button.value);
+    });
+    element("batch-release").addEventListener("click", () => this.release());
+    element("batch-close").addEventListener("click", () => this.dismiss());
+    element("batch-failures").addEventListener("click", (event) => {
+      const button = /** @type {Element} */ (event.target).closest("button");
+      if (button) board.delivery.open(button.value);
+    });
+    // The row with the focus must not be scrolled behind the bar.
+    new ResizeObserver(() => document.documentElement.style.setProperty("--batch-height", element("batch").offsetHeight + "px")).observe(element("batch"));
+  }
+
+  get open() { return this.board.selection.ids.size > 0 || this.progress !== null || this.failures.size > 0; }
+
+  /** Whether the reader has claimed every selected delivery. */
+  get mine() {
+    const { selection, queue, desk } = this.board;
+    return [...selection.ids].every((id) => queue.lineup.find(id)?.delivery.taken?.by === desk.name);
+  }
+
+  /** Clears the selection and the result. */
+  dismiss() {
+    if (this.sending) return;
+    this.progress = null;
+    this.failures.clear();
+    field("batch-note").value = field("batch-until").value = "";
+    this.board.selection.set([...this.board.selection.ids], false);
+    this.board.queue.focus();
+  }
+
+  /**
+   * Reports a single change that failed after the reader had gone on to another delivery.
+   * @param {string} id
+   * @param {string} why
+   */
+  report(id, why) {
+    this.failures.set(id, why);
+    this.show();
+  }
+
+  toggle() { return this.mine ? this.release() : this.claim(); }
+
+  /** @param {string} [end] of the snooze */
+  claim(end = field("batch-until").value) {
+    const note = field("batch-note").value.trim();
+    // Naming the reader as the holder keeps their own note and snooze where none is given, and takes over from nobody else.
+    return this.send(end.trim() ? "snoozedSome" : "claimedSome", (path, from) => ["PUT", path, { from, ...note && { note }, ...until(end) }]);
+  }
+
+  release() { return this.send("releasedSome", (path, from) => ["DELETE", path + "?" + new URLSearchParams({ from }), {}]); }
+
+  /**
+   * @param {string} action the name of the result's text
+   * @param {(path: string, name: string) => [method: string, path: string, body: object]} request
+   */
+  async send(action, request) {
+    const { board } = this, { desk, selection } = board, ids = selection.all.filter((id) => selection.ids.has(id));
+    if (this.sending || ids.length === 0 || !await desk.me()) return;
+    const progress = this.progress = { action, saved: 0, of: ids.length };
+    this.sending = true;
+    this.failures.clear();
+    board.queue.focus();
+    this.show();
+    let stopped = false; // a failure that is not about one delivery would repeat, and each may take many seconds
+    await inTurns(ids, async (id) => {
+      const { why, status } = stopped ? { why: board.words?.text("notSent"), status: 0 } :
+        await desk.attempt(...request(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name));
+      if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
+      else progress.saved++;
+      if (!why || status === 404 || status === 409) selection.ids.delete(id);
+      else stopped = true; // it stays selected, for another attempt
+      selection.show();
+    });
+    this.sending = false;
+    if (!stopped) field("batch-note").value = field("batch-until").value = "";
+    board.show();
+    board.head.say(element("batch-result").textContent);
+    await Promise.all([board.list.look(), board.delivery.look()]);
+  }
+
+  show() {
+    const { words: w, selection } = this.board, { progress, sending } = this;
+    element("batch").hidden = !this.open || this.board.wall.on;
+    element("batch-form").hidden = selection.ids.size === 0;
+    if (!w) return;
+    put(element("batch-count"), w.text("selected", { n: w.number(selection.ids.size) }));
+    for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;
+    put(element("batch-done"), !progress ? "" : w.text(sending ? "savingSome" : progress.action, { n: w.number(progress.saved), total: w.number(progress.of) }));
+    put(element("batch-failures"), ...[...new Set(this.failures.values())].map((why) => make("li", {}, why,
+      ...[...this.failures].filter(([, reason]) => reason === why).flatMap(([id]) => [" ", make("button", { type: "button", value: id }, id)]))));
+  }
+}

@@ -1,0 +1,35 @@
+// Why a delivery needs attention, in words. Pure.
+
+import { row } from "./deliveries.js";
+
+/**
+ * @typedef {{by: string, note: string, until: string | null, at: string}} Claim
+ * @typedef {object} Delivery As the API sends it.
+ * @property {string} delivery_id
+ * @property {string} since
+ * @property {boolean} [closed]
+ * @property {string} [promise]
+ * @property {string} [promised_by]
+ * @property {Claim} [taken]
+ */
+
+/** The page knows the server's clock only to about a second. A delivery that the server lists as stuck must have a reason. */
+const skew = 2_000;
+
+/**
+ * Returns the reasons of a delivery, the most urgent first; none if it needs no attention.
+ * @param {Delivery} delivery
+ * @param {import("./words.js").Words} w
+ * @param {number} now by the clock of the server
+ * @returns {string[]}
+ */
+export function reasons(delivery, w, now) {
+  if (delivery.closed) return [];
+  const { stuckAt, over, silence, onlySilent } = row(delivery, now + skew), left = (Date.parse(delivery.promised_by ?? "") - now) / 1000;
+  const late = left < 0 || delivery.promise === "overdue";
+  return [
+    late ? w.text("timeLate", { age: w.minutes(-left) }) : delivery.promise === "at_risk" && w.text("timeLeft", { age: w.minutes(left) }),
+    over && !onlySilent && w.text("stuckFor", { age: w.minutes((now - Number(stuckAt)) / 1000) }),
+    silence !== null && w.text("silentFor", { age: w.minutes(silence) }),
+  ].filter(Boolean);
+}
