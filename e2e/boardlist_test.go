@@ -79,6 +79,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		waitValue(t, page, listed, "D-DONE")
 	})
 	t.Run("left alone, mine, nobody's, and given back", func(t *testing.T) {
+		require.NoError(t, page.Size(1440, 900))
 		anew(t)
 		click(t, page, "#list [data-id=D-Abc-2] button")
 		waitText(t, page, "taken", "Unclaimed")
@@ -94,8 +95,11 @@ func TestTheListOfTheBoard(t *testing.T) {
 		waitValue(t, page, listed, "D-Abc-2")
 		click(t, page, "#whose [value=nobody]")
 		waitValue(t, page, listed, "D-Abc-1,000123")
+		do(t, page, `document.getElementById("give-back").focus()`)
 		click(t, page, "#give-back")
 		waitText(t, page, "taken", "Unclaimed")
+		waitValue(t, page, offered, "1 new")
+		click(t, page, "#fresh")
 		waitValue(t, page, listed, all)
 	})
 	t.Run("saved as CSV", func(t *testing.T) {

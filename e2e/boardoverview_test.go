@@ -110,7 +110,7 @@ func TestTheBoardWithAShortWindow(t *testing.T) {
 	r := d.serve("one", "--allowed-lateness=2h")
 	waitReady(t, r)
 	d.produce(d.record("D-1", "DELIVERED", 0))
-	page := openBoard(t, r, "?lang=en")
+	page := openBoard(t, r, "?lang=en&figures=1")
 	waitShown(t, page, "the delivery", func(s shown) bool { return isCurrent(s) && s.Closed["DELIVERED"] == 1 })
 	waitText(t, page, "closed-title", "Closed since")
 	click(t, page, "#closed [data-status=DELIVERED] button")

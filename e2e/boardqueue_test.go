@@ -110,7 +110,7 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 	r := serveQueue(d, "one")
 	d.produce(
 		d.eventWith("fine", "CREATED", -10, "promised_by", d.minutesOn(600)),
-		d.eventWith("silent", "DELIVERING", -49*60-50),
+		d.eventWith("silent", "DELIVERING", -49*60-5),
 		d.eventWith("stuck", "CREATED", -300-130),
 		d.eventWith("late-stuck", "CREATED", -300-70, "promised_by", d.minutesOn(-190)),
 		d.eventWith("late", "CREATED", -100, "promised_by", d.minutesOn(-70), "region", "jeju"),
@@ -146,7 +146,9 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 			}
 			require.Equal(t, want, strings.Join(ids, ","), query)
 		}
-		require.Len(t, savedCSV(t, page), 6)
+		saved := savedCSV(t, page)
+		require.Len(t, saved, 6)
+		require.Equal(t, "no scan for 2 d 1 h", saved["silent"]["Reason"])
 	})
 	t.Run("released links", func(t *testing.T) {
 		for query, want := range map[string]string{
@@ -356,11 +358,11 @@ func TestAShiftByKeyboard(t *testing.T) {
 		waitValue(t, kim, focusedID, "S-43")
 		press(t, kim, escape+"jtjtjt")
 		waitText(t, kim, "whose", "Unclaimed 3")
-		press(t, kim, "rj")
+		press(t, kim, "rt") // claims the first new row, and does not release the open one
 		waitValue(t, kim, listedIDs, "new-0,new-1,new-2")
 		waitValue(t, kim, openID, "new-0")
-		press(t, kim, "xjxjxz")
-		waitValue(t, kim, batchResult, "Snoozed 3 of 3.")
+		press(t, kim, "jxjxz")
+		waitValue(t, kim, batchResult, "Snoozed 2 of 2.")
 		waitText(t, park, "whose", "Unclaimed 0")
 	})
 	t.Run("at the end of the shift, Kim releases all", func(t *testing.T) {

@@ -76,6 +76,7 @@ func TestTheFirstScreenOfTheBoard(t *testing.T) {
 				atLeast(t, 5, problems+", #total, #closed-total")
 				_, after := middleOf(t, page, rows)
 				require.InDelta(t, before, after, 1, "opening the panel moves no row")
+				waitValue(t, page, "scrollY", "0")
 				waitValue(t, page, `((panel, header) => [Math.abs(panel.top - header.bottom) < 1, panel.bottom === innerHeight])(
 					...["#delivery", "header"].map((e) => document.querySelector(e).getBoundingClientRect()))`, "true,true")
 				press(t, page, "JJ")

@@ -68,6 +68,7 @@ export class Batch {
   report(id, why) {
     this.failures.set(id, why);
     this.show();
+    this.board.head.say(`${id}: ${why}`);
   }
 
   toggle() { return this.mine ? this.release() : this.claim(); }

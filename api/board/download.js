@@ -3,6 +3,7 @@
 import { csv, stamp } from "./csv.js";
 import { most, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
+import { reasons } from "./reasons.js";
 
 const minutes = (seconds) => Math.round(seconds / 6) / 10;
 
@@ -75,6 +76,7 @@ export class Download {
       ...(promises.used || deliveries.some((d) => d.promised_by) ? promised : []),
       ...(deliveries.some((d) => d.starts_at) ? [["startsAt", (d) => date(d.starts_at)]] : []),
       ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
+      ...(this.board.list.attention ? [["reason", (d) => reasons(d, w, now).join(", ")]] : []),
     ];
   }
 

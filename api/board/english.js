@@ -87,7 +87,7 @@ export const english = {
 
   wall: "Wall view", keys: "Keyboard shortcuts", keysOn: "Enable single-key shortcuts", keyNext: "Next delivery", keyPrevious: "Previous delivery", keyInto: "Focus the open delivery",
   keySnooze: "Snooze for 15 min", keySelect: "Select the row", keySelectNext: "Extend the selection down", keySelectPrevious: "Extend the selection up", keyRefresh: "Show new rows",
-  keyTake: "Claim or release the selection, or the open delivery", keyNote: "Write a note; Enter claims", keyStuck: "Stuck deliveries", keyAll: "All live deliveries", keyNobodys: "Unclaimed", keyMine: "Mine",
+  keyTake: "Claim or release the selection, or the current row", keyNote: "Write a note; Enter claims", keyStuck: "Stuck deliveries", keyAll: "All live deliveries", keyNobodys: "Unclaimed", keyMine: "Mine",
   keyFind: "Find a delivery or order", keyStatus: "Select a status, in tile order", keyFilter: "Choose a filter", keyLimits: "Thresholds", keyCSV: "Save the list as CSV", keyMenu: "Options",
   keyWall: "Wall view", keyEscape: "Clear the selection, or close the panel", findLabel: "Find a delivery or order",
 

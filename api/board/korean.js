@@ -87,7 +87,7 @@ export const korean = {
 
   wall: "벽면 보기", keys: "단축키", keysOn: "단축키 사용", keyNext: "다음 배달", keyPrevious: "이전 배달", keyInto: "열린 배달로 이동",
   keySnooze: "15분 보류", keySelect: "행 선택", keySelectNext: "아래로 선택 확장", keySelectPrevious: "위로 선택 확장", keyRefresh: "새 항목 표시",
-  keyTake: "선택한 배달 또는 열린 배달 맡기, 담당 해제", keyNote: "메모 쓰기(Enter로 맡기)", keyStuck: "정체된 배달", keyAll: "진행 중인 전체 배달", keyNobodys: "담당 없음", keyMine: "내 담당",
+  keyTake: "선택한 배달 또는 현재 행 맡기, 담당 해제", keyNote: "메모 쓰기(Enter로 맡기)", keyStuck: "정체된 배달", keyAll: "진행 중인 전체 배달", keyNobodys: "담당 없음", keyMine: "내 담당",
   keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "필터 선택", keyLimits: "기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",
   keyWall: "벽면 보기", keyEscape: "선택 해제 또는 패널 닫기", findLabel: "배달 또는 주문 찾기",
 

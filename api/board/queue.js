@@ -132,6 +132,12 @@ export class Queue {
     else this.focus();
   }
 
+  /** Opens the row with the focus, so that a key never acts on another delivery than the one that is marked. */
+  openFocused() {
+    const { delivery } = this.board, id = document.activeElement?.closest("#list tr")?.getAttribute("data-id");
+    if (id && id !== delivery.id) delivery.open(id, !delivery.id);
+  }
+
   /** Gives the focus to the reader's row, from which the keys go on. */
   focus() {
     const row = rowOf(this.place) ?? rows()[0], { delivery } = this.board;

@@ -100,7 +100,7 @@ export class Rows {
   /** line is red only if the delivery needs attention and is known to be unclaimed. */
   line({ delivery: d, absent, checked, gone, seconds, limit }) {
     const { words: w, dimensions, delivery, desk, promises, queue, selection } = this.board, id = d.delivery_id, now = this.board.serverNow();
-    const why = gone ? [] : reasons(d, w, now), resolved = why.length === 0 && absent && (gone || d.closed || this.list.kind !== "all");
+    const why = gone ? [] : reasons(d, w, now), resolved = why.length === 0 && absent && !this.list.closed && (gone || d.closed || this.list.kind !== "all");
     const classes = { chosen: id === delivery.id, selected: selection.ids.has(id), fresh: queue.fresh.has(id), resolved, unclaimed: why.length > 0 && !d.taken && (!absent || checked) };
     const time = (when) => when ? w.minute(when, now) : "";
     const start = !d.closed && Date.parse(d.starts_at) > Date.parse(d.since) ? [" ", make("span", { class: "note" }, w.text("startsAtTime", { time: time(d.starts_at) }))] : [];

@@ -4,6 +4,9 @@
 import { until } from "./desk.js";
 import { at, put } from "./dom.js";
 
+/** toRead is how long a refusal must have been shown, in milliseconds, to count as seen when the reader goes on. */
+const toRead = 3_000;
+
 export class Taking {
   constructor(board) {
     this.board = board;
@@ -65,7 +68,7 @@ export class Taking {
     if (at("taking").contains(document.activeElement)) board.queue.focus(); // so that the next key is no part of the note
     this.show();
     const why = await board.desk.change(method, "v1/deliveries/" + encodeURIComponent(id) + "/taken" + query, body);
-    if (id === board.delivery.id) this.why = why;
+    if (id === board.delivery.id) Object.assign(this, { why, refusedAt: board.now() });
     else if (why) board.batch.report(id, why); // the reader has gone on
     this.sending.delete(id);
     // What is shown is what the service says, not what was sent.
@@ -77,8 +80,8 @@ export class Taking {
   show() {
     const { words: w, desk, delivery: { found } } = this.board, taken = found?.taken, now = this.board.serverNow();
     at("taking").hidden = !desk.shared || !found || found.closed;
-    if (this.why && this.id !== this.board.delivery.id) { // the reader may have gone on without seeing it
-      this.board.batch.report(this.id, this.why);
+    if (this.why && this.id !== this.board.delivery.id) {
+      if (this.board.now() - this.refusedAt < toRead) this.board.batch.report(this.id, this.why);
       this.why = "";
     }
     if (at("taking").hidden) return;
