@@ -99,12 +99,13 @@ func (q *query) readCursor() error {
 	if err != nil || len(b) < 1+checksumSize || b[0] != cursorVersion || [checksumSize]byte(b[1:]) != q.checksum(b[1+checksumSize:]) {
 		return errors.New(detailCursor)
 	}
-	sortKey, n := b[1+checksumSize:], 0
+	sortKey := b[1+checksumSize:]
 	if q.attention { // the clock of another replica may be ahead, but not by a day
-		if q.judgedAt, n = binary.Varint(sortKey); q.judgedAt <= 0 || q.judgedAt > time.Now().Add(24*time.Hour).UnixNano() {
+		at, n := binary.Varint(sortKey)
+		if at <= 0 || at > time.Now().Add(24*time.Hour).UnixNano() {
 			return errors.New(detailCursor)
 		}
-		sortKey = sortKey[n:]
+		q.judgedAt, sortKey = at, sortKey[n:]
 	}
 	since, n := binary.Varint(sortKey)
 	partition, m := binary.Uvarint(sortKey[max(n, 0):])

@@ -52,13 +52,13 @@ func produceStuck(d *deployment, n int, fields ...any) (ids []string) {
 }
 
 // openQueue opens the board on a laptop, with a user's token. Its lists refresh every two seconds instead of ten.
-func openQueue(t *testing.T, r *replica.Replica, token, query string) *browser.Page {
+func openQueue(t *testing.T, r *replica.Replica, token string) *browser.Page {
 	t.Helper()
 	page := openBoard(t, r, "")
 	require.NoError(t, page.Size(1440, 900))
 	require.NoError(t, page.Before(`sessionStorage.setItem("token", "`+token+`");
 		const later = setTimeout; window.setTimeout = (f, ms) => later(f, ms === 10_000 ? 2_000 : ms);`+insist))
-	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&theme=light"+query))
+	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&theme=light"))
 	return page
 }
 
@@ -117,7 +117,7 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 		d.eventWith("risk", "CREATED", -10, "promised_by", d.minutesOn(115), "region", "jeju"),
 		d.eventWith("risk-stuck", "CREATED", -300-70, "promised_by", d.minutesOn(175)))
 	const all = "risk-stuck,risk,late,late-stuck,stuck,silent"
-	page := openQueue(t, r, "of-kim", "")
+	page := openQueue(t, r, "of-kim")
 	waitValue(t, page, listedIDs, all)
 	open := func(query string) { require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&theme=light"+query)) }
 
@@ -215,7 +215,7 @@ func TestSelectingOnTheBoard(t *testing.T) {
 	d := install(t)
 	r := serveQueue(d, "one")
 	ids := produceStuck(d, 70)
-	page := openQueue(t, r, "of-kim", "")
+	page := openQueue(t, r, "of-kim")
 	waitText(t, page, "list-title", "Needs attention 70")
 	box := func(id string) string { return "#list [data-id=" + id + "] input" }
 
@@ -276,7 +276,7 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		waitValue(t, page, fmt.Sprintf(`((b) => Math.abs(b.y + b.height / 2 - %v) < 2)(document.querySelector("#list [data-id=S-04]").getBoundingClientRect())`, y), "true")
 	})
 	t.Run("who may only read selects nothing", func(t *testing.T) {
-		reader := openQueue(t, r, "of-the-wall", "")
+		reader := openQueue(t, r, "of-the-wall")
 		waitText(t, reader, "list", "S-01")
 		press(t, reader, "x*j")
 		waitValue(t, reader, openID, "urgent")
@@ -292,7 +292,7 @@ func TestAShiftByKeyboard(t *testing.T) {
 	d := install(t)
 	one, two := serveQueue(d, "one"), serveQueue(d, "two")
 	ids := produceStuck(d, 46, "service", "bike")
-	kim, park := openQueue(t, one, "of-kim", ""), openQueue(t, two, "of-park", "")
+	kim, park := openQueue(t, one, "of-kim"), openQueue(t, two, "of-park")
 	both := []*browser.Page{kim, park}
 	for _, page := range both {
 		waitText(t, page, "whose", "Unclaimed 46")

@@ -32,7 +32,7 @@ func TestTheFirstScreenOfTheBoard(t *testing.T) {
 	for i := range 7 {
 		d.produce(d.eventWith(fmt.Sprint("R-", i), "CREATED", -5, "region", fmt.Sprint("region-", i)))
 	}
-	page := openQueue(t, r, "of-kim", "")
+	page := openQueue(t, r, "of-kim")
 	waitText(t, page, "list-title", "42")
 	claimAs(t, r, "park", "S-02")
 	require.NoError(t, page.Before(inSight))
