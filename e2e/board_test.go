@@ -598,6 +598,17 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return [take("abc", 9), take("xac", 9), take("xadef", 9), take("xadefg", 9), take("ayghf", 9, true, "f"), take("ba", 2, false), take("abz", 3)];`,
 			`["abc,","a-c,x","a--def,x","a--defg,x","a----fgh,y","ba,","ba,z"]`,
 		},
+		"deliveries that push the end off the page are new": {
+			`const {Lineup} = await import("/board/lineup.js"); const l = new Lineup();
+			for (const [ids, total] of [["abcd", 9], ["awxy", 14]]) l.take({deliveries: Array.from(ids, (id) => ({delivery_id: id})), total}, true);
+			return [l.ids.join(""), l.waiting.join(""), l.moreWaiting];`,
+			`["abcd","wxy",true]`,
+		},
+		"the time over a threshold is not that of a silence": {
+			`const {reasons} = await import("/board/reasons.js"); const at = (hours) => new Date(hours * 3600_000).toISOString(), w = {text: (name, {age}) => name + " " + age, minutes: (s) => Math.round(s / 3600)};
+			return [1, 5.5].map((silent) => reasons({since: at(0), last_event_at: at(0), stuck_after_seconds: 5 * 3600, silent_at: at(silent), stuck_at: at(Math.min(5, silent))}, w, 7 * 3600_000).join());`,
+			`["silentFor 7","stuckFor 2,silentFor 7"]`,
+		},
 		"a change of the last hour names its span": {
 			`const {Board} = await import("/board/board.js"); let now; const b = new Board(() => now);
 			for (now of [0, 3540_000]) b.numbers.take({counts: {A: now ? 7 : 100}, live: 0, closed: {}, as_of: {position: "0:1"}});

@@ -259,6 +259,27 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		waitValue(t, page, checkedIDs+`+document.getElementById("batch").checkVisibility()`, "false")
 		waitValue(t, page, `document.getElementById("batch-note").value + document.getElementById("batch-until").value`, "")
 	})
+	t.Run("a key acts on no delivery but the one that was meant", func(t *testing.T) {
+		mouseClick(t, page, "#list [data-id=S-01] button", false)
+		mouseClick(t, page, box("S-05"), false)
+		press(t, page, "nforgotten"+escape)
+		mouseClick(t, page, box("S-05"), false)
+		press(t, page, "t") // the panel has S-01, and the focus S-05
+		waitValue(t, page, openID, "S-05")
+		waitValue(t, page, `document.getElementById("batch-note").value`, "")
+
+		do(t, page, `const send = fetch, arrived = new Promise((resolve) => { window.arrive = resolve; });
+			window.fetch = async (path, options) => { if (String(path).includes("v1/deliveries?")) await arrived; return send(path, options); };`)
+		press(t, page, "s*t") // the rows are still those of the previous list
+		waitValue(t, page, checkedIDs, "")
+		do(t, page, `arrive();`)
+		waitText(t, page, "list-title", "Stuck deliveries")
+		press(t, page, "q")
+		waitText(t, page, "list-title", "Needs attention")
+		waitValue(t, page, `document.querySelector("#list:not(.asking)") !== null`, "true")
+		press(t, page, "j")
+		require.Empty(t, claimsOf(t, r, "kim"))
+	})
 	t.Run("a held list goes on with its next page", func(t *testing.T) {
 		d.produce(d.eventWith("urgent", "CREATED", -10, "promised_by", d.minutesOn(100)))
 		waitValue(t, page, offered, "1 new")

@@ -55,7 +55,6 @@ export class Batch {
     if (this.sending) return;
     this.progress = null;
     this.failures.clear();
-    field("batch-note").value = field("batch-until").value = "";
     this.board.selection.set([...this.board.selection.ids], false);
     this.board.queue.focus();
   }
@@ -88,7 +87,7 @@ export class Batch {
    */
   async send(action, request) {
     const { board } = this, { desk, selection } = board, ids = selection.all.filter((id) => selection.ids.has(id));
-    if (this.sending || ids.length === 0 || !await desk.me()) return;
+    if (this.sending || ids.length === 0 || !board.list.answered || !await desk.me()) return;
     const progress = this.progress = { action, saved: 0, of: ids.length };
     this.sending = true;
     this.failures.clear();
@@ -105,7 +104,6 @@ export class Batch {
       selection.show();
     });
     this.sending = false;
-    if (!stopped) field("batch-note").value = field("batch-until").value = "";
     board.show();
     board.head.say(element("batch-result").textContent);
     await Promise.all([board.list.look(), board.delivery.look()]);
@@ -115,6 +113,7 @@ export class Batch {
     const { words: w, selection } = this.board, { progress, sending } = this;
     element("batch").hidden = !this.open || this.board.wall.on;
     element("batch-form").hidden = selection.ids.size === 0;
+    if (selection.ids.size === 0) field("batch-note").value = field("batch-until").value = ""; // they were meant for that selection
     if (!w) return;
     put(element("batch-count"), w.text("selected", { n: w.number(selection.ids.size) }));
     for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;

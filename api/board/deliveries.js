@@ -33,7 +33,7 @@ export function row(delivery, now) {
   const silence = !delivery.closed && Date.parse(delivery.silent_at) < now ? (now - Date.parse(delivery.last_event_at)) / 1000 : null;
   return {
     delivery, seconds: (now - since) / 1000, limit, stuckAt, shifted: stuckAt !== byStatus, over: stuckAt !== null && stuckAt < now,
-    silence, onlySilent: silence !== null && (byStatus === null || byStatus >= now),
+    silence,
   };
 }
 

@@ -67,10 +67,11 @@ export class Keys {
     if (writing || !this.on || e.key === "Enter" && onButton && !e.target.closest("tr.chosen")) return;
     const key = { ArrowDown: "j", ArrowUp: "k" }[e.key] ?? letter(e);
     if (e.key.startsWith("Arrow") && !e.target.closest("#list")) return; // they scroll the page
-    if (["t", "n", "z"].includes(key) && this.board.selection.ids.size === 0) this.board.queue.openFocused();
+    const { list, selection, queue } = this.board, acts = ["t", "n", "z"].includes(key);
+    if (acts && (e.repeat || !list.answered || selection.ids.size === 0 && !queue.openFocused())) return;
     const named = (name) => this.keys.find(([k]) => k === name);
     const [, , run, possible = () => true] = e.shiftKey && named("Shift+" + key) || named(key) || [], tile = /^[1-9]$/.test(key) && at("live").children[key - 1];
-    if (tile) this.board.list.inStatus(tile.dataset.status);
+    if (tile) list.inStatus(tile.dataset.status);
     else if (!run || !possible()) return;
     else run();
     e.preventDefault();

@@ -24,6 +24,7 @@ export class Lineup {
     this.entries = [];
     /** @type {Delivery[]} The last response. */
     this.latest = [];
+    this.total = 0; // of the list, by then
     this.complete = true; // it had the whole list
   }
 
@@ -34,6 +35,9 @@ export class Lineup {
     const shown = new Set(this.ids);
     return this.latest.map(idOf).filter((id) => !shown.has(id));
   }
+
+  /** Whether those reach the end of the page, so that more may follow. */
+  get moreWaiting() { return !this.complete && this.latest.length > 0 && !this.find(idOf(this.latest[this.latest.length - 1])); }
 
   /** Whether the rows differ from the last response in more than their content. */
   get differs() { return this.entries.length !== this.latest.length || this.ids.some((id, i) => id !== idOf(this.latest[i])); }
@@ -50,10 +54,13 @@ export class Lineup {
   take({ deliveries, total }, hold) {
     const current = new Map(deliveries.map((d) => [idOf(d), d]));
     // What follows the end of the previous response is not new: it was beyond the page. A delivery that has moved marks no end.
-    const end = this.complete ? undefined : this.latest.findLast((d) => current.has(idOf(d)) && rank(d) === rank(current.get(idOf(d)) ?? d));
+    // If the list has grown, an end that the response lacks may have been pushed off the page by new deliveries.
+    const stayed = (/** @type {Delivery} */ d) => current.has(idOf(d)) ? rank(d) === rank(current.get(idOf(d)) ?? d) : total > this.total;
+    const last = this.complete ? undefined : this.latest.findLast(stayed), end = last && current.get(idOf(last));
     const known = new Set([...this.ids, ...this.latest.map(idOf)]);
-    const continuation = end ? deliveries.slice(deliveries.findIndex((d) => idOf(d) === idOf(end))).filter((d) => !known.has(idOf(d))) : [];
+    const continuation = end ? deliveries.slice(deliveries.indexOf(end)).filter((d) => !known.has(idOf(d))) : [];
     this.latest = deliveries;
+    this.total = total;
     this.complete = deliveries.length >= total;
     if (!hold || this.entries.length === 0) {
       this.settle();

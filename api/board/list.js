@@ -90,6 +90,9 @@ export class List {
     return question({ filter: board.filters.value, status, find, whose, attention, stuck, promise, order, ...closed, ...other }, limit);
   }
 
+  /** answered is false while the rows are still those of the previous question. */
+  get answered() { return this.question(0) === this.asked; }
+
   /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
   questions(limit) {
     const all = this.find && !this.status && !this.mine && this.kind === "all";
@@ -132,7 +135,7 @@ export class List {
   }
 
   chosen() {
-    if (this.question(0) === this.asked) return;
+    if (this.answered) return;
     this.many = page;
     this.look();
   }

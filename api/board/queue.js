@@ -106,6 +106,7 @@ export class Queue {
     this.board.selection.prune();
     if (waiting.length > 0) this.goTo(waiting[0], false);
     else this.keepPlace(before);
+    if (waiting.length > 0 && this.board.delivery.id) this.board.delivery.open(waiting[0]);
     this.board.show();
     this.focus();
   }
@@ -132,10 +133,15 @@ export class Queue {
     else this.focus();
   }
 
-  /** Opens the row with the focus, so that a key never acts on another delivery than the one that is marked. */
+  /**
+   * Opens the row with the focus, and returns whether a key may act on it. It may not if the panel has shown another delivery,
+   * because the reader may have meant either.
+   */
   openFocused() {
-    const { delivery } = this.board, id = document.activeElement?.closest("#list tr")?.getAttribute("data-id");
-    if (id && id !== delivery.id) delivery.open(id, !delivery.id);
+    const { delivery } = this.board, shown = delivery.id, id = document.activeElement?.closest("#list tr")?.getAttribute("data-id");
+    if (!id || id === shown) return true;
+    delivery.open(id, !shown);
+    return !shown;
   }
 
   /** Gives the focus to the reader's row, from which the keys go on. */
@@ -172,12 +178,12 @@ export class Queue {
   }
 
   show() {
-    const { words: w, list, wall } = this.board, { waiting, differs } = this.lineup, button = element("fresh");
+    const { words: w, list, wall } = this.board, { waiting, moreWaiting, differs } = this.lineup, button = element("fresh");
     if (!w) return;
     if (!this.held) element("list-top").style.height = document.body.style.minHeight = "";
-    button.hidden = !differs || wall.on || list.question(0) !== list.asked;
+    button.hidden = !differs || wall.on || !list.answered;
     button.classList.toggle("main", waiting.length > 0);
-    put(button, waiting.length > 0 ? w.text("newRows", { n: w.number(waiting.length) }) : w.text("refresh"));
+    put(button, waiting.length > 0 ? w.text("newRows", { n: w.number(waiting.length) + (moreWaiting ? "+" : "") }) : w.text("refresh"));
     element("next").ariaDisabled = String(this.neighbor(1) === undefined);
     element("previous").ariaDisabled = String(this.neighbor(-1) === undefined);
   }

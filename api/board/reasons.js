@@ -10,6 +10,7 @@ import { row } from "./deliveries.js";
  * @property {boolean} [closed]
  * @property {string} [promise]
  * @property {string} [promised_by]
+ * @property {string} [silent_at]
  * @property {Claim} [taken]
  */
 
@@ -25,11 +26,12 @@ const skew = 2_000;
  */
 export function reasons(delivery, w, now) {
   if (delivery.closed) return [];
-  const { stuckAt, over, silence, onlySilent } = row(delivery, now + skew), left = (Date.parse(delivery.promised_by ?? "") - now) / 1000;
+  const { stuckAt, over, silence } = row(delivery, now + skew), left = (Date.parse(delivery.promised_by ?? "") - now) / 1000;
   const late = left < 0 || delivery.promise === "overdue";
+  const bySilence = silence !== null && stuckAt === Date.parse(delivery.silent_at ?? ""); // then stuckAt says nothing about its status
   return [
     late ? w.text("timeLate", { age: w.minutes(-left) }) : delivery.promise === "at_risk" && w.text("timeLeft", { age: w.minutes(left) }),
-    over && !onlySilent && w.text("stuckFor", { age: w.minutes((now - Number(stuckAt)) / 1000) }),
+    over && !bySilence && w.text("stuckFor", { age: w.minutes((now - Number(stuckAt)) / 1000) }),
     silence !== null && w.text("silentFor", { age: w.minutes(silence) }),
   ].filter(Boolean);
 }

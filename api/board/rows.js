@@ -94,7 +94,9 @@ export class Rows {
     const body = at("list").tBodies[0], { activeElement: focused } = document, id = body.contains(focused) && focused.closest("tr").dataset.id;
     put(body, ...this.list.rows.map((row) => this.line(row)));
     // In another list, the line with the focus is that of another delivery.
-    if (id) Array.from(body.rows).find((line) => line.dataset.id === id)?.querySelector(focused.tagName)?.focus({ preventScroll: true });
+    const kept = id && Array.from(body.rows).find((line) => line.dataset.id === id)?.querySelector(focused.tagName);
+    if (kept) kept.focus({ preventScroll: true });
+    else if (id) focused.blur();
   }
 
   /** line is red only if the delivery needs attention and is known to be unclaimed. */

@@ -70,7 +70,7 @@ export class Selection {
    */
   set(ids, selected) {
     const { board } = this;
-    for (const id of ids) this.ids[selected ? "add" : "delete"](id);
+    for (const id of selected && !board.list.answered ? [] : ids) this.ids[selected ? "add" : "delete"](id);
     board.show();
     board.head.say(board.words?.text("selected", { n: board.words.number(this.ids.size) }));
   }

@@ -165,7 +165,9 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	}
 	printer := deadletters.NewTable(p.stdout)
 	if !c.DryRun {
-		replay.SendWith(cluster.Config)
+		if err := replay.Connect(ctx, cluster.Config); err != nil {
+			return exit.With(exit.Unreachable, err)
+		}
 	}
 	err = c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
 		chosen, err := replay.Offer(ctx, l)

@@ -52,8 +52,8 @@ type terminalEvent struct {
 	message *sarama.ProducerMessage
 }
 
-// SendWith sets the client that sends. Without one, the replay is a dry run.
-func (r *Replay) SendWith(client kafka.ClientConfig) {
+// Connect opens the producer. Without it, the replay is a dry run.
+func (r *Replay) Connect(ctx context.Context, client kafka.ClientConfig) error {
 	partitioner := func(topic string) sarama.Partitioner {
 		byKey := client.Hasher.Partitioner()(topic)
 		if topic == r.Topics[0] {
@@ -62,6 +62,7 @@ func (r *Replay) SendWith(client kafka.ClientConfig) {
 		return samePartition{byKey}
 	}
 	r.batch = &syncproducer.Batch{Client: client, Partitioner: partitioner}
+	return r.batch.Connect(ctx)
 }
 
 // samePartition returns a record of a source to the partition that it came from, because the

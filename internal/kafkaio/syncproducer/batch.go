@@ -46,18 +46,24 @@ func (b *Batch) Add(m *sarama.ProducerMessage) {
 // Full reports whether it is time to call [Batch.Flush].
 func (b *Batch) Full() bool { return len(b.Pending) >= maxBatchRecords || b.bytes >= maxBatchBytes }
 
+// Connect opens the producer, unless it is open. Otherwise the first [Batch.Flush] with a record does.
+func (b *Batch) Connect(ctx context.Context) (err error) {
+	if b.producer == nil {
+		b.producer, err = Open(b.Client.Brokers, b.Client.Until(ctx).Sarama(), Options{
+			Partitioner: b.Partitioner, Retries: 50, Idempotent: true,
+			MaxRequestRecords: maxBatchRecords, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
+		})
+	}
+	return err
+}
+
 // Flush sends the pending records, and waits for their acknowledgments.
-func (b *Batch) Flush(ctx context.Context) (err error) {
+func (b *Batch) Flush(ctx context.Context) error {
 	if err := ctx.Err(); err != nil || len(b.Pending) == 0 {
 		return err
 	}
-	if b.producer == nil {
-		if b.producer, err = Open(b.Client.Brokers, b.Client.Until(ctx).Sarama(), Options{
-			Partitioner: b.Partitioner, Retries: 50, Idempotent: true,
-			MaxRequestRecords: maxBatchRecords, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
-		}); err != nil {
-			return err
-		}
+	if err := b.Connect(ctx); err != nil {
+		return err
 	}
 	acknowledged, err := b.producer.Send(b.Pending)
 	if errors.Is(err, sarama.ErrInvalidTimestamp) && b.Restamp != nil && !b.restamping {
