@@ -246,6 +246,27 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		mouseClick(t, page, "#batch-failures button", false)
 		waitValue(t, page, openID, "S-03")
 	})
+	t.Run("a mistake is undone", func(t *testing.T) {
+		mouseClick(t, page, "#batch-undo", false)
+		waitValue(t, page, batchResult, "Restored 4 of 4.")
+		before := []string{`S-01 "" false`, `S-02 "depot closed" true`, `S-04 "depot closed" true`, `S-05 "depot closed" true`}
+		require.Equal(t, before, claimsOf(t, r, "kim"))
+		waitText(t, page, "whose", "Mine 4")
+		for _, id := range []string{"S-01", "S-02", "S-06"} {
+			mouseClick(t, page, box(id), false)
+		}
+		press(t, page, "nwrong\t\t3h\r")
+		waitValue(t, page, batchResult, "Snoozed 3 of 3.")
+		waitText(t, page, "batch-end", "Until ")
+		mouseClick(t, page, "#batch-undo", false)
+		waitValue(t, page, batchResult, "Restored 3 of 3.")
+		require.Equal(t, before, claimsOf(t, r, "kim"))
+
+		mouseClick(t, page, box("S-01"), false)
+		mouseClick(t, page, box("S-05"), true)
+		mouseClick(t, page, "#batch-release", false)
+		waitText(t, page, "batch-done", "Released 4 of 5.")
+	})
 	t.Run("an invalid time saves nothing, and keeps the selection and the note", func(t *testing.T) {
 		mouseClick(t, page, box("S-06"), false)
 		mouseClick(t, page, box("S-10"), true)
@@ -295,6 +316,17 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		}
 		waitText(t, page, "state", "May be wrong")
 		waitValue(t, page, fmt.Sprintf(`((b) => Math.abs(b.y + b.height / 2 - %v) < 2)(document.querySelector("#list [data-id=S-04]").getBoundingClientRect())`, y), "true")
+	})
+	t.Run("long IDs and names leave the claims in sight", func(t *testing.T) {
+		const id = "5b3765d1-5a66-4050-8afd-104cf4539b3a"
+		d.produce(d.eventWith(id, "PICKUP_REQUESTED", -300-200, "promised_by", d.minutesOn(170), "region", "Gyeonggi-do Seongnam", "service", "courier-express"))
+		wide := openQueue(t, r, "of-kim")
+		mouseClick(t, wide, `#list [data-id="`+id+`"] button`, false)
+		waitValue(t, wide, openID, id)
+		waitValue(t, wide, `document.querySelector("#list td.taken").getBoundingClientRect().right <= document.getElementById("list-card").getBoundingClientRect().right`, "true")
+		require.NoError(t, wide.Screenshot("long-ids"))
+		d.produce(d.eventWith(id, "DELIVERED", -1))
+		waitText(t, wide, "list-title", "Needs attention 71")
 	})
 	t.Run("who may only read selects nothing", func(t *testing.T) {
 		reader := openQueue(t, r, "of-the-wall")

@@ -20,6 +20,8 @@ export class Batch {
     this.progress = null;
     /** @type {Map<string, string>} Why a change was not saved, by delivery ID. */
     this.failures = new Map();
+    /** @type {Map<string, import("./reasons.js").Claim | undefined>} The claims that the last batch has replaced, by delivery ID. */
+    this.replaced = new Map();
   }
 
   listen() {
@@ -33,6 +35,7 @@ export class Batch {
       if (button) this.claim(button.value);
     });
     element("batch-release").addEventListener("click", () => this.release());
+    element("batch-undo").addEventListener("click", () => this.undo());
     element("batch-close").addEventListener("click", () => this.dismiss());
     element("batch-failures").addEventListener("click", (event) => {
       const button = /** @type {Element} */ (event.target).closest("button");
@@ -55,6 +58,7 @@ export class Batch {
     if (this.sending) return;
     this.progress = null;
     this.failures.clear();
+    this.replaced.clear();
     this.board.selection.set([...this.board.selection.ids], false);
     this.board.queue.focus();
   }
@@ -81,24 +85,41 @@ export class Batch {
 
   release() { return this.send("releasedSome", (path, from) => ["DELETE", path + "?" + new URLSearchParams({ from }), {}]); }
 
+  /** Gives the deliveries of the last batch the claims that they had before, with their notes and snoozes. */
+  undo() {
+    const before = new Map(this.replaced);
+    return this.send("undoneSome", (path, from, id) => {
+      const claim = before.get(id), ended = !claim || claim.by !== from || Date.parse(claim.until ?? "") < this.board.serverNow();
+      return ended ? ["DELETE", path + "?" + new URLSearchParams({ from }), {}] : ["PUT", path, { from, note: claim.note, until: claim.until ?? "" }];
+    }, [...before.keys()]);
+  }
+
+  /** The IDs of the selected deliveries, in their order. */
+  get selected() { return this.board.selection.all.filter((id) => this.board.selection.ids.has(id)); }
+
   /**
    * @param {string} action the name of the result's text
-   * @param {(path: string, name: string) => [method: string, path: string, body: object]} request
+   * @param {(path: string, name: string, id: string) => [method: string, path: string, body: object]} request
+   * @param {string[]} [ids]
    */
-  async send(action, request) {
-    const { board } = this, { desk, selection } = board, ids = selection.all.filter((id) => selection.ids.has(id));
+  async send(action, request, ids = this.selected) {
+    const { board } = this, { desk, selection, queue } = board;
     if (this.sending || ids.length === 0 || !board.list.answered || !await desk.me()) return;
     const progress = this.progress = { action, saved: 0, of: ids.length };
     this.sending = true;
     this.failures.clear();
-    board.queue.focus();
+    this.replaced.clear();
+    const claims = new Map(ids.map((id) => [id, queue.lineup.find(id)?.delivery.taken]));
+    if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
+    queue.focus();
     this.show();
     let stopped = false; // a failure that is not about one delivery would repeat, and each may take many seconds
     await inTurns(ids, async (id) => {
       const { why, status } = stopped ? { why: board.words?.text("notSent"), status: 0 } :
-        await desk.attempt(...request(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name));
+        await desk.attempt(...request(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
       if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
       else progress.saved++;
+      if (!why && action !== "undoneSome") this.replaced.set(id, claims.get(id));
       if (!why || status === 404 || status === 409) selection.ids.delete(id);
       else stopped = true; // it stays selected, for another attempt
       selection.show();
@@ -115,7 +136,12 @@ export class Batch {
     element("batch-form").hidden = selection.ids.size === 0;
     if (selection.ids.size === 0) field("batch-note").value = field("batch-until").value = ""; // they were meant for that selection
     if (!w) return;
-    put(element("batch-count"), w.text("selected", { n: w.number(selection.ids.size) }));
+    const { list, queue } = this.board, total = list.listed?.total ?? 0, [first] = this.replaced.keys();
+    const partly = selection.ids.size === selection.all.length && total > selection.ids.size; // all rows are only those that are loaded
+    put(element("batch-count"), w.text(partly ? "selectedOf" : "selected", { n: w.number(selection.ids.size), total: w.number(total) }));
+    const end = progress?.action === "snoozedSome" && queue.lineup.find(first)?.delivery.taken?.until;
+    put(element("batch-end"), end ? w.text("snoozeEnds", { time: w.minute(end, this.board.serverNow()) }) : "");
+    element("batch-undo").hidden = sending || this.replaced.size === 0;
     for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;
     put(element("batch-done"), !progress ? "" : w.text(sending ? "savingSome" : progress.action, { n: w.number(progress.saved), total: w.number(progress.of) }));
     put(element("batch-failures"), ...[...new Set(this.failures.values())].map((why) => make("li", {}, why,

@@ -39,7 +39,7 @@ export const english = {
   attention: "Needs attention", attentionList: "Needs attention", urgentFirst: "most urgent first", none_attention: "No delivery is stuck, overdue or at risk.",
   reason: "Reason", timeLeft: "{age} left", timeLate: "{age} late", stuckFor: "stuck for {age}", resolved: "resolved", noLongerKnown: "no longer known",
   newRows: "{n} new", refresh: "Refresh list",
-  selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
+  selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
   savingSome: "Saving: {n} of {total}", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
   notLive: "Not saved: no longer live.", notSent: "Not sent after that failure, and still selected.",
 

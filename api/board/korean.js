@@ -39,7 +39,7 @@ export const korean = {
   attention: "조치 필요", attentionList: "조치 필요", urgentFirst: "긴급한 순", none_attention: "정체, 지연 또는 지연 위험인 배달이 없습니다.",
   reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age}째 정체", resolved: "해소됨", noLongerKnown: "조회되지 않음",
   newRows: "새 항목 {n}건", refresh: "목록 새로 고침",
-  selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
+  selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
   savingSome: "저장 중: {total}건 중 {n}건", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
   notLive: "저장되지 않았습니다. 이미 종료된 배달입니다.", notSent: "앞선 실패로 전송하지 않았으며, 선택은 유지됩니다.",
 

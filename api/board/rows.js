@@ -24,12 +24,22 @@ export class Rows {
     put(at("list-why"), this.order());
     at("list-card").dataset.extra = String(Number(list.hasLastEvents) + Number(this.board.promises.used)); // columns that need space
     this.buttons();
-    at("list").classList.toggle("asking", list.question(0) !== list.asked);
+    at("list").classList.toggle("asking", !list.answered);
     at("list").hidden = this.board.queue.lineup.entries.length === 0;
     this.heads();
     this.lines();
     put(at("list-end"), ...(list.find && total === 0 ? this.notListed() : [this.end()]));
+    this.fit();
     this.board.wall.fit();
+  }
+
+  /** fit leaves out columns until the table is no wider than its card, so that who has claimed a row stays in sight.
+   * They return only with another width, because columns that come and go would move what the pointer is on. */
+  fit() {
+    const table = at("list"), width = at("list-end").offsetWidth;
+    if (width !== this.width) delete table.dataset.tight;
+    this.width = width;
+    for (let level = Number(table.dataset.tight ?? 0) + 1; level <= 3 && table.offsetWidth > width + 1; level++) table.dataset.tight = level;
   }
 
   /** order names the order. Where the most recent ones come first by default, it is a button for the reverse. */
