@@ -69,6 +69,7 @@ func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
 		"{zone: UTC}", "{promised_by: due}", "{delivery_id: $key}", "{" + columns + "}",
 		"{" + columns + ", deleted: CANCELLED, except: {kind: [ping]}}",
 		"{" + columns + ", deleted: remove, only: {source.table: [deliveries]}}",
+		"{" + columns + ", promised_by: {date: due}, closed_at: due, zone: $event}", "{closed_at: {DELIVERED: changed}}",
 		"{" + columns + ", events: list}",
 		"{" + columns + ", except: {$key: [D-1]}}",
 		"{" + columns + ", only: {kind: [parcel]}, except: {$value.to.floor: [4]}, promised_by: [due, $value.changed], service: fee, sequence: to.floor}",
