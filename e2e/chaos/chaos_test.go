@@ -3,6 +3,7 @@
 package chaos_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"regexp"
@@ -71,6 +72,9 @@ func TestAMixedSchedule(t *testing.T) {
 			break
 		}
 	}
+	// Event time follows the writers, which a busy machine slows down. Without such events, no ending is looked up.
+	t.Logf("%d events of evicted deliveries were written during the faults", r.delayed.Load())
+	r.eventually("evicted deliveries have had further events", func() (string, bool) { return fmt.Sprint(r.delayed.Load()), r.delayed.Load() >= 100 })
 
 	report := r.judge()
 

@@ -69,6 +69,7 @@ type rig struct {
 	decoder  *codecs.Decoder
 
 	audits           atomic.Int64 // scrapes that showed an audit of every partition
+	delayed          atomic.Int64 // events that were written after their deliveries were evicted
 	mode             atomic.Int32 // of the writers
 	kills            int          // of replicas and brokers
 	writing, reading context.CancelFunc

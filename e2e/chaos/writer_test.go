@@ -92,6 +92,7 @@ func (w *writer) nextRecord() (simulator.Record, bool) {
 	if len(w.ended) > 0 && w.ended[0].OccurredAt < w.at.Add(-delayedBy).UnixNano() {
 		e := w.delayedEvent(w.ended[0])
 		w.ended = w.ended[1:]
+		w.delayed.Add(1)
 		return simulator.Record{Key: e.DeliveryID, Value: simulator.Encode(&e, w.rules.Lifecycle)}, true
 	}
 	r, ok := w.market.Next()
