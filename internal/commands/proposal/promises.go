@@ -41,7 +41,10 @@ type promise struct {
 	atMidnight *promise // the same field as a time, if the sample supports that beside the day
 }
 
-func (p *promise) refuted() bool { return p.judged >= minEvidence && (p.met == 0 || p.ahead == 0) }
+// refuted reports whether no delivery meets p or, unless its name says promise, it is only known afterwards.
+func (p *promise) refuted() bool {
+	return p.judged >= minEvidence && (p.met == 0 || p.ahead == 0 && p.named <= 0)
+}
 
 // plausible reports whether the sample shows that p could be the promise, whatever its name.
 func (p *promise) plausible() bool {

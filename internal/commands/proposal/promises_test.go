@@ -320,3 +320,16 @@ func TestSimulatedEventsRaiseNoQuestion(t *testing.T) {
 		require.Empty(t, questionsOf(text), text)
 	}
 }
+
+func TestAPromiseThatComesWithTheClosing(t *testing.T) {
+	t.Parallel()
+	events := promised(`"promised_at":+115`)
+	for i, event := range events {
+		if !strings.Contains(event, "DELIVERED") {
+			events[i] = regexp.MustCompile(`,"promised_at":"[^"]*"`).ReplaceAllString(event, "")
+		}
+	}
+	text := propose(t, events)
+	require.Contains(t, text, "on time: 6, late: 2")
+	require.Empty(t, questionsOf(text), text)
+}
