@@ -144,6 +144,8 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	}
 	switch {
 	case d.export != nil && c.order(d) < 0:
+	case d.deleted && st.Removed && d.removedAt > c.asOf:
+		return moved, st
 	case d.correctedAsOf != 0:
 		if d.correctedAsOf > c.asOf {
 			return moved, st

@@ -24,8 +24,12 @@ type tableRow struct {
 	closedAt int64
 	// realAt is the time of the last event that is no correction, or the start of its status if that is terminal.
 	// Without such an event it is the time of the first correction.
-	realAt     int64
-	realOther  int64 // the latest time of an event that is no correction and has another status than the row
+	realAt    int64
+	realOther int64 // the latest time of an event that is no correction and has another status than the row
+	// removedAt and removedSequence are the greatest among the removals and deletes since the latest event, including
+	// that event and those that yield. removedAt is 0 if there is none.
+	removedAt, removedSequence int64
+
 	schedule   schedule
 	partition  int32
 	rawStatus  uint32 // checksum, if the status is UNKNOWN
@@ -81,12 +85,19 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	}
 	var history codecs.History
 	if l.ReadHistory(row.History, &history) == nil {
-		h.deleted = slices.ContainsFunc(history.Corrections.All(), func(c codecs.CorrectedEvent) bool { return c.FromStream() && c.OccurredAt >= w.OccurredAt })
+		for _, c := range history.Corrections.All() {
+			later := c.OccurredAt >= w.OccurredAt
+			if c.FromStream() && (later || s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()) {
+				h.deleted, h.removedAt, h.removedSequence = h.deleted || later, max(h.removedAt, c.OccurredAt), max(h.removedSequence, c.Sequence)
+			}
+		}
 	}
 	if row.Corrections == "" {
 		return h
 	}
-	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
+	if h.removed = s.RowState(row, processors.NewStreamTime()).Removed; h.removed {
+		h.removedAt, h.removedSequence = max(h.removedAt, w.OccurredAt), max(h.removedSequence, w.Sequence)
+	}
 	h.findRealEvent(l, row, &history)
 	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
 	// A mark that is dated in the future must not hide its delivery until then.
