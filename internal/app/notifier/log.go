@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -23,6 +24,9 @@ type topicLog struct {
 	*syncproducer.Producer
 
 	topics processors.Topics
+
+	deskID       string // of the topic that rulesVersion was read from; "" before that
+	rulesVersion int64
 }
 
 // fence makes this process the only one that can commit.
@@ -36,7 +40,7 @@ func fence(ctx context.Context, client kafka.ClientConfig, topics processors.Top
 	if err != nil {
 		return nil, err
 	}
-	return &topicLog{producer, topics}, nil
+	return &topicLog{Producer: producer, topics: topics}, nil
 }
 
 // check returns an error if the topics are unusable, which would otherwise show only when the first notification is due, or at a failover.
@@ -57,16 +61,23 @@ func (l *topicLog) check() error {
 }
 
 // caughtUp reports whether a replica reflects all that Kafka had at the fencing, as the previous writer may have. With less,
-// this one would undo its records. The version of the thresholds is read each time, because it starts again with a recreated topic.
+// this one would undo its records. The version of the thresholds is read again only from a recreated topic, where it starts anew.
 func (l *topicLog) caughtUp(ctx context.Context, r *Replica, fenced time.Time) (bool, error) {
 	if r.InputReadUntil.Before(fenced) {
 		return false, nil
 	}
-	desk, err := (&store.Topic{Name: l.topics.Desk}).Read(ctx, l.Client)
+	topic, err := kafka.DescribeTopic(l.Client, l.topics.Desk)
 	if err != nil {
-		return false, fmt.Errorf("reading the thresholds in topic %s: %w", l.topics.Desk, err)
+		return false, err
 	}
-	return r.RulesVersion >= desk.Version(), nil
+	if topic.ID != l.deskID || strings.Trim(topic.ID, "0") == "" { // brokers before Kafka 2.8 have no topic IDs
+		desk, err := (&store.Topic{Name: l.topics.Desk}).Read(ctx, l.Client)
+		if err != nil {
+			return false, fmt.Errorf("reading the thresholds in topic %s: %w", l.topics.Desk, err)
+		}
+		l.deskID, l.rulesVersion = topic.ID, desk.Version()
+	}
+	return r.RulesVersion >= l.rulesVersion, nil
 }
 
 // restore reads the open notifications. It first commits a record of its own and reads up to that, because a broker
