@@ -159,6 +159,12 @@ func TestVisibleBoundsWaitsForALeaderElection(t *testing.T) {
 	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
 	require.NoError(t, err)
 	t.Cleanup(fake.Close)
+	config := sarama.NewConfig()
+	config.Producer.Return.Successes = true
+	producer, err := sarama.NewSyncProducer(fake.ListenAddrs(), config)
+	require.NoError(t, err)
+	require.NoError(t, producer.SendMessages([]*sarama.ProducerMessage{{Topic: topic}, {Topic: topic}, {Topic: topic}}))
+	require.NoError(t, producer.Close())
 	rejections := 4
 	fake.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		fake.KeepControl()
@@ -174,10 +180,14 @@ func TestVisibleBoundsWaitsForALeaderElection(t *testing.T) {
 	cluster, err := NewCluster(ClientConfig{Brokers: fake.ListenAddrs()}, topic)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+	admin, err := cluster.Admin()
+	require.NoError(t, err)
+	require.NoError(t, admin.DeleteRecords(topic, map[int32]int64{0: 1}))
 
-	_, _, err = (&Log{Client: cluster, Topic: topic}).VisibleBounds(t.Context(), 0)
+	start, end, err := (&Log{Client: cluster, Topic: topic}).VisibleBounds(t.Context(), 0)
 
 	require.NoError(t, err)
+	require.Equal(t, [2]int64{1, 3}, [2]int64{start, end})
 }
 
 // A former leader responds as a follower, whose log may be behind.
