@@ -8,6 +8,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
 )
@@ -169,4 +172,25 @@ func TestAnErrorInAFileOfDeadLettersIsNamed(t *testing.T) {
 	all := invoke(t, "dead-letters", "list", broker, "--reason=bad", "--since=noon", "--limit=-1", "--partition=-2")
 	require.Equal(t, 2, all.code)
 	require.Len(t, all.lines(), 4, all.stderr)
+}
+
+func TestAReplayWithoutAProducerIsUnreachable(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	broker := "--kafka-brokers=" + cluster.ListenAddrs()[0]
+	require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
+	cluster.ControlKey(int16(kmsg.InitProducerID), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		response := r.ResponseKind().(*kmsg.InitProducerIDResponse)
+		response.ErrorCode = kerr.ClusterAuthorizationFailed.Code // by itself, no sign of an unreachable broker
+		return response, nil, true
+	})
+
+	got := invoke(t, "dead-letters", "replay", broker)
+
+	require.Equal(t, 3, got.code, got.stderr)
+	require.Contains(t, got.stderr, "connecting producer")
+	require.Equal(t, 0, invoke(t, "dead-letters", "replay", broker, "--dry-run").code, "a dry run needs no producer")
 }
