@@ -117,14 +117,14 @@ func (s *Sample) closingOf(r *roles, x *reading, status string, reports [][]int,
 			continue
 		}
 		at := time.Unix(0, times[0])
-		delay := r.eventTime(&s.rows[last]).Sub(at)
+		delay := r.eventTimes[last].Sub(at)
 		if c.delays = append(c.delays, delay); delay >= significant {
 			c.earlier++
 		} else if delay <= -significant {
 			later++
 		}
-		if len(before) > 0 && !at.After(r.eventTime(&s.rows[before[len(before)-1]])) {
-			if c.overtaken++; !at.After(r.eventTime(&s.rows[before[0]]).Add(significant)) {
+		if len(before) > 0 && !at.After(r.eventTimes[before[len(before)-1]]) {
+			if c.overtaken++; !at.After(r.eventTimes[before[0]].Add(significant)) {
 				c.premature++
 			}
 		}
@@ -141,16 +141,14 @@ func (s *Sample) closingOf(r *roles, x *reading, status string, reports [][]int,
 }
 
 // final returns the setting that keeps a step from reopening a delivery that had closed by the time of its report. An end that
-// may follow one of those statuses has to be final too. A status after which deliveries of the sample continue is left out.
+// may follow one of those statuses has to be final too. A status after which deliveries of the sample continue is left out,
+// with a question.
 func (w *writer) final(l *codecs.Lifecycle, dated []string) string {
 	resumed, followed := map[string]bool{}, false
 	for _, one := range w.all {
 		name := resolve(l, one.sent)
 		resumed[name] = resumed[name] || one.resumed > 0
 		followed = followed || slices.Contains(dated, name) && one.rest < one.reached
-	}
-	if !slices.ContainsFunc(dated, func(name string) bool { return !resumed[name] }) {
-		return ""
 	}
 	var names []string
 	for status := range codecs.Status(l.Len()) {
@@ -159,6 +157,14 @@ func (w *writer) final(l *codecs.Lifecycle, dated []string) string {
 		if l.Terminal(status) && status != l.Abandoned() && !resumed[name] && (followed || stage.name == "RETURNED" || slices.Contains(dated, name)) {
 			names = append(names, scalar(name))
 		}
+	}
+	open := slices.DeleteFunc(slices.Clone(dated), func(name string) bool { return !resumed[name] })
+	if len(open) > 0 {
+		w.ask("Can a delivery continue after %s? Some do in the sample, so a step that is reported after the time in closed_at reopens its delivery. If not, set final: [%s] at the top level.",
+			strings.Join(open, " or "), strings.Join(slices.Concat(names, open), ", "))
+	}
+	if len(open) == len(dated) {
+		return ""
 	}
 	return fmt.Sprintf("# A step may be reported after the time in closed_at, and must not reopen its delivery. Remove a status if deliveries can continue after it.\nfinal: [%s]\n", strings.Join(names, ", "))
 }

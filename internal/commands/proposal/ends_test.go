@@ -76,8 +76,13 @@ func TestACoarseStatusCountsWhereTheFineOneIsAbsent(t *testing.T) {
 	require.Contains(t, text, "live: NEW 1, PACKED 1, PICKED_UP 1; closed: DELIVERED 4, CANCELED 1")
 	require.Empty(t, questionsOf(text), text)
 
-	text = proposeForFile(t, file("new", "new packed shipped/picked_up canceled/picked_up"))
-	require.Contains(t, text, `? A record has both "canceled" and "picked_up"`)
+	hidden := file("new", "new packed shipped/picked_up canceled/picked_up")
+	text = proposeForFile(t, hidden)
+	edit := regexp.MustCompile(`\? A record has both "canceled" and "picked_up".* Then set (status: \{.*?\}), add an alias for each pair, such as (".*"), and add any new end to the lifecycle`).FindStringSubmatch(text)
+	require.NotNil(t, edit, text)
+	edited := strings.Replace(text, "status: [parcel.stage, order_status]", edit[1], 1) +
+		"  - {name: CANCELED, terminal: true}\naliases: {'shipped:picked_up': PICKED_UP, 'shipped:delivered': DELIVERED, " + edit[2] + ": CANCELED}\n"
+	require.Equal(t, "live: NEW 1; closed: DELIVERED 4, CANCELED 1", countWith(t, edited, linesOf(hidden)), text)
 }
 
 func TestNoFilterListsDeliveries(t *testing.T) {

@@ -49,8 +49,9 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 	usual := []string{"CREATED", "CREATED PICKED_UP", "CREATED PICKED_UP DELIVERED", "CREATED PICKED_UP DELIVERED"}
 	ends := func(end string) string { return journeys(repeat(4, "created shipped "+end, "created shipped"), event) }
 	rows := func(a, b string) string { return journeys([]string{a, a, b, "fulfilled"}, event) }
+	const noEnd = "? Does picked_up end a delivery? 0 of 3" // none gets further, as where customers collect their orders
 	pings := func(ping string) string {
-		return journeys([]string{"created " + ping, "created " + ping + " assigned picked_up", "created assigned " + ping + " picked_up", "created assigned picked_up " + ping, "created assigned", "created assigned picked_up delivered"}, event)
+		return journeys([]string{"created " + ping, "created " + ping + " assigned picked_up", "created assigned " + ping + " picked_up", "created assigned picked_up " + ping, "created assigned"}, event)
 	}
 	legs := func(out, back, field string) string {
 		turned := fmt.Sprintf("created/%s in_transit/%[1]s picked_up/%[1]s in_transit/%s", out, back)
@@ -87,9 +88,9 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"a negation":                {rows("unfulfilled", "CREATED"), []string{"UNFULFILLED 2; closed: FULFILLED 1", "? Each value", "? Does unfulfilled end", "? Does fulfilled end"}},
 		"not delivered":             {rows("not_delivered", "CREATED"), []string{"NOT_DELIVERED 2; closed: FULFILLED 1", "? Each value", "? Does not_delivered end", "? Does fulfilled end"}},
 		"a completed step":          {rows("sorting_done", "CREATED"), []string{"SORTING_DONE 2; closed: FULFILLED 1", "? Each value", "? Does sorting_done end", "? Does fulfilled end"}},
-		"an ETA":                    {pings("pickup_eta_changed"), []string{"live: CREATED 1, ASSIGNED 1, PICKED_UP 3", "? Is it right to ignore"}},
-		"a time slot":               {pings("pickup_slot_updated"), []string{"status: [pickup_slot_updated]", "? Is it right to ignore"}},
-		"a nameless ping":           {pings("tick"), []string{"status: [tick]", "? Is it right to ignore"}},
+		"an ETA":                    {pings("pickup_eta_changed"), []string{"live: CREATED 1, ASSIGNED 1, PICKED_UP 3", "? Is it right to ignore", noEnd}},
+		"a time slot":               {pings("pickup_slot_updated"), []string{"status: [pickup_slot_updated]", "? Is it right to ignore", noEnd}},
+		"a nameless ping":           {pings("tick"), []string{"status: [tick]", "? Is it right to ignore", noEnd}},
 		"a creation time":           {debezium(still), []string{counts, "occurred_at: [$commit, $record]"}},
 		"a snapshot without a time": {strings.Replace(debezium(still), `"op":"c"`, `"op":"r"`, 1), []string{"? No time column was recognized"}},
 		"a cleanup":                 {debezium(row) + journeys([]string{"", "", "-", "-"}, `{"op":"d","before":{"id":#D},`+strings.Replace(source, "#X", "1774350000000", 1)), []string{counts}},

@@ -90,8 +90,9 @@ func (r *roles) hiddenEnd(s *Sample) string {
 		fine, coarse := s.rows[i].text(r.status.field), s.rows[i].text(r.status.fallback)
 		outer, _ := stageOf(coarse)
 		if inner, _ := stageOf(fine); outer.terminal && !inner.terminal {
-			return fmt.Sprintf("A record has both %.60q and %.60q, and the latter counts. Does the former end the delivery? Then set status: {join: [%s, %s]}, and add an alias for each pair.",
-				coarse, fine, scalar(r.status.fallback.path), scalar(r.status.path))
+			return fmt.Sprintf("A record has both %.60q and %.60q, and the latter counts. Does the former end the delivery? Then set status: {join: [%s, %s]}, "+
+				"add an alias for each pair, such as %.121q, and add any new end to the lifecycle with terminal: true.",
+				coarse, fine, scalar(r.status.fallback.path), scalar(r.status.path), coarse+":"+fine)
 		}
 	}
 	return ""

@@ -333,3 +333,65 @@ func TestAPromiseThatComesWithTheClosing(t *testing.T) {
 	require.Contains(t, text, "on time: 6, late: 2")
 	require.Empty(t, questionsOf(text), text)
 }
+
+// reportedLate returns deliveries whose closings are reported 45 minutes late. The first closes before its pickup is reported.
+// In the closings, #C is their time.
+func reportedLate(live, closing string) (events []string) {
+	for d, minutes := range []time.Duration{40, 90, 110, 140} {
+		start := time.Date(2026, 3, 24, 9, 0, 0, 0, time.UTC)
+		event := func(status string, after time.Duration, more string) {
+			events = append(events, fmt.Sprintf(`{"id":"D-%d","status":%q,"updated_at":%q%s}`, d, status, start.Add(after*time.Minute).Format(time.RFC3339), more))
+		}
+		event("CREATED", 0, live)
+		event("PICKED_UP", 60, "")
+		event("DELIVERED", minutes+45, strings.ReplaceAll(closing, "#C", start.Add(minutes*time.Minute).Format(time.RFC3339)))
+	}
+	return events
+}
+
+func TestAClosingTimeThatIsOnlyAskedAboutIsOneEditAway(t *testing.T) {
+	t.Parallel()
+	events := reportedLate(`,"stamp":"2026-03-24T08:00:00Z"`, `,"stamp":"#C","sent":1`)
+	for i := range events {
+		events[i] = strings.Replace(events[i], "{", `{"promised_at":"2026-03-24T11:00:00Z",`, 1)
+	}
+	text := propose(t, events)
+	require.Contains(t, text, "on time: 1, late: 3")
+	edit := regexp.MustCompile(`If so, add (closed_at: \{.*\}), and (final: \[.*\]) at the top level\.`).FindStringSubmatch(text)
+	require.NotNil(t, edit, text)
+
+	edited := strings.Replace(text, "\nevent:\n", "\nevent:\n  "+edit[1]+"\n", 1) + edit[2] + "\n"
+	require.Equal(t, "live: none; closed: DELIVERED 4; of all closed ones, on time: 3, late: 1", countWith(t, edited, events))
+}
+
+func TestAClosingTimeWithoutAFinalStatusIsAskedAbout(t *testing.T) {
+	t.Parallel()
+	events := append(reportedLate("", `,"delivered_at":"#C"`),
+		`{"id":"D-3","status":"DELIVERING","updated_at":"2026-03-24T13:00:00Z"}`,
+		`{"id":"D-3","status":"DELIVERED","updated_at":"2026-03-24T14:00:00Z","delivered_at":"2026-03-24T13:30:00Z"}`)
+	text := propose(t, events)
+	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
+	edit := regexp.MustCompile(`\? Can a delivery continue after DELIVERED\? .* If not, set (final: \[.*\]) at the top level\.`).FindStringSubmatch(text)
+	require.NotNil(t, edit, text)
+	require.Equal(t, "live: none; closed: DELIVERED 4", countWith(t, text+edit[1]+"\n", events))
+}
+
+func TestRecordsWithoutATimeAreJudgedByTheSampleAndNotByTheClock(t *testing.T) {
+	t.Parallel()
+	events := promised(`"type":"changed"`)
+	for d := range 9 {
+		events = append(events, fmt.Sprintf(`{"delivery_id":"D-%d","type":"booked","due":"2026-03-24T15:00:00Z"}`, d))
+	}
+	require.Contains(t, propose(t, events), "? due may be a promised time")
+}
+
+func TestAnyOffsetOfTheEventTimesIsTheZoneOfTheOthers(t *testing.T) {
+	t.Parallel()
+	for _, offset := range []string{"+09:00", "+0900", "+09"} {
+		events := promised(`"promised_at":"2026-03-24 10:30:00"`)
+		for i := range events {
+			events[i] = strings.Replace(events[i], `Z"`, offset+`"`, 1)
+		}
+		require.Contains(t, propose(t, events), `zone: "$event"`, offset)
+	}
+}

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"deliverystat/codecs"
 )
 
 // The forms in which a profile reads a time, with the paths of its fields as arguments.
@@ -64,19 +62,6 @@ func (s *Sample) rowsWith(f *field) (rows []int) {
 	return rows
 }
 
-var trailingOffset = regexp.MustCompile(`([+-]\d\d):?(\d\d)(\[.*\])?$`)
-
-// eventTime returns the event time of a row, in the offset with which it is written.
-func (r *roles) eventTime(one *row) time.Time {
-	if f := r.time.field; f != nil {
-		if at, ok := timeOf(r.timeDecoder, one.text(f), f.texts > 0); ok {
-			written, _ := time.Parse("-0700", trailingOffset.ReplaceAllString(trailingOffset.FindString(one.text(f)), "$1$2")) // or else UTC
-			return time.Unix(0, at).In(written.Location())
-		}
-	}
-	return time.Unix(0, cmp.Or(one.sent, time.Now().UnixNano())).UTC()
-}
-
 // probe returns what a reading gives as the promise of these rows, with 0 for none, and whether most values are valid.
 func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []int64, valid bool) {
 	t = timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}
@@ -86,10 +71,7 @@ func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []
 	}
 	balance := 0
 	for _, i := range rows {
-		one := &s.rows[i]
-		value := fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%q,"p":%s,"q":%s}`, r.eventTime(one).Format(time.RFC3339), one.json(x.field), one.json(x.clock))
-		var out codecs.Decoded
-		s.decoders[key].Decode(&codecs.Record{Key: "i", Value: value}, &out)
+		out := promiseOf(s.decoders[key], quoted(r.eventTimes[i].Format(time.RFC3339)), s.rows[i].json(x.field), s.rows[i].json(x.clock))
 		if times = append(times, out.Event.PromisedBy); out.Event.PromisedBy != 0 {
 			balance++
 		} else if out.Repairs != 0 { // an unset time is neither
@@ -116,7 +98,7 @@ func (s *Sample) completeFormat(r *roles, x *reading) bool {
 	elsewhere, _ := s.probe(r, x, timeFormat{zone: "+00:30", dates: t.dates}, rows)
 	offsets := map[int]bool{}
 	for _, i := range rows {
-		_, offset := r.eventTime(&s.rows[i]).Zone()
+		_, offset := r.eventTimes[i].Zone()
 		offsets[offset] = true
 	}
 	switch {
@@ -228,7 +210,7 @@ func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
 		times, _ := s.probe(r, x, x.format, news)
 		ahead := 0
 		for i, at := range times {
-			if time.Unix(0, at).Sub(r.eventTime(&s.rows[news[i]])) > significant {
+			if time.Unix(0, at).Sub(r.eventTimes[news[i]]) > significant {
 				ahead++
 			}
 		}

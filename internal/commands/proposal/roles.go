@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
-	"deliverystat/codecs"
 	"deliverystat/internal/base/changeevent"
 )
 
@@ -68,7 +68,7 @@ type roles struct {
 	attributes             [4]choice // order, store, region and service
 	unmapped               []*field  // that could be dimensions
 	times                  timeFormat
-	timeDecoder            *codecs.Decoder   // of times
+	eventTimes             []time.Time       // by row, in the offset with which each is written
 	idPart, statusPart     *field            // joined to the ID and to the status, if any
 	sent                   *field            // the status, or its meaning where its part changes that
 	joined                 map[string]string // those meanings, by status and part
@@ -110,6 +110,7 @@ func (s *Sample) findRoles() *roles {
 	r.delivery.unsure = r.delivery.unsure || r.status.unsure && r.delivery.score(n.delivery) == 0 // its score depends on the status
 	r.findTable(s)
 	r.findTime(s)
+	r.eventTimes = s.eventTimes(r)
 	r.joinID(s)
 	r.joinStatus(s)
 	used := []*field{r.delivery.field, r.status.field, r.time.field}

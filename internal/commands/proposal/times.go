@@ -62,6 +62,12 @@ func timeOf(d *codecs.Decoder, text string, isText bool) (int64, bool) {
 	return out.Event.OccurredAt, out.Outcome == codecs.IsEvent && out.Event.OccurredAt < time.Now().AddDate(1, 0, 0).UnixNano()
 }
 
+// promiseOf decodes an event with these JSON values as its time and as the fields "p" and "q".
+func promiseOf(d *codecs.Decoder, eventTime, p, q []byte) (out codecs.Decoded) {
+	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%s,"p":%s,"q":%s}`, eventTime, p, q)}, &out)
+	return out
+}
+
 // read returns the time of f in each row, 0 where it has none, and how many have one.
 func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
 	d, _ := t.decoder("p") // its settings are valid
@@ -120,8 +126,30 @@ func (r *roles) findTime(s *Sample) {
 	}
 	slices.SortStableFunc(r.steps, func(a, b *field) int { return a.n - b.n }) // fewer deliveries have reached a later step
 	r.times = s.formatOf(r.time.field, r.table)
-	r.timeDecoder, _ = r.times.decoder("p") // its settings are valid
 	r.sortByTime(s)
+}
+
+// eventTimes returns the event time of each row. One that has none is dated at the end of the sample, as it would have been
+// just after the export. If no row has one, that is the present, as in the replay.
+func (s *Sample) eventTimes(r *roles) (all []time.Time) {
+	times, newest := make([]int64, len(s.rows)), int64(0)
+	if r.time.field != nil {
+		times, _ = s.read(r.time.field, r.times)
+	}
+	for i := range times {
+		times[i] = cmp.Or(times[i], s.rows[i].sent)
+		newest = max(newest, times[i])
+	}
+	// The decoder does not return an offset, but applies it to a promise without one.
+	d, _ := timeFormat{zone: eventZone, dates: r.times.dates}.decoder("p") // its settings are valid
+	for i, nanos := range times {
+		at := time.Unix(0, cmp.Or(nanos, newest, time.Now().UnixNano())).UTC()
+		if promised := promiseOf(d, s.rows[i].json(r.time.field), quoted(at.Format(time.DateTime)), []byte("null")).Event.PromisedBy; promised != 0 {
+			at = at.In(time.FixedZone("", int(at.Unix()-time.Unix(0, promised).Unix())))
+		}
+		all = append(all, at)
+	}
+	return all
 }
 
 // marksStep reports whether f is the time of a step, in a sample with one row per delivery: the deliveries of some status have
