@@ -32,7 +32,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 	if err != nil {
 		return err
 	}
-	feed, counted := samples.NewFeed(decoder), trial.New(o.Semantics.Settings(o.Lifecycle()))
+	feed, counted := samples.NewFeed(decoder), trial.NewReview(o.Semantics.Settings(o.Lifecycle()))
 	if err = sendRecords(ctx, o.Events, feed, producer, simulation.NewPace(o.Rate), counted); err != nil {
 		return errors.Join(err, producer.Close())
 	}
@@ -58,7 +58,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, client k
 const tooLong codecs.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
-func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, to *simulation.Producer, pace *simulation.Pace, counted *trial.Trial) error {
+func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, to *simulation.Producer, pace *simulation.Pace, counted *trial.Review) error {
 	for {
 		var read samples.Record
 		switch err := from.Read(&read); {

@@ -33,7 +33,7 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 		}
 		named := max(f.score(n.store), f.score(n.region), f.score(n.service)) > 0
 		few := f.texts == f.n && len(f.values) > 1 && len(f.values) <= fewValues && 3*len(f.values) <= len(r.groups)
-		if named || few && kept(f) && s.readingOf(r, f, nil) == nil && !timeOfDay.MatchString(f.order[0]) {
+		if named || few && kept(f) && s.readingOf(r, f) == nil && !timeOfDay.MatchString(f.order[0]) {
 			r.unmapped = append(r.unmapped, f)
 		}
 	}

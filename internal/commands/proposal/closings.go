@@ -96,20 +96,22 @@ func (s *Sample) reports(r *roles, l *codecs.Lifecycle) (reports map[string][][]
 
 // closingOf returns x as the closing time of a status, or nil. Such a time is new in the report, and lies before it.
 func (s *Sample) closingOf(r *roles, x *reading, status string, reports [][]int, live []int) *closing {
-	if x.form != asTime || best(vocabulary().promise, x.words()) != 0 || isNative(x.field, "starts_at") || r.time.field == nil && s.rows[reports[0][0]].sent == 0 {
+	undated := r.time.field == nil && s.rows[reports[0][0]].sent == 0
+	if undated || x.form != asTime || best(vocabulary().promise, x.words()) != 0 || isNative(x.field, "starts_at") {
 		return nil
 	}
 	day := &reading{field: x.field, form: asDay} // as closed_at reads it
 	whileLive, _ := s.probe(r, x, x.format, live[:min(len(live), maxProbed)])
-	end, _ := stageOf(status)
-	step, isStep := stageOf(x.name)
+	end, step := stageOf(status), stageOf(x.name)
 	c := &closing{reading: x, own: countSet(whileLive) == 0 || x.inList}
 	c.named = countSet(whileLive) == 0 && (strings.Contains(x.words(), words(status)) || end.terminal && step == end)
-	later := 0
-	for _, rows := range reports[:min(len(reports), maxProbed)] {
+	// Without earlier records of its delivery, only the name or the live records of others show that a value is new.
+	newAlone := c.named || c.own && len(live) > 0
+	reports, later := reports[:min(len(reports), maxProbed)], 0
+	for _, rows := range reports {
 		last, before := rows[len(rows)-1], rows[:len(rows)-1]
 		text := s.rows[last].text(x.field)
-		if text == "" || len(before) == 0 && !c.named && (!c.own || len(live) == 0) || slices.ContainsFunc(before, func(i int) bool { return s.rows[i].text(x.field) == text }) {
+		if text == "" || len(before) == 0 && !newAlone || slices.ContainsFunc(before, func(i int) bool { return s.rows[i].text(x.field) == text }) {
 			continue
 		}
 		times, _ := s.probe(r, day, x.format, []int{last})
@@ -130,14 +132,15 @@ func (s *Sample) closingOf(r *roles, x *reading, status string, reports [][]int,
 		}
 	}
 	slices.Sort(c.delays)
+	usual := c.earlier > 0 && 2*len(c.delays) >= len(reports) && 10*later <= len(c.delays)
+	ofEarlierStep := step.known() && !step.terminal && !x.inList || !c.own && 10*c.overtaken > 9*len(c.delays)
 	switch {
 	case c.named && (c.earlier > 0 || later > 0 && x.format.zone != ""): // the zone may be another
-	case c.named, c.earlier == 0, 2*len(c.delays) < min(len(reports), maxProbed), 10*later > len(c.delays):
-		return nil
-	case isStep && !step.terminal && !x.inList, !c.own && 10*c.overtaken > 9*len(c.delays): // it is the time of an earlier step
-		return nil
+		return c
+	case !c.named && usual && !ofEarlierStep:
+		return c
 	}
-	return c
+	return nil
 }
 
 // final returns the setting that keeps a step from reopening a delivery that had closed by the time of its report. An end that
@@ -153,8 +156,7 @@ func (w *writer) final(l *codecs.Lifecycle, dated []string) string {
 	var names []string
 	for status := range codecs.Status(l.Len()) {
 		name := l.Name(status)
-		stage, _ := stageOf(name)
-		if l.Terminal(status) && status != l.Abandoned() && !resumed[name] && (followed || stage.name == "RETURNED" || slices.Contains(dated, name)) {
+		if l.Terminal(status) && status != l.Abandoned() && !resumed[name] && (followed || stageOf(name).name == "RETURNED" || slices.Contains(dated, name)) {
 			names = append(names, scalar(name))
 		}
 	}

@@ -5,7 +5,7 @@
 // values and changes within a delivery, and time advances. parts.go finds IDs and statuses of two fields,
 // filters.go the records that are no status changes, and statuses.go which statuses end a delivery.
 // attributes.go finds the attributes. readings.go finds how the other times can be read, and closings.go and
-// promises.go which of them are the closing, the promise and the start; the latter counts the sample with each.
+// schedule.go which of them are the closing, the promise and the start; promises.go counts the sample with each.
 //
 // The vocabulary in words.go only suggests. write.go writes each decision with its evidence, or with a question,
 // and replay.go counts the sample with the result.

@@ -57,6 +57,9 @@ type field struct {
 	texts   int
 }
 
+// words returns the names of f and of its parent as one name.
+func (f *field) words() string { return f.parent + f.name[1:] }
+
 // score returns the score of the name of f. A name such as id or no is qualified by its parent.
 func (f *field) score(hints []hint) float64 {
 	plain := best(hints, f.name)

@@ -149,7 +149,7 @@ func (s *Sample) otherStatuses(r *roles) *filter {
 	named := slices.ContainsFunc(all, func(one *status) bool { return isNoise(one.short) })
 	for _, one := range all {
 		recurs := 2*one.visits >= 3*one.reached && one.visits > one.reached+1
-		vague := !one.known || vocabulary().update.MatchString(words(one.short))
+		vague := !one.stage.known() || vocabulary().update.MatchString(words(one.short))
 		if one.builtin == "" && (isNoise(one.short) || vague && (recurs || one.crossed >= 2 && !named)) {
 			found.listed = append(found.listed, one.sent)
 			found.why += fmt.Sprintf(" %.60q occurs %d times in %d deliveries, both before and after %d statuses.", one.sent, one.n, one.reached, one.crossed)

@@ -60,16 +60,16 @@ func (r *roles) joinID(s *Sample) {
 // fallBack looks for a coarse status that all records have, and a fine one that only some have, such as those of an order and of
 // its shipment. It merges them into one field that has the fine status where there is one.
 func (r *roles) fallBack(s *Sample) {
-	succeeds := func(f *field) bool {
-		return slices.ContainsFunc(f.order, func(text string) bool { stage, _ := stageOf(text); return stage.name == "DELIVERED" })
-	}
 	for _, other := range s.fields {
+		if other == r.delivery.field || other == r.status.field || !mayBeStatus(other) {
+			continue
+		}
 		fine, coarse := r.status.field, other
 		if fine.n > coarse.n {
 			fine, coarse = coarse, fine
 		}
-		if other == r.delivery.field || other == r.status.field || len(other.values) > fewValues || best(vocabulary().status, other.parent+other.name) < 0 ||
-			other.score(vocabulary().status) < 1 && 2*stages(other) < other.n || coarse == r.status.field && (succeeds(coarse) || !succeeds(fine)) || coarse.also != nil {
+		// A chosen status gives way only to a finer one that has the success which it lacks.
+		if coarse == r.status.field && (hasSuccess(coarse) || !hasSuccess(fine)) || coarse.also != nil {
 			continue
 		}
 		// Where the fine status is absent, the coarse one has to change: otherwise those records are pings, and would undo a step.
@@ -84,12 +84,21 @@ func (r *roles) fallBack(s *Sample) {
 	}
 }
 
+// mayBeStatus reports whether f has few values, and its name or most of them are those of a delivery's status.
+func mayBeStatus(f *field) bool {
+	hints := vocabulary().status
+	return len(f.values) <= fewValues && best(hints, f.parent+f.name) >= 0 && (f.score(hints) >= 1 || 2*stages(f) >= f.n)
+}
+
+func hasSuccess(f *field) bool {
+	return slices.ContainsFunc(f.order, func(text string) bool { return stageOf(text).succeeds() })
+}
+
 // hiddenEnd returns a question if a coarse status ends deliveries whose fine status does not, or "".
 func (r *roles) hiddenEnd(s *Sample) string {
 	for i := 0; r.status.fallback != nil && i < len(s.rows); i++ {
 		fine, coarse := s.rows[i].text(r.status.field), s.rows[i].text(r.status.fallback)
-		outer, _ := stageOf(coarse)
-		if inner, _ := stageOf(fine); outer.terminal && !inner.terminal {
+		if stageOf(coarse).terminal && !stageOf(fine).terminal {
 			return fmt.Sprintf("A record has both %.60q and %.60q, and the latter counts. Does the former end the delivery? Then set status: {join: [%s, %s]}, "+
 				"add an alias for each pair, such as %.121q, and add any new end to the lifecycle with terminal: true.",
 				coarse, fine, scalar(r.status.fallback.path), scalar(r.status.path), coarse+":"+fine)
@@ -113,7 +122,7 @@ func (r *roles) joinStatus(s *Sample) {
 		for _, part := range f.order {
 			back := n.back.MatchString(words(part)) || n.back.MatchString(f.name) && !isFailure(part)
 			for _, one := range statuses {
-				switch delivered := one.terminal && (one.stage.name == "DELIVERED" || !one.stage.terminal); {
+				switch delivered := one.terminal && (one.stage.succeeds() || !one.stage.terminal); {
 				case delivered && back:
 					joined[one.sent+":"+part] = "RETURNED"
 				case delivered && f.score(n.outcome) > 0 && isFailure(part):

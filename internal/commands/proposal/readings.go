@@ -45,11 +45,11 @@ func (x *reading) written(date, clock string) string {
 func (x *reading) words() string {
 	switch {
 	case x.clock == nil:
-		return x.parent + x.name[1:]
+		return x.field.words()
 	case isPair(x.field, x.clock):
-		return x.parent + x.name[1:] + x.clock.name[1:]
+		return x.field.words() + x.clock.name[1:]
 	}
-	return x.clock.parent + x.clock.name[1:]
+	return x.clock.words()
 }
 
 // rowsWith returns the first rows that have f.
@@ -105,7 +105,7 @@ func (s *Sample) completeFormat(r *roles, x *reading) bool {
 	case slices.Equal(inUTC, elsewhere):
 		t.zone = ""
 	case len(offsets) > 1 || !offsets[0]:
-		t.zone, t.proven = eventZone, len(offsets) > 1 && !offsets[0] // a single offset, or UTC, may be that of a server
+		t.zone, t.local = eventZone, len(offsets) > 1 && !offsets[0] // a single offset, or UTC, may be that of a server
 	case s.isKorean():
 		t.zone = "Asia/Seoul"
 	}
@@ -120,9 +120,17 @@ func countSet(times []int64) int {
 // hyphenated matches two times of day, of which the second may also be the offset of the first.
 var hyphenated = regexp.MustCompile(`(?:^|[T ])(\d\d?:?\d\d)-(\d\d?:?\d\d)$`)
 
-// readingOf returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns nil
+// readingOf is findReading for a field by itself. It is remembered, because several decisions need it.
+func (s *Sample) readingOf(r *roles, f *field) *reading {
+	if _, known := r.readings[f]; !known {
+		r.readings[f] = s.findReading(r, f, nil)
+	}
+	return r.readings[f]
+}
+
+// findReading returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns nil
 // if it is neither.
-func (s *Sample) readingOf(r *roles, f, clock *field) *reading {
+func (s *Sample) findReading(r *roles, f, clock *field) *reading {
 	plain, slot := &reading{field: f, form: asTime}, &reading{field: f, form: asSlot}
 	if clock != nil {
 		plain.clock, plain.form, slot.clock, slot.form = clock, asDateAndTime, clock, asDateAndSlot
@@ -176,11 +184,11 @@ func (s *Sample) joined(r *roles, date *reading) (all []*reading, unreadable *fi
 			continue
 		}
 		changed, of := r.changes(s, f, nil)
-		if 2*changed > of || s.readingOf(r, f, nil) != nil || !slices.ContainsFunc(s.rowsWith(f), func(i int) bool { return s.rows[i].text(date.field) != "" }) {
+		if 2*changed > of || s.readingOf(r, f) != nil || !slices.ContainsFunc(s.rowsWith(f), func(i int) bool { return s.rows[i].text(date.field) != "" }) {
 			continue
 		}
 		isHour := !slices.ContainsFunc(f.order, func(text string) bool { return len(text) > len("1600") }) // it would be read as seconds
-		if x := s.readingOf(r, date.field, f); x != nil && (f.numbers == 0 || !isHour) {
+		if x := s.findReading(r, date.field, f); x != nil && (f.numbers == 0 || !isHour) {
 			all = append(all, x)
 		} else if named {
 			unreadable = f
@@ -200,10 +208,10 @@ func isPair(a, b *field) bool {
 func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
 	for _, f := range s.fields {
 		news, total := s.news(r, f, selected)
-		if 2*len(news) <= total || f == r.time.field || best(vocabulary().promise, f.parent+f.name[1:]) < 0 {
+		if 2*len(news) <= total || f == r.time.field || best(vocabulary().promise, f.words()) < 0 {
 			continue
 		}
-		x := s.readingOf(r, f, nil)
+		x := s.readingOf(r, f)
 		if x == nil {
 			continue
 		}

@@ -36,16 +36,17 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	more := writer{sample: w.sample, roles: w.roles}
 	more.line("  %s: %s", key, value)
 	more.settings(w.format.with(t))
-	counted := trial.New(processors.DefaultSettings())
-	if p, err := codecs.ParseProfile([]byte(w.profile(more.String()))); err == nil { // the replay reports an error
-		counted = trial.New(settingsOf(p))
-		w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
-			if out.Outcome == codecs.IsEvent {
-				counted.Add(&out.Event)
-			}
-			return true
-		})
+	p, err := codecs.ParseProfile([]byte(w.profile(more.String())))
+	if err != nil {
+		return func(func(trial.Delivery) bool) {} // the replay reports it
 	}
+	counted := trial.New(settingsOf(p))
+	w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
+		if out.Outcome == codecs.IsEvent {
+			counted.Add(&out.Event)
+		}
+		return true
+	})
 	return counted.Deliveries
 }
 
@@ -63,7 +64,7 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 		return 0, "# ? " + oneLine(err.Error()) + "\n"
 	}
 	settings := settingsOf(p)
-	counted, events, ignored := trial.New(settings), 0, 0
+	counted, events, ignored := trial.NewReview(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
 	var summary samples.Summary
 	var previous *samples.Record

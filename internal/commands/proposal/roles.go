@@ -68,21 +68,22 @@ type roles struct {
 	attributes             [4]choice // order, store, region and service
 	unmapped               []*field  // that could be dimensions
 	times                  timeFormat
-	eventTimes             []time.Time       // by row, in the offset with which each is written
-	idPart, statusPart     *field            // joined to the ID and to the status, if any
-	sent                   *field            // the status, or its meaning where its part changes that
-	joined                 map[string]string // those meanings, by status and part
-	partDoubt              string            // the question about a part of the status
-	groups                 map[string][]int  // rows of a delivery, by its ID; in the order of their times
-	steps                  []*field          // times that few rows have, where each delivery has one row; the rarest first
-	still                  *field            // a time that does not advance
-	updates                int               // rows that are updates in a change stream
-	table                  bool              // the rows are changes of a table with one row per delivery
+	eventTimes             []time.Time         // by row, in the offset with which each is written
+	readings               map[*field]*reading // of the other times; nil for a field that is none
+	idPart, statusPart     *field              // joined to the ID and to the status, if any
+	sent                   *field              // the status, or its meaning where its part changes that
+	joined                 map[string]string   // those meanings, by status and part
+	partDoubt              string              // the question about a part of the status
+	groups                 map[string][]int    // rows of a delivery, by its ID; in the order of their times
+	steps                  []*field            // times that few rows have, where each delivery has one row; the rarest first
+	still                  *field              // a time that does not advance
+	updates                int                 // rows that are updates in a change stream
+	table                  bool                // the rows are changes of a table with one row per delivery
 }
 
 // findRoles scores all fields, and chooses one for each role.
 func (s *Sample) findRoles() *roles {
-	n, r := vocabulary(), &roles{}
+	n, r := vocabulary(), &roles{readings: map[*field]*reading{}}
 	if r.status = s.guess(s.statuses(nil), 0.9); r.status.field == nil {
 		return r
 	}

@@ -21,7 +21,6 @@ type status struct {
 	name    string // the name in the counts
 	builtin string // the built-in status of exactly this name; "" if there is none
 	stage   stage  // what its words suggest
-	known   bool   // they suggest a stage
 
 	n, visits int // events that have it, and how often deliveries entered it
 
@@ -55,8 +54,8 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 		if bySpelling[spelling] == nil {
 			one := &status{sent: sent, short: short(sent)}
 			one.builtin = cmp.Or(resolve(vocabulary().builtin, sent), resolve(vocabulary().builtin, one.short))
-			if one.stage, one.known = stageOf(one.short); one.builtin != "" && (!one.known || one.stage.terminal != endsIn(one.builtin)) {
-				one.stage, one.known = stageOf(one.builtin)
+			if one.stage = stageOf(one.short); one.builtin != "" && (!one.stage.known() || one.stage.terminal != endsIn(one.builtin)) {
+				one.stage = stageOf(one.builtin)
 			}
 			bySpelling[spelling], all = one, append(all, one)
 		}
@@ -66,7 +65,7 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	s.follow(r, bySent)
 	// A status that no delivery is seen to enter or leave may follow another after more time than the sample spans.
 	gaps := slices.ContainsFunc(all, func(one *status) bool { return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached })
-	succeeds := slices.ContainsFunc(all, func(one *status) bool { return one.stage.name == "DELIVERED" })
+	succeeds := slices.ContainsFunc(all, func(one *status) bool { return one.stage.succeeds() })
 	for _, one := range all {
 		one.judge(gaps, succeeds)
 	}
@@ -86,7 +85,7 @@ func (one *status) judge(gaps, succeeds bool) {
 	case one.stage.terminal:
 		one.terminal = one.passed == 0 || moved < one.rest && 20*one.resumed < one.reached
 	default:
-		one.terminal = stops && (!one.known || stays) && one.builtin == ""
+		one.terminal = stops && (!one.stage.known() || stays) && one.builtin == ""
 	}
 	var proven bool
 	switch {
@@ -98,7 +97,7 @@ func (one *status) judge(gaps, succeeds bool) {
 	case one.stage.terminal:
 		proven, one.builtin = moved >= 3 && moved >= one.rest && one.builtin == "", ""
 	default:
-		proven = one.passed > 0 && (moved >= one.outlasted || one.known && moved >= 3)
+		proven = one.passed > 0 && (moved >= one.outlasted || one.stage.known() && moved >= 3)
 	}
 	if !proven {
 		advice := map[bool]string{false: "If so, add terminal: true, and successful: true for a wanted outcome.", true: "If not, remove terminal and successful from it."}[one.terminal]
@@ -106,18 +105,15 @@ func (one *status) judge(gaps, succeeds bool) {
 	}
 }
 
-func stageOf(status string) (stage, bool) {
+func stageOf(status string) stage {
 	stages, w := vocabulary().stages, words(status)
 	if i := slices.IndexFunc(stages, func(rule stageRule) bool { return rule.words.MatchString(w) }); i >= 0 {
-		return stages[i].stage, true
+		return stages[i].stage
 	}
-	return stage{rank: 55}, false
+	return stage{rank: 55}
 }
 
-func isStage(status string) bool {
-	_, known := stageOf(status)
-	return known
-}
+func isStage(status string) bool { return stageOf(status).known() }
 
 // resolve returns the status that a lifecycle gives a name, or "".
 func resolve(l *codecs.Lifecycle, sent string) string {
@@ -206,7 +202,7 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 		}
 	}
 	for pair, n := range follows {
-		if next := pair[1]; !next.stage.terminal && (next.known || next.rest < next.reached) {
+		if next := pair[1]; !next.stage.terminal && (next.stage.known() || next.rest < next.reached) {
 			pair[0].resumed += n
 		}
 	}

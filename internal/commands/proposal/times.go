@@ -17,7 +17,8 @@ type timeFormat struct {
 	zone      string // "" if the times include a zone
 	dates     string // day-first or month-first; "" if no setting is needed
 	offset    time.Duration
-	proven    bool // the times are ahead of their records by offset, or the event times show several local offsets
+	proven    bool // the times are ahead of their records by offset
+	local     bool // the event times show several local offsets, so theirs is the zone of the other times
 	ambiguous bool // the sample fits both orders of day and month
 }
 
@@ -34,8 +35,8 @@ func (t timeFormat) lines() (text string) {
 
 // with returns t with the settings of other that it lacks.
 func (t timeFormat) with(other timeFormat) timeFormat {
-	if t.zone == "" || t.zone == other.zone && t.proven {
-		t.zone, t.proven = other.zone, other.proven
+	if t.zone == "" || t.zone == other.zone && t.local {
+		t.zone, t.local = other.zone, other.local
 	}
 	if t.dates == "" {
 		t.dates, t.ambiguous = other.dates, other.ambiguous
@@ -161,9 +162,8 @@ func (r *roles) marksStep(s *Sample, f *field) bool {
 			having[s.rows[i].text(r.status.field)]++
 		}
 	}
-	step, _ := stageOf(f.name)
-	return best(vocabulary().promise, f.parent+f.name[1:]) <= 0 &&
-		(step.terminal || slices.ContainsFunc(r.status.order, func(status string) bool { return 10*having[status] < r.status.values[status] }))
+	return best(vocabulary().promise, f.words()) <= 0 &&
+		(stageOf(f.name).terminal || slices.ContainsFunc(r.status.order, func(status string) bool { return 10*having[status] < r.status.values[status] }))
 }
 
 var yearLast = regexp.MustCompile(`^\D*\d\d?[-/ ]\d\d?[-/ ]\d{4}`)

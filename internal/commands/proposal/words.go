@@ -144,6 +144,11 @@ type stage struct {
 	name     string // for a status whose own name is not of Latin letters
 }
 
+// known reports whether the words of a status suggest a stage.
+func (s stage) known() bool { return s.name != "" }
+
+func (s stage) succeeds() bool { return s.name == "DELIVERED" }
+
 // stageRule finds a stage by the words of a status. The first that matches counts.
 type stageRule struct {
 	words *regexp.Regexp

@@ -40,7 +40,7 @@ func (s *Sample) Profile(from string) (string, error) {
 		w.attributes()
 		w.unmapped()
 		w.doubts()
-		w.afterEvent(w.dimensionLabels, w.evidence)
+		w.writeRest(w.dimensionLabels, w.evidence)
 		w.otherTimes()
 	case r.status.field == nil:
 		return "", fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint())
@@ -48,7 +48,7 @@ func (s *Sample) Profile(from string) (string, error) {
 		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
 		w.event()
-		w.afterEvent(w.dimensionLabels, w.statuses)
+		w.writeRest(w.dimensionLabels, w.statuses)
 		w.otherTimes()
 	}
 	profile := w.profile("")
@@ -162,8 +162,8 @@ func (w *writer) join(a, b *field) string {
 	return "{join: " + w.paths(a.path, b.path) + "}"
 }
 
-// afterEvent writes sections that follow event, to which more can be added afterwards.
-func (w *writer) afterEvent(sections ...func()) {
+// writeRest writes sections to w.rest, so that the section event stays open for more keys.
+func (w *writer) writeRest(sections ...func()) {
 	event := w.String()
 	w.Reset()
 	for _, write := range sections {
@@ -174,8 +174,8 @@ func (w *writer) afterEvent(sections ...func()) {
 	_, _ = w.WriteString(event) // a strings.Builder does not fail
 }
 
-// setOrAsked matches a key of the section event, or a question whose answer may be one.
-var setOrAsked = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
+// eventEntry matches a key of the section event, or a question whose answer may be one.
+var eventEntry = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
 
 // profile returns the whole profile, with more lines in its section event.
 func (w *writer) profile(more string) string {
@@ -184,7 +184,7 @@ func (w *writer) profile(more string) string {
 	switch {
 	case w.base == "":
 		head = "name: proposed\nevent:\n"
-	case setOrAsked.MatchString(event):
+	case eventEntry.MatchString(event):
 		head = fmt.Sprintf("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:\n", w.base)
 	case w.base == codecs.BuiltinProfileName:
 		head = fmt.Sprintf("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s\n", w.base)
@@ -285,6 +285,49 @@ func (w *writer) time() {
 	}
 }
 
+// value returns a reading as it is written in the profile.
+func (w *writer) value(x *reading) string {
+	return x.written(w.paths(x.paths()...), w.paths(cmp.Or(x.clock, x.field).path))
+}
+
+// otherTimes writes the paths of the closing time, the promised time and the start time, and the settings that they need.
+func (w *writer) otherTimes() {
+	s, r := w.sample, w.roles
+	var readings []*reading
+	for _, f := range s.fields {
+		if f != r.delivery.field && f != r.status.field && f != r.time.field && !slices.Contains(r.steps, f) {
+			if x := s.readingOf(r, f); x != nil {
+				readings = append(readings, x)
+			}
+		}
+	}
+	readings = w.closings(readings)
+	w.start(readings, w.promise(readings))
+	w.settings(w.format)
+	switch t := w.format; {
+	case t.zone == eventZone && !t.local:
+		w.ask("Promised, start or closing times have no time zone. Are they in that of the event times? If not, set zone to a name such as Asia/Seoul.")
+	case t.zone == eventZone:
+		w.line("  # %s reads the times that have no zone in the offset of their event time.", eventZone)
+	case t.zone != "":
+		w.ask("Promised, start or closing times have no time zone. In which zone do their days begin? Set a name such as Asia/Seoul, or a UTC offset.")
+	}
+	if w.format.ambiguous {
+		w.ask("Day and month of promised or start times are ambiguous. If the month comes first, set dates: month-first")
+	}
+}
+
+// needs adds the settings of a reading to those that the profile gets.
+func (w *writer) needs(t timeFormat) { w.format = w.format.with(t) }
+
+// settings writes the settings of the times other than the event time.
+func (w *writer) settings(t timeFormat) {
+	_, _ = w.WriteString(t.lines()) // a strings.Builder does not fail
+	if f := w.roles.time.field; t.zone != "" && w.sample.tool != "" && f != nil && f.numbers > 0 {
+		w.line("  unix_times: utc # the event times are not in that zone")
+	}
+}
+
 // filter writes the entries of only or except.
 func (w *writer) filter(key string, except bool) {
 	for i, f := range slices.DeleteFunc(slices.Clone(w.filters), func(f filter) bool { return f.except != except }) {
@@ -372,8 +415,12 @@ func (w *writer) statuses() {
 				aliases[one.sent] = name
 			}
 		}
-		if w.mayEndEarly() && resolve(p.Lifecycle(), "IN_TRANSIT") == "" && resolve(p.Lifecycle(), "DELIVERING") != "" {
-			aliases["IN_TRANSIT"] = "DELIVERING" // the only alias of the built-in lifecycle
+		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); w.mayEndEarly() && status < l.Abandoned(); status++ {
+			for _, alias := range l.Info(status).Aliases {
+				if resolve(p.Lifecycle(), alias) == "" && resolve(p.Lifecycle(), l.Name(status)) != "" {
+					aliases[alias] = l.Name(status)
+				}
+			}
 		}
 	}
 	if maps.Copy(aliases, w.roles.joined); len(aliases) > 0 {
@@ -401,7 +448,7 @@ func (w *writer) lifecycle() {
 	}
 	for _, name := range unseen {
 		if !slices.ContainsFunc(all, func(one *status) bool { return one.name == name || one.builtin == name }) {
-			stage, _ := stageOf(name)
+			stage := stageOf(name)
 			next := slices.IndexFunc(all, func(one *status) bool { return one.stage.rank > stage.rank })
 			if next < 0 {
 				next = len(all)

@@ -23,19 +23,17 @@ const Partitions = 4
 type Trial struct {
 	settings *processors.Settings
 	rows     map[string]*codecs.Row
-	moments  map[string][]moment
 	clocks   [Partitions]int64 // the stream times
 }
 
 // New returns a trial without events.
 func New(settings *processors.Settings) *Trial {
-	return &Trial{settings: settings, rows: map[string]*codecs.Row{}, moments: map[string][]moment{}}
+	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
 }
 
 // Add applies e, in any order.
 func (t *Trial) Add(e *codecs.Event) {
 	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
-	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{e.OccurredAt, e.Status})
 	*t.clockOf(e.DeliveryID) = max(*t.clockOf(e.DeliveryID), e.OccurredAt)
 }
 
@@ -156,11 +154,6 @@ func (t *Trial) Counts() string {
 		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[codecs.OnTime], judged[codecs.Late])
 	}
 	return text
-}
-
-// Findings returns a sentence for each sign that the settings do not fit the events, with what to set.
-func (t *Trial) Findings() []string {
-	return slices.DeleteFunc([]string{t.Reopened(), t.LongSteps()}, func(text string) bool { return text == "" })
 }
 
 // Reopened says how many deliveries are live although they had a terminal status, and what to

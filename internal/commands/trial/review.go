@@ -10,19 +10,42 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/plural"
+	"deliverystat/processors"
 )
 
 const day = 24 * time.Hour
 
-// moment is what a trial keeps of each event. Rows keep only the first and the last time of a status.
+// Review is a trial that also keeps the time of each event, for its findings.
+type Review struct {
+	*Trial
+	moments map[string][]moment
+}
+
+// moment is what a review keeps of each event. Rows keep only the first and the last time of a status.
 type moment struct {
 	at     int64
 	status codecs.Status
 }
 
-// LongSteps names the statuses in which deliveries were silent for longer than --abandon-after and then continued, and the value
+// NewReview returns a review without events.
+func NewReview(settings *processors.Settings) *Review {
+	return &Review{New(settings), map[string][]moment{}}
+}
+
+// Add applies e, in any order.
+func (t *Review) Add(e *codecs.Event) {
+	t.Trial.Add(e)
+	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{e.OccurredAt, e.Status})
+}
+
+// Findings returns a sentence for each sign that the settings do not fit the events, with what to set.
+func (t *Review) Findings() []string {
+	return slices.DeleteFunc([]string{t.Reopened(), t.longSteps()}, func(text string) bool { return text == "" })
+}
+
+// longSteps names the statuses in which deliveries were silent for longer than --abandon-after and then continued, and the value
 // to set. It returns "" if there are none. The longest hundredth of the silences of a status are forgotten deliveries, and left out.
-func (t *Trial) LongSteps() string {
+func (t *Review) longSteps() string {
 	l, limit := t.settings.Lifecycle, t.settings.AbandonAfter
 	silences := map[codecs.Status][]time.Duration{}
 	for id, row := range t.counted {

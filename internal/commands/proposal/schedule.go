@@ -1,0 +1,155 @@
+package proposal
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// promise writes promised_by where name and evidence agree, and otherwise asks. It returns the reading that it wrote, or nil.
+func (w *writer) promise(readings []*reading) *reading {
+	all, estimate := w.promises(readings)
+	if slices.ContainsFunc(all, func(p *promise) bool { return p.judged > 0 }) {
+		w.line("  # Successful deliveries that would be on time, with each time that stays the same within a delivery:")
+		for _, p := range all {
+			w.line("  #   %d of %d (%d%%) with %s", p.met, p.judged, 100*p.met/max(1, p.judged), oneLine(p.value))
+		}
+	}
+	if len(all) == 0 || !all[0].possible() {
+		w.noPromise(all, estimate)
+		return nil
+	}
+	p := all[0]
+	if w.native && p.named < 0 { // a producer of native events knows the name for a promise
+		w.noPromise(nil, p)
+		return nil
+	}
+	if w.needs(p.format); p.named > 0 && !(w.native && p.native() && p.form == asTime) {
+		w.line("  # The promised time, revised in %d deliveries, such as %s.\n  promised_by: %s", p.revised, examples(p.field), p.value)
+	}
+	w.doubtChoice(p, all[1:])
+	w.doubtForm(p)
+	w.collections(p)
+	if p.named <= 0 {
+		return nil
+	}
+	return p.reading
+}
+
+// doubtChoice asks whether p is the promise, unless its name and the sample agree, and asks about the others that may be it.
+func (w *writer) doubtChoice(p *promise, others []*promise) {
+	const question = "Is %s the time by which the customer was promised the delivery? %s"
+	proven := p.named > 0 && p.supported() && (p.named >= promiseWord || p.met < p.judged) // every delivery also meets the deadline of a refund
+	switch {
+	case p.native() && !p.refuted():
+		return
+	case p.native():
+		w.ask(question, p.value, "No delivery met it. If not, set promised_by to the path of that time.")
+	case p.named <= 0:
+		w.ask(question, p.value, "If so, add promised_by: "+p.value)
+	case !proven && (p.judged >= minEvidence || p.named < promiseWord):
+		w.ask(question, p.value, "If not, remove promised_by.")
+	}
+	rivals := slices.DeleteFunc(slices.Clone(others), func(other *promise) bool {
+		byName := p.supported() && other.named < 0
+		byEvidence := proven && !other.supported() && other.named < promiseWord && other.field != p.field
+		countsAlike := p.judged > 0 && other.met == p.met && other.distance == p.distance
+		return !other.possible() || byName || byEvidence || countsAlike
+	})
+	for _, other := range rivals[:min(len(rivals), maxAlternatives)] {
+		w.needs(other.format)
+		w.ask("Or is it %s? Then set promised_by: %[1]s", other.value)
+	}
+}
+
+// doubtForm asks where the values of a promise can be read in another way.
+func (w *writer) doubtForm(p *promise) {
+	if changed, _ := w.roles.changes(w.sample, p.field, nil); p.format.zone == eventZone && p.clock == nil && p.revised > changed {
+		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
+	}
+	if other := p.atMidnight; other != nil {
+		w.ask("Does midnight stand for the day that begins then? If it is the deadline itself, %d of %d are on time: then set promised_by: %s", other.met, other.judged, other.value)
+	}
+	if p.unread != nil {
+		w.ask("The promise lasts for its whole day. Is %s, such as %s, its time of day? Then send that as 16:00 or 14:00-16:00.", w.path(p.unread.path), examples(p.unread))
+	}
+	if m := hyphenated.FindStringSubmatch(p.order[0]); m != nil && p.form == asSlot && !slices.ContainsFunc(p.order, func(text string) bool { return !strings.HasSuffix(text, m[2]) }) {
+		w.ask("Does each slot end at %s? If that is a UTC offset, set promised_by: %s", m[2], w.paths(p.paths()...))
+	}
+}
+
+// collections asks about a step after which deliveries are late far more often than others, as at a pickup point, where they wait for the customer.
+func (w *writer) collections(p *promise) {
+	total := 0
+	for _, late := range p.lateAfter {
+		total += late
+	}
+	for _, step := range slices.Sorted(maps.Keys(p.lateAfter)) {
+		late, all := p.lateAfter[step], p.byLastStep[step]
+		stage := stageOf(step)
+		if (!stage.known() || stage.name == "AT_PICKUP") && late >= minEvidence && 4*late >= all && late*(p.judged-all) > 2*(total-late)*all {
+			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? If so, add terminal: true, successful: true and final: true to that status.", late, all, step)
+		}
+	}
+}
+
+// noPromise says why a time that looks like a promise is not mapped.
+func (w *writer) noPromise(all []*promise, estimate *promise) {
+	if i := slices.IndexFunc(all, func(p *promise) bool {
+		return p.named > 0 || 2*p.ahead > p.stated && p.met == 0 && p.judged >= minEvidence && p.named == 0
+	}); i >= 0 {
+		w.needs(all[i].format)
+		w.ask("No delivery met %s, so it is not mapped. Is it the promised time nevertheless? If so, add promised_by: %[1]s. "+
+			"If it is the start of the promised day in another zone, add promised_by: {date: %s} and set zone.", all[i].value, w.paths(all[i].paths()...))
+	}
+	for _, f := range w.sample.fields {
+		isNumeric := !slices.ContainsFunc(f.order, func(text string) bool { return !strings.ContainsAny(text, "0123456789") })
+		if isNumeric && !slices.ContainsFunc(all, func(p *promise) bool { return p.field == f || p.clock == f }) && f.score(vocabulary().promise) >= promiseWord && !isNative(f, "promised_by") {
+			w.ask("%s, such as %s, is no date or time within a year of the event time. Is it the promise? Then send it as in 2026-12-24T16:00:00+09:00.", w.path(f.path), examples(f))
+		}
+	}
+	if i := slices.IndexFunc(all, func(p *promise) bool { return p.judged < minEvidence && p.ahead > 0 }); estimate == nil && i >= 0 {
+		estimate = all[i]
+	}
+	if estimate != nil {
+		w.line("  # %s looks like an estimate, so it is not mapped. If customers are promised that time, add promised_by: %[1]s", oneLine(estimate.value))
+	}
+}
+
+// start writes starts_at for a time whose name says so, or for the start of the promised slot, unless work begins before it.
+func (w *writer) start(readings []*reading, promised *reading) {
+	named := func(x *reading) float64 { return best(vocabulary().start, x.words()) }
+	all := slices.DeleteFunc(slices.Clone(readings), func(x *reading) bool { return named(x) <= 0 || promised != nil && x.field == promised.field })
+	slices.SortStableFunc(all, func(a, b *reading) int { return cmp.Compare(named(b), named(a)) })
+	if i := slices.IndexFunc(readings, func(x *reading) bool { return isNative(x.field, "starts_at") }); i >= 0 {
+		if w.needs(readings[i].format); !w.native || readings[i].form != asTime {
+			w.line("  starts_at: %s", w.value(readings[i]))
+		}
+		return
+	}
+	if promised != nil && (promised.form == asSlot || promised.form == asDateAndSlot) {
+		all = append(all, promised)
+	}
+	for _, x := range all[:min(len(all), maxAlternatives)] {
+		begun, early := 0, 0
+		for d := range w.try("starts_at", w.value(x), x.format) {
+			if start := d.Schedule.Times().StartsAt; start != 0 && d.BegunAt != 0 {
+				if begun++; time.Duration(start-d.BegunAt) > significant {
+					early++
+				}
+			}
+		}
+		if 10*early > begun {
+			w.line("  # %s is not mapped as starts_at, because work began before it in %d of %d deliveries.", oneLine(w.value(x)), early, begun)
+		} else if begun >= minEvidence || x != promised {
+			w.needs(x.format)
+			w.line("  # The scheduled start, before which work began in %d of %d deliveries, such as %s.\n  starts_at: %s", early, begun, examples(x.field), w.value(x))
+			if begun < minEvidence {
+				w.ask("Is %s the time before which nobody has to work on the delivery? If not, remove starts_at.", w.value(x))
+			}
+			return
+		}
+	}
+}
