@@ -60,16 +60,6 @@ func (a *API) completeCounts() *codecs.Counts {
 	return nil
 }
 
-func (a *API) liveCounts(page *codecs.LivePage) statusCounts {
-	var counts statusCounts
-	for i := range a.options.Lifecycle.Len() {
-		if s := codecs.Status(i); !a.options.Lifecycle.Terminal(s) {
-			counts = append(counts, statusCount{a.options.Lifecycle.Name(s), page.Counts[s]})
-		}
-	}
-	return counts
-}
-
 // queryCounts parses a request for counts, and returns it with the newest counts. It has a problem
 // if it is invalid, or needs rows that this replica lacks.
 func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, query, *problemError) {

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"maps"
 	"net/http"
 	"slices"
@@ -134,8 +135,8 @@ func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at cod
 type deliveryList struct {
 	Deliveries []codecs.DeliveryObject `json:"deliveries"`
 	Total      *int64                  `json:"total,omitempty"`
-	Stuck      statusCounts            `json:"stuck,omitempty"`
-	Closed     statusCounts            `json:"closed,omitempty"`
+	Stuck      json.RawMessage         `json:"stuck,omitempty"`
+	Closed     json.RawMessage         `json:"closed,omitempty"`
 	OfOrder    []codecs.DeliveryObject `json:"closed_deliveries,omitempty"`
 	NextCursor *string                 `json:"next_cursor"`
 }
@@ -148,13 +149,12 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage, 
 	}
 	if q.cursor == "" {
 		out.Total = &page.Total
+		count := func(s codecs.Status) int64 { return page.Counts[s] }
 		if q.stuck {
-			out.Stuck = a.liveCounts(page)
+			out.Stuck = appendCounts(nil, a.encoder.live, count)
 		}
-		for i := range a.options.Lifecycle.Len() {
-			if s := codecs.Status(i); q.closed && a.options.Lifecycle.Terminal(s) {
-				out.Closed = append(out.Closed, statusCount{a.options.Lifecycle.Name(s), page.Counts[s]})
-			}
+		if q.closed {
+			out.Closed = appendCounts(nil, a.encoder.terminal, count)
 		}
 	}
 	for i := range page.Closed {

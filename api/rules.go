@@ -73,13 +73,9 @@ func (a *API) showRules(sender caller) *rules {
 func (a *API) showRule(set *desk.Limits, defaultOf func(codecs.Status) time.Duration) thresholdRule {
 	// Empty lists are encoded as [], not null.
 	out := thresholdRule{Thresholds: append([]desk.Limit{}, set.Valid(time.Now())...), Changes: append([]desk.Limit{}, set.Changes...)}
-	for i := range a.options.Lifecycle.Len() {
-		status := codecs.Status(i)
-		if a.options.Lifecycle.Terminal(status) {
-			continue
-		}
-		d := defaultThreshold{Status: a.options.Lifecycle.Name(status)}
-		if after := defaultOf(status); after > 0 {
+	for _, s := range a.encoder.live {
+		d := defaultThreshold{Status: s.name}
+		if after := defaultOf(s.status); after > 0 {
 			d.After = new(int64(max(time.Second, after.Round(time.Second)) / time.Second))
 		}
 		out.Defaults = append(out.Defaults, d)

@@ -9,24 +9,6 @@ import (
 	"deliverystat/codecs"
 )
 
-// statusCount is one member of a counts object.
-type statusCount struct {
-	name  string
-	count int64
-}
-
-// statusCounts is a JSON object that keeps its members in lifecycle order, which a map would lose.
-type statusCounts []statusCount
-
-// MarshalJSON implements json.Marshaler.
-func (c statusCounts) MarshalJSON() ([]byte, error) {
-	b := []byte{'{'}
-	for _, s := range c {
-		b = appendMember(b, s.name, s.count)
-	}
-	return endObject(b), nil
-}
-
 // encoder writes the numbers of one scope as JSON members. It does not allocate, because a response may
 // have 100,000 scopes.
 type encoder struct {
