@@ -50,24 +50,17 @@ func NewAdmin(options AdminOptions) http.Handler {
 
 	// Liveness does not check Kafka: an outage would restart every replica, although each can still
 	// serve reads.
-	r.Get("/livez", func(w http.ResponseWriter, r *http.Request) {
-		writeAdmin(w, r, http.StatusOK, map[string]string{"status": "ok"})
-	})
+	r.Get("/livez", describe(func() any { return map[string]string{"status": "ok"} }))
 	r.Get("/startupz", probe("started", options.Started))
 	r.Get("/readyz", probe("ready", options.Ready))
 	if options.Metrics != nil {
 		r.Method(http.MethodGet, "/metrics", options.Metrics)
 	}
-	r.Get("/config", func(w http.ResponseWriter, r *http.Request) {
-		writeAdmin(w, r, http.StatusOK, options.Config)
-	})
-	r.Get("/partitions", func(w http.ResponseWriter, r *http.Request) {
-		var partitions any = map[string]any{"partitions": []any{}}
-		if options.Partitions != nil {
-			partitions = options.Partitions()
-		}
-		writeAdmin(w, r, http.StatusOK, partitions)
-	})
+	r.Get("/config", describe(func() any { return options.Config }))
+	if options.Partitions == nil {
+		options.Partitions = func() any { return map[string]any{"partitions": []any{}} }
+	}
+	r.Get("/partitions", describe(options.Partitions))
 	r.Route("/debug/pprof", func(r chi.Router) {
 		r.HandleFunc("/", pprof.Index)
 		r.HandleFunc("/cmdline", pprof.Cmdline)
@@ -77,6 +70,11 @@ func NewAdmin(options AdminOptions) http.Handler {
 		r.HandleFunc("/{profile}", pprof.Index)
 	})
 	return r
+}
+
+// describe responds with the current value of an object.
+func describe(object func() any) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) { writeAdmin(w, r, http.StatusOK, object()) }
 }
 
 // probe responds with 503 if a check fails that is not a warning, else with 200. The body lists every

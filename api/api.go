@@ -116,8 +116,9 @@ func (a *API) routes() (*chi.Mux, error) {
 	r.Group(func(r chi.Router) {
 		r.Use(protectWrites, a.authenticate, a.requireAPIRole)
 		for _, rule := range desk.Rules() {
-			r.Put("/v1/rules/"+string(rule)+"/{status}", a.changeThreshold(rule))
-			r.Delete("/v1/rules/"+string(rule)+"/{status}", a.changeThreshold(rule))
+			change := handle(func(w http.ResponseWriter, r *http.Request) *problemError { return a.changeThreshold(rule, w, r) })
+			r.Put("/v1/rules/"+string(rule)+"/{status}", change)
+			r.Delete("/v1/rules/"+string(rule)+"/{status}", change)
 		}
 		r.Put("/v1/rules/working-days", handle(a.changeWorkingDays))
 		r.Delete("/v1/rules/working-days", handle(a.changeWorkingDays))

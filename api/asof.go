@@ -23,8 +23,6 @@ type freshness struct {
 // counts.
 func (a *API) freshnessOf(p codecs.Position) freshness { return a.freshnessWith(p, a.completeCounts()) }
 
-func (a *API) freshnessOfCounts(c *codecs.Counts) freshness { return a.freshnessWith(c.Position, c) }
-
 func (a *API) freshnessWith(p codecs.Position, counts *codecs.Counts) freshness {
 	if a.options.Sources == nil {
 		f := a.inputFreshnessOf(p)

@@ -47,7 +47,7 @@ func (a *API) caller(r *http.Request) caller {
 	token, given := bearer(r.Header.Get("Authorization"))
 	if given && tokens != nil {
 		if known, ok := tokens.find(token); ok {
-			return caller{Identity: Identity{Name: known.name, Read: true, Write: known.write, Close: known.close}, credential: byToken}
+			return caller{Identity: known.holder, credential: byToken}
 		}
 	}
 	if jwt, ok := a.forwardedJWT(r); ok {
@@ -85,19 +85,12 @@ func (a *API) signedIn(ctx context.Context, jwt string) caller {
 	case err != nil:
 		return caller{credential: byJWT, problem: problemSignInRequired, detail: err.Error()}
 	case !identity.Read:
-		return caller{credential: byJWT, problem: problemForbidden, detail: strings.TrimSpace("signed in "+asName(identity.Name)) +
+		return caller{credential: byJWT, problem: problemForbidden, detail: strings.TrimSuffix("signed in as "+identity.Name, " as ") +
 			", but the claim that --api-jwt-groups-claim names has no group of --api-jwt-read-groups"}
 	case identity.Name == "": // a change must have an author
 		identity.Write, identity.Close = false, false
 	}
 	return caller{Identity: identity, credential: byJWT}
-}
-
-func asName(name string) string {
-	if name == "" {
-		return ""
-	}
-	return "as " + name
 }
 
 // bearer returns the token in the value of a header.

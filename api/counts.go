@@ -48,7 +48,7 @@ func (a *API) getCount(w http.ResponseWriter, r *http.Request) *problemError {
 		q.status = &status
 		return a.getAggregate(w, r, snapshot, &q)
 	default:
-		return a.respondCounts(w, r, snapshot, q, bodyKey{kind: bodyOfStatus, scope: q.scope(), status: status, closedSince: q.closedSince})
+		return a.respondCounts(w, r, snapshot, q, bodyKey{scope: q.scope(), ofStatus: true, status: status, closedSince: q.closedSince})
 	}
 }
 
@@ -112,7 +112,7 @@ func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *code
 	if problem != nil {
 		return problem
 	}
-	f := a.freshnessOfCounts(snapshot)
+	f := a.freshnessWith(snapshot.Position, snapshot)
 	if problem := staleProblem(w, q, f); problem != nil {
 		return problem
 	}

@@ -6,22 +6,15 @@ import (
 	"deliverystat/codecs"
 )
 
-type bodyKind byte
-
-const (
-	bodyOfScope  bodyKind = iota // the counts of a scope
-	bodyOfStatus                 // one count of a scope
-)
-
 // noScope, followed by a dimension, is a scope that no snapshot has. All values of that dimension
 // without counts share its cached body.
 const noScope = "\x00"
 
 // bodyKey identifies a cached body within a snapshot.
 type bodyKey struct {
-	kind   bodyKind
-	scope  string
-	status codecs.Status
+	scope    string
+	ofStatus bool // the body has only the count of status
+	status   codecs.Status
 
 	closedSince int64 // as in query
 }
@@ -89,7 +82,7 @@ func (b *bodies) get(a *API, key bodyKey) *body {
 
 // encode returns the head of a body.
 func (a *API) encode(snapshot *codecs.Counts, key bodyKey) []byte {
-	if key.kind == bodyOfScope {
+	if !key.ofStatus {
 		return a.encodeCounts(snapshot, key.scope, &query{closedSince: key.closedSince})
 	}
 	counts := scopeOf(snapshot, key.scope)

@@ -95,25 +95,22 @@ func readBody(w http.ResponseWriter, r *http.Request, fields ...string) (change,
 	if len(strings.TrimSpace(string(body))) == 0 {
 		return c, nil
 	}
-	var given map[string]json.RawMessage
-	if err := json.Unmarshal(body, &given); err != nil || given == nil {
-		return c, []paramError{{"", "the request body must be a JSON object; valid fields: " + strings.Join(fields, ", ")}}
+	if err := json.Unmarshal(body, &c.given); err != nil || c.given == nil {
+		return change{}, []paramError{{"", "the request body must be a JSON object; valid fields: " + strings.Join(fields, ", ")}}
 	}
-	c.given = given
-	targets := map[string]*string{"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By}
-	targets["status"], targets["reason"] = &c.Status, &c.Reason
-	lists := map[string]*[]string{"days": &c.Days, "holidays": &c.Holidays}
+	targets := map[string]any{
+		"after": &c.After, "until": &c.Until, "zone": &c.Zone, "note": &c.Note, "from": &c.From, "by": &c.By,
+		"status": &c.Status, "reason": &c.Reason, "days": &c.Days, "holidays": &c.Holidays,
+	}
 	var errs []paramError
-	for name, value := range given {
-		switch {
+	for name, value := range c.given {
+		switch _, isList := targets[name].(*[]string); {
 		case !slices.Contains(fields, name):
 			errs = append(errs, paramError{clip(name), "unknown field; valid fields: " + strings.Join(fields, ", ")})
-		case string(value) == "null":
-		case lists[name] != nil:
-			if json.Unmarshal(value, lists[name]) != nil {
-				errs = append(errs, paramError{name, `must be an array of strings, such as ["…"]`})
-			}
-		case json.Unmarshal(value, targets[name]) != nil:
+		case json.Unmarshal(value, targets[name]) == nil: // null leaves the zero value
+		case isList:
+			errs = append(errs, paramError{name, `must be an array of strings, such as ["…"]`})
+		default:
 			errs = append(errs, paramError{name, "must be a string"})
 		}
 	}

@@ -49,15 +49,11 @@ func noParameters(raw string) []paramError {
 	return sortErrors(errs)
 }
 
-func boardDocument() *document {
-	d := newDocument("text/html; charset=utf-8", board.Page())
-	d.policy = board.Policy
-	return d
-}
-
 // routeBoard adds the routes of the board's page and its assets.
 func routeBoard(r chi.Router) {
-	r.Get("/", handle(boardDocument().serve))
+	page := newDocument("text/html; charset=utf-8", board.Page())
+	page.policy = board.Policy
+	r.Get("/", handle(page.serve))
 	loaded := map[string]*document{}
 	for _, f := range board.Files() {
 		loaded[f.Name] = newDocument(f.ContentType, f.Content)

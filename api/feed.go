@@ -120,7 +120,7 @@ type frame struct {
 func (a *API) newFrame() *frame { return a.frameOf(a.options.Counts.Snapshot()) }
 
 func (a *API) frameOf(snapshot *codecs.Counts) *frame {
-	f, input := a.freshnessOfCounts(snapshot), a.inputFreshnessOf(snapshot.Position)
+	f, input := a.freshnessWith(snapshot.Position, snapshot), a.inputFreshnessOf(snapshot.Position)
 	fr := &frame{
 		at: time.Now(), snapshot: snapshot, bodies: a.bodiesOf(snapshot),
 		stale: f.stale, tooStale: !input.known || input.staleness > a.options.MaxStaleness,

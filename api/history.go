@@ -140,10 +140,14 @@ func (a *API) getPastCounts(w http.ResponseWriter, r *http.Request, q *query) *p
 		warned = append(warned, warnings.Described(codecs.Warning{Type: warnings.ValuesLeftOut}, map[string]string{"dimension": q.by}))
 	}
 	b := countedBreakdown(counts, q.scope(), q.by, pastWindow(past))
-	if (q.stuck || q.durations) && !b.addStats(a.options.Lifecycle, q, past) {
+	a.addRecorded(&b.total, q.scope(), q, past)
+	for i := range b.groups {
+		a.addRecorded(&b.groups[i], q.by+"="+b.groups[i].value, q, past)
+	}
+	if (q.stuck || q.durations) && b.total.stats == nil {
 		return problemNoHistory.with("stuck counts and durations were not recorded in that minute: that needs a replica with the roles processors and api, and an index of live deliveries")
 	}
-	if q.promises && !b.addPromises(q, past) {
+	if q.promises && b.total.promises == nil {
 		return problemNoHistory.with("promises were not recorded in that minute: that needs a delivery with a promise, and a replica with the roles processors and api, and an index")
 	}
 	head := append(a.encodeBreakdown(q, &b), warningsMember(warned)...)
@@ -162,20 +166,12 @@ func (a *API) recordAt(t time.Time) *codecs.PastCounts {
 	return a.options.History.At(t)
 }
 
-// addStats adds the recorded status statistics to all groups, and reports whether there are any.
-func (b *breakdown) addStats(lifecycle *codecs.Lifecycle, q *query, past *codecs.PastCounts) bool {
-	b.total.stats = past.StaysOf(lifecycle, q.scope())
-	for i := range b.groups {
-		b.groups[i].stats = past.StaysOf(lifecycle, q.by+"="+b.groups[i].value)
+// addRecorded gives g the status statistics and the promise counts of its scope, if q asks for them and they were recorded.
+func (a *API) addRecorded(g *group, scope string, q *query, past *codecs.PastCounts) {
+	if q.stuck || q.durations {
+		g.stats = past.StaysOf(a.options.Lifecycle, scope)
 	}
-	return b.total.stats != nil
-}
-
-// addPromises is addStats for the promise counts.
-func (b *breakdown) addPromises(q *query, past *codecs.PastCounts) bool {
-	b.total.promises = past.PromisesOf(q.scope())
-	for i := range b.groups {
-		b.groups[i].promises = past.PromisesOf(q.by + "=" + b.groups[i].value)
+	if q.promises {
+		g.promises = past.PromisesOf(scope)
 	}
-	return b.total.promises != nil
 }

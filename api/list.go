@@ -50,7 +50,15 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
 		warnings = a.withUnknownValues(warnings, &q)
 	}
-	return a.respondAt(w, r, &q, page.At, slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now)), []byte(warnings)))
+	head := slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now)), []byte(warnings))
+	f := a.freshnessOf(page.At.Position)
+	if problem := staleProblem(w, q, f); problem != nil {
+		return problem
+	}
+	position := page.At.String()
+	etag := etagOf(page.At.TopicID, position, r.URL.RawQuery, string(head))
+	respond(w, r, etag, a.appendAsOf(head, position, page.At.EventTime, f))
+	return nil
 }
 
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
@@ -116,18 +124,6 @@ func (a *API) awaitRows(r *http.Request, q *query) *problemError {
 	if err != nil {
 		return notReached(*q)
 	}
-	return nil
-}
-
-// respondAt completes head, an object without its closing brace, with the as_of of a position.
-func (a *API) respondAt(w http.ResponseWriter, r *http.Request, q *query, at codecs.Reflected, head []byte) *problemError {
-	f := a.freshnessOf(at.Position)
-	if problem := staleProblem(w, *q, f); problem != nil {
-		return problem
-	}
-	position := at.String()
-	etag := etagOf(at.TopicID, position, r.URL.RawQuery, string(head))
-	respond(w, r, etag, a.appendAsOf(head, position, at.EventTime, f))
 	return nil
 }
 

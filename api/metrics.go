@@ -70,14 +70,9 @@ func (a *API) series(r *http.Request, code int) prometheus.Observer {
 	case code == http.StatusOK && r.Method == http.MethodGet:
 		return cached
 	}
-	return a.durations.WithLabelValues(handler, methodLabel(r.Method), strconv.Itoa(code))
-}
-
-func methodLabel(method string) string {
-	switch method {
-	case http.MethodGet, http.MethodHead:
-		return method
-	default:
-		return labelOther
+	method := r.Method
+	if method != http.MethodGet && method != http.MethodHead {
+		method = labelOther
 	}
+	return a.durations.WithLabelValues(handler, method, strconv.Itoa(code))
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"github.com/go-chi/chi/v5"
@@ -100,26 +101,16 @@ func notFound() *problemError { return problemNotFound.with("path not found: see
 // methodNotAllowed responds with 405. It computes the Allow header, because chi does not pass the
 // allowed methods to a custom handler.
 func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) *problemError {
-	allowed := allowedMethods(a.router, r.URL.EscapedPath())
+	methods := []string{http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete}
+	allowed := slices.DeleteFunc(methods, func(method string) bool {
+		if method == http.MethodHead { // it is served wherever GET is
+			method = http.MethodGet
+		}
+		return !a.router.Match(chi.NewRouteContext(), method, r.URL.EscapedPath())
+	})
 	if len(allowed) == 0 { // chi calls this for an unknown method before it matches the path
 		return notFound()
 	}
 	w.Header().Set("Allow", strings.Join(allowed, ", "))
 	return problemMethodNotAllowed.with("allowed methods: " + strings.Join(allowed, ", "))
-}
-
-// allowedMethods returns the methods of a path; HEAD wherever GET is.
-func allowedMethods(routes chi.Routes, path string) []string {
-	var allowed []string
-	for _, method := range []string{
-		http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete,
-	} {
-		if routes.Match(chi.NewRouteContext(), method, path) {
-			allowed = append(allowed, method)
-			if method == http.MethodGet {
-				allowed = append(allowed, http.MethodHead)
-			}
-		}
-	}
-	return allowed
 }

@@ -136,7 +136,7 @@ func (q *query) promise() codecs.Punctuality {
 }
 
 func (q *query) countsKey() bodyKey {
-	return bodyKey{kind: bodyOfScope, scope: q.scope(), closedSince: q.closedSince}
+	return bodyKey{scope: q.scope(), closedSince: q.closedSince}
 }
 
 // querySpec defines the parameters that a route accepts.

@@ -92,12 +92,8 @@ func (a *API) getRules(w http.ResponseWriter, r *http.Request) *problemError {
 	return nil
 }
 
-// changeThreshold returns the handler of PUT and DELETE of /v1/rules/RULE/{status}.
-func (a *API) changeThreshold(rule desk.Rule) http.HandlerFunc {
-	return handle(func(w http.ResponseWriter, r *http.Request) *problemError { return a.changeThresholdOf(rule, w, r) })
-}
-
-func (a *API) changeThresholdOf(rule desk.Rule, w http.ResponseWriter, r *http.Request) *problemError {
+// changeThreshold serves PUT and DELETE of /v1/rules/RULE/{status}.
+func (a *API) changeThreshold(rule desk.Rule, w http.ResponseWriter, r *http.Request) *problemError {
 	sender, problem := a.authorizeChange(w, r)
 	if problem != nil {
 		return problem
