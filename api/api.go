@@ -23,13 +23,15 @@ type API struct {
 	// patterns has the route patterns, which are the valid values of the handler label. Each maps to
 	// its cached series for GET with status 200.
 	patterns map[string]prometheus.Observer
+	// These replace the histogram for streams, which last too long for it.
+	streamClients  prometheus.Gauge
+	streamsDropped prometheus.Counter
 
 	bodies       atomic.Pointer[bodies]
 	aggregates   flights[aggregateKey, *aggregate]
 	indexReads   flights[indexKey, *indexedGroups]
 	encoder      *encoder
 	feed         feed
-	stream       streamMetrics
 	statuses     atomic.Pointer[statuses]
 	defaults     *desk.InForce // used if Options.Desk is nil
 	window       string        // Options.ClosedWindow as text
@@ -64,7 +66,6 @@ func New(options Options) (*API, error) {
 		encodingTurns: newTurns(), indexTurns: newTurns(),
 	}
 	a.feed.newFrame = a.newFrame
-	a.stream = newStreamMetrics(options.Registerer)
 	a.draining, a.drain = context.WithCancel(context.Background())
 	var err error
 	if a.router, err = a.routes(); err != nil {

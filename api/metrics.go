@@ -46,6 +46,14 @@ func (a *API) measure(next http.Handler) http.Handler {
 
 // initSeries creates the series of a healthy replica at 0, so that rate() sees the first request.
 func (a *API) initSeries() error {
+	a.streamClients = promauto.With(a.options.Registerer).NewGauge(prometheus.GaugeOpts{
+		Name: "deliverystat_stream_clients",
+		Help: "Clients of /v1/counts/stream on this replica.",
+	})
+	a.streamsDropped = promauto.With(a.options.Registerer).NewCounter(prometheus.CounterOpts{
+		Name: "deliverystat_stream_dropped_total",
+		Help: "Clients of /v1/counts/stream that were disconnected after a write timeout.",
+	})
 	if a.durations == nil {
 		return nil
 	}

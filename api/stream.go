@@ -10,9 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
-
 	"deliverystat/codecs"
 	"deliverystat/desk"
 )
@@ -49,14 +46,14 @@ func (a *API) streamCounts(w http.ResponseWriter, r *http.Request) *problemError
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	a.stream.clients.Inc()
-	defer a.stream.clients.Dec()
+	a.streamClients.Inc()
+	defer a.streamClients.Dec()
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	defer context.AfterFunc(a.draining, cancel)()
 	s := stream{api: a, query: q, since: since, w: w, r: r}
 	if err := s.run(ctx); errors.Is(err, os.ErrDeadlineExceeded) {
-		a.stream.dropped.Inc()
+		a.streamsDropped.Inc()
 		return nil
 	}
 	// The server still writes the end of the response. An error means that the connection is closed.
@@ -108,8 +105,8 @@ func (s *stream) run(ctx context.Context) error {
 
 // send writes the events of a frame, unless the client is up to date.
 func (s *stream) send(ctx context.Context, now *frame) error {
-	why, detail := s.problemOf(now)
-	needsCounts := why == (problemType{}) && !now.bodies.same(s.sent)
+	problem := s.problemOf(now)
+	needsCounts := problem == nil && !now.bodies.same(s.sent)
 	switch {
 	// A frame that was published during the last wait for groups has an outdated state.
 	case s.query.by != "" && (needsCounts || now.at.Before(s.sentAt)):
@@ -117,7 +114,7 @@ func (s *stream) send(ctx context.Context, now *frame) error {
 	case needsCounts:
 		return s.sendCounts(now, now.bodies.get(s.api, s.query.countsKey()).head, "")
 	default:
-		return s.sendState(now, why, detail)
+		return s.sendState(now, problem)
 	}
 }
 
@@ -136,12 +133,11 @@ func (s *stream) sendGroups(ctx context.Context, oldest *frame) error {
 	case err != nil && ctx.Err() != nil:
 		return err
 	case err != nil:
-		why, detail := streamProblem(aggregateProblem(err))
-		return s.sendState(a.newFrame(), why, detail)
+		return s.sendState(a.newFrame(), aggregateProblem(err))
 	}
 	now := a.frameOf(result.snapshot)
-	if why, detail := s.problemOf(now); why != (problemType{}) || now.bodies.same(s.sent) {
-		return s.sendState(now, why, detail)
+	if problem := s.problemOf(now); problem != nil || now.bodies.same(s.sent) {
+		return s.sendState(now, problem)
 	}
 	return s.sendCounts(now, result.head, withWarning(now.bodies.warnings, result.warning))
 }
@@ -149,7 +145,7 @@ func (s *stream) sendGroups(ctx context.Context, oldest *frame) error {
 // sendCounts sends a counts event. warnings is the encoded JSON member, or empty if head contains it.
 func (s *stream) sendCounts(now *frame, head *content, warnings string) error {
 	if !s.api.sending.acquire(head) {
-		return s.sendState(now, problemOverloaded, detailSending)
+		return s.sendState(now, problemOverloaded.with(detailSending))
 	}
 	defer s.api.sending.release(head)
 	s.sent, s.since = now.bodies, codecs.Position{}
@@ -157,8 +153,24 @@ func (s *stream) sendCounts(now *frame, head *content, warnings string) error {
 	return s.write(now.countsStart, head.bytes, []byte(warnings), now.countsEnd, s.deskEvent(now))
 }
 
-func (s *stream) sendState(now *frame, why problemType, detail string) error {
-	return s.write(s.stateEvent(now, why, detail), s.deskEvent(now))
+// sendState sends an unavailable event if there is a problem, and else an as_of event, unless that would be a repetition.
+func (s *stream) sendState(now *frame, problem *problemError) error {
+	var why problemType
+	if problem != nil {
+		if len(problem.Errors) > 0 { // the window has moved on
+			problem = problemWindowUnavailable.with(problem.Errors[0].Parameter + " " + problem.Errors[0].Detail)
+		}
+		why = problem.problemType
+	}
+	if why == s.problem && now.stale == s.stale && now.at.Sub(s.sentAt) < feedInterval {
+		return s.write(s.deskEvent(now)) // the client has just received this state
+	}
+	s.problem, s.stale, s.sentAt = why, now.stale, now.at
+	if problem == nil {
+		return s.write(now.age(), s.deskEvent(now))
+	}
+	s.sent = nil
+	return s.write(now.unavailable(why, problem.Detail), s.deskEvent(now))
 }
 
 // deskEvent returns nil if the client knows the desk's state. It is sent last, because a stream begins with the counts.
@@ -191,42 +203,17 @@ func (s *stream) write(parts ...[]byte) error {
 	return control.SetWriteDeadline(time.Time{}) // HTTP/2 resets a stream at its deadline, even between writes
 }
 
-// stateEvent returns an unavailable event if there is a problem, and else an as_of event; nil if it would be a repetition.
-func (s *stream) stateEvent(now *frame, why problemType, detail string) []byte {
-	if why == s.problem && now.stale == s.stale && now.at.Sub(s.sentAt) < feedInterval {
-		return nil // the client has just received this state
-	}
-	s.problem, s.stale, s.sentAt = why, now.stale, now.at
-	if why == (problemType{}) {
-		return now.age()
-	}
-	s.sent = nil
-	return now.unavailable(why, detail)
-}
-
-// problemOf returns why the counts of a frame cannot be sent, or the zero problemType.
-func (s *stream) problemOf(now *frame) (why problemType, detail string) {
+// problemOf returns why the counts of a frame cannot be sent, or nil.
+func (s *stream) problemOf(now *frame) *problemError {
 	switch {
 	case now.tooStale:
-		return problemTooStale, "the staleness of the counts is unknown or exceeds " + s.api.options.MaxStaleness.String()
+		return problemTooStale.with("the staleness of the counts is unknown or exceeds " + s.api.options.MaxStaleness.String())
 	case !s.query.countedIn(now.snapshot):
-		return problemGroupsUnavailable, detailGroups
+		return problemGroupsUnavailable.with(detailGroups)
 	case (s.since.TopicID == "" || s.since.TopicID == now.snapshot.Position.TopicID) && !now.snapshot.Position.Reaches(s.since):
-		return problemPositionNotReached, "this replica has not reached position " + s.since.String() + " of the last event yet"
+		return problemPositionNotReached.with("this replica has not reached position " + s.since.String() + " of the last event yet")
 	}
-	return streamProblem(windowProblem(now.snapshot.Window, s.query.closedSince))
-}
-
-// streamProblem returns the problem of a request, which may be nil, as an open stream reports it.
-func streamProblem(problem *problemError) (why problemType, detail string) {
-	switch {
-	case problem == nil:
-		return problemType{}, ""
-	case len(problem.Errors) > 0:
-		return problemWindowUnavailable, problem.Errors[0].Parameter + " " + problem.Errors[0].Detail // the window has moved on
-	default:
-		return problem.problemType, problem.Detail
-	}
+	return windowProblem(now.snapshot.Window, s.query.closedSince)
 }
 
 // eventID returns the ID with which a client resumes. It includes the topic ID, because the offsets of
@@ -243,24 +230,4 @@ func parseEventID(id string) (codecs.Position, error) {
 	}
 	p.TopicID = topic
 	return p, nil
-}
-
-// streamMetrics replace the request histogram for streams, which last too long for it.
-type streamMetrics struct {
-	clients prometheus.Gauge
-	dropped prometheus.Counter
-}
-
-func newStreamMetrics(registerer prometheus.Registerer) streamMetrics {
-	with := promauto.With(registerer)
-	return streamMetrics{
-		clients: with.NewGauge(prometheus.GaugeOpts{
-			Name: "deliverystat_stream_clients",
-			Help: "Clients of /v1/counts/stream on this replica.",
-		}),
-		dropped: with.NewCounter(prometheus.CounterOpts{
-			Name: "deliverystat_stream_dropped_total",
-			Help: "Clients of /v1/counts/stream that were disconnected after a write timeout.",
-		}),
-	}
 }
