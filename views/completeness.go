@@ -34,14 +34,6 @@ func (d *Deliveries) noteRows(partition int32, c rowCount) {
 	}
 }
 
-func (d *Deliveries) missingRows(partition int32) (codecs.Incident, bool) {
-	n, ok := d.missing.Load(partition)
-	if !ok {
-		return codecs.Incident{}, false
-	}
-	return codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: n.(int64)}, true
-}
-
 // recountIncomplete notices when missing rows are written again or evicted, until ctx ends.
 func (d *Deliveries) recountIncomplete(ctx context.Context) {
 	for kafka.Pause(ctx, recountInterval) == nil {

@@ -29,9 +29,9 @@ type Counts struct {
 
 	mu      sync.Mutex
 	fold    *CountsFold
-	newest  *codecs.Counts      // of fold, published or not
-	broken  bool                // fold lacks a row that could not be read
-	retired map[string]struct{} // earlier IDs of the input topic
+	newest  *codecs.Counts  // of fold, published or not
+	broken  bool            // fold lacks a row that could not be read
+	retired map[string]bool // earlier IDs of the input topic
 }
 
 type published struct {
@@ -45,7 +45,7 @@ func NewCounts(settings *processors.Settings, table Table, logger *slog.Logger) 
 		settings: settings.Hashes(),
 		logger:   logger,
 		reset:    make(chan struct{}, 1),
-		retired:  map[string]struct{}{},
+		retired:  map[string]bool{},
 	}
 	c.fold = NewCountsFold(c.settings...)
 	c.current.Store(&published{next: make(chan struct{})})
@@ -163,9 +163,9 @@ func (c *Counts) follows(old, next codecs.Position) bool {
 	if old.TopicID == next.TopicID {
 		return next.Reaches(old)
 	}
-	if _, ok := c.retired[next.TopicID]; ok {
+	if c.retired[next.TopicID] {
 		return false
 	}
-	c.retired[old.TopicID] = struct{}{}
+	c.retired[old.TopicID] = true
 	return true
 }

@@ -70,6 +70,7 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 	cfg.Hasher = cmp.Or(cfg.Hasher, kafka.Murmur2)
 	d := &Deliveries{
 		cfg:          cfg,
+		table:        table,
 		index:        index.New(cfg.Settings, cfg.Dir, cfg.Logger),
 		lists:        semaphore.NewWeighted(int64(runtime.GOMAXPROCS(0))),
 		searches:     semaphore.NewWeighted(1),
@@ -78,7 +79,6 @@ func NewDeliveries(cfg DeliveriesConfig, table Table) *Deliveries {
 		announced:    map[int32]*codecs.Progress{},
 		next:         make(chan struct{}),
 	}
-	d.table = table
 	table.SendTo(deliveriesSink{d})
 	return d
 }
@@ -172,8 +172,8 @@ func (d *Deliveries) Incidents() (all []codecs.Incident) {
 			recorded = last.(decodedCheckpoint).checkpoint.Incidents
 		}
 		all = append(all, recorded...)
-		if in, ok := d.missingRows(partition); ok && !slices.ContainsFunc(recorded, func(r codecs.Incident) bool { return r.Cause == in.Cause }) {
-			all = append(all, in)
+		if n, ok := d.missing.Load(partition); ok && !slices.ContainsFunc(recorded, func(r codecs.Incident) bool { return r.Cause == codecs.CauseRowsMissing }) {
+			all = append(all, codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: n.(int64)})
 		}
 	}
 	return all

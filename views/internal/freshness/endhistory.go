@@ -174,21 +174,16 @@ func (e *endHistory) newest() *observation { return e.probes[len(e.probes)-1] }
 // lag returns the number of offsets from p to the last known committed record of a partition, or false if
 // p does not name the partition.
 func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
-	end := e.newest().Stable[partition]
-	if partition >= len(p.Next) { // a new partition, which no processor consumes yet
-		return e.visible(partition, end), true
-	}
-	next := p.Next[partition]
-	if next < 0 {
+	switch end := e.newest().Stable[partition]; {
+	case partition < len(p.Next) && p.Next[partition] < 0:
 		return 0, false
-	}
-	if p.TopicID != e.topicID {
-		return e.visible(partition, end), true // the topic was recreated
-	}
-	if e.skipGaps(partition, next) >= end {
+	case partition >= len(p.Next), p.TopicID != e.topicID: // no processor consumes a new partition or a recreated topic yet
+		return e.visible(partition, end), true
+	case e.skipGaps(partition, p.Next[partition]) >= end:
 		return 0, true
+	default:
+		return e.visible(partition, end) - p.Next[partition], true
 	}
-	return e.visible(partition, end) - next, true
 }
 
 // pastGaps returns p with each offset moved past the gap that contains it. e may be nil.

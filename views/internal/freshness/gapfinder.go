@@ -24,18 +24,18 @@ type rangeQuery struct {
 // that has not moved since the previous probe. A moving position needs no check, because it will pass the
 // end offsets of older probes. It is not safe for concurrent use.
 type gapFinder struct {
-	positions map[partitionOffset]struct{}  // at the last probe
-	unread    map[partitionOffset]struct{}  // a committed record is known to follow
+	positions map[partitionOffset]bool      // at the last probe
+	unread    map[partitionOffset]bool      // a committed record is known to follow
 	retryAt   map[partitionOffset]time.Time // of failed queries
 }
 
 // queries returns the ranges to check now, and records the positions.
 func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time.Time) []rangeQuery {
 	var out []rangeQuery
-	current := map[partitionOffset]struct{}{}
-	unread := map[partitionOffset]struct{}{}
+	current := map[partitionOffset]bool{}
+	unread := map[partitionOffset]bool{}
 	retryAt := map[partitionOffset]time.Time{}
-	queried := map[partitionOffset]struct{}{}
+	queried := map[partitionOffset]bool{}
 	for _, p := range positions {
 		if p.TopicID != e.topicID {
 			continue
@@ -44,23 +44,15 @@ func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time
 			if next < 0 {
 				continue
 			}
-			current[partitionOffset{int32(i), next}] = struct{}{}
+			current[partitionOffset{int32(i), next}] = true
 			from := partitionOffset{int32(i), e.skipGaps(i, next)}
 			// Keep the results for this offset while a position is at it.
-			if _, ok := s.unread[from]; ok {
-				unread[from] = struct{}{}
-			}
-			if at, ok := s.retryAt[from]; ok {
-				retryAt[from] = at
-			}
-			end := e.newest().Stable[i]
-			_, stationary := s.positions[partitionOffset{int32(i), next}]
-			_, known := unread[from]
-			_, duplicate := queried[from]
-			if !stationary || known || duplicate || from.offset >= end || now.Before(retryAt[from]) {
+			unread[from], retryAt[from] = s.unread[from], s.retryAt[from]
+			end, stationary := e.newest().Stable[i], s.positions[partitionOffset{int32(i), next}]
+			if !stationary || unread[from] || queried[from] || from.offset >= end || now.Before(retryAt[from]) {
 				continue
 			}
-			queried[from] = struct{}{}
+			queried[from] = true
 			out = append(out, rangeQuery{int32(i), from.offset, end})
 		}
 	}
@@ -71,7 +63,7 @@ func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time
 // succeeded records that the committed records of q end at visible.
 func (s *gapFinder) succeeded(q rangeQuery, visible int64) {
 	if visible > q.from {
-		s.unread[partitionOffset{q.partition, q.from}] = struct{}{}
+		s.unread[partitionOffset{q.partition, q.from}] = true
 	}
 }
 

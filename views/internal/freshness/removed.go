@@ -25,16 +25,6 @@ func (s *Sources) removed() []codecs.SourceOffsets {
 	return slices.DeleteFunc(slices.Clone(counts.Removed), func(r codecs.SourceOffsets) bool { return slices.Contains(s.configured, r.Source) })
 }
 
-// findRemoved returns how far a source was read, if it is among the removed ones.
-func (s *Sources) findRemoved(topic string) (*codecs.SourceOffsets, bool) {
-	all := s.removed()
-	i := slices.IndexFunc(all, func(r codecs.SourceOffsets) bool { return r.Source == topic })
-	if i < 0 {
-		return nil, false
-	}
-	return &all[i], true
-}
-
 // watchRemoved probes a removed source until ctx ends or it is consumed again.
 func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 	count := unreadCounter{log: s.open(topic)}
@@ -42,11 +32,12 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 	var retryAt time.Time
 	succeeded := time.Now()
 	poll.Until(ctx, s.input.cfg.Interval, func() bool {
-		r, removed := s.findRemoved(topic)
-		if !removed || time.Now().Before(retryAt) {
-			return !removed
+		all := s.removed()
+		i := slices.IndexFunc(all, func(r codecs.SourceOffsets) bool { return r.Source == topic })
+		if i < 0 || time.Now().Before(retryAt) {
+			return i < 0
 		}
-		found, err := count.probe(ctx, r)
+		found, err := count.probe(ctx, &all[i])
 		switch input := s.input.history.Load(); {
 		case err == nil:
 			if succeeded = time.Now(); count.pending != nil && count.proved.IsZero() {

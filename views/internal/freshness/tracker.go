@@ -58,14 +58,12 @@ func (t *Tracker) Run(ctx context.Context) (err error) {
 		if ctx.Err() != nil {
 			return true
 		}
-		if failed := err != nil; failed != failing {
-			failing = failed
-			if failed {
-				t.cfg.Logger.Warn("failed to fetch end offsets of the input; staleness will grow", "err", err)
-			} else {
-				t.cfg.Logger.Info("end offsets of the input are available again")
-			}
+		if err != nil && !failing {
+			t.cfg.Logger.Warn("failed to fetch end offsets of the input; staleness will grow", "err", err)
+		} else if err == nil && failing {
+			t.cfg.Logger.Info("end offsets of the input are available again")
 		}
+		failing = err != nil
 		return false
 	})
 	return nil

@@ -25,7 +25,7 @@ type Index struct {
 	dir      string
 	logger   *slog.Logger
 
-	mu         sync.RWMutex
+	mu         sync.Mutex
 	partitions map[int32]*partitionIndex
 }
 
@@ -46,15 +46,10 @@ func New(settings *processors.Settings, dir string, logger *slog.Logger) *Index 
 }
 
 func (x *Index) partition(number int32) *partitionIndex {
-	x.mu.RLock()
-	p := x.partitions[number]
-	x.mu.RUnlock()
-	if p != nil {
-		return p
-	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if p = x.partitions[number]; p == nil {
+	p := x.partitions[number]
+	if p == nil {
 		p = &partitionIndex{number: number, settings: x.settings, at: processors.NewStreamTime()}
 		x.partitions[number] = p
 	}
@@ -90,9 +85,9 @@ func (p *partitionIndex) closeFile() {
 
 // Close releases the temporary files.
 func (x *Index) Close() {
-	x.mu.RLock()
+	x.mu.Lock()
 	partitions := slices.Collect(maps.Values(x.partitions))
-	x.mu.RUnlock()
+	x.mu.Unlock()
 	for _, p := range partitions {
 		p.mu.Lock()
 		p.closeFile()

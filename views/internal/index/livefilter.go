@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"math/bits"
+	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/attention"
@@ -86,12 +87,7 @@ func (u *statusCutoffs) intersect(other *statusCutoffs) statusCutoffs {
 }
 
 func matchesAll(where []codecs.DimensionValue, values *attributes) bool {
-	for _, w := range where {
-		if values[w.Dimension] != w.Value {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(where, func(w codecs.DimensionValue) bool { return values[w.Dimension] != w.Value })
 }
 
 func (f *liveFilter) ignoresTime() bool { return f.q.Before == 0 && f.q.Stuck == nil }
@@ -124,8 +120,7 @@ func (f *liveFilter) judged(n uint32) bool {
 // found reports whether a record matches the search.
 func (f *liveFilter) found(at textRef) bool {
 	if block, offset := at.block(), at.offset(); offset < f.searched[block] {
-		found := f.search.found[block]
-		return found != nil && found[offset/64]>>(offset%64)&1 != 0
+		return f.search.found[block] != nil && bitSet(f.search.found[block], offset)
 	}
 	texts := f.rows.texts.get(at) // written after the search
 	return f.search.pattern.in(texts.id) || f.search.pattern.in(texts.order)

@@ -2,6 +2,7 @@ package index
 
 import (
 	"cmp"
+	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -59,10 +60,5 @@ func (t *liveRows) silentSince(n uint32) int64 { return cmp.Or(t.plan(n).silent,
 
 // HasPromises reports whether an indexed delivery has had a promise.
 func (l *Locked) HasPromises() bool {
-	for _, p := range l.partitions {
-		if p.rows.promised {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(l.partitions, func(p *partitionIndex) bool { return p.rows.promised })
 }
