@@ -135,16 +135,14 @@ func (s *Service) partitions() any {
 
 func (s *Service) viewPositions() []viewPosition {
 	positions := []viewPosition{}
-	if s.o.Has(config.RoleCounts) {
-		if counts := s.views.Counts.Snapshot(); counts != nil {
-			ends := s.views.Freshness.Ends(counts.Position)
-			for p, next := range counts.Position.Next {
-				v := viewPosition{p, next, -1}
-				if p < len(ends) {
-					v.Lag = ends[p].Lag
-				}
-				positions = append(positions, v)
+	if counts := s.views.Counts.Snapshot(); counts != nil && s.o.Has(config.RoleCounts) {
+		ends := s.views.Freshness.Ends(counts.Position)
+		for p, next := range counts.Position.Next {
+			v := viewPosition{p, next, -1}
+			if p < len(ends) {
+				v.Lag = ends[p].Lag
 			}
+			positions = append(positions, v)
 		}
 	}
 	return positions

@@ -50,11 +50,6 @@ func (s *Service) metrics() {
 		}
 		return 0
 	})
-	s.registry.MustRegister(&recovery{s: s, remaining: prometheus.NewDesc("deliverystat_recovery_remaining_records",
-		"Changelog offsets left to restore for a partition on this replica; 0 once it has recovered. For a view, group is the table topic.",
-		[]string{"group", "partition"}, nil), standby: prometheus.NewDesc("deliverystat_standby_remaining_records",
-		"Changelog offsets of its initial backlog that a standby has left to restore; 0 once it is ready for failover. Absent for partitions without a standby on this replica.",
-		[]string{"group", "partition"}, nil)})
 	s.rejectionMetrics(f)
 	if !s.o.Has(config.RoleProcessors) {
 		return
@@ -150,42 +145,37 @@ func (o *observer) Transaction(group, result string, took time.Duration) {
 	o.duration.Observe(took.Seconds())
 }
 
-// recovery collects the restore progress of this replica's partitions and views.
-type recovery struct {
-	s                  *Service
-	remaining, standby *prometheus.Desc
-}
-
-// Describe implements prometheus.Collector.
-func (r *recovery) Describe(ch chan<- *prometheus.Desc) {
-	ch <- r.remaining
-	ch <- r.standby
-}
-
-// Collect implements prometheus.Collector.
-func (r *recovery) Collect(ch chan<- prometheus.Metric) {
-	gauge := func(desc *prometheus.Desc, n int64, group string, partition int) {
-		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), group, strconv.Itoa(partition))
-	}
-	show := func(n int64, group string, partition int) { gauge(r.remaining, n, group, partition) }
-	for group, runtime := range r.s.groups() {
-		for _, p := range runtime.Status() {
-			show(p.Remaining, group, int(p.Partition))
+// recoveryMetrics registers the restore progress of this replica's partitions and views.
+func (s *Service) recoveryMetrics() {
+	remaining := prometheus.NewDesc("deliverystat_recovery_remaining_records",
+		"Changelog offsets left to restore for a partition on this replica; 0 once it has recovered. For a view, group is the table topic.",
+		[]string{"group", "partition"}, nil)
+	standby := prometheus.NewDesc("deliverystat_standby_remaining_records",
+		"Changelog offsets of its initial backlog that a standby has left to restore; 0 once it is ready for failover. Absent for partitions without a standby on this replica.",
+		[]string{"group", "partition"}, nil)
+	s.registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
+		gauge := func(desc *prometheus.Desc, n int64, group string, partition int) {
+			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), group, strconv.Itoa(partition))
 		}
-		for _, p := range runtime.Standby() {
-			if p.Remaining >= 0 { // else it is not known yet
-				gauge(r.standby, p.Remaining, group, int(p.Partition))
+		for group, runtime := range s.groups() {
+			for _, p := range runtime.Status() {
+				gauge(remaining, p.Remaining, group, int(p.Partition))
+			}
+			for _, p := range runtime.Standby() {
+				if p.Remaining >= 0 { // else it is not known yet
+					gauge(standby, p.Remaining, group, int(p.Partition))
+				}
 			}
 		}
-	}
-	if d := r.s.views.Deliveries; d != nil {
-		for partition, n := range d.Remaining() {
-			show(n, r.s.topics.DeliveryTable, partition)
+		if d := s.views.Deliveries; d != nil {
+			for partition, n := range d.Remaining() {
+				gauge(remaining, n, s.topics.DeliveryTable, partition)
+			}
 		}
-	}
-	if r.s.o.Has(config.RoleCounts) {
-		for partition, n := range r.s.views.Counts.Remaining() {
-			show(n, r.s.topics.CountsTable, partition)
+		if s.o.Has(config.RoleCounts) {
+			for partition, n := range s.views.Counts.Remaining() {
+				gauge(remaining, n, s.topics.CountsTable, partition)
+			}
 		}
-	}
+	}))
 }

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/brokers"
@@ -117,13 +115,13 @@ func (s *Service) checkChange(cluster *brokers.Cluster, change *processors.Setti
 		return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
 	}
 	if change.Stop != "" && s.o.Has(config.RoleProcessors) {
-		others, err := otherMembers(cluster.Admin, s.topics.DeliveryGroup, s.o.Name())
+		others, err := kafka.Members(cluster.Admin, s.topics.DeliveryGroup)
 		if err != nil {
 			return err
 		}
-		if len(others) > 0 {
+		if delete(others, s.o.Name()); len(others) > 0 {
 			return fmt.Errorf("this change requires all processors to be stopped, but group %s still has %s (a stopped one leaves after its session timeout); %s",
-				s.topics.DeliveryGroup, strings.Join(others, ", "), description)
+				s.topics.DeliveryGroup, strings.Join(slices.Sorted(maps.Keys(others)), ", "), description)
 		}
 	}
 	s.log.Info("the table will change to the settings of this replica once all processors have them", "change", description)
@@ -149,11 +147,4 @@ func (s *Service) logOlderSemantics(isNew bool) {
 	default:
 		log.Info("a newer semantics version is available for the table, which keeps its own; to use it, apply the repair, then " + upgrade)
 	}
-}
-
-// otherMembers names the members of a group except self.
-func otherMembers(admin sarama.ClusterAdmin, group, self string) ([]string, error) {
-	members, err := kafka.Members(admin, group)
-	delete(members, self)
-	return slices.Sorted(maps.Keys(members)), err
 }

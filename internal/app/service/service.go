@@ -106,6 +106,7 @@ func New(ctx context.Context, o Options) (*Service, error) {
 	if err := s.readers(); err != nil {
 		return nil, err
 	}
+	s.recoveryMetrics() // the registration already reads the views
 	if err := s.listen(ctx); err != nil {
 		return nil, exit.With(exit.Usage, errors.Join(err, s.close()))
 	}
@@ -152,7 +153,7 @@ func (s *Service) readers() (err error) {
 	}
 	if d := s.views.Deliveries; d != nil {
 		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
-		options.RowsPosition, options.Closer = d.Position, s.closer()
+		options.RowsPosition, options.Closer = d.Position, closer{s}
 		s.deskMetrics()
 	}
 	if s.api, err = api.New(options); err != nil {
@@ -183,17 +184,15 @@ func (s *Service) newViews() (*views.Replica, error) {
 }
 
 // HTTPAddress returns the address that the API listens on, "" if there is none.
-func (s *Service) HTTPAddress() string { return address(s.httpListener) }
-
-// AdminAddress returns the address that the admin server listens on.
-func (s *Service) AdminAddress() string { return address(s.adminListener) }
-
-func address(l net.Listener) string {
-	if l == nil {
+func (s *Service) HTTPAddress() string {
+	if s.httpListener == nil {
 		return ""
 	}
-	return l.Addr().String()
+	return s.httpListener.Addr().String()
 }
+
+// AdminAddress returns the address that the admin server listens on.
+func (s *Service) AdminAddress() string { return s.adminListener.Addr().String() }
 
 // Gather returns the metrics registry of the service.
 func (s *Service) Gather() prometheus.Gatherer { return s.registry }
