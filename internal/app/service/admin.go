@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -146,4 +147,18 @@ func (s *Service) viewPositions() []viewPosition {
 		}
 	}
 	return positions
+}
+
+// throttlingCheck is a warning only: a throttled replica makes progress, and its responses state their age.
+func (s *Service) throttlingCheck() api.Check {
+	var groups []string
+	for group, runtime := range s.allGroups() {
+		if _, recently := runtime.Throttled(); recently {
+			groups = append(groups, group)
+		}
+	}
+	slices.Sort(groups)
+	return api.Check{Name: "writes_not_throttled", OK: len(groups) == 0, Warning: true, Detail: fmt.Sprintf(
+		"%s throttled by a Kafka quota within the last minute: raise producer_byte_rate or request_percentage of client %s or of its user",
+		strings.Join(groups, ", "), s.o.Client.ClientID)}
 }

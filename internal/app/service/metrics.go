@@ -179,3 +179,20 @@ func (s *Service) recoveryMetrics() {
 		}
 	}))
 }
+
+func (s *Service) throttlingMetrics(f promauto.Factory, groups []string) {
+	for _, group := range groups {
+		f.NewCounterFunc(prometheus.CounterOpts{
+			Name:        "deliverystat_throttled_seconds_total",
+			Help:        "Time for which the brokers paused this replica's writes because of a quota.",
+			ConstLabels: prometheus.Labels{"group": group},
+		}, func() float64 {
+			runtime := s.allGroups()[group]
+			if runtime == nil {
+				return 0
+			}
+			total, _ := runtime.Throttled()
+			return total.Seconds()
+		})
+	}
+}
