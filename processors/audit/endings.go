@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/processors"
+	"deliverystat/processors/kafka"
 )
 
 // Ending is what a partition remembers of an evicted delivery.
@@ -95,7 +96,12 @@ func (s *Source) collectEndings(ctx context.Context, rows *Recounted, input []in
 	if err := s.inputIDs(ctx, input, set.want); err != nil {
 		return nil, err
 	}
-	if err := s.sourceIDs(ctx, rows.Settings[0], sources, set.want); err != nil {
+	if err := s.readSources(ctx, rows.Settings[0], sources, func(_ *kafka.Record, d *codecs.Decoded) error {
+		if d.Outcome == codecs.IsEvent {
+			set.want(d.Event.DeliveryID)
+		}
+		return nil
+	}); err != nil {
 		return nil, err
 	}
 	return set, inParallel(ctx, len(rows.tables), func(ctx context.Context, p int) error {

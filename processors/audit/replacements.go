@@ -49,10 +49,13 @@ func (x *effects) retracted(e *codecs.Event, at place) bool {
 
 // addReplacement adds the steps of a replacement of the delivery, which had that row before it.
 func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict processors.Verdict, row *codecs.Row) {
-	was := "not counted"
-	if known := x.settings.Recall(row, x.ending); known != nil {
-		was = x.event(&known.Winner)
+	describe := func(row *codecs.Row) string {
+		if known := x.settings.Recall(row, x.ending); known != nil {
+			return x.event(&known.Winner)
+		}
+		return "not counted"
 	}
+	was := describe(row)
 	x.ending = x.replay.Ending(x.ID)
 	record, err := replacement.NewCodec(x.settings.Lifecycle).Decode(r.Value)
 	if err != nil || verdict.Reason != "" {
@@ -67,14 +70,7 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict proces
 	for i := range record.Add {
 		added = append(added, x.event(new(processors.KeyOf(&record.Add[i]))))
 	}
-	is := "not counted"
-	if known := x.settings.Recall(x.replay.Row(x.ID), x.ending); known != nil {
-		is = x.event(&known.Winner)
-	}
-	step.What, step.Why = stepReplaced, fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
-		strings.Join(retracted, ", "), strings.Join(added, ", "), was, is)
+	step.What, step.Why = "replaced", fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
+		strings.Join(retracted, ", "), strings.Join(added, ", "), was, describe(x.replay.Row(x.ID)))
 	x.Steps = append(x.Steps, step)
 }
-
-// stepReplaced is the Step.What of a replacement.
-const stepReplaced = "replaced"

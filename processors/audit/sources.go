@@ -128,16 +128,6 @@ func (s *Source) compareSources(ctx context.Context, x *effects, c *consumed) er
 	})
 }
 
-// sourceIDs passes the delivery ID of each consumed event of the sources to visit, concurrently.
-func (s *Source) sourceIDs(ctx context.Context, settings *processors.Settings, c *consumed, visit func(id string)) error {
-	return s.readSources(ctx, settings, c, func(_ *kafka.Record, d *codecs.Decoded) error {
-		if d.Outcome == codecs.IsEvent {
-			visit(d.Event.DeliveryID)
-		}
-		return nil
-	})
-}
-
 // readSources decodes the consumed records of the sources, several partitions at a time.
 func (s *Source) readSources(ctx context.Context, settings *processors.Settings, c *consumed, visit func(*kafka.Record, *codecs.Decoded) error) error {
 	decoders, err := s.sourceDecoders(settings)

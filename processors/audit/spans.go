@@ -33,7 +33,7 @@ const (
 )
 
 // spans sums up the records of each partition that are reported for the same cause.
-type spans map[spanKey]*span
+type spans map[spanKey]span
 
 type spanKey struct {
 	outcome
@@ -50,14 +50,11 @@ func (all spans) add(what outcome, at place, id string) {
 	key := spanKey{what, at}
 	key.offset = 0
 	s := all[key]
-	if s == nil {
-		s = &span{}
-		all[key] = s
-	}
 	if s.n == 0 || at.offset < s.first {
 		s.first, s.id = at.offset, strings.Clone(id)
 	}
 	s.n, s.last = s.n+1, max(s.last, at.offset)
+	all[key] = s
 }
 
 // lines describes each span, in no particular order.

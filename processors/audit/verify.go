@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -192,18 +193,12 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 			return nil, err
 		}
 		r.Position = response.Position
-		r.add("response of "+replica.String(), Compare(response.Counts, scopes(recount.closedSince(response.ClosedSince), by)))
+		want := recount.closedSince(response.ClosedSince)
+		maps.DeleteFunc(want, func(scope string, _ map[string]Count) bool {
+			dimension, _, _ := strings.Cut(scope, "=") // "" for all deliveries, like by
+			return dimension != by
+		})
+		r.add("response of "+replica.String(), Compare(response.Counts, want))
 		return recount, nil
 	}
-}
-
-// scopes returns the counts of all deliveries, or by one dimension.
-func scopes(counts Counts, by string) Counts {
-	out := Counts{}
-	for scope, statuses := range counts {
-		if by == "" && scope == "" || by != "" && strings.HasPrefix(scope, by+"=") {
-			out[scope] = statuses
-		}
-	}
-	return out
 }
