@@ -128,3 +128,15 @@ func Pause(ctx context.Context, d time.Duration) error {
 		return nil
 	}
 }
+
+// Compression is a value of Kafka's compression.type: none, gzip, snappy, lz4 or zstd.
+type Compression string
+
+// Codec returns Sarama's codec. Any other name, such as the empty one, means LZ4.
+func (c Compression) Codec() sarama.CompressionCodec {
+	var codec sarama.CompressionCodec
+	if err := codec.UnmarshalText([]byte(c)); err != nil {
+		return sarama.CompressionLZ4
+	}
+	return codec
+}

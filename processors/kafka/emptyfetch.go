@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,10 +59,7 @@ type fetchResult struct {
 // read fetches until the response has a batch, or shows that there is nothing to read at pos.
 // If Patience elapses or ctx ends before that, the error is an *EmptyFetchError or wraps one.
 func (l *Log) read(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (fetchResult, error) {
-	began, patience := time.Now(), l.Patience
-	if patience == 0 {
-		patience = defaultPatience
-	}
+	began, patience := time.Now(), cmp.Or(l.Patience, defaultPatience)
 	emptyUpTo := int64(-1) // the end of the log in the previous response, if that was empty
 	for repeated := false; ; repeated = true {
 		sent := time.Now()

@@ -153,7 +153,7 @@ func (l *Log) Replaced(ctx context.Context, offset int64, sum uint64) (bool, err
 	}
 	for _, set := range block.RecordsSet {
 		b := set.RecordBatch
-		if b == nil || b.FirstOffset > offset || b.FirstOffset+int64(b.LastOffsetDelta) < offset {
+		if b == nil || b.FirstOffset > offset || b.LastOffset() < offset {
 			continue
 		}
 		for _, r := range b.Records {
@@ -271,8 +271,7 @@ func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int
 		if b == nil || b.PartialTrailingRecord {
 			continue
 		}
-		batchEnd := b.FirstOffset + int64(b.LastOffsetDelta)
-		for len(begins) > 0 && begins[0].FirstOffset <= batchEnd {
+		for len(begins) > 0 && begins[0].FirstOffset <= b.LastOffset() {
 			aborted[begins[0].ProducerID] = true
 			begins = begins[1:]
 		}

@@ -12,32 +12,23 @@ import (
 
 // Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails quickly: after
 // one metadata refresh. [Log.OffsetAt] waits for a leader election.
-func (l *Log) Start() (int64, error) {
-	start, err := l.offset(sarama.OffsetOldest)
-	if err != nil {
-		return 0, fmt.Errorf("fetching the start offset of %s/%d: %w", l.Topic, l.Partition, err)
-	}
-	return start, nil
-}
+func (l *Log) Start() (int64, error) { return l.offset(sarama.OffsetOldest, "start") }
 
 // End returns the high watermark.
-func (l *Log) End() (int64, error) {
-	end, err := l.offset(sarama.OffsetNewest)
-	if err != nil {
-		return 0, fmt.Errorf("fetching the end offset of %s/%d: %w", l.Topic, l.Partition, err)
-	}
-	return end, nil
-}
+func (l *Log) End() (int64, error) { return l.offset(sarama.OffsetNewest, "end") }
 
 // offset repeats a request that was never sent. Sarama fails one while another goroutine is about to dial the broker, and
 // then closes the connection under the others.
-func (l *Log) offset(at int64) (offset int64, err error) {
+func (l *Log) offset(at int64, name string) (offset int64, err error) {
 	for range 5 {
 		if offset, err = l.Client.GetOffset(l.Topic, l.Partition, at); !errors.Is(err, sarama.ErrNotConnected) {
 			break
 		}
 	}
-	return offset, err
+	if err != nil {
+		return 0, fmt.Errorf("fetching the %s offset of %s/%d: %w", name, l.Topic, l.Partition, err)
+	}
+	return offset, nil
 }
 
 // Bounds returns the log start offset and the high watermark.

@@ -50,7 +50,9 @@ func Records(ctx context.Context, client sarama.Client, topic string, partition 
 			var records []*Record
 			committed(block.FetchResponseBlock, pos, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
 				if offset < to {
-					records = append(records, l.record(offset, b, r))
+					records = append(records, &Record{
+						Topic: topic, Partition: partition, Offset: offset, Timestamp: TimeOf(b, r), Key: r.Key, Value: r.Value, Headers: r.Headers,
+					})
 				}
 			})
 			for _, r := range records {
@@ -61,10 +63,6 @@ func Records(ctx context.Context, client sarama.Client, topic string, partition 
 			pos, wait = block.next, block.wait // the next remote read is likely to take as long
 		}
 	}
-}
-
-func (l *Log) record(offset int64, b *sarama.RecordBatch, r *sarama.Record) *Record {
-	return &Record{Topic: l.Topic, Partition: l.Partition, Offset: offset, Timestamp: TimeOf(b, r), Key: r.Key, Value: r.Value, Headers: r.Headers}
 }
 
 // TimeOf returns the timestamp of a record of a batch: the broker's under LogAppendTime.
