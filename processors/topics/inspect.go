@@ -1,6 +1,7 @@
 package topics
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -54,7 +55,8 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 		if want == 0 && haveInput {
 			want = input.Partitions
 		}
-		if want != 0 && spec.Kind != Input && topic.Partitions != want && mustMatch(spec) {
+		mustMatch := spec.Kind == Table || spec.Partitions != 0 // any number of dead letter partitions is right
+		if want != 0 && spec.Kind != Input && topic.Partitions != want && mustMatch {
 			cause := fmt.Sprintf(", want %d", want)
 			if spec.Partitions == 0 && topic.Partitions < want && spec.Without == "" {
 				added := processors.PartitionsError{Input: specs[0].Name, Was: int(topic.Partitions), Is: int(want)}
@@ -70,7 +72,8 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 		case Input:
 			i.input()
 		case Table:
-			i.table()
+			i.atLeast(Unsafe, minCompactionLag, requiredCompactionLag)
+			i.atLeast(Unsafe, deleteRetention, minDeleteRetention)
 		case Stream:
 			switch {
 			case spec.Settings[timestampType] != "":
@@ -91,10 +94,6 @@ func missing(spec *Spec) Finding {
 	}
 	return f
 }
-
-// mustMatch reports whether the number of partitions matters: any number of
-// dead letter partitions is right.
-func mustMatch(spec Spec) bool { return spec.Kind == Table || spec.Partitions != 0 }
 
 // inspection collects findings; spec and topic are those being checked.
 type inspection struct {
@@ -191,11 +190,6 @@ func (i *inspection) history() {
 	}
 }
 
-func (i *inspection) table() {
-	i.atLeast(Unsafe, minCompactionLag, requiredCompactionLag)
-	i.atLeast(Unsafe, deleteRetention, minDeleteRetention)
-}
-
 // atLeast checks a duration in milliseconds; a negative one is unlimited.
 func (i *inspection) atLeast(w Weight, name string, minimum time.Duration) {
 	if got, ok := i.number(name); ok && got >= 0 && got < minimum.Milliseconds() {
@@ -207,4 +201,47 @@ func (i *inspection) atLeast(w Weight, name string, minimum time.Duration) {
 func (i *inspection) number(name string) (value int64, ok bool) {
 	n, err := strconv.ParseInt(strings.TrimSpace(i.topic.Settings[name]), 10, 64)
 	return n, err == nil
+}
+
+// risk describes what may happen while a setting is not in force.
+func risk(kind Kind, setting string) string {
+	if kind == Input && setting == retention {
+		return "tables may not be rebuilt from it exactly"
+	}
+	return cmp.Or(map[string]string{
+		cleanupPolicy:    "rows may be deleted, or never removed",
+		retention:        "records may be deleted before they are read",
+		segmentBytes:     "old rows are removed later, so recoveries read more",
+		minCompactionLag: "a replica that reads the table may miss the end of an epoch and have to start over",
+		deleteRetention:  "a replica that was offline may miss tombstones and show evicted deliveries",
+		minInsync:        "a write may be acknowledged by a single broker and lost with it",
+		uncleanElection:  "an unclean leader election may lose acknowledged records",
+		timestampType:    "history timestamps depend on the clock of a replica",
+		timestampAfter:   "a producer whose clock is ahead may close deliveries too early",
+		maxMessageBytes:  "large records may be rejected permanently",
+	}[setting], "the effect is unknown")
+}
+
+// CompactedSources returns a warning about possible loss for each source that is compacted or hides
+// its cleanup policy. It is not an error, because another team owns the topic. Other checks report
+// sources that are missing or cannot be described.
+func CompactedSources(admin Admin, sources []string) []Finding {
+	var findings []Finding
+	for _, name := range sources {
+		described, err := Describe(admin, []Spec{{Name: name}})
+		topic, exists := described[name]
+		policy, shown := topic.Settings[cleanupPolicy]
+		if err != nil || !exists || shown && !strings.Contains(policy, "compact") {
+			continue
+		}
+		fact := "has " + cleanupPolicy + "=" + policy + ":"
+		if !shown {
+			fact = "does not show its " + cleanupPolicy + ", which needs DescribeConfigs; if it is compacted,"
+		}
+		findings = append(findings, Finding{Topic: name, Weight: Warning, Text: fmt.Sprintf(
+			"source %s %s an event that is compacted away before it is read is lost without a warning, "+
+				"and its delivery stays live if it was the final one; keep %s longer than any outage, or run deliverystat reconcile --apply after one",
+			name, fact, minCompactionLag)})
+	}
+	return findings
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -64,61 +65,53 @@ type Sample struct {
 func TakeSample(ctx context.Context, client sarama.Client, topic string, partitions int32, foreign func(*kafka.Record) bool) (Sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, sampleTime)
 	defer cancel()
-	found := make([]partitionSample, partitions)
+	sample := Sample{Keys: map[string]int32{}}
+	var mu sync.Mutex
+	add := func(r *kafka.Record) {
+		isForeign := foreign(r)
+		mu.Lock()
+		defer mu.Unlock()
+		sample.Keys[string(r.Key)] = max(sample.Keys[string(r.Key)], r.Partition) // so that the order of the reads does not matter
+		if sample.Records++; isForeign {
+			sample.Foreign++
+		}
+	}
 	var group errgroup.Group
 	for p := range partitions {
-		group.Go(func() (err error) {
-			found[p], err = samplePartition(ctx, client, topic, p, foreign)
-			return err
-		})
+		group.Go(func() error { return samplePartition(ctx, client, topic, p, add) })
 	}
 	if err := group.Wait(); err != nil {
 		return Sample{}, fmt.Errorf("sampling keys of %s: %w", topic, err)
 	}
-	sample := Sample{Keys: map[string]int32{}}
-	for p, part := range found {
-		for _, key := range part.keys {
-			sample.Keys[key] = int32(p)
-		}
-		sample.Records += len(part.keys)
-		sample.Foreign += part.foreign
-	}
 	return sample, nil
 }
 
-type partitionSample struct {
-	keys    []string
-	foreign int
-}
-
-func samplePartition(ctx context.Context, client sarama.Client, topic string, partition int32, foreign func(*kafka.Record) bool) (found partitionSample, err error) {
+// samplePartition passes the first records with a key to add.
+func samplePartition(ctx context.Context, client sarama.Client, topic string, partition int32, add func(*kafka.Record)) error {
 	log := kafka.Log{Client: client, Topic: topic, Partition: partition}
 	start, end, err := log.Bounds()
 	if err != nil {
-		return found, err
+		return err
 	}
 	// Read only up to the last visible record: transaction markers and compacted offsets never
 	// arrive.
 	visible, err := log.VisibleEnd(ctx, start, min(end, start+sampleRecords))
 	if errors.As(err, new(*kafka.EmptyFetchError)) {
-		return found, nil // a quota may outlast every attempt, and the processors check each key anyway
+		return nil // a quota may outlast every attempt, and the processors check each key anyway
 	}
 	if err != nil || visible == start {
-		return found, err
+		return err
 	}
 	for r, err := range kafka.Records(ctx, client, topic, partition, start, visible) {
 		if ctx.Err() != nil {
 			break // return the partial sample
 		}
 		if err != nil {
-			return found, err
+			return err
 		}
 		if r.Key != nil {
-			found.keys = append(found.keys, string(r.Key))
-			if foreign(r) {
-				found.foreign++
-			}
+			add(r)
 		}
 	}
-	return found, nil
+	return nil
 }
