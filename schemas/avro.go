@@ -94,7 +94,7 @@ func avroTypes() []avro.SchemaOpt {
 		asTime("local-timestamp-millis", both, time.UnixMilli),
 		asTime("local-timestamp-micros", both, time.UnixMicro),
 		asTime("local-timestamp-nanos", both, func(n int64) time.Time { return time.Unix(0, n) }),
-		asTime("date", dateLayout, dateOf),
+		asTime("date", time.DateOnly, dateOf),
 		asTime("time-millis", timeOfDay, time.UnixMilli),
 		asTime("time-micros", timeOfDay, time.UnixMicro),
 		avro.CustomType{LogicalType: "decimal", Decode: func(v any, schema *avro.SchemaNode) (any, error) {
@@ -115,8 +115,6 @@ func avroTypes() []avro.SchemaOpt {
 		avro.CustomType{AvroType: "record", Decode: new(records).decode},
 	}
 }
-
-const dateLayout = "2006-01-02"
 
 func dateOf(days int64) time.Time { return time.Unix(days*24*60*60, 0) }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/tidwall/gjson"
@@ -271,7 +272,7 @@ func transcodePrimitive(s *avro.SchemaNode) transcoder {
 		}
 	case "int date":
 		return func(c *conversion) {
-			c.out = append(dateOf(c.int()).UTC().AppendFormat(append(c.out, '"'), dateLayout), '"')
+			c.out = append(dateOf(c.int()).UTC().AppendFormat(append(c.out, '"'), time.DateOnly), '"')
 		}
 	}
 	return nil

@@ -57,11 +57,8 @@ func appendJSON(to []byte, v any) (_ []byte, err error) {
 		return gjson.AppendJSONString(to, v), nil
 	case []any:
 		to = append(to, '[')
-		for i, element := range v {
-			if i > 0 {
-				to = append(to, ',')
-			}
-			if to, err = appendJSON(to, element); err != nil {
+		for _, element := range v {
+			if to, err = appendJSON(separated(to), element); err != nil {
 				return to, err
 			}
 		}
@@ -77,10 +74,7 @@ func appendJSON(to []byte, v any) (_ []byte, err error) {
 	case *object:
 		to = append(to, '{')
 		for i, value := range v.values {
-			if i > 0 {
-				to = append(to, ',')
-			}
-			to = append(gjson.AppendJSONString(to, v.names[i]), ':')
+			to = append(gjson.AppendJSONString(separated(to), v.names[i]), ':')
 			if to, err = appendJSON(to, value); err != nil {
 				return to, err
 			}

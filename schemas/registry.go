@@ -80,11 +80,8 @@ func New(o Options) *Registry {
 // Open is OpenRecord for a record without topic and headers.
 func (r *Registry) Open(key, value []byte) (openKey, openValue []byte, reason codecs.Reason, detail string) {
 	record := &kafka.Record{Key: key, Value: value}
-	k, v := r.open(record, keyPart), r.open(record, valuePart)
-	if k.reason == "" {
-		key = k.text
-	}
-	return key, v.text, v.reason, v.detail
+	v := r.open(record, valuePart)
+	return r.openKey(record), v.text, v.reason, v.detail
 }
 
 // OpenRecord sets the key and value of to, converted to JSON if they have a schema. It returns a
@@ -210,8 +207,6 @@ func (r *Registry) wait(ctx context.Context, id ref, at topicPartition, offset i
 			}
 			r.markWaiting(at, offset, id, a.Err)
 		case <-ctx.Done():
-			r.endWait(at, false)
-			return
 		}
 		if kafka.Pause(ctx, retry.Next()) != nil {
 			r.endWait(at, false)
@@ -269,11 +264,6 @@ func isRegistryNotFound(err error) bool {
 		(response.ErrorCode == noSubject || response.ErrorCode == noVersion || response.ErrorCode == noSchema)
 }
 
-func isNotFound(err error) bool {
-	response, ok := errors.AsType[*sr.ResponseError](err)
-	return ok && response.StatusCode == http.StatusNotFound
-}
-
 // lookUp requests a schema. The subject selects the context, and qualified references stay in it.
 func (r *Registry) lookUp(ctx context.Context, id ref) (sr.Schema, error) {
 	ctx = sr.WithParams(ctx, sr.RawParams(url.Values{"referenceFormat": {"qualified"}}))
@@ -297,8 +287,8 @@ var errEmpty = errors.New("the response contains no schema")
 // schema.
 func (r *Registry) fetch(ctx context.Context, id ref) (*schema, error) {
 	found, err := r.lookUp(ctx, id)
-	switch {
-	case id.guid != "" && isNotFound(err) && !isRegistryNotFound(err) && r.Check(ctx) == nil:
+	switch response, responded := errors.AsType[*sr.ResponseError](err); {
+	case id.guid != "" && responded && response.StatusCode == http.StatusNotFound && !isRegistryNotFound(err) && r.Check(ctx) == nil:
 		return &schema{problem: fmt.Sprintf("schema %s is named by a GUID in a header, which this registry does not support", id)}, nil
 	case isRegistryNotFound(err): // also how Karapace denies a permission
 		return &schema{problem: fmt.Sprintf("schema %s was not found in the registry: it was deleted, the producer uses a different registry, "+
