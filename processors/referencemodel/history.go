@@ -2,6 +2,7 @@ package referencemodel
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"sort"
 
@@ -126,9 +127,7 @@ func (h *History) EventTime(next []int64) int64 {
 func (h *History) Scopes() []string {
 	var scopes []string
 	for _, p := range h.partitions {
-		for scope := range p.scopes {
-			scopes = append(scopes, scope)
-		}
+		scopes = slices.AppendSeq(scopes, maps.Keys(p.scopes))
 	}
 	slices.Sort(scopes)
 	return slices.Compact(scopes)

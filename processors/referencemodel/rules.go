@@ -89,8 +89,7 @@ func (r *Rules) reach(previous, watermark, streamTime int64) int64 {
 // compare orders two events of one delivery: negative if b is newer, 0 if they
 // are the same event.
 func (r *Rules) compare(a, b *codecs.Event) int {
-	keyA, keyB := keyOf(a), keyOf(b)
-	return r.compareKeys(&keyA, &keyB)
+	return r.compareKeys(new(keyOf(a)), new(keyOf(b)))
 }
 
 func (r *Rules) compareKeys(a, b *key) int {
