@@ -160,10 +160,7 @@ func (s *State) inForce(lifecycle *codecs.Lifecycle, now time.Time) (map[string]
 			if !now.Before(*t.Until) {
 				continue
 			}
-			if ends.IsZero() || t.Until.Before(ends) {
-				ends = *t.Until
-			}
-			claim.Until = t.Until.UnixNano()
+			ends, claim.Until = earlier(ends, *t.Until), t.Until.UnixNano()
 		}
 		out[id] = claim
 	}

@@ -186,10 +186,7 @@ func (s *State) SetThresholds(rule Rule, changes []Limit, by string, now time.Ti
 // inForce returns the thresholds in the form that views use, and the next expiry. It skips statuses and
 // dimensions that this replica does not know, as from another release or profile.
 func (l *Limits) inForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status]time.Duration, now time.Time) (*codecs.Limits, time.Time) {
-	out := &codecs.Limits{Status: maps.Clone(defaults)}
-	if out.Status == nil {
-		out.Status = map[codecs.Status]time.Duration{}
-	}
+	out := &codecs.Limits{Status: maps.Collect(maps.All(defaults))} // never nil
 	var ends time.Time
 	for _, threshold := range l.Valid(now) {
 		if threshold.Until != nil {

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -125,9 +126,7 @@ func (s *State) SetCalendar(c Calendar, by string, now time.Time) ([]Record, err
 		previous = next.Calendars[i]
 		next.Calendars = slices.Delete(next.Calendars, i, i+1)
 	}
-	if c.Zone == "" {
-		c.Zone = previous.Zone
-	}
+	c.Zone = cmp.Or(c.Zone, previous.Zone)
 	if c.Holidays == nil {
 		c.Holidays = previous.Holidays
 	}

@@ -105,12 +105,7 @@ func (r *Recorder) Deliveries(h int64) int64 { return sum(between(r.feed.Past, h
 
 // Scheduled reports whether deliveries of the topic have had start times.
 func (r *Recorder) Scheduled() bool {
-	for i := range r.feed.Past {
-		if r.feed.Past[i].Gained[startsAt] > 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.feed.Past, func(a codecs.Arrivals) bool { return a.Gained[startsAt] > 0 })
 }
 
 // Checkpoint returns the feed for a checkpoint row. Incidents that ended before expired have no effect any more.
