@@ -152,3 +152,16 @@ func Instant(t int64) string {
 	}
 	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
 }
+
+// Interruptible returns a reader of from that fails when ctx ends. A read of standard input cannot
+// be cancelled, so a query that hangs would outlast the timeout. Its goroutine ends with that read.
+func Interruptible(ctx context.Context, from io.Reader) io.Reader {
+	r, w := io.Pipe()
+	go func() {
+		stop := context.AfterFunc(ctx, func() { w.CloseWithError(ctx.Err()) })
+		defer stop()
+		_, err := io.Copy(w, from)
+		w.CloseWithError(err)
+	}()
+	return r
+}

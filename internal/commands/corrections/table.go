@@ -122,20 +122,16 @@ func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
 	for p := range int32(len(t.next)) {
-		group.Go(func() error {
-			if err := t.advance(ctx, p, visit); err != nil {
+		group.Go(func() (err error) {
+			var buffer codecs.RowBuffer
+			t.next[p], err = t.ReadPartition(ctx, p, t.next[p], &t.checkpoints[p], func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
+			if err != nil {
 				return fmt.Errorf("reading %s/%d: %w", t.Topics.DeliveryTable, p, err)
 			}
 			return nil
 		})
 	}
 	return group.Wait()
-}
-
-func (t *Table) advance(ctx context.Context, p int32, visit Visitor) (err error) {
-	var buffer codecs.RowBuffer
-	t.next[p], err = t.ReadPartition(ctx, p, t.next[p], &t.checkpoints[p], func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
-	return err
 }
 
 // ReadPartition passes the records of a partition of the table to visit, from offset next up to a checkpoint row, which it
