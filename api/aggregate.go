@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/domain/warnings"
 )
 
 // An aggregate is a request for counts that groups them or reads the index, so its cost grows with the
@@ -128,7 +129,9 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 		result, err = a.aggregateCounts(q)
 	}
 	if err == nil {
-		result.warning = a.dimensionWarning(cmp.Or(result.snapshot, a.completeCounts()), q.by)
+		if counts := cmp.Or(result.snapshot, a.completeCounts()); counts != nil && q.by != "" {
+			result.warning = warnings.OfDimension(counts, q.by, a.options.Dimensions)
+		}
 		result.position = result.at.String()
 		result.tag = etagOfHead(result.head.bytes, result.at.TopicID, result.position, key.path, key.query)
 	}
@@ -238,21 +241,21 @@ func (a *API) respondAggregate(w http.ResponseWriter, r *http.Request, q *query,
 	if problem := staleProblem(w, *q, f); problem != nil {
 		return problem
 	}
-	warnings := a.aggregateWarnings(q, result)
+	member := a.aggregateWarnings(q, result)
 	tail := buffers.Get().(*bytes.Buffer)
 	defer putBuffer(tail)
-	tail.WriteString(warnings)
+	tail.WriteString(member)
 	tail.Write(a.appendAsOf(tail.AvailableBuffer(), result.position, result.at.EventTime, f))
-	head.respond(w, r, typeJSON, etagOf(result.tag, warnings), tail.Bytes())
+	head.respond(w, r, typeJSON, etagOf(result.tag, member), tail.Bytes())
 	return nil
 }
 
 // aggregateWarnings returns the current warnings of a result as a JSON member.
-func (a *API) aggregateWarnings(q *query, result *aggregate) (warnings string) {
+func (a *API) aggregateWarnings(q *query, result *aggregate) (member string) {
 	if result.snapshot != nil {
-		warnings = a.warningsOf(result.snapshot)
-	} else if warnings = a.rowWarnings(); result.empty {
-		warnings = a.withUnknownValues(warnings, q)
+		member = a.warningsOf(result.snapshot)
+	} else if member = a.rowWarnings(); result.empty {
+		member = a.withUnknownValues(member, q)
 	}
-	return withWarning(warnings, result.warning)
+	return withWarning(member, result.warning)
 }

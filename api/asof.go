@@ -134,12 +134,10 @@ func (f freshness) appendAge(b []byte) []byte {
 		b = strconv.AppendInt(b, f.lag, 10)
 	}
 	b = append(b, `,"staleness_seconds":`...)
-	if f.known {
-		b = f.appendSeconds(b)
-	} else {
-		b = append(b, "null"...)
+	if !f.known {
+		return append(b, "null"...)
 	}
-	return b
+	return f.appendSeconds(b)
 }
 
 // appendTime appends a time in Unix nanoseconds as JSON: RFC 3339 in UTC, or

@@ -38,41 +38,29 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	}
 	// Newer parameters are appended only if set, so that the cursors of older releases stay valid.
 	canonical := fmt.Appendf(nil, "%q %q %q %q %d %q", status, dimension, value, q.orderID, q.olderThan, sortKey)
+	add := func(set bool, format string, args ...any) {
+		if set {
+			canonical = fmt.Appendf(canonical, format, args...)
+		}
+	}
 	if q.combined() {
 		canonical = fmt.Appendf(canonical, " where %q", q.where[1:])
 	}
-	if q.search != "" {
-		canonical = fmt.Appendf(canonical, " search %q", q.search)
-	}
+	add(q.search != "", " search %q", q.search)
 	if q.claimedBy != nil {
 		canonical = fmt.Appendf(canonical, " taken by %q", *q.claimedBy)
 	}
-	if q.stuck {
-		canonical = append(canonical, " stuck"...)
-	}
-	if q.overdue || q.atRisk {
-		canonical = fmt.Appendf(canonical, " %s", q.promise())
-	}
-	if q.attention {
-		canonical = append(canonical, " attention"...)
-	}
-	if q.minLive != 0 {
-		canonical = fmt.Appendf(canonical, " of at least %d", q.minLive)
-	}
-	if q.closed {
-		canonical = fmt.Appendf(canonical, " closed since %d", q.closedSince)
-	}
-	if q.snoozedLast {
-		canonical = append(canonical, " snoozed last"...)
-	}
+	add(q.stuck, " stuck")
+	add(q.overdue || q.atRisk, " %s", q.promise())
+	add(q.attention, " attention")
+	add(q.minLive != 0, " of at least %d", q.minLive)
+	add(q.closed, " closed since %d", q.closedSince)
+	add(q.snoozedLast, " snoozed last")
 	if q.orderStatus != nil {
 		canonical = fmt.Appendf(canonical, " in %d", *q.orderStatus)
 	}
-	if q.by != "" {
-		canonical = fmt.Appendf(canonical, " by %q in order %q", q.by, q.groupOrder)
-	} else if q.order != q.defaultOrder() {
-		canonical = fmt.Appendf(canonical, " order %d", q.order)
-	}
+	add(q.by != "", " by %q in order %q", q.by, q.groupOrder)
+	add(q.by == "" && q.order != q.defaultOrder(), " order %d", q.order)
 	sum := sha256.Sum256(canonical)
 	return [checksumSize]byte(sum[:])
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	_ "embed"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -120,13 +121,10 @@ func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.
 		info := lifecycle.Info(codecs.Status(rank))
 		s := status{
 			Name: info.Name, Rank: rank, Terminal: info.Terminal, Successful: info.Successful,
-			Aliases: append([]string{}, info.Aliases...), Labels: info.Labels,
+			Aliases: append([]string{}, info.Aliases...), Labels: maps.Collect(maps.All(info.Labels)), // never null
 		}
 		if after := now.Limits.Status[codecs.Status(rank)]; after > 0 {
 			s.StuckAfter = new(after.Seconds())
-		}
-		if s.Labels == nil {
-			s.Labels = map[string]string{}
 		}
 		out.Statuses = append(out.Statuses, s)
 	}

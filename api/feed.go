@@ -142,13 +142,11 @@ func (fr *frame) deskEvent() []byte {
 
 // age returns the event that updates only as_of.
 func (fr *frame) age() []byte {
-	event := append([]byte(`event: as_of`+"\n"+`data: {"as_of":`), fr.asOf...)
-	return append(event, "}\n\n"...)
+	return fmt.Appendf(nil, "event: as_of\ndata: {\"as_of\":%s}\n\n", fr.asOf)
 }
 
 // unavailable returns the event that says why there are no counts.
 func (fr *frame) unavailable(t problemType, detail string) []byte {
 	data := mustMarshal(&problemError{problemType: t, Detail: detail, AsOf: fr.asOf})
-	event := append([]byte("event: unavailable\ndata: "), data...)
-	return append(event, "\n\n"...)
+	return fmt.Appendf(nil, "event: unavailable\ndata: %s\n\n", data)
 }

@@ -41,7 +41,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramStuck:        func(p *queryParser, v string) error { return parseBool(&p.stuck, v) },
 	paramOlderThan:    func(p *queryParser, v string) error { return parseAge(&p.olderThan, v, "30m") },
 	paramOrder:        func(*queryParser, string) error { return nil }, // see checkGroups and checkList
-	paramLimit:        (*queryParser).parseLimit,
+	paramLimit:        func(p *queryParser, v string) error { return parseCount(&p.limit, v, maxLimit) },
 	paramCursor:       func(p *queryParser, v string) error { return parseNonEmpty(&p.cursor, v, detailCursor) },
 	paramClosed:       func(p *queryParser, v string) error { return parseBool(&p.closed, v) },
 	paramSnoozed:      (*queryParser).parseSnoozed,
@@ -50,7 +50,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramOverdue:      func(p *queryParser, v string) error { return parseBool(&p.overdue, v) },
 	paramAtRisk:       func(p *queryParser, v string) error { return parseBool(&p.atRisk, v) },
 	paramAttention:    func(p *queryParser, v string) error { return parseBool(&p.attention, v) },
-	paramMinLive:      (*queryParser).parseMinLive,
+	paramMinLive:      func(p *queryParser, v string) error { return parseCount(&p.minLive, v, math.MaxInt32) },
 	paramOrderStatus:  (*queryParser).parseOrderStatus,
 	paramAt:           func(p *queryParser, v string) error { return parseTime(&p.at, v) },
 	paramFrom:         func(p *queryParser, v string) error { return parseTime(&p.from, v) },
@@ -176,23 +176,6 @@ func (p *queryParser) parseSearch(value string) error {
 	return nil
 }
 
-func (p *queryParser) parseLimit(value string) error {
-	n, err := strconv.ParseUint(value, 10, 32)
-	if err != nil || n < 1 || n > maxLimit {
-		return fmt.Errorf("must be a number from 1 to %d", maxLimit)
-	}
-	p.limit = int(n)
-	return nil
-}
-
-func (p *queryParser) parseMinLive(value string) error {
-	n, err := strconv.ParseUint(value, 10, 31)
-	if p.minLive = int32(n); err != nil || n < 1 {
-		return fmt.Errorf("must be a number from 1 to %d", math.MaxInt32)
-	}
-	return nil
-}
-
 func (p *queryParser) parseSnoozed(value string) error {
 	if p.snoozedLast = value == "last"; !p.snoozedLast {
 		return errors.New("must be last or omitted")
@@ -211,6 +194,14 @@ func (p *queryParser) parseStep(value string) error {
 func parseNonEmpty(dst *string, value, detail string) error {
 	if *dst = value; value == "" {
 		return errors.New(detail)
+	}
+	return nil
+}
+
+func parseCount[T int | int32](dst *T, value string, most T) error {
+	n, err := strconv.ParseUint(value, 10, 31)
+	if *dst = T(n); err != nil || n < 1 || T(n) > most {
+		return fmt.Errorf("must be a number from 1 to %d", most)
 	}
 	return nil
 }

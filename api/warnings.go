@@ -28,15 +28,6 @@ func withUnknownValue(member, dimension string) string {
 	return withWarning(member, new(warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: dimension}, nil)))
 }
 
-// dimensionWarning returns the warning of a response that is grouped by a dimension, or nil. counts may be
-// nil, and dimension "".
-func (a *API) dimensionWarning(counts *codecs.Counts, dimension string) *codecs.Warning {
-	if counts == nil || dimension == "" {
-		return nil
-	}
-	return warnings.OfDimension(counts, dimension, a.options.Dimensions)
-}
-
 // withWarning adds w, unless it is nil, to the member warnings.
 func withWarning(member string, w *codecs.Warning) string {
 	if w == nil {
