@@ -253,15 +253,7 @@ func gauge(ch chan<- prometheus.Metric, d *prometheus.Desc, v float64, labels ..
 // collectScope exports every status of the lifecycle, and any that a processor with another lifecycle
 // counts.
 func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope codecs.ScopeCounts) {
-	live, closed := c.zeros()
-	for _, n := range scope.Counts {
-		if _, ok := live[n.Status]; ok || n.Live != 0 {
-			live[n.Status] = n.Live
-		}
-		if _, ok := closed[n.Status]; ok || n.Closed != 0 {
-			closed[n.Status] = n.Closed
-		}
-	}
+	live, closed := c.byName(scope)
 	for status, n := range live {
 		gauge(ch, c.deliveries, float64(n), label(status))
 	}
@@ -273,8 +265,8 @@ func (c *Collector) collectScope(ch chan<- prometheus.Metric, scope codecs.Scope
 	}
 }
 
-// zeros returns a count of 0 for each live and each final status.
-func (c *Collector) zeros() (live, closed map[string]int64) {
+// byName returns the counts of a scope, with 0 for each live and each final status that it lacks.
+func (c *Collector) byName(scope codecs.ScopeCounts) (live, closed map[string]int64) {
 	live, closed = map[string]int64{}, map[string]int64{}
 	for i := range c.cfg.Lifecycle.Len() {
 		status := codecs.Status(i)
@@ -282,6 +274,14 @@ func (c *Collector) zeros() (live, closed map[string]int64) {
 			closed[c.cfg.Lifecycle.Name(status)] = 0
 		} else {
 			live[c.cfg.Lifecycle.Name(status)] = 0
+		}
+	}
+	for _, n := range scope.Counts {
+		if n.Live != 0 {
+			live[n.Status] = n.Live
+		}
+		if n.Closed != 0 {
+			closed[n.Status] = n.Closed
 		}
 	}
 	return live, closed
@@ -313,7 +313,7 @@ func (c *Collector) collectDimension(ch chan<- prometheus.Metric, desc *promethe
 	series := map[string]map[string]int64{}
 	add := func(value, status string, n int64) {
 		if series[value] == nil {
-			series[value], _ = c.zeros()
+			series[value], _ = c.byName(codecs.ScopeCounts{})
 		}
 		if n != 0 {
 			series[value][status] += n
