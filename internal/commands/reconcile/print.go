@@ -72,19 +72,15 @@ func (r *Report) writeSummary(w io.Writer) error {
 	if len(r.Differences) > 0 {
 		fmt.Fprintf(&b, ": %d missing here, %d live only here, %d in another status", r.count(missing), r.count(liveOnlyHere), r.count(otherStatus))
 	}
-	for _, kind := range []struct {
-		verdict
-		text string
-	}{
-		{closedOnlyHere, "closed only here"},
-		{otherClosing, "with another closing time"},
-		{otherAttributes, "with other attributes"},
-		{otherSchedule, "with another promised or start time"},
-	} {
-		if n := r.count(kind.verdict); n > 0 {
-			fmt.Fprintf(&b, ", %d %s", n, kind.text)
+	unlessZero := func(format string, n int) {
+		if n > 0 {
+			fmt.Fprintf(&b, format, n)
 		}
 	}
+	unlessZero(", %d closed only here", r.count(closedOnlyHere))
+	unlessZero(", %d with another closing time", r.count(otherClosing))
+	unlessZero(", %d with other attributes", r.count(otherAttributes))
+	unlessZero(", %d with another promised or start time", r.count(otherSchedule))
 	b.WriteString("\n")
 	causes := map[string]int{}
 	for i := range r.Differences {
@@ -93,18 +89,12 @@ func (r *Report) writeSummary(w io.Writer) error {
 	for _, cause := range slices.Sorted(maps.Keys(causes)) {
 		fmt.Fprintf(&b, "  %d %s: %s\n", causes[cause], cause, advice(cause))
 	}
-	if r.TooRecent > 0 {
-		fmt.Fprintf(&b, "%d changed within --in-flight before the export, and are left to the next run\n", r.TooRecent)
-	}
-	if r.NotCompared > 0 {
-		fmt.Fprintf(&b, "%d closed rows not compared, because they may have ended too long ago for the table to know\n", r.NotCompared)
-	}
+	unlessZero("%d changed within --in-flight before the export, and are left to the next run\n", r.TooRecent)
+	unlessZero("%d closed rows not compared, because they may have ended too long ago for the table to know\n", r.NotCompared)
 	if r.Applied {
 		fmt.Fprintf(&b, "%d corrected, %d remaining\n", len(r.Differences)-r.Remaining(), r.Remaining())
 	}
-	if r.KeptLive > 0 {
-		fmt.Fprintf(&b, "%d kept live, which were about to be abandoned\n", r.KeptLive)
-	}
+	unlessZero("%d kept live, which were about to be abandoned\n", r.KeptLive)
 	if len(r.NotProved) > 0 {
 		fmt.Fprintf(&b, "not proved by this export: %s\n", strings.Join(r.NotProved, "; "))
 	}
