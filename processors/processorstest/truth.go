@@ -28,16 +28,11 @@ func Entry(d *codecs.Decoder, r *LogRecord, misplaced bool) referencemodel.Entry
 		entry.Reason = codecs.WrongPartition
 	default:
 		entry.Event = &decoded.Event
-		entry.AcceptLate = acceptsLate(r)
+		entry.AcceptLate = r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h codecs.Header) bool {
+			return h.Key == "deliverystat.accept_late" && string(h.Value) == "true"
+		})
 	}
 	return entry
-}
-
-// acceptsLate reports whether r is marked to be applied even if it is late.
-func acceptsLate(r *LogRecord) bool {
-	return r.Headers != nil && slices.ContainsFunc(r.Headers(), func(h codecs.Header) bool {
-		return h.Key == "deliverystat.accept_late" && string(h.Value) == "true"
-	})
 }
 
 // Entries converts records for the model of a single partition.

@@ -183,7 +183,7 @@ func withTime(times []codecs.StatusTimes, status codecs.Status, at int64) []code
 // count counts the deliveries of a scope by status name: the live ones, and those that have closed at
 // or after since. The result has all statuses.
 func (r *Rules) count(deliveries map[string]codecs.Delivery, scope string, since int64) (live, closed map[string]int) {
-	live, closed = zeros(r.Lifecycle)
+	live, closed = named(r.Lifecycle, nil)
 	for _, d := range deliveries {
 		switch name := r.Lifecycle.Name(d.Status); {
 		case !slices.Contains(r.scopes(d.Attributes), scope):
@@ -204,17 +204,4 @@ func (r *Rules) scopesOf(deliveries map[string]codecs.Delivery) []string {
 	}
 	slices.Sort(scopes)
 	return slices.Compact(scopes)
-}
-
-// zeros returns a count of 0 for every live and every terminal status.
-func zeros(l *codecs.Lifecycle) (live, closed map[string]int) {
-	live, closed = map[string]int{}, map[string]int{}
-	for s := range l.Len() {
-		if info := l.Info(codecs.Status(s)); info.Terminal {
-			closed[info.Name] = 0
-		} else {
-			live[info.Name] = 0
-		}
-	}
-	return live, closed
 }

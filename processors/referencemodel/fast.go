@@ -262,9 +262,12 @@ func (m *Fast) Counts(scope string) (live, closed map[string]int) {
 }
 
 // named returns counts by status name. The deliveries of a status are either all live or all
-// closed, so one number per status is enough.
+// closed, so one number per status is enough. The result has all statuses, even if counts is nil.
 func named(l *codecs.Lifecycle, counts []int32) (live, closed map[string]int) {
-	live, closed = zeros(l)
+	if counts == nil {
+		counts = make([]int32, l.Len())
+	}
+	live, closed = map[string]int{}, map[string]int{}
 	for s, n := range counts {
 		if info := l.Info(codecs.Status(s)); info.Terminal {
 			closed[info.Name] = int(n)

@@ -24,7 +24,7 @@ func (r Rules) ClosedSince(eventTime int64) int64 {
 // Closed returns the deliveries that have closed within the window, by status name. The result
 // has all terminal statuses.
 func (m *Fast) Closed() map[string]int {
-	_, closed := zeros(m.Rules.Lifecycle)
+	_, closed := named(m.Rules.Lifecycle, nil)
 	since := m.Rules.ClosedSince(m.Clock)
 	for _, r := range m.rows {
 		if r.closedAt != codecs.None && r.closedAt >= since {

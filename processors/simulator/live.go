@@ -91,8 +91,10 @@ func (v *Live) Next(now time.Time) Record {
 		return again
 	}
 	for {
-		t := v.popDue(now.UnixNano())
-		if t == nil {
+		var t *liveTrip
+		if len(v.pending) > 0 && v.pending[0].due <= now.UnixNano() {
+			t = heap.Pop(&v.pending).(*liveTrip)
+		} else {
 			t = v.create(now)
 		}
 		record := v.emit(t)
@@ -122,14 +124,6 @@ func (v *Live) remember(r Record) Record {
 		v.recent[v.r.IntN(len(v.recent))] = r
 	}
 	return r
-}
-
-// popDue returns a trip whose event is due, or nil.
-func (v *Live) popDue(now int64) *liveTrip {
-	if len(v.pending) == 0 || v.pending[0].due > now {
-		return nil
-	}
-	return heap.Pop(&v.pending).(*liveTrip)
 }
 
 func (v *Live) create(now time.Time) *liveTrip {
