@@ -23,7 +23,7 @@ func (s *stage) backlogs(ctx context.Context, o options, r *results) error {
 		if err != nil {
 			return err
 		}
-		m, err := s.full(ctx, c, topic, in.truth())
+		m, err := s.full(ctx, c, topic, in)
 		if err = errors.Join(err, s.client.DeleteTopic(ctx, topic)); err != nil {
 			return fmt.Errorf("a backlog of %d events: %w", events, err)
 		}

@@ -67,7 +67,6 @@ var endingsFlags = []string{"--dimensions=region", "--session-timeout=60s"}
 
 // newInput creates an input whose events begin early enough for the given number of days.
 func (b *endingsBench) newInput(ctx context.Context, topic string, perDay, days int) error {
-	const day = 24 * time.Hour
 	b.in = &steadyInput{topic: topic, start: time.Now().Add(-time.Duration(days+1) * day), step: day / time.Duration(perDay)}
 	return b.create(ctx, kafka.Topic{Name: topic, Configs: map[string]string{"retention.ms": "-1"}})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
@@ -16,24 +17,32 @@ import (
 // eventsEach is about how many events a delivery has.
 const eventsEach = 6
 
+const day = 24 * time.Hour
+
 var lifecycle = codecs.BuiltinLifecycle()
 
 // input generates simulated events, and tracks the expected counts of those generated so far.
 //
-// The simulation spans an hour, in which deliveries start, change status minutes apart, and mostly end. So an
+// The simulation spans an hour or the days of its shape, in which deliveries start, change status, and mostly end. So an
 // event rarely concerns a recently seen delivery, and a large share of the deliveries is live.
 type input struct {
 	shape  *shape
 	end    time.Time
 	market *simulator.Market
-	began  int              // deliveries of all markets so far
-	former map[string]int64 // expected counts of earlier markets
+	began  int                    // deliveries of all markets so far
+	former map[string]int64       // expected counts of earlier markets
+	latest map[string]latestEvent // by delivery; only of a shape with days
+}
+
+type latestEvent struct {
+	status codecs.Status
+	at     time.Time
 }
 
 // newInput returns an input of n events. repeats is the share of events that are duplicated or out of order,
 // half of each. After n events, it continues with new deliveries.
 func newInput(of *shape, n, deliveries int, repeats float64) (*input, error) {
-	in := &input{shape: of, end: time.Now()}
+	in := &input{shape: of, end: time.Now(), latest: map[string]latestEvent{}}
 	return in, in.open(n, deliveries, repeats)
 }
 
@@ -43,12 +52,12 @@ func (in *input) open(n, deliveries int, repeats float64) (err error) {
 		in.former = in.truth()
 	}
 	var schedules simulator.Schedules
-	if in.shape == promised {
+	if in.shape.promises {
 		schedules.Promised = 1
 	}
 	in.market, err = simulator.New(simulator.Options{
 		Events: n, Deliveries: deliveries, FirstNumber: in.began + 1, Schedules: schedules,
-		Duplicates: repeats / 2, OutOfOrder: repeats / 2, End: in.end,
+		Duplicates: repeats / 2, OutOfOrder: repeats / 2, End: in.end, Span: time.Duration(in.shape.days) * day,
 	})
 	if err != nil {
 		return fmt.Errorf("simulating %d events of %d deliveries: %w", n, deliveries, err)
@@ -67,7 +76,27 @@ func (in *input) next() (kafka.Record, error) {
 		}
 		r, _ = in.market.Next()
 	}
-	return in.shape.record(&r.Event, lifecycle.Name(r.Event.Status)), nil
+	e := &r.Event
+	if in.shape.uuids {
+		e.DeliveryID, e.EventID = uuidOf(int(xxhash.Sum64String(e.DeliveryID))), uuidOf(int(xxhash.Sum64String(e.EventID)))
+	}
+	if at := instantOf(e); in.shape.days > 0 && at.After(in.latest[e.DeliveryID].at) {
+		in.latest[e.DeliveryID] = latestEvent{e.Status, at}
+	}
+	return in.shape.record(e, lifecycle.Name(e.Status)), nil
+}
+
+// latestStatuses returns the counts of a system that forgets no delivery. Over days they exceed truth, which
+// has only the deliveries that were closed in the last day.
+func (in *input) latestStatuses() map[string]int64 {
+	if in.shape.days == 0 {
+		return in.truth()
+	}
+	counts := map[string]int64{}
+	for _, e := range in.latest {
+		counts[lifecycle.Name(e.status)]++
+	}
+	return counts
 }
 
 // truth returns how many deliveries are in each status, by the events generated so far.

@@ -20,6 +20,9 @@ type shape struct {
 	key     string
 	value   func(e *codecs.Event, status string) []byte
 	profile string // by which the topic is read as a source; "" for a topic that is read directly
+
+	promises, uuids bool // in every event
+	days            int  // of event time; 0 for an hour
 }
 
 const (
@@ -27,18 +30,21 @@ const (
 		"event_id: event_id, order_id: order_id, store_id: store_id, region: region, service: service}\n"
 	companyProfile = "name: company\nevent: {delivery_id: shipment.id, status: shipment.state.code, occurred_at: shipment.state.changedAt, " +
 		"sequence: meta.version, event_id: meta.id, order_id: order.number, store_id: order.merchant.id, region: shipment.route.zone, " +
-		"service: shipment.product}\n"
+		"service: shipment.product, promised_by: shipment.promisedBy}\n"
 	rowProfile = "name: row\nevent: {delivery_id: id, status: state, occurred_at: changed_at, sequence: version, " +
 		"order_id: order_no, store_id: merchant_id, region: zone, service: product}\n"
 )
 
 var (
-	direct       = &shape{"direct", nativeValue, ""}
-	promised     = &shape{"promised", nativeValue, ""} // direct, with promised_by in every event
-	flatShape    = &shape{"flat", nativeValue, flatProfile}
-	companyShape = &shape{"company", companyValue, companyProfile}
-	changeShape  = &shape{"debezium", changeValue, rowProfile}
-	avroShape    = &shape{"avro", avroValue, companyProfile}
+	direct       = &shape{key: "direct", value: nativeValue}
+	promised     = &shape{key: "promised", value: nativeValue, promises: true}
+	flatShape    = &shape{key: "flat", value: nativeValue, profile: flatProfile}
+	changeShape  = &shape{key: "debezium", value: changeValue, profile: rowProfile}
+	companyShape = &shape{key: "company", value: companyValue, profile: companyProfile, promises: true, uuids: true}
+	avroShape    = &shape{key: "avro", value: avroValue, profile: companyProfile, promises: true, uuids: true}
+
+	// ordinaryShape is companyShape over so many days that most closed deliveries are evicted.
+	ordinaryShape = &shape{key: "ordinary", value: companyValue, profile: companyProfile, promises: true, uuids: true, days: 6}
 )
 
 // record returns an event keyed by its delivery or, in a source, by its order.
@@ -52,8 +58,18 @@ func (s *shape) record(e *codecs.Event, status string) kafka.Record {
 
 // timeOf returns the event time as all systems can compare it: in UTC, with milliseconds. The
 // sequence is added to them, so that no two events of a delivery share a time.
-func timeOf(e *codecs.Event) string {
-	return time.UnixMilli(time.Unix(0, e.OccurredAt).UnixMilli() + e.Sequence).UTC().Format("2006-01-02T15:04:05.000Z")
+func timeOf(e *codecs.Event) string { return instantOf(e).Format("2006-01-02T15:04:05.000Z") }
+
+func instantOf(e *codecs.Event) time.Time {
+	return time.UnixMilli(time.Unix(0, e.OccurredAt).UnixMilli() + e.Sequence).UTC()
+}
+
+// promiseOf returns the promised time of an event, or "" if it has none.
+func promiseOf(e *codecs.Event) string {
+	if e.PromisedBy == 0 {
+		return ""
+	}
+	return time.Unix(0, e.PromisedBy).UTC().Format(time.RFC3339)
 }
 
 // nativeValue has about 200 bytes.
@@ -66,7 +82,7 @@ func nativeValue(e *codecs.Event, status string) []byte {
 		}
 	}
 	if e.PromisedBy != 0 {
-		value = fmt.Appendf(value, `,"promised_by":%q`, time.Unix(0, e.PromisedBy).UTC().Format(time.RFC3339))
+		value = fmt.Appendf(value, `,"promised_by":%q`, promiseOf(e))
 	}
 	return append(value, '}')
 }
@@ -86,7 +102,7 @@ func changeValue(e *codecs.Event, status string) []byte {
 		ms, lsn-8, lsn, ms*1e3, ms*1e6, ms%1e8, lsn, ms+9, (ms+9)*1e3, (ms+9)*1e6)
 }
 
-// companyEvent is a nested event of about 1 KB as JSON, of which nine fields are counted.
+// companyEvent is a nested event of about 1 KB as JSON, of which ten fields are counted.
 type companyEvent struct {
 	Meta     meta     `json:"meta"     avro:"meta"`
 	Order    order    `json:"order"    avro:"order"`
@@ -125,11 +141,12 @@ type item struct {
 }
 
 type shipment struct {
-	ID      string `json:"id"      avro:"id"`
-	Product string `json:"product" avro:"product"`
-	State   state  `json:"state"   avro:"state"`
-	Route   route  `json:"route"   avro:"route"`
-	Courier party  `json:"courier" avro:"courier"`
+	ID         string `json:"id"      avro:"id"`
+	Product    string `json:"product" avro:"product"`
+	PromisedBy string `json:"promisedBy" avro:"promisedBy"`
+	State      state  `json:"state"   avro:"state"`
+	Route      route  `json:"route"   avro:"route"`
+	Courier    party  `json:"courier" avro:"courier"`
 }
 
 type state struct {
@@ -176,7 +193,7 @@ func companyEventOf(e *codecs.Event, status string) *companyEvent {
 			[]item{dish(), dish(), dish()},
 		},
 		Shipment: shipment{
-			e.DeliveryID, e.Attributes[codecs.Service],
+			e.DeliveryID, e.Attributes[codecs.Service], promiseOf(e),
 			state{Code: status, ChangedAt: timeOf(e)},
 			route{e.Attributes[codecs.Region], somewhere(), somewhere(), draw(9000)},
 			someone(fmt.Sprintf("C-%05d", draw(1e5))),

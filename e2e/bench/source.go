@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"time"
 
 	"deliverystat/e2e/kafka"
 )
@@ -35,15 +36,40 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape, fla
 	}
 	source := "--sources=" + topic + "=" + profile
 	flags = append(flags, source)
+	if of.profile == companyProfile {
+		flags = append(flags, "--dimensions=region")
+	}
 	if err := s.command(ctx, "topics", "create", "--topic-prefix="+prefix, source,
 		"--partitions="+strconv.Itoa(partitions), "--replication-factor="+strconv.Itoa(s.brokers), "--allow-unsafe"); err != nil {
 		return nil, err
+	}
+	if of.days > 0 {
+		if err := s.backdate(ctx, inputOf(prefix)); err != nil {
+			return nil, err
+		}
 	}
 	if of == avroShape {
 		flags = append(flags, "--schema-registry-url="+s.registry.URL)
 	}
 	r, err := s.replica("one", prefix, inputOf(prefix), flags...)
 	return &sourced{service: &service{Replica: r, stage: s, prefix: prefix}, topic: topic, profile: profile, flags: flags}, err
+}
+
+// backdate makes an installation look older than a day, because a younger one evicts nothing. It begins each
+// partition of the empty input with an old tombstone, which is ignored but for its timestamp.
+func (s *stage) backdate(ctx context.Context, input string) error {
+	records := make([]kafka.Record, partitions)
+	for p := range records {
+		records[p] = kafka.Record{Topic: input, Partition: int32(p), Key: []byte("first"), Timestamp: time.Now().Add(-day - time.Hour)}
+	}
+	_, err := s.client.Produce(ctx, records...)
+	return err
+}
+
+// endings returns about how many endings are committed: transaction markers have offsets too.
+func (r *sourced) endings(ctx context.Context) (int64, error) {
+	ends, err := r.stage.client.Ends(ctx, r.prefix+"delivery-endings", kafka.Committed)
+	return sum(ends), err
 }
 
 func inputOf(prefix string) string { return prefix + "delivery-events" }

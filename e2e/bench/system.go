@@ -54,11 +54,12 @@ var contestants = []contestant{
 	{"promises", "deliverystat, both roles, a promise in every event", installBoth, nil, promised},
 	{"two-replicas", "deliverystat, two replicas of both roles", installTwo, nil, direct},
 	throughSource("source", "native events with a profile", flatShape),
+	throughSource("ordinary", "company JSON, six days", ordinaryShape),
 	throughSource("company", "company JSON", companyShape),
 	throughSource("debezium", "Debezium change events", changeShape),
 	throughSource("avro", "company events as Avro", avroShape),
-	onCompany(against("pathway-company", "Pathway 0.33, company JSON", peers.Nested(peers.Pathway))),
-	onCompany(against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`, company JSON", peers.Nested(peers.KafkaStreams))),
+	onOrdinaryDays(against("pathway-ordinary", "Pathway 0.33, company JSON, six days", peers.Nested(peers.Pathway))),
+	onOrdinaryDays(against("kafka-streams-ordinary", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days", peers.Nested(peers.KafkaStreams))),
 	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway),
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false)),
@@ -83,8 +84,8 @@ func against(key, name string, build builder) contestant {
 	return contestant{key, name, installPeer(once), once, direct}
 }
 
-func onCompany(c contestant) contestant {
-	c.shape = companyShape
+func onOrdinaryDays(c contestant) contestant {
+	c.shape = ordinaryShape
 	return c
 }
 

@@ -20,6 +20,7 @@ type measurement struct {
 	PeakRSS   int64 // of the process since its start, bytes
 	ToKafka   int64 // bytes that the brokers have written to disk
 	ToDisk    int64 // bytes that the process has written to disk
+	Endings   int64 // records in the topic of the endings, of a shape with days
 }
 
 // entrant is a participant in the throughput runs: a system or a floor.
@@ -36,17 +37,14 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	if err != nil {
 		return err
 	}
-	truths := map[*shape]map[string]int64{}
+	inputs := map[*shape]*input{}
 	topicOf := func(of *shape) (string, error) {
 		topic := "throughput-" + of.key
-		if truths[of] == nil {
-			in, err := s.load(ctx, topic, of, o.events, o.deliveries, o.repeats)
-			if err != nil {
-				return "", err
-			}
-			truths[of] = in.truth()
+		var err error
+		if inputs[of] == nil {
+			inputs[of], err = s.load(ctx, topic, of, o.events, o.deliveries, o.repeats)
 		}
-		return topic, nil
+		return topic, err
 	}
 	var entrants []entrant
 	for _, f := range o.floors {
@@ -62,7 +60,7 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 			return err
 		}
 		entrants = append(entrants, entrant{c.name, c.ours(), c.shape, func() (measurement, error) {
-			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, truths[c.shape]) })
+			return try(ctx, c, func() (measurement, error) { return s.full(ctx, c, topic, inputs[c.shape]) })
 		}})
 	}
 	// The broker's JIT compiler would take a core from the first entrants. To the broker, all sources are alike.
@@ -85,8 +83,8 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 				return fmt.Errorf("round %d: %s: %w", round+1, e.name, err)
 			}
 			all[i] = series[measurement]{name: e.name, ours: e.ours, runs: append(all[i].runs, m), shape: e.shape}
-			fmt.Printf("round %d: %-40s %6.2f s wall, %6.2f s CPU, %7.0f events/s, %7.0f events per CPU-second, %4d MiB\n", round+1, e.name,
-				m.Wall.Seconds(), m.CPU.Seconds(), float64(o.events)/m.Wall.Seconds(), float64(o.events)/m.CPU.Seconds(), m.PeakRSS>>20)
+			fmt.Printf("round %d: %-40s %6.2f s wall, %6.2f s CPU, %7.0f events/s, %7.0f events per CPU-second, %4d MiB, %d endings\n", round+1, e.name,
+				m.Wall.Seconds(), m.CPU.Seconds(), float64(o.events)/m.Wall.Seconds(), float64(o.events)/m.CPU.Seconds(), m.PeakRSS>>20, m.Endings)
 		}
 		r.throughput = slices.Clone(all) // whole rounds only
 	}
@@ -94,12 +92,16 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 }
 
 // full runs a system until its counts are exact.
-func (s *stage) full(ctx context.Context, c contestant, topic string, want map[string]int64) (m measurement, err error) {
+func (s *stage) full(ctx context.Context, c contestant, topic string, in *input) (m measurement, err error) {
 	sut, err := c.install(ctx, s, topic)
 	if err != nil {
 		return m, err
 	}
 	defer func() { err = errors.Join(err, sut.close()) }()
+	want := in.truth()
+	if _, forgetsNothing := sut.(*peer); forgetsNothing {
+		want = in.latestStatuses()
+	}
 	finish := s.startProfile(ctx, sut)
 	if err := sut.start(ctx); err != nil {
 		return m, err
@@ -114,6 +116,14 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, want map[s
 	}
 	if m, err = done(); err != nil {
 		return m, err
+	}
+	if r, ok := sut.(*sourced); ok && in.shape.days > 0 {
+		if m.Endings, err = r.endings(ctx); err != nil {
+			return m, err
+		}
+		if due := off(in.latestStatuses(), want); m.Endings < due/2 {
+			return m, fmt.Errorf("%d endings were written, want about %d", m.Endings, due)
+		}
 	}
 	return m, finish()
 }
