@@ -49,6 +49,7 @@ type LatestDeliveryConfig struct {
 
 	settings *counting.Settings // Settings, as far as the topics support their semantics version
 	drifts   *drifts            // shared by all partitions of the process
+	sole     *soleDecision      // likewise
 }
 
 func (c *LatestDeliveryConfig) complete() error {
@@ -89,6 +90,7 @@ func (c *LatestDeliveryConfig) complete() error {
 	if c.drifts == nil {
 		c.drifts = newDrifts()
 	}
+	c.sole = &soleDecision{}
 	return nil
 }
 

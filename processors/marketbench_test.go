@@ -32,10 +32,11 @@ func (t *countedTable) Rows() (int, iter.Seq2[string, []byte], func() error) {
 
 // market are the events of a simulated market by partition, in batches as they are
 // fetched.
-func market(b *testing.B, events, deliveries int, promised float64) [8][]kafka.Record {
+func market(b *testing.B, events, deliveries int, promised float64, span time.Duration) [8][]kafka.Record {
 	b.Helper()
 	m, err := simulator.New(simulator.Options{
-		Events: events, Deliveries: deliveries, Duplicates: 0.01, OutOfOrder: 0.01, End: time.Now(), Schedules: simulator.Schedules{Promised: promised},
+		Events: events, Deliveries: deliveries, Duplicates: 0.01, OutOfOrder: 0.01, End: time.Now(), Span: span,
+		Schedules: simulator.Schedules{Promised: promised},
 	})
 	require.NoError(b, err)
 	var all [8][]kafka.Record
@@ -46,21 +47,22 @@ func market(b *testing.B, events, deliveries int, promised float64) [8][]kafka.R
 		}
 		key := []byte(r.Key)
 		p := kafka.Murmur2.Partition(key, int32(len(all)))
-		all[p] = append(all[p], kafka.Record{Partition: p, Offset: int64(len(all[p])), Timestamp: time.Now(), Key: key, Value: r.Value})
+		all[p] = append(all[p], kafka.Record{Partition: p, Offset: int64(len(all[p])), Timestamp: time.Unix(0, r.Event.OccurredAt), Key: key, Value: r.Value})
 	}
 }
 
 // BenchmarkMarket is all that happens to the backlog of a market but for Kafka and the
 // disk: 1,000,000 events of 167,000 deliveries in 8 partitions, 200,000 in each epoch.
 func BenchmarkMarket(b *testing.B) {
-	b.Run("plain", func(b *testing.B) { benchmarkMarket(b, 0) })
-	b.Run("promised", func(b *testing.B) { benchmarkMarket(b, 1) })
+	b.Run("plain", func(b *testing.B) { benchmarkMarket(b, 0, time.Hour) })
+	b.Run("promised", func(b *testing.B) { benchmarkMarket(b, 1, time.Hour) })
+	b.Run("promised for six days", func(b *testing.B) { benchmarkMarket(b, 1, 6*24*time.Hour) })
 }
 
-func benchmarkMarket(b *testing.B, promised float64) {
+func benchmarkMarket(b *testing.B, promised float64, span time.Duration) {
 	b.Helper()
 	const events, epoch, batch = 1_000_000, 200_000, 64
-	records := market(b, events, events/6, promised)
+	records := market(b, events, events/6, promised, span)
 	s := processors.DefaultSettings()
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(b, err)

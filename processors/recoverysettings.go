@@ -3,6 +3,7 @@ package processors
 import (
 	"errors"
 	"slices"
+	"sync"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/domain/counting"
@@ -55,7 +56,7 @@ func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.
 		}
 		return 0, nil, nil, nil
 	}
-	if number, err := cfg.soleChange(d.assignment.AllTables); number > 0 || err != nil {
+	if number, err := cfg.sole.decide(d.assignment.AllTables, cfg.soleChange); number > 0 || err != nil {
 		return number, own, cfg.Decoder, err
 	}
 	switch agreed, first := r.planned(); {
@@ -72,6 +73,29 @@ func (d *deliveryState) nextSettings(current *counting.SettingsLog, row *codecs.
 		return max(first.Number, state.Number+1), s.Under(max(s.Version(), current.Settings.Version())), decoder, nil
 	}
 	return 0, nil, nil, nil
+}
+
+// soleDecision is the result of soleChange for the partitions that were last assigned together. That reads the
+// checkpoint rows of all, so a call for each would make the recovery quadratic.
+type soleDecision struct {
+	mu     sync.Mutex
+	first  *exactlyonce.Table // identifies the assignment
+	number int64
+	err    error
+}
+
+// decide calls change once for each value of [exactlyonce.Assignment.AllTables].
+func (s *soleDecision) decide(tables []exactlyonce.Table, change func([]exactlyonce.Table) (int64, error)) (int64, error) {
+	if len(tables) == 0 {
+		return 0, nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.first != &tables[0] {
+		s.first = &tables[0]
+		s.number, s.err = change(tables)
+	}
+	return s.number, s.err
 }
 
 // soleChange returns the number under which a process that owns all partitions changes them at once, or 0. It needs

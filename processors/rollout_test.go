@@ -238,6 +238,30 @@ func TestASoleProcessorChangesTheSettingsBeforeItReadsARecord(t *testing.T) {
 	require.Equal(t, []string{"2 1m0s", "2 1m0s"}, f.settings())
 }
 
+func TestASoleProcessorReadsEachCheckpointRowTwiceInARecovery(t *testing.T) {
+	const partitions = 256
+	stage := newFirstStage(t, processors.DefaultSettings())
+	stage.partitions = partitions
+	stage.assign()
+	stage.drain()
+	rollout, err := processors.NewRollout([]*codecs.Progress{stage.checkpointRow()})
+	require.NoError(t, err)
+	stage.cfg.Rollout = rollout
+	newState, table := processors.DeliveryStates(stage.cfg), &countedTable{rows: stage.table}
+
+	for recoveries := 1; recoveries <= 2; recoveries++ {
+		all := slices.Repeat([]exactlyonce.Table{table}, partitions)
+		for p := range int32(partitions) {
+			state, err := newState()
+			require.NoError(t, err)
+			in := &exactlyonce.Input{Topic: stage.cfg.Topics.Events, TopicID: "events-1", Committed: -1}
+			a := &exactlyonce.Assignment{Partition: p, Partitions: partitions, Inputs: []*exactlyonce.Input{in}, Table: table, AllTables: all}
+			require.NoError(t, state.Recover(withSideTable(a, map[string][]byte{})))
+		}
+		require.Equal(t, recoveries*2*partitions, table.reads)
+	}
+}
+
 func TestReplicasThatBeganATableWithDifferentSettingsFollowPartition0(t *testing.T) {
 	f := newFleet(t, 2, withLateness(5*time.Second), withLateness(time.Minute))
 

@@ -125,10 +125,14 @@ func (s *session) recoverStates() error {
 		return err
 	}
 	owned := s.owned()
+	var tables []Table
+	for _, op := range owned {
+		tables = append(tables, op.table.Committed())
+	}
 	errs := make([]error, len(owned))
 	var wg sync.WaitGroup
 	for i, op := range owned {
-		wg.Go(func() { errs[i] = s.recover(op, committed) })
+		wg.Go(func() { errs[i] = s.recover(op, committed, tables) })
 	}
 	wg.Wait()
 	if err := errors.Join(errs...); err != nil {
@@ -140,8 +144,8 @@ func (s *session) recoverStates() error {
 	return nil
 }
 
-// recover rebuilds the state of one partition, and sets Sarama's start offsets.
-func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchResponse) error {
+// recover rebuilds the state of one partition, and sets Sarama's start offsets. tables are those of all owned partitions.
+func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchResponse, tables []Table) error {
 	a := s.a
 	as := &Assignment{Partition: op.id, Table: op.table.Committed(), session: s}
 	for topic, claimed := range s.Claims() {
@@ -159,10 +163,8 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 		}
 		as.Inputs = append(as.Inputs, in)
 	}
-	if owned := s.owned(); a.cfg.hasTable && len(owned) == int(as.Partitions) {
-		for _, other := range owned {
-			as.AllTables = append(as.AllTables, other.table.Committed())
-		}
+	if a.cfg.hasTable && len(tables) == int(as.Partitions) {
+		as.AllTables = tables
 	}
 	if op.side.Copy != nil {
 		start, err := a.cluster.Offset(s.Context(), op.side.topic, op.id, sarama.OffsetOldest)

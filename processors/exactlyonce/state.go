@@ -91,7 +91,7 @@ type Assignment struct {
 	Inputs     []*Input
 	Table      Table
 	// AllTables has every partition of the table if all are assigned to this member, so that each transaction
-	// covers them all; else nil. It is valid during Recover.
+	// covers them all; else nil. It is valid during Recover. Partitions that are assigned together share the slice.
 	AllTables []Table
 	// Side is the same partition of [Config.SideTable]; nil without one.
 	Side SideTable
