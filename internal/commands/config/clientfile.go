@@ -71,22 +71,16 @@ func (p *parse) applyClientFile(parsed *Parsed) {
 	}
 	f.values, f.problems = settings.Values, settings.Problems
 
-	flags, given := map[string]reflect.Value{}, map[string]string{}
+	flags, given := map[string]reflect.Value{}, parsed.given()
 	for _, flag := range ctx.Flags() {
 		flags[flag.Name] = flag.Target
-	}
-	effective := parsed.Effective()
-	for _, step := range ctx.Path {
-		if step.Flag != nil {
-			given[step.Flag.Name] = effective[step.Flag.Name]
-		}
 	}
 	parsed.IgnoredProperties, parsed.PropertyWarnings = settings.Ignored, settings.Warnings
 	if given["kafka-tls-enable"] == "false" && f.value("kafka-tls-enable") != "" {
 		parsed.PropertyWarnings = append(parsed.PropertyWarnings, "--kafka-tls-enable=false overrides security.protocol and the ssl properties")
 	}
 	f.override(given)
-	if sources, has := effective["sources"]; has && sources == "" || !f.namesRegistry(given) {
+	if sources, has := parsed.Effective()["sources"]; has && sources == "" || !f.namesRegistry(given) {
 		f.drop(registryFlags + "*")
 		clear(settings.Inherited)
 	}

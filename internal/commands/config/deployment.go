@@ -1,5 +1,11 @@
 package config
 
+import (
+	"slices"
+
+	"deliverystat/processors"
+)
+
 // Deployment has the flags that all Kafka commands share with serve, so that one configuration fits
 // all: the connection, the topic names and the input format.
 type Deployment struct {
@@ -16,4 +22,18 @@ func (d *Deployment) Check(problems *Problems) {
 	d.Naming.Check(problems)
 	d.Format.Check(problems)
 	d.CheckSources(d.Topics(), problems)
+}
+
+// Notifications has the flag that serve shares with the topics commands.
+type Notifications struct {
+	Notify bool `help:"Use the topic delivery-notifications, which says when a delivery becomes stuck, at risk or overdue, and when that clears." default:"${notify=false}" group:"Notifications"`
+}
+
+// CheckNotify reports a problem if notifications would be written to a topic with events. Without the flag, their names are free.
+func (n *Notifications) CheckNotify(topics processors.Topics, sources []string, problems *Problems) {
+	for _, name := range []string{topics.Notifications, topics.OpenNotifications} {
+		if n.Notify && (name == topics.Events || slices.Contains(sources, name)) {
+			problems.Add("notify", "writes topic %s, from which events are read", name)
+		}
+	}
 }

@@ -19,25 +19,19 @@ type Format struct {
 
 // Check implements [Checker].
 func (f *Format) Check(problems *Problems) {
-	p, err := f.read()
-	if err != nil {
+	if _, err := f.read(); err != nil {
 		for line := range strings.Lines(err.Error()) {
 			problems.AddLine("--profile: %s", line)
 		}
-		p, _ = codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	}
-	_, err = p.NewDecoder(f.EventsFormat)
+	_, err := f.checked().NewDecoder(f.EventsFormat)
 	problems.AddError("events-format", err)
 }
 
 // CheckSimulated reports a problem if the profile would misread simulated events, which have the native
 // format and the built-in statuses.
 func (f *Format) CheckSimulated(problems *Problems) {
-	p, err := f.read()
-	if err != nil {
-		return // reported by Check
-	}
-	if p.Maps() || !sameStatuses(p.Lifecycle(), codecs.BuiltinLifecycle()) {
+	if p := f.checked(); p.Maps() || !sameStatuses(p.Lifecycle(), codecs.BuiltinLifecycle()) {
 		problems.Add("profile", "%s cannot read simulated events, which use the native format and the built-in statuses", f.Profile)
 	}
 }
@@ -67,22 +61,22 @@ func (f *Format) read() (*codecs.Profile, error) {
 	return f.profile, nil
 }
 
-// Lifecycle returns the lifecycle of the profile; call it after Check. It is the
-// built-in one if there is no such profile.
-func (f *Format) Lifecycle() *codecs.Lifecycle {
+// checked returns the profile, or the built-in one in place of one that Check reports as unreadable.
+func (f *Format) checked() *codecs.Profile {
 	p, err := f.read()
 	if err != nil {
-		return codecs.BuiltinLifecycle()
+		p, _ = codecs.BuiltinProfile(codecs.BuiltinProfileName)
 	}
-	return p.Lifecycle()
+	return p
 }
+
+// Lifecycle returns the lifecycle of the profile; call it after Check. It is the
+// built-in one if there is no such profile.
+func (f *Format) Lifecycle() *codecs.Lifecycle { return f.checked().Lifecycle() }
 
 // Display returns the dimension labels and the delivery URL of the profile; call it after Check.
 func (f *Format) Display() (dimensionLabels map[string]map[string]string, deliveryURL string) {
-	p, err := f.read()
-	if err != nil {
-		return nil, ""
-	}
+	p := f.checked()
 	return p.DimensionLabels(), p.DeliveryURL()
 }
 
@@ -117,7 +111,7 @@ func (f *Format) Decoder() (*codecs.Decoder, error) {
 func (f *Format) ReadSamples() { f.samples = true }
 
 // ReadsLists reports whether the profile finds a list of events in each record; call it after Check.
-func (f *Format) ReadsLists() bool { return f.profile != nil && f.profile.Several() }
+func (f *Format) ReadsLists() bool { return f.checked().Several() }
 
 // ReadProfile returns the built-in profile of this name, or else reads the file. The error has one line
 // for each mistake, beginning with the file name and line number.

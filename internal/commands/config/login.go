@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/IBM/sarama"
+	"github.com/xdg-go/scram"
 
 	"deliverystat/internal/base/mskiam"
 	"deliverystat/internal/base/oauth"
@@ -118,21 +119,14 @@ func (k *Kafka) login(logger *slog.Logger) (func(*sarama.Config), error) {
 	}, nil
 }
 
-// bearer returns the tokens of a file, which another program renews, or of a token endpoint.
+// bearer returns the tokens of OAUTHBEARER with their extensions.
 func (k *Kafka) bearer(client func() credentials, logger *slog.Logger) (sarama.AccessTokenProvider, error) {
 	extensions, noExtensions := parseExtensions(k.KafkaSASLExtensions)
-	file, noFile := k.client.token("kafka-sasl-token-file", k.KafkaSASLTokenFile, logger)
-	transport, noTransport := k.client.tokenTLS("kafka-sasl-token-", k.KafkaSASLTokenCAFile, logger)
-	if err := errors.Join(noExtensions, noFile, noTransport); err != nil {
-		return nil, err
-	}
-	if k.KafkaSASLTokenURL == "" {
-		return tokenProvider{func() (string, error) { return file().password.Reveal(), nil }, extensions}, nil
-	}
-	endpoint := tokenEndpoint{
-		flags: "kafka-sasl-token-", url: k.KafkaSASLTokenURL, ca: k.KafkaSASLTokenCAFile, scopes: k.KafkaSASLScopes, audience: k.KafkaSASLAudience, client: client, tls: transport,
-	}
-	return tokenProvider{k.client.tokenCache(endpoint, logger).Token, extensions}, nil
+	token, noToken := k.client.bearerTokens(tokenSource{
+		flags: "kafka-sasl-token-", file: k.KafkaSASLTokenFile, url: k.KafkaSASLTokenURL, ca: k.KafkaSASLTokenCAFile,
+		scopes: k.KafkaSASLScopes, audience: k.KafkaSASLAudience, client: client,
+	}, logger)
+	return tokenProvider{token, extensions}, errors.Join(noExtensions, noToken)
 }
 
 func (k *Kafka) iam(logger *slog.Logger) (sarama.AccessTokenProvider, error) {
@@ -179,4 +173,33 @@ func (p tokenProvider) Token() (*sarama.AccessToken, error) {
 		return nil, err
 	}
 	return &sarama.AccessToken{Token: token, Extensions: p.extensions}, nil
+}
+
+// scramClient returns Sarama's factory of SCRAM clients. Each authentication uses the current
+// credentials.
+func scramClient(mechanism sarama.SASLMechanism, current func() credentials) func() sarama.SCRAMClient {
+	hash := scram.SHA512
+	if mechanism == sarama.SASLTypeSCRAMSHA256 {
+		hash = scram.SHA256
+	}
+	return func() sarama.SCRAMClient { return &conversation{hash: hash, current: current} }
+}
+
+// conversation is one authentication.
+type conversation struct {
+	hash    scram.HashGeneratorFcn
+	current func() credentials
+	*scram.ClientConversation
+}
+
+// Begin implements sarama.SCRAMClient.
+func (c *conversation) Begin(_, _, authorization string) error {
+	now := c.current()
+	client, err := c.hash.NewClient(now.user, now.password.Reveal(), authorization)
+	if err != nil {
+		// The library's error quotes the password.
+		return errors.New("preparing SCRAM authentication: the user name or password contains a character that SASLprep (RFC 4013) prohibits")
+	}
+	c.ClientConversation = client.NewConversation()
+	return nil
 }

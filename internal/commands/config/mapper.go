@@ -2,6 +2,7 @@ package config
 
 import (
 	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -39,11 +40,12 @@ func (c collecting) Decode(ctx *kong.DecodeContext, target reflect.Value) error 
 	return nil
 }
 
+// values returns the items of a list, or any other value of a flag as one item.
 func values(v reflect.Value) []string {
 	if list, ok := reflect.TypeAssert[[]string](v); ok {
 		return list
 	}
-	return []string{v.String()}
+	return []string{fmt.Sprint(v.Interface())}
 }
 
 // collectingBool is collecting for flags without a value.

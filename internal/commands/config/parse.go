@@ -88,12 +88,9 @@ func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
 	name, _, _ = strings.Cut(name, ",")
 	for i, arg := range args {
 		switch {
-		case strings.HasPrefix(arg, name+"="):
-			return slices.Concat(args[:i], args[i+1:]), true
-		case arg != name:
-		case i+1 < len(args) && !strings.HasPrefix(args[i+1], "-"):
+		case arg == name && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-"):
 			return slices.Concat(args[:i], args[i+2:]), true
-		default:
+		case arg == name, strings.HasPrefix(arg, name+"="):
 			return slices.Concat(args[:i], args[i+1:]), true
 		}
 	}
@@ -153,10 +150,8 @@ func (p *parse) reject(flag, format string, args ...any) {
 func (p *parse) openFile(ctx *kong.Context) error {
 	path := p.env[variable("config")]
 	for _, flag := range ctx.Flags() {
-		if flag.Name == "config" {
-			if given, _ := ctx.FlagValue(flag).(string); given != "" {
-				path = given
-			}
+		if given, _ := ctx.FlagValue(flag).(string); flag.Name == "config" && given != "" {
+			path = given
 		}
 	}
 	if path != "" && p.file == nil {
@@ -237,16 +232,20 @@ func (p *Parsed) Effective() map[string]string {
 	effective := map[string]string{}
 	maps.Copy(effective, p.withoutFlags)
 	for _, flag := range p.Context.Flags() {
-		if flag.Name == "help" {
-			continue
+		if flag.Name != "help" {
+			effective[flag.Name] = strings.Join(values(flag.Target), ",")
 		}
-		if list, ok := reflect.TypeAssert[[]string](flag.Target); ok {
-			effective[flag.Name] = strings.Join(list, ",")
-			continue
-		}
-		effective[flag.Name] = fmt.Sprint(flag.Target.Interface())
 	}
 	return effective
+}
+
+// given returns those of the effective settings that an argument, a variable or the config file has set.
+func (p *Parsed) given() map[string]string {
+	given := p.Effective()
+	maps.DeleteFunc(given, func(name, _ string) bool {
+		return !slices.ContainsFunc(p.Context.Path, func(step *kong.Path) bool { return step.Flag != nil && step.Flag.Name == name })
+	})
+	return given
 }
 
 // CommandLine returns a command line for another command, with those of its flags that this invocation
@@ -256,17 +255,10 @@ func (p *Parsed) CommandLine(command string) string {
 	for name := range strings.FieldsSeq(command) {
 		node = node.Children[slices.IndexFunc(node.Children, func(child *kong.Node) bool { return child.Name == name })]
 	}
-	given := map[string]bool{}
-	for _, step := range p.Context.Path {
-		if step.Flag != nil {
-			given[step.Flag.Name] = true
-		}
-	}
-	effective := p.Effective()
-	words := []string{"deliverystat", command}
+	given, words := p.given(), []string{"deliverystat", command}
 	for _, flag := range node.Flags {
-		if given[flag.Name] {
-			words = append(words, "--"+flag.Name+"="+quoted(effective[flag.Name]))
+		if value, has := given[flag.Name]; has {
+			words = append(words, "--"+flag.Name+"="+quoted(value))
 		}
 	}
 	return strings.Join(words, " ")

@@ -166,22 +166,18 @@ func (s *SchemaRegistry) SchemaClient(logger *slog.Logger) (*sr.Client, error) {
 func (s *SchemaRegistry) authorization(logger *slog.Logger) (func() (string, error), error) {
 	f := s.registryClient
 	client, noClient := f.credentials("schema-registry-user", s.SchemaRegistryUser, "schema-registry-password-file", s.SchemaRegistryPasswordFile, logger)
-	file, noFile := f.token("schema-registry-token-file", s.SchemaRegistryTokenFile, logger)
-	transport, noTransport := f.tokenTLS("schema-registry-token-", s.SchemaRegistryTokenCAFile, logger)
-	switch err := errors.Join(noClient, noFile, noTransport); {
+	bearer, noBearer := f.bearerTokens(tokenSource{
+		flags: "schema-registry-token-", file: s.SchemaRegistryTokenFile, url: s.SchemaRegistryTokenURL, ca: s.SchemaRegistryTokenCAFile,
+		scopes: s.SchemaRegistryScopes, audience: s.SchemaRegistryAudience, client: client,
+	}, logger)
+	switch err := errors.Join(noClient, noBearer); {
 	case err != nil:
 		return nil, err
-	case s.SchemaRegistryTokenURL != "":
-		cache := f.tokenCache(tokenEndpoint{
-			flags: "schema-registry-token-", url: s.SchemaRegistryTokenURL, ca: s.SchemaRegistryTokenCAFile,
-			scopes: s.SchemaRegistryScopes, audience: s.SchemaRegistryAudience, client: client, tls: transport,
-		}, logger)
+	case s.SchemaRegistryTokenURL != "", f.has("schema-registry-token-file", s.SchemaRegistryTokenFile):
 		return func() (string, error) {
-			token, err := cache.Token()
+			token, err := bearer()
 			return "Bearer " + token, err
 		}, nil
-	case f.has("schema-registry-token-file", s.SchemaRegistryTokenFile):
-		return func() (string, error) { return "Bearer " + file().password.Reveal(), nil }, nil
 	case s.SchemaRegistryUser != "":
 		return func() (string, error) {
 			now := client()

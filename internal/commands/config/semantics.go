@@ -2,7 +2,7 @@ package config
 
 import (
 	"cmp"
-	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,19 +34,10 @@ func (n *Naming) Check(problems *Problems) {
 		case named.topic == "":
 		case !topicName(named.topic):
 			problems.Add(named.flag, "want letters, digits, dots, hyphens and underscores, got %q", named.topic)
-		case named.flag != "events-topic" && countOf(all, named.topic) > 1:
+		case named.flag != "events-topic" && slices.Contains(all[slices.Index(all, named.topic)+1:], named.topic):
 			problems.Add(named.flag, "%s is already used as another topic of this deployment", named.topic)
 		}
 	}
-}
-
-func countOf(names []string, name string) (n int) {
-	for _, other := range names {
-		if other == name {
-			n++
-		}
-	}
-	return n
 }
 
 func topicName(s string) bool {
@@ -132,11 +123,5 @@ func (m *Semantics) Settings(lifecycle *codecs.Lifecycle) *processors.Settings {
 		Rules:        codecs.LatestRules,
 
 		RememberEndings: m.RememberEndings,
-	}
-}
-
-func checkAddress(flag, address string, problems *Problems) {
-	if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
-		problems.Add(flag, "want host:port or :port, got %q", address)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"regexp"
 	"slices"
@@ -83,11 +84,8 @@ func CheckInstance(name string, problems *Problems) {
 
 // Name returns the effective instance ID.
 func (i *Instance) Name() string {
-	if i.InstanceID != "" {
-		return i.InstanceID
-	}
-	name, _ := os.Hostname() // "" after an error
-	return cmp.Or(name, "deliverystat")
+	host, _ := os.Hostname() // "" after an error
+	return cmp.Or(i.InstanceID, host, "deliverystat")
 }
 
 // Check implements [Checker].
@@ -207,5 +205,11 @@ func (l *Listen) Check(problems *Problems) {
 	case l.HTTPTLSCertFile != "":
 		_, err := tls.LoadX509KeyPair(l.HTTPTLSCertFile, l.HTTPTLSKeyFile)
 		problems.AddError("http-tls-cert-file", err)
+	}
+}
+
+func checkAddress(flag, address string, problems *Problems) {
+	if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
+		problems.Add(flag, "want host:port or :port, got %q", address)
 	}
 }

@@ -63,7 +63,7 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 // CheckDirect reports a problem if the profile reads several events per record of the input. An input
 // record is keyed by one delivery, so only a source can have several.
 func (s *Serve) CheckDirect(problems *Problems) {
-	if p, err := s.read(); err == nil && p.Several() && len(s.Sources) == 0 {
+	if s.ReadsLists() && len(s.Sources) == 0 {
 		problems.Add("profile", "%s reads several events per record, which only a source supports: list the topic in --sources instead of --events-topic", s.Profile)
 	}
 }
@@ -85,14 +85,9 @@ func (s *Serve) ProfileWarnings() (lines []string) {
 			lines = append(lines, "profile "+name+": "+w)
 		}
 	}
-	if p, err := s.read(); err == nil {
-		add(s.Profile, p.Warnings())
-	}
+	add(s.Profile, s.checked().Warnings())
 	for _, source := range s.SourceList() {
-		if source.Profile == "" {
-			continue
-		}
-		if p, err := ReadProfile(source.Profile); err == nil {
+		if p, err := ReadProfile(source.Profile); err == nil { // else it has none of its own
 			add(source.Profile, p.SourceWarnings(s.Lifecycle()))
 		}
 	}

@@ -56,15 +56,6 @@ func (f *clientFile) tls(flags tlsFlags, logger *slog.Logger) tlsconfig.Client {
 	return c
 }
 
-// tokenTLS returns the TLS settings of a token endpoint. Only a client file has their password.
-func (f *clientFile) tokenTLS(prefix, ca string, logger *slog.Logger) (func() *tls.Config, error) {
-	c := f.tls(tlsFlags{prefix: prefix, ca: ca}, logger)
-	if !c.CAPassword.IsSet() {
-		c.CAPassword.Setting = ""
-	}
-	return c.Load()
-}
-
 // checkTLS reports inconsistent settings of a client certificate.
 func (f *clientFile) checkTLS(flags tlsFlags, problems *Problems) {
 	p := flags.prefix
