@@ -87,7 +87,7 @@ func (c *simulateCommand) run(ctx context.Context, p *process) error {
 	if isTerminal(p.stderr) {
 		defer simulation.Progress(p.stderr, c.Events, producer.Sent)()
 	}
-	err = simulation.Produce(ctx, simulated, producer, c.Rate)
+	err = simulation.Produce(ctx, simulated.Next, producer, c.Rate)
 	if err = errors.Join(err, producer.Close()); err != nil {
 		return fmt.Errorf("stopped after %d of %d events: %w", producer.Sent(), c.Events, err)
 	}

@@ -7,7 +7,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -52,7 +51,12 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer broker.Close()
 	client := kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: instance, Hasher: o.Hasher()}
-	if err := createTopics(ctx, client, &o.Serve, o.Logger); err != nil {
+	cluster, err := brokers.Connect(ctx, client, o.Logger)
+	if err != nil {
+		return err
+	}
+	defer cluster.Close()
+	if err := createTopics(cluster, &o.Serve); err != nil {
 		return err
 	}
 	var market *market
@@ -69,17 +73,17 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	return o.run(ctx, s, client, market)
+	return o.run(ctx, s, cluster, market)
 }
 
 // run runs the service and produces events. The producer ends first, so that the service stops with no
 // events in flight.
-func (o *Options) run(ctx context.Context, s *service.Service, client kafka.ClientConfig, market *market) error {
+func (o *Options) run(ctx context.Context, s *service.Service, cluster *brokers.Cluster, market *market) error {
 	group, ctx := errgroup.WithContext(ctx)
 	serving, stopServing := context.WithCancel(context.WithoutCancel(ctx))
 	group.Go(func() error {
 		defer stopServing()
-		if err := o.produce(ctx, s, client, market); err != nil && ctx.Err() == nil {
+		if err := o.produce(ctx, s, cluster, market); err != nil && ctx.Err() == nil {
 			return err
 		}
 		<-ctx.Done()
@@ -89,17 +93,17 @@ func (o *Options) run(ctx context.Context, s *service.Service, client kafka.Clie
 	return group.Wait()
 }
 
-func (o *Options) produce(ctx context.Context, s *service.Service, client kafka.ClientConfig, market *market) error {
+func (o *Options) produce(ctx context.Context, s *service.Service, cluster *brokers.Cluster, market *market) error {
 	if err := await(ctx, s.Ready); err != nil {
 		return err
 	}
-	if err := o.welcome(s, client.Brokers[0]); err != nil {
+	if err := o.welcome(s, cluster.Config.Brokers[0]); err != nil {
 		return err
 	}
 	if market == nil {
-		return o.produceLines(ctx, s, client)
+		return o.produceLines(ctx, s, cluster)
 	}
-	return market.produceLive(ctx, o, s, client)
+	return market.produceLive(ctx, o, s, cluster.Config)
 }
 
 // baseURL returns the URL of the API.
@@ -137,12 +141,7 @@ func (o *Options) printDelivery(ctx context.Context, s *service.Service, id stri
 	return nil
 }
 
-func createTopics(ctx context.Context, client kafka.ClientConfig, serve *config.Serve, logger *slog.Logger) error {
-	cluster, err := brokers.Connect(ctx, client, logger)
-	if err != nil {
-		return err
-	}
-	defer cluster.Close()
+func createTopics(cluster *brokers.Cluster, serve *config.Serve) error {
 	specs := topics.Specs(serve.Topics(), topics.Window{Lateness: serve.AllowedLateness, AbandonAfter: serve.AbandonAfter}, 1)
 	if serve.Notify {
 		specs = topics.WithNotifications(specs, serve.Topics())
@@ -167,15 +166,4 @@ func await(ctx context.Context, condition func() bool) error {
 		}
 	}
 	return nil
-}
-
-// readAll returns all committed records of a topic, partition by partition.
-func readAll(ctx context.Context, client kafka.ClientConfig, topic string, logger *slog.Logger) ([]*kafka.Record, error) {
-	cluster, err := brokers.Connect(ctx, client, logger)
-	if err != nil {
-		return nil, err
-	}
-	defer cluster.Close()
-	found, err := brokers.Last(ctx, cluster.Client, topic, brokers.All)
-	return slices.Concat(found...), err
 }

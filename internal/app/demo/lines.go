@@ -13,43 +13,43 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/app/service"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/deadletters"
 	"deliverystat/internal/commands/simulation"
 	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
-	"deliverystat/processors/kafka"
 )
 
 // produceLines sends each record of Events, keyed by its delivery ID, and prints the results.
-func (o *Options) produceLines(ctx context.Context, s *service.Service, client kafka.ClientConfig) error {
+func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster *brokers.Cluster) error {
 	decoder, err := o.Decoder()
 	if err != nil {
 		return err
 	}
-	o.Events.Split = decoder.Split // the demo has no source to split records with several events
-	sent := places{}
-	producer, err := simulation.NewProducer(client, o.Topics().Events, sent.add)
+	o.Events.Split = decoder.Split       // the demo has no source to split records with several events
+	sent := map[[2]int64]samples.Place{} // the location of each record in the file, by partition and offset
+	producer, err := simulation.NewProducer(cluster.Config, o.Topics().Events, func(partition int32, offset, place int64) {
+		sent[[2]int64{int64(partition), offset}] = samples.Place(place)
+	})
 	if err != nil {
 		return err
 	}
 	feed, counted := samples.NewFeed(decoder), trial.NewReview(o.Semantics.Settings(o.Lifecycle()))
-	if err = sendRecords(ctx, o.Events, feed, producer, simulation.NewPace(o.Rate), counted); err != nil {
-		return errors.Join(err, producer.Close())
-	}
-	if err := producer.Close(); err != nil {
+	err = sendRecords(ctx, o.Events, feed, producer, simulation.NewPace(o.Rate), counted)
+	if err = errors.Join(err, producer.Close()); err != nil {
 		return err
 	}
 	read := func() bool { return sum(results(s.Gather())) >= producer.Sent() }
 	if err := await(ctx, read); err != nil {
 		return err
 	}
-	deadLetters, err := readAll(ctx, client, o.Topics().DeadLetters, o.Logger)
+	deadLetters, err := brokers.Last(ctx, cluster.Client, o.Topics().DeadLetters, brokers.All)
 	if err != nil {
 		return err
 	}
-	for _, m := range deadLetters {
+	for _, m := range slices.Concat(deadLetters...) {
 		l := deadletters.FromRecord(m)
-		feed.Refuse(l.Reason, sent[l.Source.Partition][l.Source.Offset], l.Detail)
+		feed.Refuse(l.Reason, sent[[2]int64{int64(l.Source.Partition), l.Source.Offset}], l.Detail)
 	}
 	return o.report(results(s.Gather()), &feed.Summary, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
 }
@@ -83,16 +83,6 @@ func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, 
 			return err
 		}
 	}
-}
-
-// places maps the partition and offset of a record to its location in the file.
-type places map[int32]map[int64]samples.Place
-
-func (p places) add(partition int32, offset, place int64) {
-	if p[partition] == nil {
-		p[partition] = map[int64]samples.Place{}
-	}
-	p[partition][offset] = samples.Place(place)
 }
 
 // report prints how many records had each result.

@@ -86,8 +86,9 @@ func (m *market) produceLive(ctx context.Context, o *Options, s *service.Service
 	if err != nil {
 		return errors.Join(err, producer.Close())
 	}
+	next := func() (simulator.Record, bool) { return m.live.Next(time.Now()), true }
 	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return simulation.ProduceLive(ctx, m.live, producer, o.Rate) })
+	group.Go(func() error { return simulation.Produce(ctx, next, producer, o.Rate) })
 	group.Go(func() error { return o.printDelivery(ctx, s, m.newest) })
 	return errors.Join(group.Wait(), producer.Close())
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/desk"
 	"deliverystat/internal/commands/simulation"
 	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/closings"
@@ -38,7 +39,11 @@ func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, last
 	for _, scope := range slices.Sorted(maps.Keys(scopes)) {
 		present = append(present, codecs.ScopeCounts{Scope: scope, Counts: countsOf(scopes[scope], lifecycle)})
 		stats = append(stats, statusStatsOf(scopes[scope], lifecycle, thresholds, now))
-		promises = append(promises, promisesOf(scopes[scope], lifecycle, now))
+		var promised codecs.PromiseCounts
+		for _, d := range scopes[scope] {
+			promised.Add(d.promise(lifecycle, now))
+		}
+		promises = append(promises, promised)
 	}
 	producer, err := simulation.NewProducer(client, o.Topics().History, nil)
 	if err != nil {
@@ -149,4 +154,41 @@ func byScope(last map[string]delivery, dimensions []codecs.Attribute) map[string
 		}
 	}
 	return scopes
+}
+
+// promise returns what d adds to the promise counts at now.
+func (d *delivery) promise(l *codecs.Lifecycle, now time.Time) (p codecs.PromiseCounts) {
+	closed, left := l.Terminal(d.Status), time.Unix(0, d.PromisedBy).Sub(now)
+	if closed {
+		p.Closed = 1
+	}
+	switch {
+	case d.PromisedBy == 0, closed && !l.Successful(d.Status):
+	case closed && d.OccurredAt <= d.firstPromise:
+		p.OnTime = 1
+	case closed:
+		p.Late = 1
+	case left < 0:
+		p.WithPromise, p.Overdue = 1, 1
+	case left < desk.DefaultMargin:
+		p.WithPromise, p.AtRisk = 1, 1
+	default:
+		p.WithPromise = 1
+	}
+	return p
+}
+
+// scaledPromises returns the promise counts of a market that is larger by a factor.
+func scaledPromises(scopes []codecs.PromiseCounts, factor float64) []codecs.PromiseCounts {
+	// Rounding down keeps the parts within their totals.
+	live := func(n int32) int32 { return int32(float64(n) * factor) }
+	closed := func(n int32) int32 { return int32(float64(n) * windowFactor(factor)) }
+	out := make([]codecs.PromiseCounts, len(scopes))
+	for i, p := range scopes {
+		out[i] = codecs.PromiseCounts{
+			WithPromise: live(p.WithPromise), Overdue: live(p.Overdue), AtRisk: live(p.AtRisk),
+			Closed: closed(p.Closed), OnTime: closed(p.OnTime), Late: closed(p.Late),
+		}
+	}
+	return out
 }

@@ -27,7 +27,6 @@ type Record struct {
 type Producer struct {
 	topic    string
 	producer sarama.AsyncProducer
-	acked    func(partition int32, offset, tag int64)
 	pending  sync.WaitGroup // records that are neither acknowledged nor failed
 	done     sync.WaitGroup
 
@@ -57,9 +56,22 @@ func NewProducer(client kafka.ClientConfig, topic string, acked func(partition i
 	if err != nil {
 		return nil, fmt.Errorf("connecting producer: %w", err)
 	}
-	p := &Producer{topic: topic, producer: producer, acked: acked}
-	p.done.Go(p.successes)
-	p.done.Go(p.failures)
+	p := &Producer{topic: topic, producer: producer}
+	p.done.Go(func() {
+		for m := range producer.Successes() {
+			if acked != nil {
+				acked(m.Partition, m.Offset, m.Metadata.(int64))
+			}
+			p.sent.Add(1)
+			p.pending.Done()
+		}
+	})
+	p.done.Go(func() {
+		for e := range producer.Errors() {
+			p.failure.CompareAndSwap(nil, e)
+			p.pending.Done()
+		}
+	})
 	return p, nil
 }
 
@@ -108,22 +120,4 @@ func (p *Producer) Err() error {
 		return fmt.Errorf("producing to %s: %w", p.topic, e.Err)
 	}
 	return nil
-}
-
-func (p *Producer) successes() {
-	for m := range p.producer.Successes() {
-		tag, _ := m.Metadata.(int64) // set by Send
-		if p.acked != nil {
-			p.acked(m.Partition, m.Offset, tag)
-		}
-		p.sent.Add(1)
-		p.pending.Done()
-	}
-}
-
-func (p *Producer) failures() {
-	for e := range p.producer.Errors() {
-		p.failure.CompareAndSwap(nil, e)
-		p.pending.Done()
-	}
 }

@@ -6,17 +6,18 @@ import (
 	"io"
 	"time"
 
+	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 )
 
-// Produce sends all records of a market at a pace.
-func Produce(ctx context.Context, m *simulator.Market, to *Producer, rate float64) error {
+// Produce sends the records of a market at a pace, until next has no more.
+func Produce(ctx context.Context, next func() (simulator.Record, bool), to *Producer, rate float64) error {
 	pace := NewPace(rate)
 	for {
 		if err := pace.Wait(ctx); err != nil {
 			return err
 		}
-		r, ok := m.Next()
+		r, ok := next()
 		if !ok {
 			return nil
 		}
@@ -34,22 +35,6 @@ func ProducePast(ctx context.Context, m *simulator.Live, to *Producer, from, unt
 		r := m.Next(at)
 		seen(&r)
 		if err := to.Send(ctx, Record{Key: []byte(r.Key), Value: r.Value}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// ProduceLive sends rate records per second until ctx ends.
-func ProduceLive(ctx context.Context, m *simulator.Live, to *Producer, rate float64) error {
-	pace := NewPace(rate)
-	for ctx.Err() == nil {
-		err := pace.Wait(ctx)
-		if err == nil {
-			r := m.Next(time.Now())
-			err = to.Send(ctx, Record{Key: []byte(r.Key), Value: r.Value})
-		}
-		if err != nil && ctx.Err() == nil {
 			return err
 		}
 	}
@@ -81,4 +66,37 @@ func Progress(w io.Writer, total int, sent func() int64) (stop func()) {
 		}
 	}()
 	return func() { close(done); <-stopped }
+}
+
+// Pace spreads records evenly over time, and makes up for pauses of less than a
+// second. It is not safe for concurrent use.
+type Pace struct {
+	interval time.Duration
+	next     time.Time
+}
+
+// NewPace returns a pace of rate records per second; 0 is unlimited.
+func NewPace(rate float64) *Pace {
+	if rate <= 0 {
+		return &Pace{}
+	}
+	return &Pace{interval: time.Duration(float64(time.Second) / rate)}
+}
+
+// Wait returns when the next record is due, or with the error of ctx.
+func (p *Pace) Wait(ctx context.Context) error {
+	if p.interval == 0 {
+		return ctx.Err()
+	}
+	now := time.Now()
+	if p.next.Before(now.Add(-time.Second)) {
+		p.next = now
+	}
+	due := p.next
+	p.next = p.next.Add(p.interval)
+	// Timers are coarse: below a millisecond several records go at once.
+	if due.Sub(now) < time.Millisecond {
+		return ctx.Err()
+	}
+	return kafka.Pause(ctx, due.Sub(now))
 }
