@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -39,14 +40,11 @@ func (c *importCommand) run(ctx context.Context, p *process) error {
 		}
 		report, err := backfill.Run(ctx, table, file, backfill.Options{
 			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Overrides: c.overrides(),
-			Mark: c.mark(codecs.CorrectionImport, "imported from a file"), Progress: table.Progress,
+			Mark: c.mark(codecs.CorrectionImport, "imported from a file"),
 		})
 		if table.Progress.Clear(); err != nil {
 			return err
 		}
-		if err := report.Write(p.stdout); err != nil {
-			return err
-		}
-		return report.Err()
+		return cmp.Or(report.Write(p.stdout), report.Err())
 	})
 }

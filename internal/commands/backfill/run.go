@@ -20,7 +20,6 @@ type Options struct {
 	AcceptLate bool
 	Overrides  corrections.Overrides
 	Mark       *codecs.Correction
-	Progress   *corrections.Progress
 }
 
 // Run publishes the valid rows of file, and waits until they are counted if the service has ever run. It takes
@@ -28,7 +27,7 @@ type Options struct {
 func Run(ctx context.Context, table *corrections.Table, file *corrections.File, o Options) (*Report, error) {
 	p := newPlan(table.Settings, file)
 	p.report.dryRun, p.report.running = o.DryRun, !table.New
-	o.Progress.Show("reading the table")
+	table.Progress.Show("reading the table")
 	if table.New {
 		if err := checkBacklog(ctx, table); err != nil {
 			return nil, err
@@ -48,10 +47,10 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 		return &p.report, table.CheckWritable()
 	}
 	at, err := table.Publish(ctx, p.records(o.Mark, o.AcceptLate || !table.New), func(sent int) {
-		o.Progress.Show("publishing: %d of %d events", sent, p.report.Published)
+		table.Progress.Show("publishing: %d of %d events", sent, p.report.Published)
 	})
 	if err == nil && !table.New {
-		o.Progress.Show("waiting until the events are counted")
+		table.Progress.Show("waiting until the events are counted")
 		err = table.AwaitCounted(ctx, at, func(string, int32, *codecs.Row) {})
 	}
 	if err != nil {
