@@ -61,9 +61,7 @@ func (c *archiveCommand) run(ctx context.Context, p *process) error {
 	}
 	a := &archive.Archive{Log: log, Store: store, Now: time.Now(), Since: c.since, AcceptOtherTopic: c.AcceptOtherTopic}
 	line := p.progress()
-	if line != nil {
-		a.Progress = func(d archive.Day, done, of int64) { showArchiving(line, d, done, of) }
-	}
+	a.Progress = func(d archive.Day, done, of int64) { showArchiving(line, d, done, of) }
 	a.Say = func(format string, args ...any) {
 		line.Clear()
 		_, _ = fmt.Fprintf(p.stdout, format+"\n", args...) // a failed print must not fail the archive

@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
@@ -30,17 +32,60 @@ func (c *closeCommand) Check(problems *config.Problems) {
 }
 
 func (c *closeCommand) run(ctx context.Context, p *process) error {
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
-	ids, err := c.IDs.read(ctx, p, "close")
-	if len(ids) == 0 {
-		return err
-	}
-	return c.withTable(ctx, p, "close", nil, func(ctx context.Context, table *corrections.Table) error {
+	return c.withIDs(ctx, p, "close", c.IDs, func(ctx context.Context, table *corrections.Table, ids []string) error {
 		status, err := table.Settings.Lifecycle.FindTerminal(c.Status)
 		if err != nil {
 			return exit.With(exit.Usage, fmt.Errorf("--status: %w", err))
 		}
 		return table.Close(ctx, ids, status, c.mark(codecs.CorrectionClose, ""), c.DryRun, p.stdout)
 	})
+}
+
+type removeCommand struct {
+	correctionOptions
+
+	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or none, they are read from standard input, one per line."`
+	DryRun bool        `help:"Report what would be removed, and write nothing."`
+}
+
+// Check implements config.Checker.
+func (c *removeCommand) Check(problems *config.Problems) {
+	c.correctionOptions.Check(problems)
+	if codecs.Printable(c.Reason) == "" {
+		problems.Add("reason", "required: it is shown by explain, and in the retraction of a summary")
+	}
+}
+
+func (c *removeCommand) run(ctx context.Context, p *process) error {
+	return c.withIDs(ctx, p, "remove", c.IDs, func(ctx context.Context, table *corrections.Table, ids []string) error {
+		return table.Remove(ctx, ids, c.mark(codecs.CorrectionRemove, ""), c.DryRun, p.stdout)
+	})
+}
+
+// deliveryIDs is not a []string, which would be split at commas.
+type deliveryIDs []string
+
+// withIDs calls f with the table and the IDs of the arguments and of standard input, unless there are none. name is that of the command.
+func (o *correctionOptions) withIDs(ctx context.Context, p *process, name string, args deliveryIDs, f func(context.Context, *corrections.Table, []string) error) error {
+	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
+	defer cancel()
+	ids := slices.DeleteFunc(slices.Clone(args), func(id string) bool { return id == "-" })
+	if len(args) == 0 && isTerminal(p.stdin) {
+		return exit.With(exit.Usage, errors.New("no delivery IDs: pass them as arguments, or on standard input"))
+	}
+	if len(args) == 0 || len(ids) < len(args) {
+		listed, err := corrections.ReadIDs(corrections.Interruptible(ctx, p.stdin))
+		if err != nil {
+			return exit.With(exit.Usage, err)
+		}
+		ids = append(ids, listed...)
+	}
+	if len(ids) == 0 {
+		_, err := fmt.Fprintln(p.stderr, "no delivery IDs on standard input; nothing to "+name)
+		return err
+	}
+	if i := slices.IndexFunc(ids, func(id string) bool { return !codecs.ValidID(id) }); i >= 0 {
+		return exit.With(exit.Usage, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i]))
+	}
+	return o.withTable(ctx, p, name, nil, func(ctx context.Context, table *corrections.Table) error { return f(ctx, table, ids) })
 }

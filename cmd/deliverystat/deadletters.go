@@ -16,7 +16,6 @@ import (
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/deadletters"
-	"deliverystat/internal/domain/ledger"
 	"deliverystat/processors/audit"
 )
 
@@ -159,7 +158,10 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	deadLetters := corrected
 	if deadLetters == nil {
 		if !c.AcceptLate {
-			replay.Books = rejectionLedgers(ctx, cluster, names.DeliveryTable)
+			rows, _ := checkpointRows(ctx, cluster, names.DeliveryTable) // a replay needs no access to the table
+			for _, row := range rows {
+				replay.Books = append(replay.Books, row.Rejected)
+			}
 		}
 		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
 	}
@@ -185,26 +187,14 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 	return c.conclude(p, replay)
 }
 
-// rejectionLedgers returns the balances of rejected events in the checkpoint rows of a table. A replay
-// needs no access to the table, so there are none if it cannot be read.
-func rejectionLedgers(ctx context.Context, cluster *brokers.Cluster, table string) (all []ledger.Book) {
-	rows, _ := checkpointRows(ctx, cluster, table)
-	for _, row := range rows {
-		if row != nil {
-			all = append(all, row.Rejected)
-		}
-	}
-	return all
-}
-
 // readAsTable makes replay decode events like the processors, with the settings stored in the table.
 func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *deadletters.Replay) error {
-	row, err := firstCheckpointRow(ctx, cluster, c.Topics().DeliveryTable)
-	if err != nil || row == nil {
+	rows, err := checkpointRows(ctx, cluster, c.Topics().DeliveryTable)
+	if err != nil || len(rows) == 0 {
 		return err
 	}
 	all := audit.Profiles(c.KnownProfiles())
-	settings, err := all.ParseSettings(row.Settings)
+	settings, err := all.ParseSettings(rows[0].Settings)
 	if err == nil {
 		replay.Lifecycle = settings.Lifecycle
 		replay.Decoder, err = all.NewDecoder(settings)

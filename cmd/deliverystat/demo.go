@@ -57,7 +57,7 @@ func (c *demoCommand) run(ctx context.Context, p *process) error {
 	}
 	options := demo.Options{
 		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed),
-		Out: p.stdout, Effective: p.parsed.Effective(), Build: serviceBuild(), Logger: p.logger,
+		Out: p.stdout, Effective: p.parsed.Effective(), Build: readBuild().Build, Logger: p.logger,
 	}
 	if p.common.LogLevel == "info" { // the demo logs only warnings, unless debug logging is enabled
 		options.Logger = newLogger(p.stderr, &config.Common{LogFormat: p.common.LogFormat, LogLevel: "warn"})

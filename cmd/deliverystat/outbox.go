@@ -70,7 +70,8 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 	}
 	var connectors []outbox.Connector
 	if c.Connect != "" {
-		topic.MaxMessageBytes = maxMessageBytes(cluster.Client, topic.Name)
+		limit, _ := (&kafka.Cluster{Client: cluster.Client}).TopicConfig(topic.Name, "max.message.bytes")
+		topic.MaxMessageBytes, _ = strconv.Atoi(limit) // 0 after either error
 		connect := outbox.Connect{URL: c.Connect, Client: c.connectClient}
 		found, err := connect.Writers(ctx, topic.Name, tail.Connectors())
 		if err != nil {
@@ -79,13 +80,6 @@ func (c *outboxCheckCommand) run(ctx context.Context, p *process) error {
 		connectors = append([]outbox.Connector{}, found...) // nil would mean that Kafka Connect was not asked
 	}
 	return printLinks(p, outbox.Check(topic, tail, connectors))
-}
-
-// maxMessageBytes returns max.message.bytes of a topic, or 0 if it cannot be read.
-func maxMessageBytes(client sarama.Client, topic string) int {
-	value, _ := (&kafka.Cluster{Client: client}).TopicConfig(topic, "max.message.bytes")
-	n, _ := strconv.Atoi(value) // 0 after either error
-	return n
 }
 
 // printLinks prints a line for each link. It returns an error if one is wrong.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,10 +52,7 @@ func (c *rereadCommand) run(ctx context.Context, p *process) error {
 			}
 			return err
 		}
-		if err := report.Write(p.stdout); err != nil {
-			return err
-		}
-		return report.Err()
+		return cmp.Or(report.Write(p.stdout), report.Err())
 	})
 	if errors.Is(err, audit.ErrProfile) {
 		return fmt.Errorf("%w; a new one applies once all processors have restarted with it", err)

@@ -123,7 +123,7 @@ func (c *rulesSetCommand) run(ctx context.Context, p *process) error {
 			calendar, err := terms.Calendar(where, value, strings.Join(c.Limits, " "), c.Zone, c.holidays)
 			return c.calendarChange(calendar, terms), err
 		}
-		set := make([]desk.Limit, 0, len(c.Limits))
+		var set []desk.Limit
 		for _, item := range c.Limits.items() {
 			typed, after, _ := strings.Cut(item, "=")
 			for _, status := range terms.Statuses(typed) {
@@ -193,7 +193,7 @@ func (o *changeOptions) change(ctx context.Context, p *process, rule string, rea
 	if err != nil {
 		return err
 	}
-	terms, err := o.terms(o.tableSettings(ctx, cluster), zone(p.env))
+	terms, err := o.terms(ctx, cluster, zone(p.env))
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
@@ -273,9 +273,13 @@ func (o *rulesOptions) topic(ctx context.Context, p *process) (*store.Topic, *br
 
 // terms returns the context for parsing the arguments, given the settings of the deployment's table. It
 // rejects another lifecycle, because replicas ignore the thresholds of unknown statuses.
-func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk.Terms, error) {
+func (o *rulesOptions) terms(ctx context.Context, cluster *brokers.Cluster, zone *time.Location) (*desk.Terms, error) {
 	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
-	for _, setting := range table {
+	rows, err := checkpointRows(ctx, cluster, o.Topics().DeliveryTable)
+	if err != nil || len(rows) == 0 {
+		return terms, nil //nolint:nilerr // the user may not read the table
+	}
+	for _, setting := range rows[0].Settings {
 		switch {
 		case setting.Name == "dimensions":
 			terms.Dimensions = append([]string{}, strings.FieldsFunc(setting.Value, func(r rune) bool { return r == ',' })...)
@@ -284,15 +288,6 @@ func (o *rulesOptions) terms(table []codecs.Setting, zone *time.Location) (*desk
 		}
 	}
 	return terms, nil
-}
-
-// tableSettings returns the settings stored in the deployment's table, or nil if they are unavailable.
-func (o *rulesOptions) tableSettings(ctx context.Context, cluster *brokers.Cluster) []codecs.Setting {
-	row, err := firstCheckpointRow(ctx, cluster, o.Topics().DeliveryTable)
-	if err != nil || row == nil {
-		return nil // the user may not read the table
-	}
-	return row.Settings
 }
 
 // zone returns the user's time zone. It resolves TZ with the embedded time zone database, because the

@@ -29,9 +29,7 @@ func (o *calendarOptions) check(rule string, problems *config.Problems) {
 		}
 		return
 	}
-	if len(o.Holidays) > 0 {
-		o.holidays = o.Holidays
-	}
+	o.holidays = append(o.holidays, o.Holidays...)
 	if o.HolidaysFile != "" {
 		lines, err := readHolidays(o.HolidaysFile)
 		problems.AddError("holidays-file", err)

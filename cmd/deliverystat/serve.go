@@ -42,15 +42,10 @@ func (c *serveCommand) run(ctx context.Context, p *process) error {
 	s, err := service.New(ctx, service.Options{
 		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
 		Client: client, Effective: p.parsed.Effective(), CreateTopics: p.parsed.CommandLine("topics create"),
-		Build: serviceBuild(), Logger: p.logger,
+		Build: readBuild().Build, Logger: p.logger,
 	})
 	if err != nil {
 		return err
 	}
 	return s.Run(ctx)
-}
-
-func serviceBuild() service.Build {
-	b := readBuild()
-	return service.Build{Version: b.version, Revision: b.revision, GoVersion: b.goVersion}
 }

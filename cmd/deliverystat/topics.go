@@ -77,34 +77,25 @@ func (o *topicsOptions) describe(ctx context.Context, p *process) (*clusterTopic
 // inspect returns the findings, and whether partitions were added to the input. If the table was
 // extended or deleted since, only the content of the tables shows that.
 func (o *topicsOptions) inspect(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
-	findings, added = o.allFindings(ctx, c)
-	if added { // extending the endings would not help either
-		findings = slices.DeleteFunc(findings, func(f topics.Finding) bool {
-			return f.Topic == o.Topics().Endings && f.Weight == topics.Broken && f.Setting == "" && !f.Missing
-		})
-	}
-	return findings, added
-}
-
-func (o *topicsOptions) allFindings(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
 	names := o.Topics()
 	findings = topics.Inspect(c.specs, c.existing, o.window())
-	if table, ok := c.existing[names.DeliveryTable]; ok && table.Partitions < c.existing[names.Events].Partitions {
-		return findings, true // it is among the findings
+	table, exists := c.existing[names.DeliveryTable]
+	if added = exists && table.Partitions < c.existing[names.Events].Partitions; !added { // else it is among the findings
+		ctx, cancel := context.WithTimeout(ctx, appearTimeout)
+		defer cancel()
+		err := (&audit.Source{Client: c.Client, Topics: names}).CheckPartitions(ctx)
+		switch _, added = errors.AsType[*processors.PartitionsError](err); {
+		case added:
+			findings = append(findings, topics.Finding{Topic: names.Events, Weight: topics.Broken, Text: err.Error()})
+		case err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed): // administrators need no Read permission, and serve checks it too
+			findings = append(findings, topics.Finding{
+				Topic: names.Events, Weight: topics.Warning, Text: fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err),
+			})
+		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, appearTimeout)
-	defer cancel()
-	tables := audit.Source{Client: c.Client, Topics: names}
-	err := tables.CheckPartitions(ctx)
-	switch _, added = errors.AsType[*processors.PartitionsError](err); {
-	case added:
-		findings = append(findings, topics.Finding{Topic: names.Events, Weight: topics.Broken, Text: err.Error()})
-	case err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed): // administrators need no Read permission, and serve checks it too
-		findings = append(findings, topics.Finding{
-			Topic: names.Events, Weight: topics.Warning, Text: fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err),
-		})
-	}
-	return findings, added
+	return slices.DeleteFunc(findings, func(f topics.Finding) bool { // extending the endings would not help either
+		return added && f.Topic == names.Endings && f.Weight == topics.Broken && f.Setting == "" && !f.Missing
+	}), added
 }
 
 func (o *topicsOptions) window() topics.Window {

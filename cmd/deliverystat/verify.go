@@ -1,16 +1,23 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"log/slog"
 	"net/url"
+	"strings"
 	"time"
 
 	"deliverystat/api"
 	"deliverystat/codecs"
+	"deliverystat/internal/base/exit"
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/commands/verification"
 	"deliverystat/internal/domain/warnings"
 	"deliverystat/processors/audit"
+	"deliverystat/schemas"
 )
 
 type verifyCommand struct {
@@ -37,9 +44,8 @@ func (c *verifyCommand) Check(problems *config.Problems) {
 	}
 	c.replica.URL = c.URL
 	if c.APITokenFile != "" {
-		if tokens, err := api.ReadTokens(c.APITokenFile); err != nil {
-			problems.Add("api-token-file", "%v", err)
-		} else {
+		tokens, err := api.ReadTokens(c.APITokenFile)
+		if problems.AddError("api-token-file", err); err == nil {
 			c.replica.Token = config.NewSecret(tokens[0].Secret)
 		}
 	}
@@ -74,21 +80,59 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	losses, others := c.splitWarnings(active)
-	report.Notes = append(report.Notes, others...)
+	// A warning is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
+	var losses []string
+	for _, w := range active {
+		if c.From == "events" && warnings.Describing(&w).Unread {
+			losses = append(losses, warningLine(&w))
+		} else {
+			report.Notes = append(report.Notes, warningLine(&w))
+		}
+	}
 	return verification.Conclude(p.stdout, report, losses)
 }
 
-// splitWarnings returns the lines of the warnings that fail the verification, and of the others. A warning
-// is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
-func (c *verifyCommand) splitWarnings(active []codecs.Warning) (losses, others []string) {
-	for _, w := range active {
-		line := warningLine(&w)
-		if c.From == "events" && warnings.Describing(&w).Unread {
-			losses = append(losses, line)
-		} else {
-			others = append(others, line)
+// openAudit connects, and returns the audit of a deployment whose tables exist and match its input.
+// With a nil registry, the audit does not read the sources.
+func (p *process) openAudit(ctx context.Context, name string, d *config.Deployment, registry *config.SchemaRegistry, tables ...string) (*audit.Source, *brokers.Cluster, error) {
+	source := &audit.Source{Topics: d.Topics(), Profiles: d.KnownProfiles()}
+	if registry != nil {
+		if err := withSources(source, d, registry, p); err != nil {
+			return nil, nil, exit.With(exit.Usage, err)
 		}
 	}
-	return losses, others
+	cluster, err := p.connect(ctx, name, &d.Kafka, d.Hasher(), tables...)
+	if err != nil {
+		return nil, nil, err
+	}
+	source.Client = cluster.Client
+	return source, cluster, source.CheckPartitions(ctx)
+}
+
+// withSources lets an audit read the sources of a deployment as serve does.
+func withSources(s *audit.Source, d *config.Deployment, registry *config.SchemaRegistry, p *process) error {
+	s.Sources, s.SourceFormat = map[string]*codecs.Profile{}, d.EventsFormat
+	decoders := map[string]*codecs.Decoder{}
+	for _, source := range d.SourceList() {
+		profile, err := config.ReadProfile(cmp.Or(source.Profile, d.Profile))
+		if err != nil {
+			return fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+		decoder, err := profile.NewSourceDecoder(d.EventsFormat, d.Lifecycle())
+		if err != nil {
+			return fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+		s.Sources[source.Topic], decoders[source.Topic] = profile, decoder.AnyKey()
+	}
+	if len(registry.SchemaRegistryURL) == 0 {
+		return nil
+	}
+	client, err := registry.SchemaClient(p.logger)
+	if err != nil {
+		return err
+	}
+	s.Schemas = schemas.New(schemas.Options{
+		Client: client, Name: strings.Join(registry.SchemaRegistryURL, ","), Decoders: decoders, Logger: slog.New(slog.NewTextHandler(p.stderr, nil)),
+	})
+	return nil
 }

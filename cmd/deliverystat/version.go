@@ -6,9 +6,9 @@ import (
 	_ "embed"
 	"runtime"
 	"runtime/debug"
-	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/app/service"
 )
 
 //go:generate go -C ../../.ci/licenses run . ../../cmd/deliverystat
@@ -30,40 +30,30 @@ func (c *versionCommand) run(_ context.Context, p *process) error { //nolint:unp
 	}
 	b := readBuild()
 	p.printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
-		b.version, b.revision, b.goVersion, b.goka, b.sarama, codecs.ZoneDatabase)
+		b.Version, b.Revision, b.GoVersion, b.goka, b.sarama, codecs.ZoneDatabase)
 	return nil
 }
 
 // build describes the binary. Missing values are "unknown".
-type build struct{ version, revision, goVersion, goka, sarama string }
+type build struct {
+	service.Build
+	goka, sarama string
+}
 
 func readBuild() build {
-	const unknown = "unknown"
-	b := build{unknown, unknown, runtime.Version(), unknown, unknown}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return b
-	}
-	b.version = cmp.Or(info.Main.Version, unknown)
-	module := func(path string) string {
-		i := slices.IndexFunc(info.Deps, func(m *debug.Module) bool { return m.Path == path })
-		if i < 0 {
-			return unknown
+	known := map[string]string{} // the versions of modules by path, and the settings by key
+	if info, ok := debug.ReadBuildInfo(); ok {
+		known["main"] = info.Main.Version
+		for _, m := range info.Deps {
+			known[m.Path] = m.Version
 		}
-		return info.Deps[i].Version
-	}
-	b.goka, b.sarama = module("github.com/lovoo/goka"), module("github.com/IBM/sarama")
-	modified := false
-	for _, s := range info.Settings {
-		switch s.Key {
-		case "vcs.revision":
-			b.revision = s.Value
-		case "vcs.modified":
-			modified = s.Value == "true"
+		for _, s := range info.Settings {
+			known[s.Key] = s.Value
 		}
 	}
-	if modified && b.revision != unknown {
-		b.revision += " with changes"
+	if known["vcs.modified"] == "true" && known["vcs.revision"] != "" {
+		known["vcs.revision"] += " with changes"
 	}
-	return b
+	get := func(name string) string { return cmp.Or(known[name], "unknown") }
+	return build{service.Build{Version: get("main"), Revision: get("vcs.revision"), GoVersion: runtime.Version()}, get("github.com/lovoo/goka"), get("github.com/IBM/sarama")}
 }

@@ -124,7 +124,7 @@ func (c *warningsAcknowledgeCommand) run(ctx context.Context, p *process) error 
 	return nil
 }
 
-// checkpointRows returns the checkpoint row of each partition of a delivery table, nil where there is none.
+// checkpointRows returns the checkpoint rows of those partitions of a delivery table that have one.
 func checkpointRows(ctx context.Context, cluster *brokers.Cluster, table string) ([]*codecs.Progress, error) {
 	if err := cluster.Require(table); err != nil {
 		return nil, err
@@ -133,13 +133,8 @@ func checkpointRows(ctx context.Context, cluster *brokers.Cluster, table string)
 	if err != nil {
 		return nil, fmt.Errorf("listing the partitions of %s: %w", table, err)
 	}
-	return audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
-}
-
-// firstCheckpointRow returns the checkpoint row of the first partition that has one, or nil.
-func firstCheckpointRow(ctx context.Context, cluster *brokers.Cluster, table string) (*codecs.Progress, error) {
-	rows, err := checkpointRows(ctx, cluster, table)
-	return cmp.Or(rows...), err
+	rows, err := audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
+	return slices.DeleteFunc(rows, func(row *codecs.Progress) bool { return row == nil }), err
 }
 
 // recordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
@@ -153,9 +148,7 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	}
 	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now()}
 	for _, row := range rows {
-		if row != nil {
-			facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
-		}
+		facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
 	}
 	counted, err := audit.CountsProgress(ctx, cluster.Client, topics.CountsTable)
 	if err != nil || counted == nil {
