@@ -33,13 +33,9 @@ func advice(err error, s *sarama.Config) (text, properties string) {
 		protocol = "security.protocol and bootstrap.servers"
 		login    = "sasl.mechanism and sasl.jaas.config (or sasl.username and sasl.password)"
 	)
-	var notTLS tls.RecordHeaderError
-	var authority x509.UnknownAuthorityError
-	var host x509.HostnameError
-	var kerberos krberror.Krberror
 	var network *net.OpError
 	switch {
-	case errors.As(err, &kerberos):
+	case errors.As(err, new(krberror.Krberror)):
 		return "Kerberos authentication failed: check --kafka-sasl-user, its keytab or password, the KDC in --kafka-kerberos-config-file, " +
 			"and that --kafka-kerberos-service-name and the host names in --kafka-brokers match the brokers' principals", "sasl.jaas.config and sasl.kerberos.*"
 	case errors.As(err, &network) && network.Op == "remote error": // how crypto/tls reports an alert
@@ -48,11 +44,11 @@ func advice(err error, s *sarama.Config) (text, properties string) {
 		return "the broker does not offer this mechanism at this address: check --kafka-sasl-mechanism and the port in --kafka-brokers", "sasl.mechanism"
 	case errors.Is(err, sarama.ErrSASLAuthenticationFailed) && s.Net.SASL.Mechanism == sarama.SASLTypeOAuth:
 		return "the broker rejected the token: check --kafka-sasl-audience, --kafka-sasl-scopes and --kafka-sasl-extensions, or for Amazon MSK the IAM policy and the region", "sasl.jaas.config and sasl.oauthbearer.*"
-	case errors.As(err, &notTLS):
+	case errors.As(err, new(tls.RecordHeaderError)):
 		return "the broker does not use TLS at this address: remove the --kafka-tls flags, or use another port in --kafka-brokers", protocol
-	case errors.As(err, &authority):
+	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return "set --kafka-tls-ca-file to the CA certificate that signed the broker's certificate", "ssl.truststore.* (or ssl.ca.*)"
-	case errors.As(err, &host):
+	case errors.As(err, new(x509.HostnameError)):
 		return "the host names in --kafka-brokers must match the brokers' certificates", address
 	case errors.Is(err, sarama.ErrSASLAuthenticationFailed):
 		return "SASL authentication failed: check --kafka-sasl-mechanism, --kafka-sasl-user and --kafka-sasl-password-file", login

@@ -65,7 +65,6 @@ func Connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	if err != nil {
 		return nil, exit.With(exit.Unreachable, fmt.Errorf("connecting to Kafka at %s: %w", strings.Join(cfg.Brokers, ","), err))
 	}
-	c.Config = cfg
 	return c, nil
 }
 
@@ -91,7 +90,7 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 		_ = client.Close() // err is the one to report
 		return nil, err
 	}
-	return &Cluster{Client: client, Admin: retryingAdmin{admin, client, logger}}, nil
+	return &Cluster{Client: client, Admin: retryingAdmin{admin, client, logger}, Config: cfg}, nil
 }
 
 // Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends

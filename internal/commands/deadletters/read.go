@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors/kafka"
 )
@@ -34,24 +36,45 @@ func Read(ctx context.Context, client sarama.Client, topic string, since time.Ti
 	}
 }
 
-func spansSince(ctx context.Context, client sarama.Client, topic string, since time.Time) ([]brokers.Span, error) {
+// spansSince returns, for each partition that has any, the visible records from the first one at since or later.
+func spansSince(ctx context.Context, client sarama.Client, topic string, since time.Time) (spans []brokers.Span, err error) {
 	partitions, err := client.Partitions(topic)
-	spans := make([]brokers.Span, len(partitions))
-	for i := 0; i < len(spans) && err == nil; i++ {
-		spans[i].Topic, spans[i].Partition = topic, partitions[i]
-		spans[i].From, spans[i].To, err = bounds(ctx, client, topic, partitions[i], since)
+	for i := 0; i < len(partitions) && err == nil; i++ {
+		log, span := kafka.Log{Client: client, Topic: topic, Partition: partitions[i]}, brokers.Span{Topic: topic, Partition: partitions[i]}
+		if !since.IsZero() {
+			span.From, _, err = log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted)
+		}
+		if err == nil && span.From >= 0 { // -1: nothing so recent
+			span.From, span.To, err = log.VisibleBounds(ctx, span.From)
+			spans = append(spans, span)
+		}
 	}
 	return spans, err
 }
 
-// bounds returns the first offset at since or later and 1 + the last visible
-// one; they are equal if there is nothing to read.
-func bounds(ctx context.Context, client sarama.Client, topic string, p int32, since time.Time) (start, end int64, err error) {
-	log := kafka.Log{Client: client, Topic: topic, Partition: p}
-	if !since.IsZero() {
-		if start, _, err = log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted); err != nil || start < 0 { // -1: nothing so recent
-			return 0, 0, err
-		}
+// Filter selects dead letters. With a negative Partition and no other field, it selects all.
+type Filter struct {
+	Reasons    []codecs.Reason // one of these; none for any
+	Key        string          // this record key; "" for any
+	DeliveryID string          // this ID is the record key, or the value names it; "" for any
+	Since      time.Time       // rejected at or after this time
+	Partition  int32           // of the input; negative for any
+	Decoder    *codecs.Decoder // finds the ID that a record names
+}
+
+// Match reports whether f selects l.
+func (f *Filter) Match(l *Letter) bool {
+	return (len(f.Reasons) == 0 || slices.Contains(f.Reasons, l.Reason)) &&
+		(f.Key == "" || string(l.Key) == f.Key) &&
+		(f.DeliveryID == "" || f.about(l)) &&
+		!l.Time.Before(f.Since) &&
+		(f.Partition < 0 || l.Source.Partition == f.Partition)
+}
+
+func (f *Filter) about(l *Letter) bool {
+	if string(l.Key) == f.DeliveryID {
+		return true
 	}
-	return log.VisibleBounds(ctx, start)
+	id, ok := f.Decoder.DeliveryIDOf(l.Record())
+	return ok && id == f.DeliveryID
 }
