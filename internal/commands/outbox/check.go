@@ -10,6 +10,24 @@ import (
 	"deliverystat/internal/base/plural"
 )
 
+// State is what is known of a link between the database and the topic.
+type State string
+
+// The states of a link. Only Wrong fails the check.
+const (
+	OK      State = "ok"
+	Wrong   State = "wrong"
+	Warning State = "warning" // events would be lost in an accident
+	NotSeen State = "not seen"
+)
+
+// Link is one condition for events to arrive completely and in order.
+type Link struct {
+	Name  string
+	State State
+	Text  string // what was seen; if it is wrong, also what to do
+}
+
 // Topic describes the checked topic.
 type Topic struct {
 	Name            string
@@ -97,10 +115,8 @@ func cause(trace string) string {
 	if trace == "" {
 		return ""
 	}
-	line, _, _ := strings.Cut(trace, "\n")
-	if i := strings.LastIndex(trace, "Caused by: "); i >= 0 {
-		line, _, _ = strings.Cut(trace[i+len("Caused by: "):], "\n")
-	}
+	causes := strings.Split(trace, "Caused by: ")
+	line, _, _ := strings.Cut(causes[len(causes)-1], "\n")
 	const maxBytes = 200
 	line = strings.TrimSpace(line)
 	if len(line) > maxBytes {
@@ -114,12 +130,14 @@ func connectNotSet(l Link) Link {
 	return l
 }
 
-// add records a problem.
-func (l *Link) add(text string) {
-	if l.State == Wrong {
-		text = l.Text + "; " + text
+// add records problems.
+func (l *Link) add(problems ...string) {
+	for _, text := range problems {
+		if l.State == Wrong {
+			text = l.Text + "; " + text
+		}
+		l.State, l.Text = Wrong, text
 	}
-	l.State, l.Text = Wrong, text
 }
 
 func (t *Tail) onePartition(connectors []Connector) Link {
@@ -138,9 +156,7 @@ func (t *Tail) onePartition(connectors []Connector) Link {
 		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", plural.Thousands(t.records), plural.Thousands(len(t.keys)), t.hasher)
 	}
 	for _, c := range connectors {
-		for _, text := range c.placementProblems() {
-			l.add(text)
-		}
+		l.add(c.placementProblems()...)
 	}
 	return l
 }
@@ -162,9 +178,7 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", plural.Thousands(t.placed))
 	}
 	for _, c := range connectors {
-		for _, text := range c.orderProblems() {
-			l.add(text)
-		}
+		l.add(c.orderProblems()...)
 	}
 	if t.repeated > 0 {
 		l.Text += fmt.Sprintf("; %s repeated, as after a restart", plural.Thousands(t.repeated))

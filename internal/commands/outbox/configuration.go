@@ -24,9 +24,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 	}
 	largest := defaultMaxRequest
 	for _, c := range connectors {
-		for _, text := range c.lossProblems() {
-			l.add(text)
-		}
+		l.add(c.lossProblems()...)
 		if n, err := strconv.Atoi(c.Config["producer.override.max.request.size"]); err == nil {
 			largest = n
 		}

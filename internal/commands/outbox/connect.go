@@ -116,17 +116,14 @@ func (c *Connect) get(ctx context.Context, into any, path string) error {
 	}
 	defer func() { _ = response.Body.Close() }() // only read from
 	if response.StatusCode != http.StatusOK {
-		return exit.With(exitCodeOf(response.StatusCode), fmt.Errorf("querying Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
+		code := exit.Usage
+		if response.StatusCode >= http.StatusInternalServerError {
+			code = exit.Unreachable
+		}
+		return exit.With(code, fmt.Errorf("querying Kafka Connect at %s: %w", shown, statusError{response.StatusCode, response.Status}))
 	}
 	if err := json.NewDecoder(io.LimitReader(response.Body, maxResponseBytes)).Decode(into); err != nil {
 		return exit.With(exit.Usage, fmt.Errorf("reading the response of %s, which does not look like Kafka Connect: %w", shown, err))
 	}
 	return nil
-}
-
-func exitCodeOf(status int) int {
-	if status >= http.StatusInternalServerError {
-		return exit.Unreachable
-	}
-	return exit.Usage
 }

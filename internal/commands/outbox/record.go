@@ -3,6 +3,7 @@ package outbox
 import (
 	"cmp"
 	"encoding/json"
+	"strings"
 	"time"
 
 	"deliverystat/processors/kafka"
@@ -48,7 +49,7 @@ func FromMessage(m *kafka.Record) Record {
 			if b.Millis > 0 {
 				r.Committed = time.UnixMilli(b.Millis)
 			}
-		case len(name) > len(ownHeaders) && name[:len(ownHeaders)] == ownHeaders:
+		case name != ownHeaders && strings.HasPrefix(name, ownHeaders):
 			r.Own = true
 		}
 	}

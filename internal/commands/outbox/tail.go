@@ -2,11 +2,15 @@ package outbox
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/IBM/sarama"
+
+	"deliverystat/internal/commands/brokers"
 	"deliverystat/processors/kafka"
 )
 
@@ -40,8 +44,8 @@ type keyHistory struct {
 	previous  Position // of the last record that was not a duplicate
 	greatest  Position
 	offset    int64 // of the record with the greatest position
-	seen      map[Position]struct{}
-	ids       map[string]struct{}
+	seen      map[Position]bool
+	ids       map[string]bool
 }
 
 // violations counts the records that violate a condition, and describes the first.
@@ -84,7 +88,7 @@ func (t *Tail) Add(r *Record) {
 	}
 	k, known := t.keys[r.Key]
 	if !known {
-		k = &keyHistory{connector: r.Connector, partition: r.Partition, seen: map[Position]struct{}{}, ids: map[string]struct{}{}}
+		k = &keyHistory{connector: r.Connector, partition: r.Partition, seen: map[Position]bool{}, ids: map[string]bool{}}
 		t.keys[r.Key] = k
 	}
 	if k.partition != r.Partition {
@@ -95,6 +99,7 @@ func (t *Tail) Add(r *Record) {
 	}
 	greatest := k.greatest
 	if t.order(k, r) {
+		t.repeated++
 		if !known {
 			k.previous = r.Position
 		}
@@ -115,33 +120,20 @@ func writer(connector string) string {
 // repeats one.
 func (t *Tail) order(k *keyHistory, r *Record) (repeated bool) {
 	if r.EventID != "" {
-		_, repeated = k.ids[r.EventID]
-		k.ids[r.EventID] = struct{}{}
+		repeated, k.ids[r.EventID] = k.ids[r.EventID], true
 	}
 	if r.Position.log == "" {
-		if repeated {
-			t.repeated++
-		}
 		return repeated
 	}
 	t.placed++
-	if _, again := k.seen[r.Position]; again {
-		repeated = true
-	}
-	k.seen[r.Position] = struct{}{}
+	repeated, k.seen[r.Position] = repeated || k.seen[r.Position], true
 	here := place{r.Partition, r.Connector, r.Position.log}
-	first, found := t.first[here]
-	if !found {
+	if _, found := t.first[here]; !found {
 		t.first[here] = r.Position
-		first = r.Position
 	}
 	order, canCompare := r.Position.compare(k.greatest)
-	switch before, _ := r.Position.compare(first); {
-	case repeated:
-		t.repeated++
-	case before < 0:
-		// A restarted connector resends records, whose originals may precede the tail.
-		t.repeated++
+	switch before, _ := r.Position.compare(t.first[here]); {
+	case repeated, before < 0: // a restarted connector resends records, whose originals may precede the tail
 		repeated = true
 	case canCompare && order < 0:
 		t.disordered.add("an event of %q at offset %d of partition %d was committed before the one at offset %d", r.Key, r.Offset, r.Partition, k.offset)
@@ -162,4 +154,20 @@ func (t *Tail) delay(r *Record) {
 		t.negative++
 	}
 	t.delays = append(t.delays, max(d, 0))
+}
+
+// Read returns a [Tail] of the last committed records of topic, with an equal share from each partition.
+func Read(ctx context.Context, client sarama.Client, topic string, hasher kafka.Hasher, last int) (*Tail, error) {
+	found, err := brokers.Last(ctx, client, topic, int64(last))
+	if err != nil {
+		return nil, err
+	}
+	tail := NewTail(hasher, int32(len(found)))
+	for _, messages := range found {
+		for _, m := range messages {
+			record := FromMessage(m)
+			tail.Add(&record)
+		}
+	}
+	return tail, nil
 }

@@ -1,6 +1,7 @@
 package verification
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -10,6 +11,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
@@ -28,7 +31,7 @@ type API struct {
 // countsResponse is the part of a /v1/counts response that is compared.
 type countsResponse struct {
 	counted
-	Groups []map[string]json.RawMessage `json:"groups"`
+	Groups []json.RawMessage `json:"groups"`
 	AsOf   struct {
 		Position string `json:"position"`
 	} `json:"as_of"`
@@ -87,26 +90,15 @@ func (a *API) get(ctx context.Context, address string) (b *countsResponse, retry
 		return nil, false, fmt.Errorf("requesting %s: %w", address, err)
 	}
 	if response.StatusCode != http.StatusOK {
-		retry, code := classifyStatus(response.StatusCode)
-		return nil, retry, exit.With(code, fmt.Errorf("requesting %s: %s", address, response.Status))
+		codes := map[int]int{http.StatusServiceUnavailable: exit.Unreachable, http.StatusUnauthorized: exit.Usage, http.StatusForbidden: exit.Usage}
+		code := cmp.Or(codes[response.StatusCode], exit.CheckFailed)
+		return nil, code == exit.Unreachable, exit.With(code, fmt.Errorf("requesting %s: %s", address, response.Status))
 	}
 	b = &countsResponse{}
 	if err := json.Unmarshal(content, b); err != nil {
 		return nil, false, fmt.Errorf("decoding the response from %s: %w", address, err)
 	}
 	return b, false, nil
-}
-
-// classifyStatus reports whether an HTTP error status is retriable, and its exit code.
-func classifyStatus(status int) (retry bool, code int) {
-	switch status {
-	case http.StatusServiceUnavailable:
-		return true, exit.Unreachable
-	case http.StatusUnauthorized, http.StatusForbidden:
-		return false, exit.Usage
-	default:
-		return false, exit.CheckFailed
-	}
 }
 
 func (b *countsResponse) toAudit(by string) (*audit.Answer, error) {
@@ -125,11 +117,7 @@ func (b *countsResponse) toAudit(by string) (*audit.Answer, error) {
 	for _, raw := range b.Groups {
 		var value string
 		var group counted
-		content, err := json.Marshal(raw)
-		if err == nil {
-			err = errors.Join(json.Unmarshal(raw[by], &value), json.Unmarshal(content, &group))
-		}
-		if err != nil {
+		if err := errors.Join(json.Unmarshal([]byte(gjson.GetBytes(raw, by).Raw), &value), json.Unmarshal(raw, &group)); err != nil {
 			return nil, fmt.Errorf("reading groups by %s: %w", by, err)
 		}
 		group.addTo(a.Counts, by+"="+value)
