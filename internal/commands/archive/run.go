@@ -241,7 +241,6 @@ func (a *Archive) truncatedError(truncated []Day) error {
 	if len(truncated) == 0 {
 		return nil
 	}
-	slices.Sort(truncated)
 	return fmt.Errorf("%s no longer has all records of %s, which are not archived: to continue without them, pass --since=%s",
 		a.Log.Topic, ranges(truncated), truncated[len(truncated)-1]+1)
 }
