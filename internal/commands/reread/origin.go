@@ -50,10 +50,8 @@ func firstOrigin(r *kafka.Record) origin {
 		return originOf(r, wholeRecord)
 	}
 	number := func(name string) int {
-		if value := header(r, name); value != nil {
-			if n, err := strconv.Atoi(string(value)); err == nil {
-				return n
-			}
+		if n, err := strconv.Atoi(string(header(r, name))); err == nil {
+			return n
 		}
 		return wholeRecord // no partition or offset has that number
 	}

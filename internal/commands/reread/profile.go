@@ -1,7 +1,6 @@
 package reread
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,18 +19,6 @@ const (
 	tallyTimeout  = 3 * time.Second
 	tallyInterval = 100 * time.Millisecond
 )
-
-// ProfileError means that a processor has other sources or source profiles than the command. The table
-// would then have one reading of the old events, and another of the new ones.
-type ProfileError struct {
-	Sources string // of that processor, comma-separated
-}
-
-// Error implements error.
-func (e *ProfileError) Error() string {
-	return fmt.Sprintf("the --sources or their profiles differ from those of the running processors (sources: %s): "+
-		"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(e.Sources, "none"))
-}
 
 // compareSources returns the sources of a processor, and whether their hash differs from the command's. It does
 // if that of any owner of a partition does.

@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,8 +57,7 @@ type run struct {
 	report        *Report
 }
 
-// Run publishes the events, and settles those that were missing. Its error is a *TooEarlyError or a
-// *ProfileError if it refuses to begin.
+// Run publishes the events, and settles those that were missing. If it refuses to begin, its error has the code exit.Usage.
 func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, error) {
 	if input := table.Topics.Events; o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
 		return nil, exit.With(exit.Usage, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input))
@@ -168,7 +168,9 @@ func (r *run) prepare(ctx context.Context) error {
 	// The readings have what the hash leaves out, such as promised_by. A table without endings reads fewer fields than
 	// processors that are about to enable them. Of a trial, chooseProfile has said so.
 	if !r.trial && (differ || whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)) {
-		refusal := &ProfileError{sources}
+		// The table would have one reading of the old events, and another of the new ones.
+		refusal := fmt.Errorf("the --sources or their profiles differ from those of the running processors (sources: %s): "+
+			"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(sources, "none"))
 		if !r.DryRun { // else it is a way to try a profile
 			return exit.With(exit.Usage, refusal)
 		}
@@ -201,11 +203,8 @@ func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafk
 		return brokers.Merge(ctx, r.table.Client, spans)
 	}
 	return func(yield func(*kafka.Record, error) bool) {
-		for _, s := range spans {
-			for record, err := range kafka.Records(ctx, r.table.Client, s.Topic, s.Partition, s.From, s.To) {
-				if err != nil {
-					err = fmt.Errorf("reading %s/%d: %w", s.Topic, s.Partition, err)
-				}
+		for one := range slices.Chunk(spans, 1) {
+			for record, err := range brokers.Merge(ctx, r.table.Client, one) {
 				if !yield(record, err) || err != nil {
 					return
 				}
