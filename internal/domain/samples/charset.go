@@ -137,13 +137,9 @@ func (l *lineFeeds) Read(p []byte) (int, error) {
 		}
 		kept := p[:0]
 		for _, b := range p[:n] {
-			switch {
-			case b == '\n' && l.afterCR:
-				l.afterCR = false
-				continue
-			case b == '\r':
+			if b == '\r' {
 				kept = append(kept, '\n')
-			default:
+			} else if b != '\n' || !l.afterCR {
 				kept = append(kept, b)
 			}
 			l.afterCR = b == '\r'

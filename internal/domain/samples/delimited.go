@@ -67,7 +67,7 @@ func (d *delimited) read() (row, error) {
 	if d.swallowsRows(cells) {
 		r.fault = "a quote is not closed, so a cell contains the following rows: close or remove it, or leave that column out"
 	}
-	raw := d.limit.take(int(d.rows.InputOffset() - begin))
+	raw := d.limit.text.Next(int(d.rows.InputOffset() - begin)) // valid until the next row is read
 	for i, cell := range cells {
 		if trimmed := trimCell(cell); len(trimmed) != len(cell) && (trimmed == "" || !slices.Contains(d.ids, i) || !d.quotedAlone(raw, cells, i)) {
 			cells[i] = trimmed
@@ -136,6 +136,3 @@ func (l *limited) Read(p []byte) (int, error) {
 	_, _ = l.text.Write(p[:n]) // a bytes.Buffer does not fail
 	return n, err
 }
-
-// take returns the next n bytes of those that were read. They are valid until the next call of Read.
-func (l *limited) take(n int) []byte { return l.text.Next(n) }

@@ -1,6 +1,7 @@
 package samples
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -139,8 +140,5 @@ func isRuler(row []string) bool {
 
 func separatorName(separator rune) string {
 	names := map[rune]string{'\t': "tabs", ',': "commas", ';': "semicolons", ' ': "spaces", '|': "vertical bars"}
-	if name, ok := names[separator]; ok {
-		return name
-	}
-	return fmt.Sprintf("%q", separator)
+	return cmp.Or(names[separator], fmt.Sprintf("%q", separator))
 }

@@ -58,12 +58,8 @@ func (q *literalQuotes) requote(line []byte) (out []byte) {
 
 // closingQuote returns the index of the quote that ends a cell, or -1.
 func closingQuote(line []byte, continued bool) int {
-	i := 1
-	if continued {
-		i = 0
-	}
-	for ; i < len(line); i++ {
-		if line[i] != '"' {
+	for i := 0; i < len(line); i++ {
+		if line[i] != '"' || i == 0 && !continued { // the second opens the cell
 			continue
 		}
 		if i++; i == len(line) || line[i] != '"' {

@@ -132,14 +132,17 @@ func (r *Reader) Close() error {
 // Start reads enough to detect the format. Read calls it too; call it first to get a [FileError]
 // early.
 func (r *Reader) Start() error {
-	if r.records != nil || r.err != nil {
-		return r.err
+	if r.records == nil && r.err == nil {
+		r.records, r.err = r.start()
 	}
-	r.records, r.err = r.start()
 	return r.err
 }
 
-func (r *Reader) start() (source, error) {
+// Text returns the content of a file as UTF-8 with line feeds, in whatever compression, encoding
+// and line endings it was saved.
+func Text(file io.Reader) (io.Reader, error) { return NewReader(file).openText() }
+
+func (r *Reader) openText() (io.Reader, error) {
 	unpacked, err := unpack(r.packed, &r.gaps)
 	if err != nil {
 		return nil, err
@@ -147,7 +150,15 @@ func (r *Reader) start() (source, error) {
 	if r.text, err = newCharset(unpacked); err != nil {
 		return nil, err
 	}
-	w := &window{from: &lineFeeds{from: r.text}, line: 1}
+	return &lineFeeds{from: r.text}, nil
+}
+
+func (r *Reader) start() (source, error) {
+	text, err := r.openText()
+	if err != nil {
+		return nil, err
+	}
+	w := &window{from: text, line: 1}
 	if !w.holdsTable() {
 		return r.unwrapRows(&values{window: w, inLead: true}, 0)
 	}
@@ -179,11 +190,8 @@ func (r *Reader) read(to *Record) error {
 		return err
 	}
 	*to = Record{}
-	if r.err = r.records.next(to); r.err != nil && !errors.Is(r.err, io.EOF) {
+	if r.err = r.records.next(to); r.err != nil && !errors.Is(r.err, io.EOF) && r.last != 0 {
 		r.err = fmt.Errorf("reading the record after line %d: %w", r.last.Line(), r.err)
-		if r.last == 0 {
-			r.err = errors.Unwrap(r.err)
-		}
 	}
 	r.last = to.Place
 	r.gaps.reset()
@@ -195,16 +203,13 @@ func (r *Reader) read(to *Record) error {
 
 // split reduces a record to its first event, and queues the others.
 func (r *Reader) split(to *Record) {
-	values := r.Split(to.Value)
-	for i, value := range values {
-		one := *to
-		one.Value = value
-		if i > 0 {
-			r.rest = append(r.rest, one)
+	for i, value := range r.Split(to.Value) {
+		if i == 0 {
+			to.Value = value
+		} else {
+			r.rest = append(r.rest, *to)
+			r.rest[i-1].Value = value
 		}
-	}
-	if len(values) > 0 {
-		to.Value = values[0]
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -59,15 +60,6 @@ func (s *Summary) Refuse(reason codecs.Reason, at Place, detail string) {
 // maxUnknown limits the distinct status names, in case the mapped field is unique per event.
 const maxUnknown = 10_000
 
-// Unknown notes an event whose status the profile does not know.
-func (s *Summary) Unknown(status string, at Place) {
-	if known := s.unknown[status]; known != nil {
-		known.add(at, "")
-	} else if len(s.unknown) < maxUnknown {
-		s.unknown.add(strings.Clone(status), at, "")
-	}
-}
-
 // Delivery notes the delivery of an event, to warn of IDs that a spreadsheet shortened.
 func (s *Summary) Delivery(id string, at Place) {
 	if IsShortened(id) {
@@ -78,8 +70,8 @@ func (s *Summary) Delivery(id string, at Place) {
 // Event records the findings about an accepted event.
 func (s *Summary) Event(out *codecs.Decoded, at Place) {
 	s.Delivery(out.Event.DeliveryID, at)
-	if out.Event.Status == codecs.Unknown && out.Event.RawStatus != "" {
-		s.Unknown(out.Event.RawStatus, at)
+	if sent := out.Event.RawStatus; out.Event.Status == codecs.Unknown && sent != "" && (s.unknown[sent] != nil || len(s.unknown) < maxUnknown) {
+		s.unknown.add(strings.Clone(sent), at, "")
 	}
 	for field, action := range out.Repairs.All() {
 		s.repaired.add(field+" was "+action, at, whyRepaired(out, field, action))
@@ -169,3 +161,15 @@ func (r *Record) Why() string {
 	}
 	return text
 }
+
+// shortened is how spreadsheets write a long number, some with a decimal comma.
+var shortened = regexp.MustCompile(`^[1-9]([.,][0-9]+)?E\+[0-9]{2,3}$`)
+
+// IsShortened reports whether text is a long number of which a spreadsheet has kept the
+// first digits only, as in 6.01234E+12. Many numbers become the same text.
+func IsShortened(text string) bool {
+	return strings.Contains(text, "E+") && shortened.MatchString(text)
+}
+
+// UnshortenAdvice says how to get all digits of such numbers.
+const UnshortenAdvice = "In the spreadsheet, format the column as text before importing the numbers, or as a number without decimals, and save the file again"

@@ -111,9 +111,7 @@ type damaged struct {
 func (d *damaged) Read(p []byte) (int, error) {
 	n, err := d.from.Read(p)
 	switch {
-	case err == nil || errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
-		return n, err
-	case errors.As(err, new(*FileError)): // of the layer around this one
+	case err == nil || errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF), errors.As(err, new(*FileError)): // the last is of the layer around this one
 		return n, err
 	case errors.Is(err, zstd.ErrWindowSizeExceeded):
 		return n, fileError("the zstd file needs a window of more than %d MiB: pipe it in with zstd -dc --long=31 FILE | … -", maxWindow>>20)

@@ -37,7 +37,7 @@ var (
 func findRows(object gjson.Result, depth int) (best rowsAt) {
 	var names []string
 	event, members := false, 0
-	object.ForEach(func(key, v gjson.Result) bool {
+	for key, v := range object.ForEach {
 		found := rowsAt{}
 		members++
 		switch first := v.Get("0"); {
@@ -64,8 +64,7 @@ func findRows(object gjson.Result, depth int) (best rowsAt) {
 			best = found
 			best.path, best.open = strings.TrimSuffix(key.Str+"."+found.path, "."), "{"+found.open
 		}
-		return true
-	})
+	}
 	if best.names == nil {
 		best.names = names
 	}
@@ -85,10 +84,9 @@ var requestID = regexp.MustCompile(`(?i)request|query|job|statement|trace|page|p
 
 func keysOf(object gjson.Result) (keys []string) {
 	if object.IsObject() {
-		object.ForEach(func(key, _ gjson.Result) bool {
+		for key := range object.ForEach {
 			keys = append(keys, key.Str)
-			return true
-		})
+		}
 	}
 	return keys
 }
