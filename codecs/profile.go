@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"deliverystat/codecs/internal/jsonpath"
 )
 
 // BuiltinProfileName names the default profile: the built-in lifecycle and the native event.
@@ -56,15 +58,11 @@ func BuiltinProfile(name string) (*Profile, bool) {
 	if p.mapping != nil {
 		p.mapping.extends, p.mapping.source = name, ""
 	}
-	if version1 := "profiles/rules1/" + name + ".yaml"; exists(version1) {
+	version1 := "profiles/rules1/" + name + ".yaml"
+	if _, err := fs.Stat(profiles, version1); err == nil {
 		p.mapping.version1 = embeddedProfile(version1).mapping
 	}
 	return p, true
-}
-
-func exists(file string) bool {
-	_, err := fs.Stat(profiles, file)
-	return err == nil
 }
 
 // embeddedProfile parses an embedded file, and panics if it is invalid.
@@ -166,4 +164,10 @@ func (p *Profile) Describe() []string {
 		lines = append(lines, fmt.Sprintf("  only the first event of the list at %s is read: to read all, set \"events: %s\" and make the paths relative to it", list, list))
 	}
 	return lines
+}
+
+// JoinPath returns the profile path of nested members with these names. The name of an array
+// element is its index.
+func JoinPath(names ...string) string {
+	return jsonpath.Of(names...).String()
 }

@@ -142,11 +142,11 @@ func (m *mapping) knowsZone() bool { return m != nil && m.timeParser.Zone != nil
 func (m *mapping) truncatedList() jsonpath.Path {
 	var list jsonpath.Path
 	for _, field := range []string{"delivery_id", "status", "occurred_at"} {
-		i := slices.IndexFunc(m.rules, func(r mappingRule) bool { return r.field == field })
-		if i < 0 || len(m.rules[i].paths) != 1 {
+		rule := m.rule(field)
+		if rule == nil || len(rule.paths) != 1 {
 			return nil
 		}
-		p := m.rules[i].paths[0]
+		p := rule.paths[0]
 		first := slices.IndexFunc(p, func(s jsonpath.Step) bool { return s.IsIndex && s.Index == 0 })
 		if first < 1 || isRooted(p) || list != nil && p[:first].String() != list.String() {
 			return nil
@@ -208,35 +208,24 @@ func (m *mapping) lines() []string {
 	for i, r := range m.closings {
 		lines = append(lines, "closed_at of "+cmp.Or(r.field, "terminal statuses")+" at "+strings.Join(m.closings[i].describePaths(), ", else "))
 	}
-	switch m.commitTime {
-	case commitFirst:
-		lines = append(lines, "occurred_at is the commit time of a change event that has one")
-	case commitLast:
-		lines = append(lines, "occurred_at is the commit time of a change event where it is not there")
-	}
-	if m.recordTime {
-		lines = append(lines, "occurred_at is the timestamp of the record where it is not there")
-	}
-	if m.zone != "" {
-		lines = append(lines, "times without zone are of zone "+m.zone)
-	}
-	if m.eventZone {
-		lines = append(lines, "times without zone are in the zone of occurred_at")
-	}
-	if m.dates != "" {
-		lines = append(lines, "dates such as 01/02/2026 are "+m.dates)
-	}
-	if m.unixTimes != "" {
-		lines = append(lines, "times that are numbers are "+m.unixTimes)
-	}
-	if m.events != nil {
-		lines = append(lines, "a record holds the events at "+m.events.String())
-	}
-	if m.deleted != "" {
-		lines = append(lines, "a deleted row means "+m.deleted)
-	}
-	if m.removesDeleted {
-		lines = append(lines, "a deleted row is removed from the counts")
+	for _, setting := range []struct {
+		set  bool
+		line string
+	}{
+		{m.commitTime == commitFirst, "occurred_at is the commit time of a change event that has one"},
+		{m.commitTime == commitLast, "occurred_at is the commit time of a change event where it is not there"},
+		{m.recordTime, "occurred_at is the timestamp of the record where it is not there"},
+		{m.zone != "", "times without zone are of zone " + m.zone},
+		{m.eventZone, "times without zone are in the zone of occurred_at"},
+		{m.dates != "", "dates such as 01/02/2026 are " + m.dates},
+		{m.unixTimes != "", "times that are numbers are " + m.unixTimes},
+		{m.events != nil, "a record holds the events at " + m.events.String()},
+		{m.deleted != "", "a deleted row means " + m.deleted},
+		{m.removesDeleted, "a deleted row is removed from the counts"},
+	} {
+		if setting.set {
+			lines = append(lines, setting.line)
+		}
 	}
 	for i := range m.filters {
 		lines = append(lines, m.filters[i].String())

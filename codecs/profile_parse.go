@@ -169,7 +169,7 @@ func (r *profileReader) noBreakSpaces(file []byte) {
 }
 
 func (r *profileReader) profile(root *yaml.Node, p *Profile) {
-	var lifecycle, aliases, final, successful, synonyms, event *yaml.Node
+	sections := map[string]*yaml.Node{} // read afterwards, because they depend on each other
 	base := &Profile{}
 	for _, m := range r.members(root, "the profile") {
 		switch m.key {
@@ -177,25 +177,19 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 			p.name = r.name(m.value)
 		case "extends":
 			base = r.extends(m)
-		case "lifecycle":
-			lifecycle = m.value
-		case "aliases":
-			aliases = m.value
-		case "final":
-			final = m.value
-		case "successful":
-			successful = m.value
+		case "lifecycle", "aliases", "final", "successful":
+			sections[m.key] = m.value
 		case "dimension_labels":
 			p.dimensionLabels = r.dimensionLabels(m.value)
 		case "delivery_url":
 			p.deliveryURL = r.deliveryURL(m)
 		case "event":
 			if m.value.Tag != "!!null" { // a section may have only comments
-				event = m.value
+				sections[m.key] = m.value
 			}
 		default:
 			if m.key == "synonyms" && r.builtin {
-				synonyms = m.value
+				sections[m.key] = m.value
 				continue
 			}
 			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url and event", m.key)
@@ -205,14 +199,14 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		r.errorf(root.Line, "name is missing")
 	}
 	displays := p.dimensionLabels != nil || p.deliveryURL != ""
-	if root.Kind == yaml.MappingNode && base.lifecycle == nil && cmp.Or(lifecycle, aliases, final, successful, event) == nil && !displays {
+	if root.Kind == yaml.MappingNode && base.lifecycle == nil && len(sections) == 0 && !displays {
 		r.errorf(root.Line, "profile defines nothing: add lifecycle, aliases or event")
 	}
-	p.lifecycle = r.lifecycle(base.lifecycle, lifecycle, aliases, final, successful)
+	p.lifecycle = r.lifecycle(base.lifecycle, sections["lifecycle"], sections["aliases"], sections["final"], sections["successful"])
 	if p.lifecycle != nil && base.lifecycle != nil {
 		p.lifecycle.setSynonyms(base.lifecycle.synonyms)
 	}
-	if p.lifecycle != nil && synonyms != nil {
+	if synonyms := sections["synonyms"]; p.lifecycle != nil && synonyms != nil {
 		all := map[string][]string{}
 		for _, m := range r.members(synonyms, "synonyms") {
 			all[m.key] = r.texts(m.value, m.key)
@@ -220,7 +214,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		p.lifecycle.setSynonyms(all)
 	}
 	p.mapping = base.mapping
-	if event != nil {
+	if event := sections["event"]; event != nil {
 		p.mapping = r.mapping(event, base.mapping, p.lifecycle)
 	}
 }

@@ -18,24 +18,31 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final, success
 	if list != nil {
 		statuses, lines = r.statuses(list)
 	}
+	var own []yamlMember
+	if aliases != nil {
+		own = r.members(aliases, "aliases")
+	}
 	if base != nil {
-		inheritAliases(statuses, base, aliases)
+		inheritAliases(statuses, base, own)
 	}
 	aliasLines := map[string]int{}
-	if aliases != nil {
-		for _, m := range r.members(aliases, "aliases") {
-			r.alias(m, statuses)
-			aliasLines[m.key] = m.line
-		}
+	for _, m := range own {
+		r.alias(m, statuses)
+		aliasLines[m.key] = m.line
 	}
 	if list != nil && statuses == nil && len(r.problems) > before {
 		return nil // the error is already recorded
 	}
-	if final != nil {
-		r.final(final, statuses)
+	for _, i := range r.terminalStatuses(final, "final", statuses) {
+		statuses[i].Final = true
 	}
-	if successful != nil {
-		r.successful(successful, statuses, list == nil)
+	if successful != nil && list == nil { // they replace those of the inherited lifecycle
+		for i := range statuses {
+			statuses[i].Successful = false
+		}
+	}
+	for _, i := range r.terminalStatuses(successful, "successful", statuses) {
+		statuses[i].Successful = true
 	}
 	for _, f := range checkStatuses(statuses) {
 		switch {
@@ -53,25 +60,11 @@ func (r *profileReader) lifecycle(base *Lifecycle, list, aliases, final, success
 	return newLifecycle(withDefaultSuccess(statuses, r.unsuccessful))
 }
 
-// final marks the statuses that n lists.
-func (r *profileReader) final(n *yaml.Node, statuses []StatusInfo) {
-	for _, i := range r.terminalStatuses(n, "final", statuses) {
-		statuses[i].Final = true
-	}
-}
-
-// successful marks the statuses that n lists. They replace those of an inherited lifecycle.
-func (r *profileReader) successful(n *yaml.Node, statuses []StatusInfo, inherited bool) {
-	for i := range statuses {
-		statuses[i].Successful = statuses[i].Successful && !inherited
-	}
-	for _, i := range r.terminalStatuses(n, "successful", statuses) {
-		statuses[i].Successful = true
-	}
-}
-
-// terminalStatuses returns the indexes of the statuses that the setting n lists.
+// terminalStatuses returns the indexes of the statuses that the setting n lists. n may be nil.
 func (r *profileReader) terminalStatuses(n *yaml.Node, setting string, statuses []StatusInfo) (indexes []int) {
+	if n == nil {
+		return nil
+	}
 	for _, name := range r.texts(n, setting) {
 		i := slices.IndexFunc(statuses, func(s StatusInfo) bool { return s.Name == name })
 		if i < 0 || !statuses[i].Terminal {
@@ -84,20 +77,10 @@ func (r *profileReader) terminalStatuses(n *yaml.Node, setting string, statuses 
 }
 
 // inheritAliases copies the aliases of statuses from base, except names that the profile defines.
-func inheritAliases(statuses []StatusInfo, base *Lifecycle, own *yaml.Node) {
+func inheritAliases(statuses []StatusInfo, base *Lifecycle, own []yamlMember) {
 	redefined := func(name string) bool {
-		if slices.ContainsFunc(statuses, func(s StatusInfo) bool { return s.Name == name }) {
-			return true
-		}
-		if own = resolve(own); own == nil || own.Kind != yaml.MappingNode {
-			return false
-		}
-		for i := 0; i < len(own.Content); i += 2 {
-			if own.Content[i].Value == name {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(statuses, func(s StatusInfo) bool { return s.Name == name }) ||
+			slices.ContainsFunc(own, func(m yamlMember) bool { return m.key == name })
 	}
 	for i := range statuses {
 		statuses[i].Aliases = nil

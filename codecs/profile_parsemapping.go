@@ -63,8 +63,8 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 
 // setRule adds or replaces the rule of a field.
 func (m *mapping) setRule(rule mappingRule) {
-	if i := slices.IndexFunc(m.rules, func(r mappingRule) bool { return r.field == rule.field }); i >= 0 {
-		m.rules[i] = rule
+	if old := m.rule(rule.field); old != nil {
+		*old = rule
 		return
 	}
 	m.rules = append(m.rules, rule)
