@@ -1,7 +1,9 @@
 // Package backoff computes the delays of retry, restart and polling loops.
 package backoff
 
-import "time"
+import (
+	"time"
+)
 
 // Exponential yields delays that double from Min up to Max. It is not safe for concurrent use.
 type Exponential struct {
@@ -26,3 +28,9 @@ func (b *Exponential) Next() time.Duration {
 
 // Reset makes the next delay Min again.
 func (b *Exponential) Reset() { b.retries = 0 }
+
+// Aligned returns the time from now until the first multiple of period after since. Periodic tasks that use it
+// wake the process at the same moments, and waking up is most of the CPU time of an idle replica.
+func Aligned(since time.Time, period time.Duration) time.Duration {
+	return min(period, time.Until(since.Truncate(period).Add(period))) // the clock may have been set back
+}

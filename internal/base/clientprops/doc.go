@@ -43,14 +43,11 @@ func Parse(content []byte, getenv func(string) string) (*Settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &translation{
-		Settings: Settings{Values: map[string]Value{}, Inherited: map[string]string{}},
-		getenv:   getenv,
-	}
-	file := &section{translation: t, values: properties, used: map[string]bool{}}
-	file.providers()
+	settings := &Settings{Values: map[string]Value{}, Inherited: map[string]string{}}
+	file := &section{Settings: settings, values: properties, used: map[string]bool{}}
+	file.providers(getenv)
 	file.kafka()
 	file.registry()
 	file.classifyUnused()
-	return &t.Settings, nil
+	return settings, nil
 }

@@ -17,7 +17,7 @@ const providerPackage = "org.apache.kafka.common.config.provider."
 
 // providers replaces the variables of Kafka's own config providers. As in Kafka, a variable of a
 // provider that the file does not declare is ordinary text.
-func (s *section) providers() {
+func (s *section) providers(getenv func(string) string) {
 	declared, _ := s.get("config.providers")
 	lookups := map[string]func(path, key string) (string, error){}
 	for _, alias := range list(declared) {
@@ -28,7 +28,12 @@ func (s *section) providers() {
 		case providerPackage + "DirectoryConfigProvider":
 			lookups[alias] = fromDirectory
 		case providerPackage + "EnvVarConfigProvider":
-			lookups[alias] = s.fromEnvironment
+			lookups[alias] = func(_, key string) (string, error) {
+				if value := getenv(key); value != "" {
+					return value, nil
+				}
+				return "", fmt.Errorf("environment variable %s is not set", key)
+			}
 		default:
 			if !word.MatchString(alias) {
 				name = "config.providers"
@@ -81,11 +86,4 @@ func fromDirectory(path, key string) (string, error) {
 	content, err := os.ReadFile(filepath.Join(path, filepath.Base(key))) //nolint:gosec // G304: the operator names the file
 	// A final line end is no part of a password, and would end up within the quotes of a JAAS option.
 	return strings.TrimRight(string(content), "\r\n"), err
-}
-
-func (s *section) fromEnvironment(_, key string) (string, error) {
-	if value := s.getenv(key); value != "" {
-		return value, nil
-	}
-	return "", fmt.Errorf("environment variable %s is not set", key)
 }

@@ -27,11 +27,9 @@ var registryProperty = regexp.MustCompile(`(^|\.)(schema\.registry|basic\.auth|b
 func (s *section) registry() {
 	// These clients accept most properties with and without their prefix.
 	for _, name := range s.unused() {
-		if short := strings.TrimPrefix(name, registryPrefix); strings.HasPrefix(short, "basic.auth.") || strings.HasPrefix(short, "bearer.auth.") {
-			if value := s.values[name]; short != name {
-				delete(s.values, name)
-				s.values[short] = value
-			}
+		if short, found := strings.CutPrefix(name, registryPrefix); found && (strings.HasPrefix(short, "basic.auth.") || strings.HasPrefix(short, "bearer.auth.")) {
+			s.values[short] = s.values[name]
+			delete(s.values, name)
 		}
 	}
 	inURL := s.registryURLs()

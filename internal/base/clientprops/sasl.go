@@ -89,7 +89,7 @@ func (s *section) handlers() (msk bool) {
 
 // loginModule returns the options of sasl.jaas.config, if its module fits the mechanism.
 func (s *section) loginModule(chosen string) *section {
-	options := &section{translation: s.translation, used: map[string]bool{}, label: jaasConfig + " option "}
+	options := &section{Settings: s.Settings, used: map[string]bool{}, label: jaasConfig + " option "}
 	text, _ := s.get(jaasConfig)
 	if text == "" || chosen == "" {
 		return options

@@ -8,18 +8,12 @@ import (
 	"strings"
 )
 
-// translation is the state of one call of [Parse].
-type translation struct {
-	Settings
-	getenv func(string) string
-}
-
 // section is a set of named values: the properties of the file, or the options of its login
 // module. It records which were used, so that none is dropped silently.
 type section struct {
-	*translation
-	values map[string]string
-	used   map[string]bool
+	*Settings // shared by the sections of a file
+	values    map[string]string
+	used      map[string]bool
 	// label precedes a name in messages.
 	label string
 }

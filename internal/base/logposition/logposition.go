@@ -47,7 +47,7 @@ func Parse(source string) (p Position) {
 	if source == "" || source[0] != '{' {
 		return p
 	}
-	gjson.Parse(source).ForEach(func(key, value gjson.Result) bool {
+	for key, value := range gjson.Parse(source).ForEach {
 		name := strings.TrimPrefix(key.Str, "iodebezium")
 		switch {
 		case name == "id":
@@ -60,20 +60,18 @@ func Parse(source string) (p Position) {
 		case value.Type == gjson.Number:
 			p.set(name, value.Raw)
 		}
-		return true
-	})
+	}
 	return p
 }
 
 // ParseFlattened reads a row to which ExtractNewRecordState has added fields of the source block,
 // as __source_lsn or __lsn.
 func ParseFlattened(row string) (p Position) {
-	gjson.Parse(row).ForEach(func(key, value gjson.Result) bool {
+	for key, value := range gjson.Parse(row).ForEach {
 		if name, added := strings.CutPrefix(key.Str, "__"); added && name != "ts_ms" {
 			p.set(strings.TrimPrefix(name, "source_"), value.String())
 		}
-		return true
-	})
+	}
 	return p
 }
 

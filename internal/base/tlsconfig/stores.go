@@ -110,18 +110,11 @@ func identity(key any, certificates []*x509.Certificate) (tls.Certificate, error
 		return tls.Certificate{}, errors.New("the private key does not match any certificate")
 	}
 	found := tls.Certificate{PrivateKey: key, Leaf: certificates[next]}
-	add := func(c *x509.Certificate) bool {
-		known := slices.ContainsFunc(found.Certificate, func(raw []byte) bool { return bytes.Equal(raw, c.Raw) })
-		if !known {
-			found.Certificate = append(found.Certificate, c.Raw)
-		}
-		return !known
-	}
-	add(found.Leaf)
 	// An issuer may have several certificates, if it is cross-signed.
-	for chain := []*x509.Certificate{found.Leaf}; len(chain) > 0; chain = chain[1:] {
+	for i, chain := 0, []*x509.Certificate{found.Leaf}; i < len(chain); i++ {
+		found.Certificate = append(found.Certificate, chain[i].Raw)
 		for _, c := range certificates {
-			if bytes.Equal(c.RawSubject, chain[0].RawIssuer) && add(c) {
+			if bytes.Equal(c.RawSubject, chain[i].RawIssuer) && !slices.ContainsFunc(chain, c.Equal) {
 				chain = append(chain, c)
 			}
 		}

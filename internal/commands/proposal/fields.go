@@ -287,10 +287,9 @@ func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 		at.inList = true
 		s.collect(newest, at.to("-1"), to)
 	default:
-		v.ForEach(func(key, member gjson.Result) bool {
+		for key, member := range v.ForEach {
 			s.collect(member, at.to(key.Str), to)
-			return true
-		})
+		}
 	}
 }
 
@@ -338,14 +337,13 @@ func (s *Sample) timeIn(element gjson.Result) (at int64) {
 	if !element.IsObject() {
 		return 0
 	}
-	element.ForEach(func(key, v gjson.Result) bool {
+	for key, v := range element.ForEach {
 		if named := best(vocabulary().time, words(key.Str)) + 0.1; named > score && (named > 0.1 || v.Type == gjson.String) {
 			if t, ok := timeOf(s.timeDecoder, v.Raw, false); ok {
 				at, score = t, named
 			}
 		}
-		return true
-	})
+	}
 	return at
 }
 
@@ -412,12 +410,11 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 	}
 	v, at := gjson.ParseBytes(text), place{root: "$value", outer: true}
 	beside := func(at place, inner ...string) {
-		v.ForEach(func(key, member gjson.Result) bool {
+		for key, member := range v.ForEach {
 			if !slices.Contains(inner, key.Str) {
 				s.collect(member, at.to(key.Str), &r.values)
 			}
-			return true
-		})
+		}
 	}
 	for range 5 {
 		v = unquoted(v)

@@ -1,3 +1,5 @@
+// Package apiaccess defines who may use the HTTP API: token files, the identities of signed-in
+// people, and CORS origins. The API and the check of the flags both use it.
 package apiaccess
 
 import (
@@ -6,6 +8,16 @@ import (
 	"net/url"
 	"strings"
 )
+
+// Identity is a person who signed in, with the permissions of their groups.
+type Identity struct {
+	Name               string // empty if the JWT has none of the name claims
+	Read, Write, Close bool
+}
+
+// ErrNoKeys means that a JWT can be neither accepted nor rejected, because the issuer's keys are
+// unavailable.
+var ErrNoKeys = errors.New("the signing keys of the issuer are unavailable")
 
 // CheckOrigin returns an error unless origin is a web origin: a scheme, a host, and the port if
 // it is not the default.
