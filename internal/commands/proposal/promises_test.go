@@ -337,14 +337,14 @@ func TestAPromiseThatComesWithTheClosing(t *testing.T) {
 // reportedLate returns deliveries whose closings are reported 45 minutes late. The first closes before its pickup is reported.
 // In the closings, #C is their time.
 func reportedLate(live, closing string) (events []string) {
-	for d, minutes := range []time.Duration{40, 90, 110, 140} {
+	for d, minutes := range []int{40, 90, 110, 140} {
 		start := time.Date(2026, 3, 24, 9, 0, 0, 0, time.UTC)
-		event := func(status string, after time.Duration, more string) {
-			events = append(events, fmt.Sprintf(`{"id":"D-%d","status":%q,"updated_at":%q%s}`, d, status, start.Add(after*time.Minute).Format(time.RFC3339), more))
+		event := func(status string, after int, more string) {
+			events = append(events, fmt.Sprintf(`{"id":"D-%d","status":%q,"updated_at":%q%s}`, d, status, start.Add(time.Duration(after)*time.Minute).Format(time.RFC3339), more))
 		}
 		event("CREATED", 0, live)
 		event("PICKED_UP", 60, "")
-		event("DELIVERED", minutes+45, strings.ReplaceAll(closing, "#C", start.Add(minutes*time.Minute).Format(time.RFC3339)))
+		event("DELIVERED", minutes+45, strings.ReplaceAll(closing, "#C", start.Add(time.Duration(minutes)*time.Minute).Format(time.RFC3339)))
 	}
 	return events
 }
