@@ -143,6 +143,8 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 		return difference, st
 	}
 	switch {
+	case d.origin == byDelete && d.removedAt > c.asOf: // a final status hides that the row has changed in between
+		return moved, st
 	case d.export != nil && c.order(d) < 0:
 	case d.deleted && st.Removed && d.removedAt > c.asOf:
 		return moved, st

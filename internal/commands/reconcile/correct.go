@@ -58,7 +58,7 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeNeverSeen
 	case d.status == d.export.Status && !st.Removed:
 		return causeAbandoned
-	case d.correctedAsOf == 0 && c.order(d) > 0:
+	case d.correctedAsOf == 0 && d.origin != byDelete && c.order(d) > 0: // a row that outlasts its delete has only moved
 		return causeNewerEvent
 	}
 	if c.replace(d, st, nil) == nil {
@@ -135,6 +135,8 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	}
 	events := []codecs.Event{e}
 	switch {
+	case d.undo != nil && d.status != e.Status:
+		events = c.undelete(d, e)
 	case c.replacesClosing(d):
 		events = c.replaceClosing(d, e)
 	case !st.Forgotten && !corrections.Supersede(c.settings, &events[0], new(d.key())):
@@ -190,6 +192,15 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	first := e
 	first.Status, first.EventID = s.Lifecycle.First(), ""
 	return []codecs.Event{first, e}
+}
+
+// undelete is replace for a final status that stems from a delete: it makes the deletes yield, and then adds e.
+func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event) {
+	for _, k := range d.undo {
+		events = append(events, codecs.Event{DeliveryID: d.id, Status: k.Status, OccurredAt: k.OccurredAt, Sequence: k.Sequence, Sequenced: true, Correction: e.Correction})
+	}
+	corrections.Supersede(c.settings, &e, &d.undo[len(d.undo)-1])
+	return append(events, e)
 }
 
 // keepLive returns the event that keeps a delivery on which both sides agree from being abandoned

@@ -29,6 +29,8 @@ type tableRow struct {
 	// removedAt and removedSequence are the greatest among the removals and deletes since the latest event, including
 	// that event and those that yield. removedAt is 0 if there is none.
 	removedAt, removedSequence int64
+	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event follows that.
+	undo []codecs.OrderKey
 
 	schedule   schedule
 	partition  int32
@@ -47,7 +49,8 @@ type tableRow struct {
 type origin uint8
 
 const (
-	byEvent origin = iota
+	byEvent  origin = iota
+	byDelete        // of a change stream, under a profile that gives deleted rows an outcome
 	byExport
 	byUndatedExport // which had the outcome, but not its time
 	byMissing       // --close-missing
@@ -90,7 +93,13 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 			if c.FromStream() && (later || s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()) {
 				h.deleted, h.removedAt, h.removedSequence = h.deleted || later, max(h.removedAt, c.OccurredAt), max(h.removedSequence, c.Sequence)
 			}
+			if c.DeletedRow != "" && c.Kind == codecs.CorrectionDelete && counting.IsAt(l, &c, w) {
+				h.origin = byDelete
+			}
 		}
+	}
+	if h.origin == byDelete && l.Final(w.Status) {
+		h.undo = undoDeletes(l, &history, w.OccurredAt)
 	}
 	if row.Corrections == "" {
 		return h
@@ -118,6 +127,25 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 		h.origin = byExport
 	}
 	return h
+}
+
+// undoDeletes returns an event for each delete since a time, oldest first. Like the insert that completes a move, it has
+// the time of the delete and follows it. It repeats the live status that the delivery had then.
+func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) (undo []codecs.OrderKey) {
+	for _, c := range history.Corrections.All() {
+		if c.DeletedRow == "" || c.OccurredAt < since {
+			continue
+		}
+		before := codecs.OrderKey{Status: l.First()}
+		for _, e := range history.Events {
+			if !l.Terminal(e.Status) && before.OccurredAt <= e.OccurredAt && e.OccurredAt <= c.OccurredAt {
+				before = e
+			}
+		}
+		undo = append(undo, codecs.OrderKey{OccurredAt: c.OccurredAt, Status: before.Status, Sequence: c.Sequence + 1})
+	}
+	slices.SortFunc(undo, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	return undo
 }
 
 // findRealEvent sets what h says about the events of row that are no corrections.
