@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -67,4 +68,23 @@ func TestRepublishingReusesMemory(t *testing.T) { //nolint:paralleltest // what 
 		minBytes = min(minBytes, after.TotalAlloc-before.TotalAlloc)
 	}
 	require.Less(t, minBytes/events, uint64(len(r.value)), "bytes per event")
+}
+
+// A reopened delivery is derived anew from the list of its events, in memory that the partition reuses.
+func TestAllocationsPerEventOfAReopenedDelivery(t *testing.T) { //nolint:paralleltest // AllocsPerRun would count what runs beside it
+	const runs = 20
+	var records []kafka.Record
+	for i, status := range append([]string{"CREATED", "DELIVERED"}, slices.Repeat([]string{"RETURNING"}, runs+1)...) {
+		r := wire("D-1", status, float64(i), "region", "seoul", "order_id", "O-77")
+		records = append(records, kafka.Record{Offset: int64(i), Timestamp: r.timestamp, Key: []byte(r.key), Value: r.value})
+	}
+	f := newFirstStage(t, processors.DefaultSettings())
+	f.assign()
+	consume := func() {
+		require.NoError(t, processors.Consume(f.state, &records[0]))
+		records = records[1:]
+	}
+	consume()
+	consume()
+	require.LessOrEqual(t, testing.AllocsPerRun(runs, consume), 12., "those of the new row")
 }

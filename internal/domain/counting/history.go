@@ -72,9 +72,10 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	return closing != codecs.Unknown && lastLive > closedAt
 }
 
-// mergeHistory returns row after e, or row itself if e adds nothing. row may be nil.
-func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime) *codecs.Row {
-	h := &history{settings: s}
+// mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of h.
+func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime, h *history) *codecs.Row {
+	h.settings = s
+	h.reset()
 	if row == nil {
 		h.addEvent(e)
 		row = h.row()
@@ -211,7 +212,10 @@ func (h *history) sort() {
 
 // compare orders by time alone, because the sequences of a reused ID begin again.
 func (h *history) compare(a, b codecs.OrderKey) int {
-	if c := cmp.Or(cmp.Compare(h.orderTime(&a), h.orderTime(&b)), cmp.Compare(a.Status, b.Status)); c != 0 {
+	if c := cmp.Compare(h.orderTime(&a), h.orderTime(&b)); c != 0 {
+		return c
+	}
+	if c := cmp.Compare(a.Status, b.Status); c != 0 {
 		return c
 	}
 	return h.settings.Compare(&b, &a)

@@ -64,6 +64,7 @@ type MergeBuffer struct {
 	repeats  []int64              // of row
 	schedule codecs.Schedule      // of row
 	key      codecs.OrderKey      // the key of attributes that came from an older event
+	history  history              // for a row that is not simple
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
@@ -120,7 +121,7 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
-		if merged = s.mergeHistory(row, e, at); merged.Winner != KeyOf(e) {
+		if merged = s.mergeHistory(row, e, at, &buffer.history); merged.Winner != KeyOf(e) {
 			order = Stale
 		} else if order != Duplicate {
 			order = Applied // also if it starts a new delivery after a final status
