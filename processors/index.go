@@ -13,7 +13,6 @@ type entry struct {
 	key       string
 	row       codecs.PackedRow // if it is in memory
 	due       int64            // the state of the row changes when stream time passes this time
-	queued    int64            // the time by which the entry is sorted in its queue, at most due
 	orderTime int64            // the latest order time of all events in the row
 	scopes    scopeSet         // in which the row is counted; 0 if it was removed
 	heapIndex int32            // position in its queue, -1 if it is in none
@@ -80,8 +79,10 @@ func (x *index) update(e *entry, status codecs.Status, closed bool, due int64) {
 		x.queue(e).remove(e)
 		e.closed = closed
 	}
-	e.status, e.due = status, due
-	x.queue(e).put(e)
+	postponed := e.heapIndex >= 0 && due >= e.due // as by almost every event, which then reads nothing of the queue
+	if e.status, e.due = status, due; !postponed {
+		x.queue(e).put(e)
+	}
 }
 
 // remove removes e.
@@ -97,48 +98,49 @@ func (x *index) next(streamTime int64, canEvict bool) *entry {
 	if !canEvict {
 		return e
 	}
-	if c := x.closed.first(streamTime); c != nil && (e == nil || earlier(c, e)) {
+	if c := x.closed.first(streamTime); c != nil && (e == nil || x.closed[0].before(x.live[0])) {
 		return c
 	}
 	return e
 }
 
-// earlier orders entries by their time in the queue, and then by key.
-func earlier(a, b *entry) bool {
-	return a.queued < b.queued || a.queued == b.queued && a.key < b.key
+// queued is an entry in a queue. The time is not in the entry, so that comparisons do not wait for memory.
+type queued struct {
+	at    int64 // at most entry.due
+	entry *entry
+}
+
+// before orders entries by their time in the queue, and then by key.
+func (a queued) before(b queued) bool {
+	return a.at < b.at || a.at == b.at && a.entry.key < b.entry.key
 }
 
 // dueQueue is a heap of entries by due time. Almost every event postpones the due time of its
 // entry. Such an entry keeps its position until stream time has passed the old time.
-type dueQueue []*entry
+type dueQueue []queued
 
-// put adds e, or moves it after its due time has changed.
+// put adds e, or moves it if its due time is now earlier than in the queue.
 func (q *dueQueue) put(e *entry) {
 	switch {
 	case e.heapIndex < 0 && e.due < math.MaxInt64:
-		e.heapIndex = int32(len(*q))
-		*q = append(*q, e)
-		e.queued = e.due
-		q.up(int(e.heapIndex))
-	case e.heapIndex >= 0 && e.due < e.queued:
-		e.queued = e.due
-		q.up(int(e.heapIndex))
+		*q = append(*q, queued{})
+		q.up(len(*q)-1, queued{e.due, e})
+	case e.heapIndex >= 0 && e.due < (*q)[e.heapIndex].at:
+		q.up(int(e.heapIndex), queued{e.due, e})
 	}
 }
 
 // first returns the first entry if it is due before streamTime, or else nil. It updates only the
 // positions that matter for that.
 func (q *dueQueue) first(streamTime int64) *entry {
-	for len(*q) > 0 && (*q)[0].queued < streamTime {
-		e := (*q)[0]
-		switch {
-		case e.due == e.queued:
+	for len(*q) > 0 && (*q)[0].at < streamTime {
+		switch e := (*q)[0].entry; e.due {
+		case (*q)[0].at:
 			return e
-		case e.due == math.MaxInt64:
+		case math.MaxInt64:
 			q.remove(e)
 		default:
-			e.queued = e.due
-			q.down(0)
+			q.down(0, queued{e.due, e})
 		}
 	}
 	return nil
@@ -146,56 +148,43 @@ func (q *dueQueue) first(streamTime int64) *entry {
 
 // remove removes e, if it is in the queue.
 func (q *dueQueue) remove(e *entry) {
-	i := int(e.heapIndex)
+	i, n := int(e.heapIndex), len(*q)-1
 	if i < 0 {
 		return
 	}
-	last := len(*q) - 1
-	if i != last {
-		(*q)[i] = (*q)[last]
-		(*q)[i].heapIndex = int32(i)
-	}
-	(*q)[last] = nil
-	*q = (*q)[:last]
-	e.heapIndex = -1
-	if i != last {
-		q.down(i)
-		q.up(i)
+	removed, last := (*q)[i], (*q)[n]
+	(*q)[n] = queued{}
+	*q, e.heapIndex = (*q)[:n], -1
+	switch {
+	case i == n:
+	case last.before(removed):
+		q.up(i, last)
+	default:
+		q.down(i, last)
 	}
 }
 
-func (q *dueQueue) up(i int) {
-	h := *q
-	for i > 0 {
-		parent := (i - 1) / 2
-		if !earlier(h[i], h[parent]) {
-			return
-		}
-		q.swap(i, parent)
-		i = parent
+// up stores x at the position i, or nearer to the root.
+func (q *dueQueue) up(i int, x queued) {
+	for h := *q; i > 0 && x.before(h[(i-1)/2]); i = (i - 1) / 2 {
+		q.set(i, h[(i-1)/2])
 	}
+	q.set(i, x)
 }
 
-func (q *dueQueue) down(i int) {
+// down stores x at the position i, or further from the root.
+func (q *dueQueue) down(i int, x queued) {
 	h := *q
-	for {
-		child := 2*i + 1
-		if child >= len(h) {
-			return
-		}
-		if child+1 < len(h) && earlier(h[child+1], h[child]) {
+	for child := 2*i + 1; child < len(h); i, child = child, 2*child+1 {
+		if child+1 < len(h) && h[child+1].before(h[child]) {
 			child++
 		}
-		if !earlier(h[child], h[i]) {
-			return
+		if !h[child].before(x) {
+			break
 		}
-		q.swap(i, child)
-		i = child
+		q.set(i, h[child])
 	}
+	q.set(i, x)
 }
 
-func (q *dueQueue) swap(i, j int) {
-	h := *q
-	h[i], h[j] = h[j], h[i]
-	h[i].heapIndex, h[j].heapIndex = int32(i), int32(j)
-}
+func (q *dueQueue) set(i int, x queued) { (*q)[i], x.entry.heapIndex = x, int32(i) }

@@ -144,7 +144,7 @@ func (m *Metrics) add(s *epochStats, now time.Time) {
 	m.abandoned.Add(float64(s.abandoned))
 	m.lost.Add(float64(s.lost))
 	for _, t := range s.applied {
-		m.delay.Observe(now.Sub(time.Unix(0, t)).Seconds())
+		m.delay.Observe(time.Duration(now.UnixNano() - t).Seconds())
 	}
 	for _, d := range s.durations {
 		series.durations[d.status].Observe(d.length.Seconds())

@@ -37,7 +37,7 @@ func (c *Copy) publishLoop() {
 				return
 			}
 		case state == serving && len(c.unpublished) > 0:
-			c.publishing, c.unpublished, c.unpublishedBytes = c.unpublished, make(map[string][]byte, len(c.unpublished)/2), 0
+			c.publishing, c.unpublished, c.unpublishedBytes = c.unpublished, make(map[string][]byte, len(c.unpublished)), 0
 			close(c.publishStarted)
 			c.publishStarted = make(chan struct{})
 			applied := c.applied
