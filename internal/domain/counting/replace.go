@@ -23,6 +23,13 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		for i := range r.Add {
 			to = s.Merge(to, &r.Add[i], at).Row
 		}
+		// A history keeps the raw status, ID and hash only of its latest event. One that a later merge has made the latest
+		// has lost them, and repeating the replacement would change the row by bringing them back.
+		for i := range r.Add {
+			if key := KeyOf(&r.Add[i]); to.History != "" && sameTimeAndStatus(&key, &to.Winner) {
+				to = s.Merge(to, &r.Add[i], at).Row
+			}
+		}
 		return to
 	}
 	known, added := s.Recall(row, ending), withEvents(nil)
