@@ -430,7 +430,7 @@ linters:
         text: the wall clock decides nothing|settings are read
       # Freshness asks the leaders for their ends, and a source's group for its offsets.
       - linters: [depguard]
-        path: ^views/internal/freshness/kafka(log|source)\.go$
+        path: ^views/kafka(log|source)\.go$
         text: sarama
       # Commands print, and read the environment.
       - linters: [forbidigo]

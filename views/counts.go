@@ -11,7 +11,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
-	"deliverystat/views/internal/poll"
 )
 
 // Counts is the view of the table count-per-status: one immutable snapshot of all scopes at one position,
@@ -63,7 +62,7 @@ func (c *Counts) Run(ctx context.Context) error {
 	group.Go(func() error { return c.table.Run(ctx) })
 	group.Go(func() error {
 		// The last batch of a recovery arrives before Recovered is true, so it is published here.
-		for poll.Until(ctx, recoveryPoll, c.table.Recovered) {
+		for pollUntil(ctx, recoveryPoll, c.table.Recovered) {
 			c.mu.Lock()
 			if c.publish(); c.fold.missing > 0 {
 				c.logger.Error("the counts table has lost rows; set its cleanup.policy to compact, and restart the processors with an empty --state-dir", "rows", c.fold.missing)

@@ -20,7 +20,6 @@ import (
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views/internal/index"
-	"deliverystat/views/internal/poll"
 )
 
 // DeliveriesConfig configures a Deliveries.
@@ -228,7 +227,7 @@ func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
 		}
 		if announcedAll {
 			// The store publishes a batch right after the sink has received it.
-			if !poll.Until(ctx, time.Millisecond, func() bool { return d.reaches(p) }) {
+			if !pollUntil(ctx, time.Millisecond, func() bool { return d.reaches(p) }) {
 				return ctx.Err()
 			}
 			return nil

@@ -13,7 +13,6 @@ import (
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views/internal/index"
-	"deliverystat/views/internal/poll"
 )
 
 // indexTimeout is how long the stuck gauges are absent on a replica that does not catch up.
@@ -27,9 +26,9 @@ const catchUpPoll = 100 * time.Millisecond
 // backlog costs 26% of CPU time while lists are unusable. So a replica that is catching up builds it only
 // for a request, or after indexTimeout.
 func (d *Deliveries) keepIndexed(ctx context.Context) {
-	for poll.Until(ctx, recoveryPoll, d.table.Recovered) {
+	for pollUntil(ctx, recoveryPoll, d.table.Recovered) {
 		wait, cancel := context.WithTimeout(ctx, indexTimeout)
-		poll.Until(wait, catchUpPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
+		pollUntil(wait, catchUpPoll, func() bool { return d.waiting.Load() > 0 || d.caughtUp == nil || d.caughtUp() })
 		cancel()
 		select {
 		case <-d.reset: // this build covers that partition
@@ -73,7 +72,7 @@ func (d *Deliveries) awaitIndex(ctx context.Context) (indexed bool) {
 	defer d.waiting.Add(-1)
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second) // enough for some millions of rows
 	defer cancel()
-	poll.Until(ctx, recoveryPoll, func() bool { indexed = d.Indexed(); return indexed || !d.table.Recovered() })
+	pollUntil(ctx, recoveryPoll, func() bool { indexed = d.Indexed(); return indexed || !d.table.Recovered() })
 	return indexed
 }
 
@@ -103,7 +102,7 @@ func (d *Deliveries) Index(ctx context.Context) error {
 // indexPartition returns when a partition is indexed, by its own scan or by that of a recovery.
 func (d *Deliveries) indexPartition(ctx context.Context, partition int32) error {
 	var indexed, scanning bool
-	for poll.Until(ctx, recoveryPoll, func() bool { indexed, scanning = d.index.State(partition); return !scanning }) && !indexed {
+	for pollUntil(ctx, recoveryPoll, func() bool { indexed, scanning = d.index.State(partition); return !scanning }) && !indexed {
 		if err := d.scanPartition(ctx, partition); err != nil {
 			return fmt.Errorf("indexing partition %d of the state store: %w", partition, err)
 		}

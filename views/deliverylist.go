@@ -13,7 +13,6 @@ import (
 	"deliverystat/internal/domain/closings"
 	"deliverystat/internal/domain/counting"
 	"deliverystat/views/internal/index"
-	"deliverystat/views/internal/poll"
 )
 
 // A query gets delivery IDs from the index and reads their rows from the state store, both at one
@@ -170,7 +169,7 @@ func (d *Deliveries) viewAt(ctx context.Context, partition int32, checkpoint []b
 	if locked && errors.Is(err, errMoved) {
 		ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 		defer cancel()
-		poll.Until(ctx, time.Millisecond, func() bool {
+		pollUntil(ctx, time.Millisecond, func() bool {
 			err = d.table.View(partition, checked)
 			return !errors.Is(err, errMoved)
 		})

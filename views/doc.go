@@ -7,8 +7,10 @@
 //     that of latest-delivery (deliveries.go).
 //   - Listing and aggregating deliveries: internal/index finds their IDs. deliveryindex.go decides
 //     when it is built, and deliverylist.go joins it with the rows.
-//   - Measuring lag and staleness: internal/freshness, behind [Freshness] and [Sources].
-//   - Exporting Prometheus gauges: internal/gauges, behind [Collector].
+//   - Measuring lag and staleness: [Freshness] for the input (freshness*.go), and [Sources] for the
+//     topics that are republished to it (sources*.go). They poll Kafka in the background (kafka*.go) and
+//     read no table, so a request never waits for a broker.
+//   - Exporting Prometheus gauges: [Collector] (collector*.go).
 //
 // # Guarantees
 //

@@ -2,12 +2,12 @@ package views
 
 import (
 	"context"
+	"errors"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
-	"deliverystat/views/internal/freshness"
 )
 
 // Log is the input topic as [Freshness] queries it. [KafkaLog] implements it.
@@ -29,36 +29,6 @@ type Probe struct {
 	High    []int64   // high watermark, by partition, fetched before Stable
 }
 
-// logAdapter makes a Log a freshness.Log.
-type logAdapter struct{ Log }
-
-func (l logAdapter) Probe(ctx context.Context) (*freshness.Probe, error) {
-	p, err := l.Log.Probe(ctx)
-	return (*freshness.Probe)(p), err
-}
-
-// KafkaLog is the [Log] of a topic on Kafka. It is not safe for concurrent use.
-type KafkaLog freshness.KafkaLog
-
-// NewKafkaLog returns the Log of a topic. It connects on first use, so the brokers may still be down.
-func NewKafkaLog(config kafka.ClientConfig, topic string) *KafkaLog {
-	return (*KafkaLog)(freshness.NewKafkaLog(config, topic))
-}
-
-// Probe implements Log. It fails if the topic is recreated or a leader changes meanwhile.
-func (l *KafkaLog) Probe(ctx context.Context) (*Probe, error) {
-	p, err := (*freshness.KafkaLog)(l).Probe(ctx)
-	return (*Probe)(p), err
-}
-
-// VisibleEnd implements Log. Offsets that retention deleted unread count as records.
-func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end int64) (int64, error) {
-	return (*freshness.KafkaLog)(l).VisibleEnd(ctx, partition, from, end)
-}
-
-// Close implements Log.
-func (l *KafkaLog) Close() error { return (*freshness.KafkaLog)(l).Close() }
-
 // FreshnessConfig configures a Freshness.
 type FreshnessConfig struct {
 	Log Log
@@ -72,29 +42,82 @@ type FreshnessConfig struct {
 
 // Freshness measures the lag and staleness of a position against the end offsets of the input,
 // which it fetches a few times a second. While the brokers do not respond, staleness grows.
-type Freshness freshness.Tracker
+type Freshness struct {
+	cfg     FreshnessConfig
+	history atomic.Pointer[endHistory] // nil before the first probe
+	gaps    gapFinder
+}
 
 // NewFreshness returns a Freshness, which probes once Run is called.
 func NewFreshness(cfg FreshnessConfig) *Freshness {
-	return (*Freshness)(freshness.NewTracker(freshness.TrackerConfig{
-		Log: logAdapter{cfg.Log}, Positions: cfg.Positions, Interval: cfg.Interval, SettleTimeout: cfg.SettleTimeout, Logger: cfg.Logger,
-	}))
+	if cfg.Interval <= 0 {
+		cfg.Interval = 200 * time.Millisecond
+	}
+	if cfg.SettleTimeout <= 0 {
+		cfg.SettleTimeout = 2 * time.Second
+	}
+	return &Freshness{cfg: cfg}
 }
 
 // Run probes until ctx ends, waits for the request in flight, and closes the log.
-func (f *Freshness) Run(ctx context.Context) error { return (*freshness.Tracker)(f).Run(ctx) }
+func (f *Freshness) Run(ctx context.Context) (err error) {
+	defer func() { err = errors.Join(err, f.cfg.Log.Close()) }()
+	failing := false
+	pollUntil(ctx, f.cfg.Interval, func() bool {
+		err := f.probe(ctx)
+		if ctx.Err() != nil {
+			return true
+		}
+		if err != nil && !failing {
+			f.cfg.Logger.Warn("failed to fetch end offsets of the input; staleness will grow", "err", err)
+		} else if err == nil && failing {
+			f.cfg.Logger.Info("end offsets of the input are available again")
+		}
+		failing = err != nil
+		return false
+	})
+	return nil
+}
+
+// probe records the end offsets, and checks for gaps after the positions that have not moved.
+func (f *Freshness) probe(ctx context.Context) error {
+	p, err := f.cfg.Log.Probe(ctx)
+	if err != nil {
+		return err
+	}
+	f.history.Store(f.history.Load().with(&observation{Probe: p}))
+
+	ctx, cancel := context.WithTimeout(ctx, f.cfg.SettleTimeout)
+	defer cancel()
+	for _, q := range f.gaps.queries(f.history.Load(), f.cfg.Positions(), time.Now()) {
+		visible, err := f.cfg.Log.VisibleEnd(ctx, q.partition, q.from, q.end)
+		if err != nil {
+			f.gaps.failed(q, time.Now())
+			f.cfg.Logger.Debug("failed to check for unread records at the end of the input", "partition", q.partition, "err", err)
+			continue
+		}
+		f.gaps.succeeded(q, visible)
+		f.history.Store(f.history.Load().withGap(q.partition, gap{visible, q.end}))
+	}
+	return nil
+}
 
 // Of returns the lag and staleness of the partitions that p names, without blocking. Lag is the
 // number of offsets from p to the last known committed record, including the transaction markers
 // in between; -1 if unknown. A result at p reflects every record that read_committed consumers
 // could read staleness ago. Known is false if no such bound has been proved yet.
 func (f *Freshness) Of(p codecs.Position) (lag int64, staleness time.Duration, known bool) {
-	age := (*freshness.Tracker)(f).Age(p)
+	age := f.history.Load().age(p, time.Now())
 	return age.Lag, age.Staleness, age.Known
 }
 
 // Partitions returns how many partitions the topic had at the last probe, 0 before the first.
-func (f *Freshness) Partitions() int { return (*freshness.Tracker)(f).Partitions() }
+func (f *Freshness) Partitions() int {
+	if e := f.history.Load(); e != nil {
+		return len(e.gaps)
+	}
+	return 0
+}
 
 // PartitionEnd is the distance from a position to the end of one input partition.
 type PartitionEnd struct {
@@ -104,36 +127,19 @@ type PartitionEnd struct {
 
 // Ends returns the distance from p to the end of each input partition, or nil before the first probe.
 func (f *Freshness) Ends(p codecs.Position) (ends []PartitionEnd) {
-	(*freshness.Tracker)(f).Ends(p, func(_ int, lag, open int64) { ends = append(ends, PartitionEnd{lag, open}) })
+	e := f.history.Load()
+	if e == nil {
+		return nil
+	}
+	newest := e.newest()
+	for i := range e.gaps {
+		lag, ok := e.lag(i, p)
+		if !ok {
+			lag = -1
+		}
+		// The high watermark was fetched first, so a write between the two requests can make the
+		// difference too small, and even negative.
+		ends = append(ends, PartitionEnd{lag, max(0, newest.High[i]-newest.Stable[i])})
+	}
 	return ends
-}
-
-// Sources extends [Freshness] to the topics that are republished to the input. Its methods never
-// wait for a broker.
-type Sources freshness.Sources
-
-// newSources watches no source if cfg is nil.
-func newSources(cfg *freshness.SourcesConfig, counts *Counts, input *Freshness) *Sources {
-	return (*Sources)(freshness.NewSources(cfg, (*freshness.Tracker)(input), counts.Snapshot))
-}
-
-func (cfg *Config) sources() *freshness.SourcesConfig {
-	return &freshness.SourcesConfig{Client: cfg.Client, Topics: cfg.Topics, Sources: cfg.Sources, StaleAfter: cfg.StaleAfter}
-}
-
-func (s *Sources) impl() *freshness.Sources { return (*freshness.Sources)(s) }
-
-// Of returns the freshness of a position of the input. A source that ACLs hide is listed, but
-// affects neither lag nor staleness.
-func (s *Sources) Of(p codecs.Position) codecs.Freshness { return s.impl().Of(p) }
-
-// Status returns the state of each source.
-func (s *Sources) Status() []codecs.SourceStatus { return s.impl().Status() }
-
-// Removed returns an incident for each source that is no longer consumed and has unread records.
-func (s *Sources) Removed() (incidents []codecs.Incident) { return s.impl().Removed() }
-
-// ProbeRemoved is [Sources.Removed] for a command. It needs the Client and Topics of cfg.
-func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
-	return freshness.ProbeRemoved(ctx, cfg.sources(), removed)
 }

@@ -63,7 +63,7 @@ func New(cfg Config) (*Replica, error) {
 		Log:    NewKafkaLog(cfg.Client, cfg.Topics.Events),
 		Logger: cfg.Logger,
 	})
-	r.Sources = newSources(cfg.sources(), counts, r.Freshness)
+	r.Sources = newSources(&cfg, r.Freshness, counts.Snapshot)
 	return r, nil
 }
 
@@ -85,8 +85,8 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	r := &Replica{Counts: counts, Deliveries: deliveries}
 	freshness.Positions = r.positions
 	r.Freshness = NewFreshness(freshness)
-	r.Sources = newSources(nil, counts, r.Freshness)
-	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.impl().Backlog(0) }
+	r.Sources = newSources(nil, r.Freshness, counts.Snapshot)
+	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.backlog(0) }
 	return r
 }
 
@@ -100,7 +100,7 @@ func (r *Replica) caughtUp() bool {
 		return false
 	}
 	lag, staleness, known := r.Freshness.Of(at)
-	return known && staleness <= caughtUpWithin && !r.Sources.impl().Backlog(lag)
+	return known && staleness <= caughtUpWithin && !r.Sources.backlog(lag)
 }
 
 func (r *Replica) positions() []codecs.Position {
@@ -125,7 +125,7 @@ func (r *Replica) Run(ctx context.Context) error {
 		group.Go(func() error { return r.Deliveries.Run(ctx) })
 	}
 	group.Go(func() error { return r.Freshness.Run(ctx) })
-	group.Go(func() error { return r.Sources.impl().Run(ctx) })
+	group.Go(func() error { return r.Sources.run(ctx) })
 	return group.Wait()
 }
 
@@ -176,7 +176,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 		probes.Interval = 5 * time.Second
 	}
 	r.Freshness = NewFreshness(probes)
-	r.Sources = newSources(cfg.sources(), r.Counts, r.Freshness)
+	r.Sources = newSources(&cfg, r.Freshness, r.Counts.Snapshot)
 	return (*CountsAlone)(r), nil
 }
 

@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"context"
@@ -7,22 +7,12 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
-	"deliverystat/processors/kafka"
-	"deliverystat/views/internal/poll"
 )
 
-// SourcesConfig says where the sources are.
-type SourcesConfig struct {
-	Client     kafka.ClientConfig
-	Topics     processors.Topics
-	Sources    []string      // watched in addition to those that the counts name
-	StaleAfter time.Duration // a source with unread records is stalled if it does not advance for this long
-}
-
-// Sources measures freshness relative to the input and the topics that are republished to it.
+// Sources extends [Freshness] to the topics that are republished to the input. Its methods never
+// wait for a broker.
 type Sources struct {
-	input      *Tracker
+	input      *Freshness
 	counts     func() *codecs.Counts
 	configured []string
 	open       func(topic string) sourceLog // nil: no source is watched
@@ -32,9 +22,9 @@ type Sources struct {
 	removedProbes sync.Map // of *removedSource, by topic; nil before the first probe
 }
 
-// NewSources returns a Sources, which probes once Run is called. counts returns the newest
+// newSources returns a Sources, which probes once run is called. counts returns the newest
 // snapshot, or nil. With a nil cfg, no source is watched.
-func NewSources(cfg *SourcesConfig, input *Tracker, counts func() *codecs.Counts) *Sources {
+func newSources(cfg *Config, input *Freshness, counts func() *codecs.Counts) *Sources {
 	s := &Sources{input: input, counts: counts}
 	if cfg != nil {
 		s.configured, s.stallAfter = cfg.Sources, max(cfg.StaleAfter, minStall)
@@ -60,14 +50,14 @@ func (s *Sources) topics() []string {
 	return topics
 }
 
-// Run watches each source in a goroutine of its own until ctx ends.
-func (s *Sources) Run(ctx context.Context) error {
+// run watches each source in a goroutine of its own until ctx ends.
+func (s *Sources) run(ctx context.Context) error {
 	if s == nil || s.open == nil {
 		return nil
 	}
 	var watching sync.WaitGroup
 	defer watching.Wait()
-	poll.Until(ctx, s.input.cfg.Interval, func() bool {
+	pollUntil(ctx, s.input.cfg.Interval, func() bool {
 		for _, topic := range s.topics() {
 			if _, ok := s.watched.Load(topic); !ok {
 				w := newSourceWatch(topic, s.open(topic), s.input, s.stallAfter, func() int64 { return s.skipped(topic) })
@@ -113,9 +103,9 @@ func (s *Sources) snapshot(topic string) *sourceSnapshot {
 // largeBacklog is about a second of work.
 const largeBacklog = 100_000
 
-// Backlog reports whether many records of a source that is not stalled are still to come, in the
+// backlog reports whether many records of a source that is not stalled are still to come, in the
 // source or among the inputLag offsets of the input.
-func (s *Sources) Backlog(inputLag int64) bool {
+func (s *Sources) backlog(inputLag int64) bool {
 	return slices.ContainsFunc(s.topics(), func(topic string) bool {
 		e := s.snapshot(topic)
 		return e.ends != nil && e.status.State != codecs.SourceStalled && e.ends.age(e.committed, time.Now()).Lag+inputLag > largeBacklog

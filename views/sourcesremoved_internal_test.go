@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"context"
@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/views/internal/poll"
 )
 
 // A position of the input reflects a source up to the offsets that the source's group has committed, once
@@ -88,8 +87,8 @@ func (e *sourceSnapshot) of(p codecs.Position, skipped int64, now time.Time) (f 
 // sourceWatch probes one source. Only snapshot is shared with other goroutines.
 type sourceWatch struct {
 	log        sourceLog
-	input      *Tracker
-	ends       *Tracker // of the source
+	input      *Freshness
+	ends       *Freshness // of the source
 	stallAfter time.Duration
 	skipped    func() int64
 	snapshot   atomic.Pointer[sourceSnapshot]
@@ -100,13 +99,13 @@ type sourceWatch struct {
 	open       map[int32]openTransaction
 }
 
-func newSourceWatch(topic string, log sourceLog, input *Tracker, stallAfter time.Duration, skipped func() int64) *sourceWatch {
+func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration, skipped func() int64) *sourceWatch {
 	w := &sourceWatch{
 		log: log, input: input, stallAfter: stallAfter, skipped: skipped,
 		advanced: map[int32]time.Time{}, open: map[int32]openTransaction{},
 	}
 	w.snapshot.Store(pendingSnapshot(topic))
-	w.ends = NewTracker(TrackerConfig{
+	w.ends = NewFreshness(FreshnessConfig{
 		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
 		Positions: func() []codecs.Position { return []codecs.Position{w.snapshot.Load().committed} },
 	})
@@ -118,7 +117,7 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 	defer func() { _ = w.log.Close() }() // it only reads
 	var retryAt time.Time
 	failing := false
-	poll.Until(ctx, w.ends.cfg.Interval, func() bool {
+	pollUntil(ctx, w.ends.cfg.Interval, func() bool {
 		if time.Now().Before(retryAt) {
 			return false
 		}

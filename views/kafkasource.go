@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"context"
@@ -22,7 +22,7 @@ type kafkaSource struct {
 	unreadable bool
 }
 
-func newKafkaSource(cfg *SourcesConfig, topic string) *kafkaSource {
+func newKafkaSource(cfg *Config, topic string) *kafkaSource {
 	return &kafkaSource{
 		KafkaLog: NewKafkaLog(cfg.Client, topic), input: NewKafkaLog(cfg.Client, cfg.Topics.Events), group: cfg.Topics.NormalizeGroup(topic),
 	}

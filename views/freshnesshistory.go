@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"slices"
@@ -15,13 +15,6 @@ const resolution = 32
 
 // maxGaps bounds the gaps kept for one partition.
 const maxGaps = 8
-
-// Probe is the end offsets of a topic at one time. views.Probe documents the fields.
-type Probe struct {
-	TopicID      string
-	At           time.Time
-	Stable, High []int64
-}
 
 // observation is an entry of an endHistory.
 type observation struct {

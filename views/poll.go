@@ -1,5 +1,4 @@
-// Package poll has the polling loop of the views.
-package poll
+package views
 
 import (
 	"context"
@@ -9,9 +8,9 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Until calls done at once and then every interval. It returns true when done does, or false if
+// pollUntil calls done at once and then every interval. It returns true when done does, or false if
 // ctx ends first.
-func Until(ctx context.Context, interval time.Duration, done func() bool) bool {
+func pollUntil(ctx context.Context, interval time.Duration, done func() bool) bool {
 	for began := time.Now(); !done(); began = time.Now() {
 		if ctx.Err() != nil || kafka.Pause(ctx, backoff.Aligned(began, interval)) != nil {
 			return false

@@ -1,4 +1,4 @@
-package gauges
+package views
 
 import (
 	"cmp"
@@ -13,13 +13,13 @@ import (
 // collectStuck exports the gauges that come from the index, unless it is stale, which it may be while the
 // counts are not. labelled has, for each dimension, the values with their own series among the live
 // counts. Using the same values lets queries divide the two.
-func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled []map[string]bool) {
-	q := codecs.GroupQuery{Limits: c.cfg.Thresholds(), Now: time.Now().UnixNano(), Promises: v.HasPromises()}
+func (c *Collector) collectStuck(ch chan<- prometheus.Metric, d *Deliveries, labelled []map[string]bool) {
+	q := codecs.GroupQuery{Limits: c.cfg.Limits(), Now: time.Now().UnixNano(), Promises: d.HasPromises()}
 	if q.Limits == nil {
 		return
 	}
 	if len(labelled) == 0 && !q.Promises {
-		c.collectStuckTotals(ch, v, &q)
+		c.collectStuckTotals(ch, d, &q)
 		return
 	}
 	for i := range labelled {
@@ -32,12 +32,12 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 	if pairs {
 		q.By = append(q.By, []codecs.Attribute{codecs.Region, codecs.Service})
 	}
-	groups, ready := v.Groups(&q)
+	groups, ready := d.groups(&q)
 	if !ready && q.Promises { // the others do not depend on the file of closed deliveries
 		q.Promises = false
-		groups, ready = v.Groups(&q)
+		groups, ready = d.groups(&q)
 	}
-	if !ready || !c.collectAge(ch, v, groups.At.Position) {
+	if !ready || !c.collectAge(ch, groups.At.Position) {
 		return
 	}
 	c.byStatus(ch, c.stuck, groups.All, stuckOf)
@@ -65,10 +65,10 @@ func (c *Collector) collectStuck(ch chan<- prometheus.Metric, v *Views, labelled
 }
 
 // collectStuckTotals is collectStuck without dimensions and promises, which needs no copy of the index.
-func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q *codecs.GroupQuery) {
-	at, known := v.Position()
-	stuck, ready := v.Stuck(time.Unix(0, q.Now), q.Limits)
-	if !known || !ready || !c.collectAge(ch, v, at) {
+func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, d *Deliveries, q *codecs.GroupQuery) {
+	at, known := d.Position()
+	stuck, ready := d.Stuck(time.Unix(0, q.Now), q.Limits)
+	if !known || !ready || !c.collectAge(ch, at) {
 		return
 	}
 	stats := make([]codecs.Stays, len(stuck))
@@ -79,12 +79,12 @@ func (c *Collector) collectStuckTotals(ch chan<- prometheus.Metric, v *Views, q 
 }
 
 // collectAge exports the staleness of the index, and reports whether it is low enough to export its counts.
-func (c *Collector) collectAge(ch chan<- prometheus.Metric, v *Views, at codecs.Position) bool {
-	age := v.Input.Age(at)
-	if !age.Known || age.Staleness > c.cfg.MaxStaleness {
+func (c *Collector) collectAge(ch chan<- prometheus.Metric, at codecs.Position) bool {
+	_, staleness, known := c.cfg.Replica.Freshness.Of(at)
+	if !known || staleness > c.cfg.MaxStaleness {
 		return false
 	}
-	gauge(ch, c.stuckStaleness, age.Staleness.Seconds())
+	gauge(ch, c.stuckStaleness, staleness.Seconds())
 	return true
 }
 

@@ -1,4 +1,4 @@
-package gauges
+package views
 
 import (
 	"slices"

@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/views/internal/poll"
 )
 
 // removedSource is the state of a source that no processor has in --sources any more.
@@ -31,7 +30,7 @@ func (s *Sources) watchRemoved(ctx context.Context, topic string) {
 	defer func() { _ = count.log.Close() }() // it only reads
 	var retryAt time.Time
 	succeeded := time.Now()
-	poll.Until(ctx, s.input.cfg.Interval, func() bool {
+	pollUntil(ctx, s.input.cfg.Interval, func() bool {
 		all := s.removed()
 		i := slices.IndexFunc(all, func(r codecs.SourceOffsets) bool { return r.Source == topic })
 		if i < 0 || time.Now().Before(retryAt) {
@@ -83,8 +82,8 @@ func (s *Sources) Removed() (incidents []codecs.Incident) {
 	return incidents
 }
 
-// ProbeRemoved is [Sources.Removed] with a single probe of each source.
-func ProbeRemoved(ctx context.Context, cfg *SourcesConfig, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
+// ProbeRemoved is [Sources.Removed] for a command, with a single probe of each source. It needs the Client and Topics of cfg.
+func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
 	for i := range removed {
 		count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
 		found, err := count.probe(ctx, &removed[i])

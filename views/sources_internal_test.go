@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"context"
@@ -77,12 +77,12 @@ func watchSource(t *testing.T) *sourceWorld {
 	t.Helper()
 	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
 	w.counts.Store(&codecs.Counts{Sources: []string{"orders"}})
-	input := NewTracker(TrackerConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []codecs.Position { return nil }})
+	input := NewFreshness(FreshnessConfig{Log: worldInput{w}, Logger: slog.New(slog.DiscardHandler), Positions: func() []codecs.Position { return nil }})
 	w.sources = &Sources{input: input, counts: w.counts.Load, stallAfter: 30 * time.Second, open: func(string) sourceLog { return w }}
 	require.False(t, w.sources.Of(codecs.Position{}).Known)
 	var running sync.WaitGroup
 	running.Go(func() { _ = input.Run(t.Context()) })
-	running.Go(func() { _ = w.sources.Run(t.Context()) })
+	running.Go(func() { _ = w.sources.run(t.Context()) })
 	t.Cleanup(running.Wait)
 	synctest.Wait()
 	return w
@@ -204,12 +204,12 @@ func TestARepairedSkipIsFreshOnlyOnceItIsCounted(t *testing.T) {
 func TestASourceHasABacklogWhileItAdvances(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := watchSource(t)
-		require.False(t, w.sources.Backlog(0))
-		require.True(t, w.sources.Backlog(1_000_000), "republished, but not yet in the table")
+		require.False(t, w.sources.backlog(0))
+		require.True(t, w.sources.backlog(1_000_000), "republished, but not yet in the table")
 		w.after(time.Second, 10, func() { w.ends = []int64{4, 1_000_000} })
-		require.True(t, w.sources.Backlog(0))
+		require.True(t, w.sources.backlog(0))
 		w.after(time.Minute, 10, func() {})
-		require.False(t, w.sources.Backlog(0), "it is stalled")
+		require.False(t, w.sources.backlog(0), "it is stalled")
 	})
 }
 

@@ -1,4 +1,4 @@
-package freshness
+package views
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ const requestTimeout = 5 * time.Second
 
 var errChanged = errors.New("the topic was recreated, or its partitions or leaders changed, during the lookup")
 
-// KafkaLog is the Log of a topic on Kafka. It is not safe for concurrent use.
+// KafkaLog is the [Log] of a topic on Kafka. It is not safe for concurrent use.
 type KafkaLog struct {
 	config  kafka.ClientConfig
 	topic   string
@@ -30,7 +30,7 @@ type KafkaLog struct {
 	stable  []int64 // last stable offsets of the last probe
 }
 
-// NewKafkaLog returns a KafkaLog that connects on first use.
+// NewKafkaLog returns the Log of a topic. It connects on first use, so the brokers may still be down.
 func NewKafkaLog(config kafka.ClientConfig, topic string) *KafkaLog {
 	return &KafkaLog{config: config, topic: topic}
 }

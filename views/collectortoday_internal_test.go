@@ -1,4 +1,4 @@
-package gauges
+package views
 
 import (
 	"strings"
@@ -29,7 +29,7 @@ func steadyCounts(lateness time.Duration) *codecs.Counts {
 // gatherToday returns the series other than 0 by their label values.
 func gatherToday(t *testing.T, zone *time.Location, counts *codecs.Counts) map[string]float64 {
 	t.Helper()
-	c := NewCollector(Config{Lifecycle: codecs.BuiltinLifecycle(), Dimensions: []codecs.Attribute{codecs.Region}, Zone: zone}, nil)
+	c := NewCollector(CollectorConfig{Lifecycle: codecs.BuiltinLifecycle(), Dimensions: []codecs.Attribute{codecs.Region}, Zone: zone})
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		c.collectToday(ch, counts, []map[string]bool{{"seoul": true, otherValue: true}})
