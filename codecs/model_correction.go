@@ -107,10 +107,7 @@ func (e *CorrectedEvent) rank() int64 {
 func (e *CorrectedEvent) fields(c *wire.Coder) {
 	asOf := e.AsOf.UnixNano()
 	optional := func(field protowire.Number, t *time.Time) {
-		var nanos int64
-		if !t.IsZero() {
-			nanos = t.UnixNano()
-		}
+		nanos := optionalNanos(*t)
 		if c.Int(field, &nanos); nanos != 0 {
 			*t = time.Unix(0, nanos).UTC()
 		}
@@ -132,20 +129,11 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 
-func correctedEvents(all *[]CorrectedEvent) func(*wire.Coder) {
-	return func(c *wire.Coder) {
-		c.Versioned()
-		wire.Repeated(c, 2, all, CorrectedEvent{Correction: Correction{AsOf: time.Unix(0, 0)}}, (*CorrectedEvent).fields)
-	}
-}
-
 func (c Corrections) read() ([]CorrectedEvent, error) {
 	if c == "" {
 		return nil, nil // before anything escapes to the heap
 	}
-	var all []CorrectedEvent
-	err := wire.ReadFields([]byte(c), "corrections", correctedEvents(&all))
-	return all, err
+	return wire.ReadList([]byte(c), "corrections", CorrectedEvent{Correction: Correction{AsOf: time.Unix(0, 0)}}, (*CorrectedEvent).fields)
 }
 
 // All returns the entries, ordered by status name.
@@ -179,7 +167,7 @@ func CorrectionsOf(all []CorrectedEvent) Corrections {
 		return ""
 	}
 	slices.SortFunc(all, func(a, b CorrectedEvent) int { return a.compare(&b) })
-	return Corrections(wire.AppendFields(nil, correctedEvents(&all)))
+	return Corrections(wire.AppendFields(nil, wire.List(&all, CorrectedEvent{}, (*CorrectedEvent).fields)))
 }
 
 // OfStatus returns the latest correction to the status of that name, or nil.

@@ -88,11 +88,7 @@ func AppendProgress(b []byte, p *Progress) []byte { return wire.AppendFields(b, 
 
 // ReadProgress reads the bytes of a checkpoint row of latest-delivery.
 func ReadProgress(b []byte) (*Progress, error) {
-	p := &Progress{Clock: None, Horizon: None, FirstRecord: None, LastRecord: None}
-	if err := wire.ReadFields(b, "checkpoint row", p.fields); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return wire.Read(b, "checkpoint row", Progress{Clock: None, Horizon: None, FirstRecord: None, LastRecord: None}, (*Progress).fields)
 }
 
 // AppendCountsProgress appends the bytes of p.
@@ -100,9 +96,5 @@ func AppendCountsProgress(b []byte, p *CountsProgress) []byte { return wire.Appe
 
 // ReadCountsProgress reads the bytes of the checkpoint row of count-per-status.
 func ReadCountsProgress(b []byte) (*CountsProgress, error) {
-	p := &CountsProgress{}
-	if err := wire.ReadFields(b, "counts checkpoint row", p.fields); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return wire.Read(b, "counts checkpoint row", CountsProgress{}, (*CountsProgress).fields)
 }

@@ -118,9 +118,5 @@ func AppendReport(b []byte, r *Report) []byte { return wire.AppendFields(b, r.fi
 
 // ReadReport reads what AppendReport wrote.
 func ReadReport(b []byte) (*Report, error) {
-	r := &Report{}
-	if err := wire.ReadFields(b, "source report", r.fields); err != nil {
-		return nil, err
-	}
-	return r, nil
+	return wire.Read(b, "source report", Report{}, (*Report).fields)
 }

@@ -68,9 +68,5 @@ func AppendCheckpoint(b []byte, p *Checkpoint) []byte { return wire.AppendFields
 
 // ReadCheckpoint reads what AppendCheckpoint wrote.
 func ReadCheckpoint(b []byte) (*Checkpoint, error) {
-	p := &Checkpoint{}
-	if err := wire.ReadFields(b, "source checkpoint", p.fields); err != nil {
-		return nil, err
-	}
-	return p, nil
+	return wire.Read(b, "source checkpoint", Checkpoint{}, (*Checkpoint).fields)
 }

@@ -47,33 +47,17 @@ func AppendTally(b []byte, t *Tally) []byte { return wire.AppendFields(b, t.fiel
 
 // ReadTally reads the bytes of a tally.
 func ReadTally(b []byte) (*Tally, error) {
-	t := &Tally{Clock: None, Horizon: None, Audited: None}
-	if err := wire.ReadFields(b, "tally", t.fields); err != nil {
-		return nil, err
-	}
-	return t, nil
+	return wire.Read(b, "tally", Tally{Clock: None, Horizon: None, Audited: None}, (*Tally).fields)
 }
 
-// statusCounts is the value of a contribution or total row: the counts of one scope.
-type statusCounts []StatusCount
-
-func (s *statusCounts) fields(c *wire.Coder) {
-	c.Versioned()
-	wire.Repeated(c, 2, (*[]StatusCount)(s), StatusCount{}, (*StatusCount).fields)
-}
-
-// AppendCounts appends the bytes of a contribution or total row.
+// AppendCounts appends the bytes of a contribution or total row: the counts of one scope.
 func AppendCounts(b []byte, counts []StatusCount) []byte {
-	return wire.AppendFields(b, (*statusCounts)(&counts).fields)
+	return wire.AppendFields(b, wire.List(&counts, StatusCount{}, (*StatusCount).fields))
 }
 
 // ReadCounts reads the bytes of a contribution or total row.
 func ReadCounts(b []byte) ([]StatusCount, error) {
-	var counts statusCounts
-	if err := wire.ReadFields(b, "counts row", counts.fields); err != nil {
-		return nil, err
-	}
-	return counts, nil
+	return wire.ReadList(b, "counts row", StatusCount{}, (*StatusCount).fields)
 }
 
 func (r *Recent) fields(c *wire.Coder) {
@@ -91,24 +75,12 @@ func (r *ReasonCount) fields(c *wire.Coder) {
 	c.Int(2, &r.Events)
 }
 
-// sourceReport is the source report header as older releases wrote it.
-type sourceReport []Recent
-
-func (s *sourceReport) fields(c *wire.Coder) {
-	c.Versioned()
-	wire.Repeated(c, 2, (*[]Recent)(s), Recent{}, (*Recent).fields)
-}
-
 // AppendRecent appends a source report in the format of older releases.
 func AppendRecent(b []byte, recent []Recent) []byte {
-	return wire.AppendFields(b, (*sourceReport)(&recent).fields)
+	return wire.AppendFields(b, wire.List(&recent, Recent{}, (*Recent).fields))
 }
 
 // ReadRecent reads what AppendRecent wrote.
 func ReadRecent(b []byte) ([]Recent, error) {
-	var s sourceReport
-	if err := wire.ReadFields(b, "source report", s.fields); err != nil {
-		return nil, err
-	}
-	return s, nil
+	return wire.ReadList(b, "source report", Recent{}, (*Recent).fields)
 }

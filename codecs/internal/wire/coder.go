@@ -30,6 +30,30 @@ func ReadFields(b []byte, what string, fields func(*Coder)) error {
 	return m.Finish(what, c.version)
 }
 
+// Read returns the message in b. The fields that b lacks have their values in v.
+func Read[T any](b []byte, what string, v T, fields func(*T, *Coder)) (*T, error) {
+	if err := ReadFields(b, what, func(c *Coder) { fields(&v, c) }); err != nil {
+		return nil, err
+	}
+	return &v, nil
+}
+
+// List describes a top-level message that has only a list of messages; see [Repeated].
+func List[T any](list *[]T, empty T, fields func(*T, *Coder)) func(*Coder) {
+	return func(c *Coder) {
+		c.Versioned()
+		Repeated(c, 2, list, empty, fields)
+	}
+}
+
+// ReadList decodes a message that [List] describes.
+func ReadList[T any](b []byte, what string, empty T, fields func(*T, *Coder)) (list []T, err error) {
+	if err := ReadFields(b, what, List(&list, empty, fields)); err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
 // readAll reads the current message.
 func (c *Coder) readAll(fields func(*Coder)) {
 	for c.in.Next() {
