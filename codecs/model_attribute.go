@@ -1,5 +1,7 @@
 package codecs
 
+import "slices"
+
 // Attribute names one of the attributes that events carry and rows keep.
 type Attribute uint8
 
@@ -13,33 +15,18 @@ const (
 	NumAttributes
 )
 
+var attributeNames = [NumAttributes]string{"order_id", "store_id", "region", "service"} //nolint:gochecknoglobals // a fixed table
+
 // String returns the name used in events and the API: "order_id", "store_id", "region", "service".
 func (a Attribute) String() string {
-	switch a {
-	case OrderID:
-		return "order_id"
-	case StoreID:
-		return "store_id"
-	case Region:
-		return "region"
-	case Service:
-		return "service"
-	case NumAttributes:
+	if a >= NumAttributes {
+		return ""
 	}
-	return ""
+	return attributeNames[a]
 }
 
 // ParseAttribute returns the attribute with this name.
 func ParseAttribute(name string) (Attribute, bool) {
-	switch name {
-	case "order_id":
-		return OrderID, true
-	case "store_id":
-		return StoreID, true
-	case "region":
-		return Region, true
-	case "service":
-		return Service, true
-	}
-	return 0, false
+	i := slices.Index(attributeNames[:], name)
+	return Attribute(max(i, 0)), i >= 0
 }

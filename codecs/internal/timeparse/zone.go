@@ -121,65 +121,38 @@ func abbreviated(name string, wall int64, in *time.Location) (seconds int64, ok 
 			return int64(offset), true
 		}
 	}
-	minutes := int64(0)
-	switch name {
-	case "UTC", "GMT", "UT", "WET":
-	case "CET", "WEST":
-		minutes = 1 * 60
-	case "CAT", "CEST", "SAST":
-		minutes = 2 * 60
-	case "EAT", "EEST", "IDT", "MSK", "TRT":
-		minutes = 3 * 60
-	case "AZT", "GET":
-		minutes = 4 * 60
-	case "PKT", "UZT":
-		minutes = 5 * 60
-	case "NPT":
-		minutes = 5*60 + 45
-	case "BDT":
-		minutes = 6 * 60
-	case "WIB", "ICT":
-		minutes = 7 * 60
-	case "AWST", "HKT", "MYT", "PHT", "SGT", "WITA":
-		minutes = 8 * 60
-	case "JST", "KST", "WIT":
-		minutes = 9 * 60
-	case "ACST":
-		minutes = 9*60 + 30
-	case "AEST", "ChST":
-		minutes = 10 * 60
-	case "ACDT":
-		minutes = 10*60 + 30
-	case "AEDT":
-		minutes = 11 * 60
-	case "NZST":
-		minutes = 12 * 60
-	case "NZDT":
-		minutes = 13 * 60
-	case "NDT":
-		minutes = -(2*60 + 30)
-	case "ADT", "ART", "BRT", "UYT":
-		minutes = -3 * 60
-	case "NST":
-		minutes = -(3*60 + 30)
-	case "BOT", "EDT":
-		minutes = -4 * 60
-	case "COT", "EST", "PET":
-		minutes = -5 * 60
-	case "MDT":
-		minutes = -6 * 60
-	case "MST", "PDT":
-		minutes = -7 * 60
-	case "AKDT":
-		minutes = -8 * 60
-	case "AKST", "HDT":
-		minutes = -9 * 60
-	case "HST":
-		minutes = -10 * 60
-	case "SST":
-		minutes = -11 * 60
-	default:
-		return 0, false
-	}
-	return minutes * 60, true
+	minutes, ok := abbreviations[name]
+	return minutes * 60, ok
+}
+
+// abbreviations has the offsets of the unambiguous ones in minutes, with one line for each offset.
+var abbreviations = map[string]int64{ //nolint:gochecknoglobals // a fixed table
+	"UTC": 0, "GMT": 0, "UT": 0, "WET": 0,
+	"CET": 1 * 60, "WEST": 1 * 60,
+	"CAT": 2 * 60, "CEST": 2 * 60, "SAST": 2 * 60,
+	"EAT": 3 * 60, "EEST": 3 * 60, "IDT": 3 * 60, "MSK": 3 * 60, "TRT": 3 * 60,
+	"AZT": 4 * 60, "GET": 4 * 60,
+	"PKT": 5 * 60, "UZT": 5 * 60,
+	"NPT": 5*60 + 45,
+	"BDT": 6 * 60,
+	"WIB": 7 * 60, "ICT": 7 * 60,
+	"AWST": 8 * 60, "HKT": 8 * 60, "MYT": 8 * 60, "PHT": 8 * 60, "SGT": 8 * 60, "WITA": 8 * 60,
+	"JST": 9 * 60, "KST": 9 * 60, "WIT": 9 * 60,
+	"ACST": 9*60 + 30,
+	"AEST": 10 * 60, "ChST": 10 * 60,
+	"ACDT": 10*60 + 30,
+	"AEDT": 11 * 60,
+	"NZST": 12 * 60,
+	"NZDT": 13 * 60,
+	"NDT":  -(2*60 + 30),
+	"ADT":  -3 * 60, "ART": -3 * 60, "BRT": -3 * 60, "UYT": -3 * 60,
+	"NST": -(3*60 + 30),
+	"BOT": -4 * 60, "EDT": -4 * 60,
+	"COT": -5 * 60, "EST": -5 * 60, "PET": -5 * 60,
+	"MDT": -6 * 60,
+	"MST": -7 * 60, "PDT": -7 * 60,
+	"AKDT": -8 * 60,
+	"AKST": -9 * 60, "HDT": -9 * 60,
+	"HST": -10 * 60,
+	"SST": -11 * 60,
 }
