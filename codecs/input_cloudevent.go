@@ -103,12 +103,8 @@ func (f *fields) addCloudEvent() {
 	if f.seen&cloudEvents == 0 || f.cloud.debezium {
 		return
 	}
-	if f.eventID.Absent() && f.cloud.id != "" {
-		f.eventID = jsonvalue.Value{Kind: gjson.String, Text: f.cloud.id}
-	}
-	if f.occurredAt.Absent() && f.cloud.time != "" {
-		f.occurredAt = jsonvalue.Value{Kind: gjson.String, Text: f.cloud.time}
-	}
+	setAbsent(&f.eventID, textValue(f.cloud.id))
+	setAbsent(&f.occurredAt, textValue(f.cloud.time))
 }
 
 // isVersion1 reports whether a specversion is compatible with 1.0.

@@ -176,7 +176,7 @@ func (f *fields) listIn(object gjson.Result) string {
 	if list.Kind == gjson.String && f.semantics >= Rules3 && jsonvalue.Validate(list.Text) == "" {
 		list = jsonvalue.Of(gjson.Parse(list.Text))
 	}
-	if list.Kind == gjson.JSON && list.Text[0] == '[' {
+	if isArray(list) {
 		return list.Text
 	}
 	return ""

@@ -73,11 +73,8 @@ func (d *Decoder) readHeaders(f *fields, headers []Header) {
 
 // headerText reads a header value as text: plain, quoted or with a schema.
 func headerText(b []byte) jsonvalue.Value {
-	text := unwrapText(textOf(b))
-	if text == "" || len(text) > maxText || !printable(text) {
-		return jsonvalue.Value{}
-	}
-	return jsonvalue.Value{Kind: gjson.String, Text: text}
+	text := textValue(unwrapText(textOf(b)))
+	return textValue(attribute(text))
 }
 
 func headerInteger(b []byte) jsonvalue.Value {
@@ -98,17 +95,9 @@ func unwrapText(text string) string {
 	if v.Type == gjson.String {
 		return v.Str
 	}
-	var wrapped jsonvalue.Value
-	v.ForEach(func(key, value gjson.Result) bool {
-		if key.Str == "payload" {
-			wrapped = jsonvalue.Of(value)
-		}
-		return true
-	})
-	switch wrapped.Kind {
-	case gjson.String, gjson.Number:
+	var unindexed *jsonvalue.Index
+	if wrapped := jsonvalue.Of(unindexed.Member(v, "payload")); wrapped.Kind == gjson.String || wrapped.Kind == gjson.Number {
 		return wrapped.Text
-	default:
-		return text
 	}
+	return text
 }

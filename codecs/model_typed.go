@@ -23,21 +23,17 @@ func (l *Lifecycle) Find(name string) (Status, bool) {
 		return s, true
 	}
 	spelled := spelling(name)
-	if s, ok := newSpellings(l)[spelled]; ok {
+	if s, ok := l.bySpelling[spelled]; ok {
 		return s, true
 	}
-	found, ambiguous := Status(0), false
-	matches := 0
-	for i := range l.statuses {
-		for _, label := range slices.AppendSeq([]string{l.statuses[i].Name}, maps.Values(l.statuses[i].Labels)) {
-			if spelling(label) == spelled && spelled != "" {
-				ambiguous = ambiguous || matches > 0 && found != Status(i)
-				found = Status(i)
-				matches++
-			}
+	found, matches := Unknown, 0
+	for i, s := range l.statuses {
+		labels := slices.AppendSeq([]string{s.Name}, maps.Values(s.Labels))
+		if spelled != "" && slices.ContainsFunc(labels, func(label string) bool { return spelling(label) == spelled }) {
+			found, matches = Status(i), matches+1
 		}
 	}
-	return found, matches > 0 && !ambiguous
+	return found, matches == 1
 }
 
 // FindTerminal is [Lifecycle.Find] for a terminal status that an event can have. Its error lists them.

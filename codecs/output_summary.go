@@ -135,18 +135,11 @@ func (w *timeWriter) appendOptional(b []byte, name string, nanos int64) []byte {
 
 // appendSeconds appends nanoseconds as seconds, exactly.
 func appendSeconds(b []byte, nanos int64) []byte {
+	seconds, fraction := nanos/int64(time.Second), nanos%int64(time.Second)
 	if nanos < 0 {
-		b = append(b, '-')
+		b, seconds, fraction = append(b, '-'), -seconds, -fraction
 	}
-	const second = int64(time.Second)
-	return appendFraction(strconv.AppendInt(b, abs(nanos/second), 10), abs(nanos%second))
-}
-
-func abs(n int64) int64 {
-	if n < 0 {
-		return -n
-	}
-	return n
+	return appendFraction(strconv.AppendInt(b, seconds, 10), fraction)
 }
 
 func appendMember(b []byte, name, value string) []byte {

@@ -449,7 +449,7 @@ func normalTimeline(t []StatusTimes) []StatusTimes {
 	if rising == len(t) {
 		return t[:rising:rising]
 	}
-	slices.SortFunc(t, byStatus)
+	slices.SortFunc(t, func(a, b StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
 	n := 0
 	for i := range t {
 		if i > 0 && t[i].Status == t[n-1].Status {
@@ -462,5 +462,3 @@ func normalTimeline(t []StatusTimes) []StatusTimes {
 	}
 	return t[:n:n]
 }
-
-func byStatus(a, b StatusTimes) int { return cmp.Compare(a.Status, b.Status) }

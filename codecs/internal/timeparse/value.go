@@ -205,12 +205,8 @@ func (o *timeObject) scan(object gjson.Result, depth int) {
 			part(&o.calendar.nanos)
 		case "year":
 			part(&o.calendar.year)
-		case "monthValue":
+		case "monthValue", "month": // month may be a name beside monthValue
 			part(&o.calendar.month)
-		case "month": // a name beside monthValue
-			if isInteger {
-				part(&o.calendar.month)
-			}
 		case "day", "dayOfMonth":
 			part(&o.calendar.day)
 		case "hour":
