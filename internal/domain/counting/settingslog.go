@@ -12,7 +12,10 @@ import (
 
 // ParseSettings is the reverse of [Settings.Values], given the lifecycle whose version is among the values.
 func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, error) {
-	s := &Settings{Lifecycle: l}
+	s := &Settings{
+		Lifecycle: l, OrderBy: Order(ValueOf(stored, "order-by")), Mapping: ValueOf(stored, "mapping"),
+		EventsFormat: ValueOf(stored, "events-format"), EventsTopic: ValueOf(stored, "events-topic"), KeyPartitioner: ValueOf(stored, "key-partitioner"),
+	}
 	if version, known := RulesOf(stored); known {
 		s.Rules = version
 	}
@@ -27,22 +30,8 @@ func ParseSettings(stored []codecs.Setting, l *codecs.Lifecycle) (*Settings, err
 		var err error
 		if d := durations[v.Name]; d != nil {
 			*d, err = time.ParseDuration(v.Value)
-		}
-		switch v.Name {
-		case "events-format":
-			s.EventsFormat = v.Value
-		case "events-topic":
-			s.EventsTopic = v.Value
-		case "key-partitioner":
-			s.KeyPartitioner = v.Value
-		case "mapping":
-			s.Mapping = v.Value
-		case "order-by":
-			s.OrderBy = Order(v.Value)
-		case "dimensions":
-			if v.Value != "" {
-				s.Dimensions, err = ParseDimensions(strings.Split(v.Value, ","))
-			}
+		} else if v.Name == "dimensions" && v.Value != "" {
+			s.Dimensions, err = ParseDimensions(strings.Split(v.Value, ","))
 		}
 		if err != nil {
 			return nil, fmt.Errorf("reading setting %s of the table: %w", v.Name, err)

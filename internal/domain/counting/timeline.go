@@ -21,21 +21,13 @@ func withTimeline(row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs
 		return next
 	}
 	next := buffer.empty(len(row.Timeline) + 1)
-	entry := codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt}
-	placed := false
-	for _, t := range row.Timeline {
-		switch {
-		case t.Status == e.Status:
-			t.First, t.Last = min(t.First, e.OccurredAt), max(t.Last, e.OccurredAt)
-			placed = true
-		case t.Status > e.Status && !placed:
-			next.Timeline = append(next.Timeline, entry)
-			placed = true
-		}
-		next.Timeline = append(next.Timeline, t)
+	entry, rest := codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt}, row.Timeline
+	for ; len(rest) > 0 && rest[0].Status < e.Status; rest = rest[1:] {
+		next.Timeline = append(next.Timeline, rest[0])
 	}
-	if !placed {
-		next.Timeline = append(next.Timeline, entry)
+	if len(rest) > 0 && rest[0].Status == e.Status {
+		entry.First, entry.Last, rest = min(rest[0].First, e.OccurredAt), max(rest[0].Last, e.OccurredAt), rest[1:]
 	}
+	next.Timeline = append(append(next.Timeline, entry), rest...)
 	return next
 }

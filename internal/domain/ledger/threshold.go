@@ -26,15 +26,11 @@ func Reached(rejected, events int64) bool {
 
 // window returns the index of the window that begins at an hour, which is added if it is missing.
 func window(all *[]codecs.Window, start int64) int {
-	i, found := findWindow(*all, start)
+	i, found := slices.BinarySearchFunc(*all, start, func(w codecs.Window, start int64) int { return cmp.Compare(w.Start, start) })
 	if !found {
 		*all = slices.Insert(*all, i, codecs.Window{Activity: codecs.Activity{Start: start}})
 	}
 	return i
-}
-
-func findWindow(all []codecs.Window, start int64) (i int, found bool) {
-	return slices.BinarySearchFunc(all, start, func(w codecs.Window, start int64) int { return cmp.Compare(w.Start, start) })
 }
 
 // add adds activity to a window. Events that follow an alarm never end it. Earlier ones can: during
