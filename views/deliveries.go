@@ -115,15 +115,14 @@ func (d *Deliveries) Get(id string) (delivery codecs.Delivery, at codecs.Reflect
 		return codecs.Delivery{}, codecs.Reflected{}, false, false
 	}
 	if !codecs.ValidID(id) {
-		at, ready = d.reflected()
-		return codecs.Delivery{}, at, false, ready
+		id = "" // reads only the checkpoint rows
 	}
 	checkpoints := make([]*codecs.Progress, n)
 	first := d.cfg.Hasher.Partition([]byte(id), n)
 	for i := range n {
 		partition := (first + i) % n
 		row, p, err := d.read(partition, id)
-		if err != nil {
+		if err != nil && id != "" { // the position is polled, which would flood the log
 			d.cfg.Logger.Error("failed to read the delivery table", "partition", partition, "err", err)
 		}
 		if err != nil || p == nil {
@@ -158,7 +157,7 @@ func (d *Deliveries) Row(id string) (row *codecs.Row, partition int32, checkpoin
 
 // Position returns the position of every partition, or false if Get would not be ready for an unknown ID.
 func (d *Deliveries) Position() (codecs.Position, bool) {
-	at, ready := d.reflected()
+	_, at, _, ready := d.Get("")
 	return at.Position, ready
 }
 
@@ -176,23 +175,6 @@ func (d *Deliveries) Incidents() (all []codecs.Incident) {
 		}
 	}
 	return all
-}
-
-// reflected is Position with the newest event time.
-func (d *Deliveries) reflected() (codecs.Reflected, bool) {
-	n := d.table.Partitions()
-	if n <= 0 || !d.table.Recovered() {
-		return codecs.Reflected{}, false
-	}
-	checkpoints := make([]*codecs.Progress, n)
-	for partition := range n {
-		_, p, err := d.read(partition, "")
-		if err != nil || p == nil {
-			return codecs.Reflected{}, false
-		}
-		checkpoints[partition] = p
-	}
-	return joinCheckpoints(checkpoints)
 }
 
 // joinCheckpoints returns the position of the partitions that have a checkpoint row. It returns false
