@@ -1,9 +1,12 @@
 package simulator
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -12,16 +15,7 @@ import (
 var seoul = time.FixedZone("KST", 9*60*60)
 
 // id is the delivery ID, as in D-20261130-000042.
-func (d *delivery) id() string {
-	b := make([]byte, 0, 24)
-	b = append(b, "D-"...)
-	b = append(b, d.date...)
-	b = append(b, '-')
-	for unit := 100_000; unit > d.number && unit > 1; unit /= 10 {
-		b = append(b, '0')
-	}
-	return string(strconv.AppendInt(b, int64(d.number), 10))
-}
+func (d *delivery) id() string { return fmt.Sprintf("D-%s-%06d", d.date, d.number) }
 
 func (s *step) event(d *delivery, seed uint64, l *codecs.Lifecycle) codecs.Event {
 	e := codecs.Event{
@@ -55,14 +49,8 @@ func eventID(seed uint64, delivery, step int) string {
 	binary.BigEndian.PutUint64(id[:8], hi)
 	binary.BigEndian.PutUint64(id[8:], mix(hi^uint64(step)))
 	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80 // version 4, variant 1
-	b := make([]byte, 0, 36)
-	for i, from := range []int{0, 4, 6, 8, 10} {
-		if i > 0 {
-			b = append(b, '-')
-		}
-		b = hex.AppendEncode(b, id[from:[]int{4, 6, 8, 10, 16}[i]])
-	}
-	return string(b)
+	s := hex.EncodeToString(id[:])
+	return s[:8] + "-" + s[8:12] + "-" + s[12:16] + "-" + s[16:20] + "-" + s[20:]
 }
 
 // mix is the finalizer of SplitMix64: a bijection that spreads small numbers.
@@ -90,10 +78,7 @@ func Encode(e *codecs.Event, l *codecs.Lifecycle) []byte {
 // appendEvent appends the native event e. With unix, a time is a number of
 // milliseconds where that is exact.
 func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, unix bool) []byte {
-	status := e.RawStatus
-	if status == "" {
-		status = l.Name(e.Status)
-	}
+	status := cmp.Or(e.RawStatus, l.Name(e.Status))
 	field := func(snake, camel, value string) {
 		if value == "" {
 			return
@@ -155,12 +140,6 @@ func appendName(b []byte, snake, camel string, how spelling) []byte {
 // appendString appends a JSON string. IDs and names have no control characters,
 // so that only two characters need an escape.
 func appendString(b []byte, s string) []byte {
-	b = append(b, '"')
-	for i := range len(s) {
-		if s[i] == '"' || s[i] == '\\' {
-			b = append(b, '\\')
-		}
-		b = append(b, s[i])
-	}
-	return append(b, '"')
+	s = strings.ReplaceAll(strings.ReplaceAll(s, `\`, `\\`), `"`, `\"`)
+	return append(append(append(b, '"'), s...), '"')
 }
