@@ -88,13 +88,8 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 // readDelivery adds the table's row to x, or else its ending.
 func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *DeliveryTable, settings *processors.Settings) (err error) {
 	checkpoint := table.Progress()
-	var row, ending *codecs.Row
-	if value := table.Value(x.ID); value != nil {
-		if row, err = settings.ReadRow(&codecs.RowBuffer{}, value); err != nil {
-			return fmt.Errorf("reading the row of %q: %w", x.ID, err)
-		}
-	} else {
-		var stored []byte
+	var stored []byte
+	if table.Value(x.ID) == nil {
 		if err := s.readEndings(ctx, x.Partition, checkpoint, func(id string, value []byte) {
 			if id == x.ID {
 				stored = bytes.Clone(value)
@@ -102,14 +97,10 @@ func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *Del
 		}); err != nil {
 			return err
 		}
-		if ending, err = decodeEnding(settings, x.ID, stored, checkpoint); err != nil {
-			return err
-		}
 	}
-	at := processors.StreamTimeOf(checkpoint)
-	x.tableRow, x.tableEnding = withoutPendingTombstone(settings, row, ending, at)
-	x.TableEnding = endingOf(settings, x.tableEnding, at)
-	return nil
+	x.tableRow, x.tableEnding, err = table.state(settings, x.ID, stored)
+	x.TableEnding = endingOf(settings, x.tableEnding, processors.StreamTimeOf(checkpoint))
+	return err
 }
 
 // partitionOf returns the partition that has a row of id, or else the one that follows from the

@@ -63,7 +63,11 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	}
 	s, table := x.rows.Settings[home], x.rows.tables[home]
 	now := processors.StreamTimeOf(table.Progress())
-	row, ending, err := x.state(e.DeliveryID, home, now)
+	var stored []byte
+	if found, ok := x.endings.find(e.DeliveryID); ok && found.partition == home {
+		stored = []byte(found.value)
+	}
+	row, ending, err := table.state(s, e.DeliveryID, stored)
 	if err != nil {
 		return false, err
 	}
@@ -97,23 +101,6 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 		}
 	}
 	return false, nil
-}
-
-// state returns the row and the ending of a delivery in a partition. Either may be nil.
-func (x *effects) state(id string, home int32, now processors.StreamTime) (row, ending *codecs.Row, err error) {
-	s, table := x.rows.Settings[home], x.rows.tables[home]
-	if value := table.Value(id); value != nil {
-		if row, err = s.ReadRow(&codecs.RowBuffer{}, value); err != nil {
-			return nil, nil, fmt.Errorf("reading the row of %q: %w", id, err)
-		}
-	}
-	if stored, found := x.endings.find(id); found && stored.partition == home {
-		if ending, err = decodeEnding(s, id, []byte(stored.value), table.Progress()); err != nil {
-			return nil, nil, err
-		}
-	}
-	row, ending = withoutPendingTombstone(s, row, ending, now)
-	return row, ending, nil
 }
 
 func (x *effects) addRowless(e *codecs.Event, r rowless) {

@@ -109,26 +109,24 @@ func (s *Source) collectEndings(ctx context.Context, rows *Recounted, input []in
 	})
 }
 
-// decodeEnding is Settings.Ending for a value that may be empty.
-func decodeEnding(s *processors.Settings, id string, value []byte, checkpoint *codecs.Progress) (*codecs.Row, error) {
-	if len(value) == 0 {
-		return nil, nil
+// state returns the row and the ending of a delivery as they will be once the tombstone of an evicted row is
+// written. Either may be nil. stored is the value of its ending, and may be empty.
+func (t *DeliveryTable) state(s *processors.Settings, id string, stored []byte) (row, ending *codecs.Row, err error) {
+	if value := t.Value(id); value != nil {
+		if row, err = s.ReadRow(&codecs.RowBuffer{}, value); err != nil {
+			return nil, nil, fmt.Errorf("reading the row of %q: %w", id, err)
+		}
 	}
-	ending, err := s.Ending(value, checkpoint)
-	if err != nil {
-		return nil, fmt.Errorf("reading the ending of %q: %w", id, err)
+	if len(stored) > 0 {
+		if ending, err = s.Ending(stored, t.checkpoint); err != nil {
+			return nil, nil, fmt.Errorf("reading the ending of %q: %w", id, err)
+		}
 	}
-	return ending, nil
-}
-
-// withoutPendingTombstone returns the row and the ending of a delivery as they will be once the tombstone of an
-// evicted row is written.
-func withoutPendingTombstone(s *processors.Settings, row, ending *codecs.Row, at processors.StreamTime) (_, _ *codecs.Row) {
-	switch {
+	switch at := processors.StreamTimeOf(t.checkpoint); {
 	case row == nil || !s.RowState(row, at).Forgotten:
-		return row, ending
+		return row, ending, nil
 	case endingOf(s, row, at) != nil:
-		return nil, row
+		return nil, row, nil
 	}
-	return nil, ending
+	return nil, ending, nil
 }
