@@ -135,7 +135,7 @@ bench-notify: ## CPU time, latency and failover of notifications, with a million
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization, of the input and of JSON and Avro sources (BENCHFLAGS)
 	rm -rf bin/profile
-	go run ./e2e/bench -only throughput -systems deliverystat,company,avro -floors 0 -profile-seconds 12 -profile bin/profile $(BENCHFLAGS)
+	go run ./e2e/bench -only throughput -systems ordinary,deliverystat,avro -floors 0 -more-rounds 0 -profile-seconds 12 -profile bin/profile $(BENCHFLAGS)
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures

@@ -6,23 +6,28 @@
 // recommended settings. The systems take turns, each with its own topics and disk, so that background load
 // affects them equally.
 //
-// The input is one hour of simulated deliveries, as `deliverystat simulate` generates them.
-// Deliveries start continuously, change status minutes apart and end in several ways; a quarter
-// are still live at the end. As in real input, far more deliveries are live than an epoch or a
-// cache holds events. Some events are duplicated or out of order.
+// The input is simulated deliveries, as `deliverystat simulate` generates them. Deliveries start continuously,
+// change status several times and end in several ways; a quarter are still live at the end. As in real input, far
+// more deliveries are live than an epoch or a cache holds events. Some events are duplicated or out of order.
 //
-// The events are native and keyed by delivery, or in one of these shapes (shape.go), keyed by order
-// and read through --sources with a profile of eight or nine paths: the same native events; nested
-// company JSON of about 1 KB, which Pathway and Kafka Streams read too; Debezium change events
-// without schemas; the company events as Avro, with a stand-in for the registry.
+// The headline run is a deployment's ordinary day: nested company JSON of about 1 KB over six days of event time, in a
+// source that is keyed by order. IDs are UUIDs, every event has a promise, and the region is a dimension. An old
+// tombstone at the start of the input makes the installation older than a day, so it evicts about half of the
+// deliveries and writes their endings, which is checked. Its counts must equal those of the reference model, with the
+// deliveries that were closed in the last day. Pathway and Kafka Streams read the same records. They do nothing with
+// promises or regions and evict nothing, so their counts must equal the latest statuses of all deliveries.
+//
+// The other inputs span an hour, in which nothing is evicted (shape.go). Native events of about 200 bytes are keyed by
+// delivery and read directly. These are read through --sources: the same company JSON; the company events as Avro,
+// with a stand-in for the registry; Debezium change events without schemas; and native events.
 //
 // The parts run in this order. If one fails, the others still run, the report says so, and the exit code is 1.
 //
 //   - throughput: a system processes a preloaded topic. It is timed from its first read, which
 //     excludes JVM or Python startup, until its committed counts are exact. CPU seconds are user
 //     and system time in that interval, and bytes written include the process and the brokers; all
-//     come from /proc. The floors are bare consumers, timed from process start to exit. Every system
-//     runs in every round, and ratios are computed within a round. Unmeasured runs of deliverystat,
+//     come from /proc. The floors are bare consumers, timed from process start to exit. Ratios are computed
+//     within a round, and the systems that read company JSON run in two more rounds. Unmeasured runs of deliverystat,
 //     direct and through a source, first warm up the broker for all.
 //   - processors: 1, 2, 4 and 8 replicas with --roles processors count one backlog of company JSON. The
 //     rebalance of the source's group is held until all have joined, and they are timed from its release.

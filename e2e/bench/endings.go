@@ -37,7 +37,7 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	flags := flag.NewFlagSet("bench endings", flag.ContinueOnError)
 	other := flags.String("baseline", "", "a binary without endings, built without flags")
 	flags.IntVar(&b.endings, "endings", 30_000_000, "number of endings; a thirtieth of it are the deliveries of a day")
-	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each backlog; restarts and failovers have half as many")
+	flags.IntVar(&b.rounds, "rounds", 5, "pairs of each backlog and of failovers; restarts have half as many")
 	profiles := flags.String("profile", "", "folder for CPU profiles of the backlogs, which they slow a little")
 	if err := flags.Parse(args); err != nil {
 		return fmt.Errorf("reading flags: %w", err)
@@ -313,7 +313,7 @@ func (b *endingsBench) failovers(ctx context.Context) error {
 		}
 		seconds[r] = two
 	}
-	return b.pairs((b.rounds+1)/2, nil, func(one *service) (took []float64, err error) {
+	return b.pairs(b.rounds, nil, func(one *service) (took []float64, err error) {
 		two := seconds[one]
 		defer func() {
 			err = errors.Join(err, two.Kill(), one.Kill(), one.stage.leave(ctx, one.prefix, b.in.topic, two.Name))

@@ -122,3 +122,30 @@ func TestASourceHasNoHotPartition(t *testing.T) {
 		require.InEpsilon(t, events/partitions, size, 0.2, "%v", sizes)
 	}
 }
+
+// The peers keep every delivery. deliverystat counts all live ones too, but only those that were closed in the last day.
+func TestAnOrdinaryDayEvictsAboutHalfOfTheDeliveries(t *testing.T) {
+	const events, deliveries = 12_000, 2_000
+	in, err := newInput(ordinaryShape, events, deliveries, 0.02)
+	require.NoError(t, err)
+	latest := map[string]state{}
+	for range events {
+		r, err := in.next()
+		require.NoError(t, err)
+		var e companyEvent
+		require.NoError(t, json.Unmarshal(r.Value, &e))
+		require.Regexp(t, `^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`, e.Shipment.ID)
+		require.NotEmpty(t, e.Shipment.PromisedBy)
+		if e.Shipment.State.ChangedAt > latest[e.Shipment.ID].ChangedAt {
+			latest[e.Shipment.ID] = e.Shipment.State
+		}
+	}
+	want := map[string]int64{}
+	for _, s := range latest {
+		want[s.Code]++
+	}
+	require.Len(t, latest, deliveries)
+	require.Equal(t, want, in.latestStatuses())
+	require.Equal(t, want["CREATED"], in.truth()["CREATED"])
+	require.InEpsilon(t, deliveries/2, off(want, in.truth()), 0.2)
+}

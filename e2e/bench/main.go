@@ -53,7 +53,7 @@ type options struct {
 
 	events, deliveries int // of the throughput runs
 	repeats            float64
-	rounds             int
+	rounds, moreRounds int
 
 	rates  []int // of the latency runs, events a second
 	probes int
@@ -93,7 +93,7 @@ func parse(args []string) (o options, err error) {
 	only := flags.String("only", partNames(), "parts to run")
 	flags.StringVar(&o.binary, "binary", "", "binary of deliverystat to measure, instead of a build with the release flags")
 	flags.StringVar(&o.baseline, "baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
-	systems := flags.String("systems", "ordinary,pathway-ordinary,kafka-streams-ordinary,company,avro,debezium,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
+	systems := flags.String("systems", "ordinary,company,pathway-ordinary,kafka-streams-ordinary,avro,debezium,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
 	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "latency, recovery: who takes part")
 	withFloors := flags.Uint("floors", 2, fmt.Sprintf("throughput: how many of the %d bare consumers take part", len(floors)))
 	count := func(n *int, name string, value int, usage string) {
@@ -106,6 +106,7 @@ func parse(args []string) (o options, err error) {
 	}
 	count(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
 	count(&o.rounds, "rounds", 3, "throughput, latency, viewers: rounds")
+	flags.IntVar(&o.moreRounds, "more-rounds", 2, "throughput: further rounds of the systems that read company JSON, which give the headline figures")
 	count(&o.events, "events", 1_000_000, "throughput, backlog: events")
 	count(&o.deliveries, "deliveries", 167_000, "throughput, backlog: deliveries")
 	flags.Float64Var(&o.repeats, "repeats", 0.02, "throughput, backlog, reread, processors: share of the events that are sent twice or overtaken by a newer one, half of each")
@@ -193,13 +194,14 @@ func (a *ascending) Set(list string) error {
 	return nil
 }
 
-func withBaseline(binary string, cs []contestant) []contestant {
+// withBaseline lets the baseline follow each of its counterparts, because the machine's speed drifts within a round.
+func withBaseline(binary string, cs []contestant) (all []contestant) {
 	for _, c := range cs {
-		if c.key == "deliverystat" || c.ours() && c.shape != direct {
-			cs = append(cs, baseline(binary, c))
+		if all = append(all, c); c.key == "deliverystat" || c.ours() && c.shape != direct {
+			all = append(all, baseline(binary, c))
 		}
 	}
-	return cs
+	return all
 }
 
 func compare(ctx context.Context, args []string) error {

@@ -91,18 +91,19 @@ func (r *results) writeThroughput(b *strings.Builder) {
 	}
 	o := r.options
 	thousands, events := float64(o.events)/1000, float64(o.events)
-	fmt.Fprintf(b, "\n## Throughput\n\n%d events of %d deliveries in a simulated hour, %.0f %% of them duplicated or out of order, %d rounds:\n\n",
-		o.events, o.deliveries, 100*o.repeats, len(r.throughput[0].runs))
-	b.WriteString("| | 1,000 events/s | per CPU-second | with the brokers' CPU | peak RSS MiB | written by Kafka, bytes per event | to local disk |\n|---|---|---|---|---|---|---|\n")
+	fmt.Fprintf(b, "\n## Throughput\n\n%d events of %d deliveries, %.0f %% of them duplicated or out of order. They span an hour of event time, unless the name says otherwise:\n\n",
+		o.events, o.deliveries, 100*o.repeats)
+	b.WriteString("| | 1,000 events/s | per CPU-second | with the brokers' CPU | peak RSS MiB | written by Kafka, bytes per event | to local disk | rounds |\n|---|---|---|---|---|---|---|---|\n")
 	for _, t := range r.throughput {
 		column := func(format string, f func(measurement) float64) string { return spread(format, each(t.runs, f)) }
-		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s | %s |\n", t.name,
+		fmt.Fprintf(b, "| %s | %s | %s | %s | %s | %s | %s | %d |\n", t.name,
 			column("%.1f", func(m measurement) float64 { return thousands / m.Wall.Seconds() }),
 			column("%.1f", func(m measurement) float64 { return thousands / m.CPU.Seconds() }),
 			column("%.1f", func(m measurement) float64 { return thousands / (m.CPU + m.BrokerCPU).Seconds() }),
 			column("%.0f", func(m measurement) float64 { return float64(m.PeakRSS) / (1 << 20) }),
 			column("%.0f", func(m measurement) float64 { return float64(m.ToKafka) / events }),
-			column("%.0f", func(m measurement) float64 { return float64(m.ToDisk) / events }))
+			column("%.0f", func(m measurement) float64 { return float64(m.ToDisk) / events }),
+			len(t.runs))
 	}
 }
 

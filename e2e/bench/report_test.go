@@ -55,7 +55,7 @@ func TestReport(t *testing.T) {
 	text := r.markdown()
 
 	require.Contains(t, text, "`go run ./e2e/bench -rounds=3` on ")
-	require.Contains(t, text, "| them | 1.0 (0.5–1.0) | 0.5 (0.2–1.0) | 0.2 (0.2–1.0) | 3 (1–5) | 0 (0–5) | 0 (0–2) |\n")
+	require.Contains(t, text, "| them | 1.0 (0.5–1.0) | 0.5 (0.2–1.0) | 0.2 (0.2–1.0) | 3 (1–5) | 0 (0–5) | 0 (0–2) | 3 |\n")
 	require.Contains(t, text, "| us | them | 2.00 (0.50–2.00) | 2.00 (1.00–4.00) |\n", "a ratio is taken within a round")
 	require.Contains(t, text, "| us | 50 | 5 (2–10) | 5 (4–10) | 5 (4–10) | 1.00 (1.00–1.00) |\n")
 	require.Contains(t, text, "| source | 50 | 10 (8–20) | 10 (8–20) | 10 (8–20) | 2.00 (1.00–4.00) |\n")

@@ -66,10 +66,13 @@ func (s *stage) backdate(ctx context.Context, input string) error {
 	return err
 }
 
-// endings returns about how many endings are committed: transaction markers have offsets too.
-func (r *sourced) endings(ctx context.Context) (int64, error) {
+// checkEndings fails unless nearly all of the evictions that are due have been committed, and so were measured.
+func (r *sourced) checkEndings(ctx context.Context, due int64) error {
 	ends, err := r.stage.client.Ends(ctx, r.prefix+"delivery-endings", kafka.Committed)
-	return sum(ends), err
+	if err == nil && sum(ends) < due*9/10 {
+		err = fmt.Errorf("%d endings were written, want about %d", sum(ends), due)
+	}
+	return err
 }
 
 func inputOf(prefix string) string { return prefix + "delivery-events" }

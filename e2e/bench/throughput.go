@@ -20,7 +20,6 @@ type measurement struct {
 	PeakRSS   int64 // of the process since its start, bytes
 	ToKafka   int64 // bytes that the brokers have written to disk
 	ToDisk    int64 // bytes that the process has written to disk
-	Endings   int64 // records in the topic of the endings, of a shape with days
 }
 
 // entrant is a participant in the throughput runs: a system or a floor.
@@ -76,15 +75,18 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 		}
 	}
 	all := make([]series[measurement], len(entrants))
-	for round := range o.rounds {
+	for round := range o.rounds + o.moreRounds {
 		for i, e := range entrants {
+			if round >= o.rounds && e.shape != ordinaryShape && e.shape != companyShape {
+				continue
+			}
 			m, err := e.run()
 			if err != nil {
 				return fmt.Errorf("round %d: %s: %w", round+1, e.name, err)
 			}
 			all[i] = series[measurement]{name: e.name, ours: e.ours, runs: append(all[i].runs, m), shape: e.shape}
-			fmt.Printf("round %d: %-40s %6.2f s wall, %6.2f s CPU, %7.0f events/s, %7.0f events per CPU-second, %4d MiB, %d endings\n", round+1, e.name,
-				m.Wall.Seconds(), m.CPU.Seconds(), float64(o.events)/m.Wall.Seconds(), float64(o.events)/m.CPU.Seconds(), m.PeakRSS>>20, m.Endings)
+			fmt.Printf("round %d: %-40s %6.2f s wall, %6.2f s CPU, %7.0f events/s, %7.0f events per CPU-second, %4d MiB\n", round+1, e.name,
+				m.Wall.Seconds(), m.CPU.Seconds(), float64(o.events)/m.Wall.Seconds(), float64(o.events)/m.CPU.Seconds(), m.PeakRSS>>20)
 		}
 		r.throughput = slices.Clone(all) // whole rounds only
 	}
@@ -118,11 +120,8 @@ func (s *stage) full(ctx context.Context, c contestant, topic string, in *input)
 		return m, err
 	}
 	if r, ok := sut.(*sourced); ok && in.shape.days > 0 {
-		if m.Endings, err = r.endings(ctx); err != nil {
+		if err := r.checkEndings(ctx, off(in.latestStatuses(), want)); err != nil {
 			return m, err
-		}
-		if due := off(in.latestStatuses(), want); m.Endings < due/2 {
-			return m, fmt.Errorf("%d endings were written, want about %d", m.Endings, due)
 		}
 	}
 	return m, finish()
