@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -377,7 +378,12 @@ func (w *world) requireFresh() {
 	w.process(fresh, clock)
 	w.produce(clock, true)
 	for _, id := range slices.Sorted(maps.Keys(w.ids)) {
-		if got, want := w.shown(w.table, id), w.shown(fresh, id); got != want && id != "clock" {
+		got, want := w.shown(w.table, id), w.shown(fresh, id)
+		// A delivery that has come back from its ending lacks the first event of its status if that was dropped there. A replacement has it.
+		if a, b := w.table.Row(id), fresh.Row(id); a != nil && b != nil && b.Partial() && a.StatusSince() <= min(b.PartialUntil, b.StatusSince()) {
+			want = strings.Replace(want, "since "+counting.FormatTime(b.StatusSince()), "since "+counting.FormatTime(a.StatusSince()), 1)
+		}
+		if got != want && id != "clock" {
 			w.fail(id, "delivery %s differs from a fresh table:\n got %s\nwant %s", id, got, want)
 		}
 	}
