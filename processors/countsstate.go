@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -38,15 +39,11 @@ func (c *CountPerStatusConfig) complete() error {
 	if c.InputPartitions <= 0 {
 		return errors.New("count-per-status: InputPartitions is required")
 	}
-	if c.Runtime.Logger == nil {
-		c.Runtime.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Runtime.Logger = cmp.Or(c.Runtime.Logger, slog.New(slog.DiscardHandler))
 	if c.Settings == nil {
 		c.Settings = DefaultSettings()
 	}
-	if c.RejectedThreshold == 0 {
-		c.RejectedThreshold = ledger.DefaultThreshold
-	}
+	c.RejectedThreshold = cmp.Or(c.RejectedThreshold, ledger.DefaultThreshold)
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for warnings, not for counts
 	}

@@ -1,6 +1,7 @@
 package processors
 
 import (
+	"cmp"
 	"errors"
 	"log/slog"
 	"time"
@@ -66,30 +67,18 @@ func (c *LatestDeliveryConfig) complete() error {
 	if c.settings = c.Settings.rules(); !c.Endings && c.settings.HasEndings() {
 		c.settings = c.settings.Under(codecs.Rules3)
 	}
-	if c.Runtime.Logger == nil {
-		c.Runtime.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Runtime.Logger = cmp.Or(c.Runtime.Logger, slog.New(slog.DiscardHandler))
 	if c.Metrics == nil {
 		c.Metrics = NewMetrics(nil, c.Settings.Lifecycle)
 	}
-	if c.FullTallyEvery == 0 {
-		c.FullTallyEvery = 6 * time.Hour
-	}
-	if c.DeletesPerEpoch == 0 {
-		c.DeletesPerEpoch = 5_000
-	}
-	if c.SummariesPerEpoch == 0 {
-		c.SummariesPerEpoch = 500
-	}
-	if c.CachedRows == 0 {
-		c.CachedRows = 400_000
-	}
+	c.FullTallyEvery = cmp.Or(c.FullTallyEvery, 6*time.Hour)
+	c.DeletesPerEpoch = cmp.Or(c.DeletesPerEpoch, 5_000)
+	c.SummariesPerEpoch = cmp.Or(c.SummariesPerEpoch, 500)
+	c.CachedRows = cmp.Or(c.CachedRows, 400_000)
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for repeated tallies and for metrics, not for decisions
 	}
-	if c.drifts == nil {
-		c.drifts = newDrifts()
-	}
+	c.drifts = cmp.Or(c.drifts, newDrifts())
 	c.sole = &soleDecision{}
 	return nil
 }

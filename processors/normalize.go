@@ -55,9 +55,7 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 		return nil, errors.New("normalize: Source, Settings and Decoder are required")
 	}
 	shared := cfg.complete()
-	if cfg.Runtime.MaxEpochEvents == 0 {
-		cfg.Runtime.MaxEpochEvents = sourceEpochEvents
-	}
+	cfg.Runtime.MaxEpochEvents = cmp.Or(cfg.Runtime.MaxEpochEvents, sourceEpochEvents)
 	cfg.Runtime.Graph = cfg.Topics.Normalize(cfg.Source)
 	cfg.Runtime.Callbacks = map[string]exactlyonce.Callback{cfg.Source: exactlyonce.CallbackOf((*republish.State).Consume)}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return republish.NewState(shared) }
@@ -69,12 +67,8 @@ func NewNormalize(cfg NormalizeConfig) (*exactlyonce.Runtime, error) {
 
 // complete sets the defaults, and returns the configuration for package republish.
 func (c *NormalizeConfig) complete() *republish.Config {
-	if c.Runtime.Client.Hasher == "" {
-		c.Runtime.Client.Hasher = kafka.Murmur2
-	}
-	if c.Runtime.Logger == nil {
-		c.Runtime.Logger = slog.New(slog.DiscardHandler)
-	}
+	c.Runtime.Client.Hasher = cmp.Or(c.Runtime.Client.Hasher, kafka.Murmur2)
+	c.Runtime.Logger = cmp.Or(c.Runtime.Logger, slog.New(slog.DiscardHandler))
 	if c.Metrics == nil {
 		c.Metrics = NewSourceMetrics(nil, []string{c.Source}, NewMetrics(nil, c.Settings.Lifecycle))
 	}

@@ -1,6 +1,7 @@
 package exactlyonce
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -98,13 +99,6 @@ type Config struct {
 
 const defaultCommitTimeout = 10 * time.Second
 
-func setDefault[T comparable](p *T, v T) {
-	var zero T
-	if *p == zero {
-		*p = v
-	}
-}
-
 func (c *Config) complete() error {
 	var errs []error
 	require := func(ok bool, name string) {
@@ -125,23 +119,21 @@ func (c *Config) complete() error {
 			require(c.Callbacks[topic] != nil, "Callbacks of "+topic)
 		}
 	}
-	setDefault(&c.Client.Hasher, kafka.Murmur2)
-	setDefault(&c.Client.ClientID, c.Instance)
-	setDefault(&c.SessionTimeout, 30*time.Second)
-	setDefault(&c.RebalanceTimeout, 20*time.Second)
-	setDefault(&c.CommitInterval, 50*time.Millisecond)
-	setDefault(&c.CommitTimeout, defaultCommitTimeout)
-	setDefault(&c.FenceAfter, 2*time.Second)
-	setDefault(&c.StallAfter, 30*time.Second)
-	setDefault(&c.MaxEpochEvents, 25_000)
-	setDefault(&c.FlushInterval, tablestore.FlushInterval)
-	setDefault(&c.requestBytes, 1<<20)
+	c.Client.Hasher = cmp.Or(c.Client.Hasher, kafka.Murmur2)
+	c.Client.ClientID = cmp.Or(c.Client.ClientID, c.Instance)
+	c.SessionTimeout = cmp.Or(c.SessionTimeout, 30*time.Second)
+	c.RebalanceTimeout = cmp.Or(c.RebalanceTimeout, 20*time.Second)
+	c.CommitInterval = cmp.Or(c.CommitInterval, 50*time.Millisecond)
+	c.CommitTimeout = cmp.Or(c.CommitTimeout, defaultCommitTimeout)
+	c.FenceAfter = cmp.Or(c.FenceAfter, 2*time.Second)
+	c.StallAfter = cmp.Or(c.StallAfter, 30*time.Second)
+	c.MaxEpochEvents = cmp.Or(c.MaxEpochEvents, 25_000)
+	c.FlushInterval = cmp.Or(c.FlushInterval, tablestore.FlushInterval)
+	c.requestBytes = cmp.Or(c.requestBytes, 1<<20)
+	c.Observer = cmp.Or[Observer](c.Observer, unobserved{})
 	c.pacer = &pacer{}
 	if c.Now == nil {
 		c.Now = time.Now
-	}
-	if c.Observer == nil {
-		c.Observer = unobserved{}
 	}
 	if c.crash == nil {
 		c.crash = func(string) {}

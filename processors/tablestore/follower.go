@@ -1,6 +1,7 @@
 package tablestore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,9 +46,7 @@ type Follower struct {
 
 // NewFollower prepares a follower.
 func NewFollower(cfg FollowerConfig) (*Follower, error) {
-	if cfg.StallAfter == 0 {
-		cfg.StallAfter = 30 * time.Second
-	}
+	cfg.StallAfter = cmp.Or(cfg.StallAfter, 30*time.Second)
 	if cfg.Logger == nil || cfg.Stores == nil || cfg.Table == "" || len(cfg.Client.Brokers) == 0 {
 		return nil, fmt.Errorf("following table %s: FollowerConfig is incomplete", cfg.Table)
 	}
