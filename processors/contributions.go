@@ -163,10 +163,8 @@ func (c *contributions) recount() (wrong []string) {
 	return wrong
 }
 
-// partialTallies holds tallies of which not all parts have come yet.
-type partialTallies struct {
-	held map[int32]*partialTally
-}
+// partialTallies holds tallies of which not all parts have come yet, by partition.
+type partialTallies map[int32]*partialTally
 
 // partialTally holds the first parts of one tally.
 type partialTally struct {
@@ -176,13 +174,10 @@ type partialTally struct {
 
 // add adds the part at offset. It returns the complete tally with the last part. lost means that parts
 // are missing. Since all parts are written in one transaction, records must have been lost.
-func (a *partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Tally, lost bool) {
-	if a.held == nil {
-		a.held = map[int32]*partialTally{}
-	}
-	held := a.held[t.Partition]
+func (a partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Tally, lost bool) {
+	held := a[t.Partition]
 	if held != nil && !held.continues(t) {
-		delete(a.held, t.Partition)
+		delete(a, t.Partition)
 		held, lost = nil, true
 	}
 	switch {
@@ -191,7 +186,7 @@ func (a *partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Ta
 	case held == nil && t.Parts <= 1:
 		return t, lost
 	case held == nil:
-		a.held[t.Partition] = &partialTally{t, offset}
+		a[t.Partition] = &partialTally{t, offset}
 		return nil, lost
 	}
 	held.tally.Scopes = append(held.tally.Scopes, t.Scopes...)
@@ -199,7 +194,7 @@ func (a *partialTallies) add(t *codecs.Tally, offset int64) (complete *codecs.Ta
 	if t.Part < t.Parts-1 {
 		return nil, lost
 	}
-	delete(a.held, t.Partition)
+	delete(a, t.Partition)
 	return held.tally, lost
 }
 
@@ -209,8 +204,8 @@ func (h *partialTally) continues(t *codecs.Tally) bool {
 }
 
 // first returns the offset of the first part of all partial tallies, or next if there is none.
-func (a *partialTallies) first(next int64) int64 {
-	for _, h := range a.held {
+func (a partialTallies) first(next int64) int64 {
+	for _, h := range a {
 		next = min(next, h.from)
 	}
 	return next

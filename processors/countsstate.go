@@ -80,11 +80,12 @@ type countsState struct {
 
 func newCountsState(cfg *CountPerStatusConfig) *countsState {
 	return &countsState{
-		contributions: newContributions(cfg.InputPartitions),
-		cfg:           cfg,
-		monitor:       ledger.NewMonitor(cfg.RejectedThreshold, cfg.Settings.rules().Retention()),
-		log:           cfg.Runtime.Logger.With("group", cfg.Topics.CountsGroup),
-		dirty:         true, // readers need a checkpoint row, so the first epoch writes one
+		contributions:  newContributions(cfg.InputPartitions),
+		cfg:            cfg,
+		partialTallies: partialTallies{},
+		monitor:        ledger.NewMonitor(cfg.RejectedThreshold, cfg.Settings.rules().Retention()),
+		log:            cfg.Runtime.Logger.With("group", cfg.Topics.CountsGroup),
+		dirty:          true, // readers need a checkpoint row, so the first epoch writes one
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"log/slog"
+	"sync"
 	"time"
 
 	"deliverystat/codecs"
@@ -49,8 +50,8 @@ type LatestDeliveryConfig struct {
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
 	settings *counting.Settings // Settings, as far as the topics support their semantics version
-	drifts   *drifts            // shared by all partitions of the process
-	sole     *soleDecision      // likewise
+	drifts   *sync.Map          // by partition, the result of an audit that has ended an attempt, for the next attempt
+	sole     *soleDecision      // shared by all partitions of the process
 }
 
 func (c *LatestDeliveryConfig) complete() error {
@@ -78,7 +79,7 @@ func (c *LatestDeliveryConfig) complete() error {
 	if c.Now == nil {
 		c.Now = time.Now //nolint:forbidigo // for repeated tallies and for metrics, not for decisions
 	}
-	c.drifts = cmp.Or(c.drifts, newDrifts())
+	c.drifts = cmp.Or(c.drifts, &sync.Map{})
 	c.sole = &soleDecision{}
 	return nil
 }

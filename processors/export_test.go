@@ -1,6 +1,8 @@
 package processors
 
 import (
+	"sync"
+
 	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/records"
@@ -24,7 +26,7 @@ func DeliveryStates(cfg LatestDeliveryConfig) func() (exactlyonce.State, error) 
 
 // ShareDrifts lets all states of cfg know what audits found, as those of one
 // process do.
-func ShareDrifts(cfg *LatestDeliveryConfig) { cfg.drifts = newDrifts() }
+func ShareDrifts(cfg *LatestDeliveryConfig) { cfg.drifts = &sync.Map{} }
 
 // AwaitRecount waits for the recount of the rows that is under way.
 func AwaitRecount(s exactlyonce.State) {

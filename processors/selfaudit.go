@@ -7,7 +7,6 @@ import (
 	"iter"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"deliverystat/codecs"
@@ -31,12 +30,10 @@ const maxFirstAuditDelay = time.Minute
 //
 // The result is sent with a tally, so that every replica can report it.
 type selfAudit struct {
+	cfg       *LatestDeliveryConfig
 	settings  *counting.Settings
 	log       *slog.Logger
 	partition int32
-	every     time.Duration
-	now       func() time.Time
-	drifts    *drifts
 
 	due     time.Time            // time of the next audit
 	counted []codecs.ScopeCounts // the running counts to compare with; nil if no audit is beginning
@@ -46,16 +43,16 @@ type selfAudit struct {
 
 // start schedules the audits of an assignment. Each partition has its own time.
 func (a *selfAudit) start(cfg *LatestDeliveryConfig, settings *counting.Settings, at *exactlyonce.Assignment, log *slog.Logger) {
-	a.settings, a.log, a.partition, a.every, a.now, a.drifts = settings, log, at.Partition, cfg.AuditEvery, cfg.Now, cfg.drifts
-	first := min(a.every, maxFirstAuditDelay)
-	a.due = a.now().Add(first * time.Duration(at.Partition+1) / time.Duration(at.Partitions))
+	a.cfg, a.settings, a.log, a.partition = cfg, settings, log, at.Partition
+	first := min(a.cfg.AuditEvery, maxFirstAuditDelay)
+	a.due = a.cfg.Now().Add(first * time.Duration(at.Partition+1) / time.Duration(at.Partitions))
 }
 
 // resume keeps a rebalance from postponing the audit of counts that outlive it.
 func (a *selfAudit) resume(former *selfAudit) {
 	switch {
 	case former.done != nil: // the result of its running recount is discarded
-		a.due = a.now()
+		a.due = a.cfg.Now()
 	case former.due.Before(a.due):
 		a.due = former.due
 	}
@@ -63,10 +60,10 @@ func (a *selfAudit) resume(former *selfAudit) {
 
 // begins reports whether an audit must begin now.
 func (a *selfAudit) begins(now time.Time) bool {
-	if a.every == 0 || now.Before(a.due) || a.done != nil {
+	if a.cfg.AuditEvery == 0 || now.Before(a.due) || a.done != nil {
 		return false
 	}
-	a.due = now.Add(a.every)
+	a.due = now.Add(a.cfg.AuditEvery)
 	return true
 }
 
@@ -103,8 +100,8 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 // running counts differ, it returns an error that ends the attempt, and the next attempt
 // finds the result.
 func (a *selfAudit) takeResult() (*codecs.Audit, error) {
-	if known := a.drifts.take(a.partition); known != nil {
-		return known, nil
+	if known, ok := a.cfg.drifts.LoadAndDelete(a.partition); ok {
+		return known.(*codecs.Audit), nil
 	}
 	select {
 	case <-a.done: // blocks if it is nil
@@ -116,35 +113,13 @@ func (a *selfAudit) takeResult() (*codecs.Audit, error) {
 	if result == nil {
 		return nil, nil
 	}
-	result.At = a.now().UnixNano()
+	result.At = a.cfg.Now().UnixNano()
 	if len(result.Rows) == 0 {
 		return result, nil
 	}
 	a.log.Error("running counts differ from the rows; recounting all rows", "recounted_minus_counted", result.Rows)
-	a.drifts.put(a.partition, result)
+	a.cfg.drifts.Store(a.partition, result)
 	return nil, fmt.Errorf("audit of partition %d: recounted rows minus running counts: %+v", a.partition, result.Rows)
-}
-
-// drifts keeps the results of audits that have ended an attempt for the next attempt.
-type drifts struct {
-	mu    sync.Mutex
-	found map[int32]*codecs.Audit
-}
-
-func newDrifts() *drifts { return &drifts{found: map[int32]*codecs.Audit{}} }
-
-func (d *drifts) put(partition int32, found *codecs.Audit) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.found[partition] = found
-}
-
-func (d *drifts) take(partition int32) *codecs.Audit {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	found := d.found[partition]
-	delete(d.found, partition)
-	return found
 }
 
 // Recount counts the rows of a partition at a given stream time.
