@@ -53,7 +53,7 @@ func (r *Runtime) attempt(parent context.Context, last error) (err error) {
 	defer a.background.Wait()
 	defer a.cancel()
 	defer a.releaseSession() // however the attempt ends, it stores no more rows
-	topics := graphTopics(cfg.Graph)
+	topics := cfg.Graph.AllEdges().Topics()
 	// Inputs come first in a graph, and one of them may be missing.
 	if a.cluster, err = kafka.NewCluster(cfg.Client, topics[len(topics)-1]); err != nil {
 		return at("broker", err)

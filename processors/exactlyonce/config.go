@@ -85,7 +85,7 @@ type Config struct {
 	PartitionsAdded func(was, is int) error
 
 	group    string // of Graph
-	table    string // topic
+	table    string // topic; it is named even without a table
 	hasTable bool
 	pacer    *pacer // shared by the attempts, which copy the rest
 
@@ -113,7 +113,7 @@ func (c *Config) complete() error {
 	require(c.Logger != nil, "Logger")
 	require(c.NewState != nil, "NewState")
 	if c.Graph != nil {
-		c.group, c.table, c.hasTable = namesOf(c.Graph)
+		c.group, c.table, c.hasTable = string(c.Graph.Group()), string(goka.GroupTable(c.Graph.Group())), c.Graph.GroupTable() != nil
 		require(c.SideTable == "" || c.hasTable, "Graph with a table")
 		for _, topic := range c.Graph.InputStreams().Topics() {
 			require(c.Callbacks[topic] != nil, "Callbacks of "+topic)

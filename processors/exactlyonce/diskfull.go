@@ -34,7 +34,7 @@ func (r *Runtime) yieldPartitions(ctx context.Context) {
 }
 
 func (r *Runtime) leave(ctx context.Context) error {
-	topics := graphTopics(r.cfg.Graph)
+	topics := r.cfg.Graph.AllEdges().Topics()
 	c, err := kafka.NewCluster(r.cfg.Client.Until(ctx), topics[len(topics)-1])
 	if err != nil {
 		return err

@@ -32,8 +32,7 @@ type permanentError struct{ error }
 func (e *permanentError) Unwrap() error { return e.error }
 
 func isPermanent(err error) bool {
-	var p *permanentError
-	return errors.As(err, &p) || errors.Is(err, ErrFencedInstance)
+	return errors.As(err, new(*permanentError)) || errors.Is(err, ErrFencedInstance)
 }
 
 // commitError is a failed commit, with the session's member ID for instanceIDInUse.
@@ -76,12 +75,7 @@ func at(stage string, err error) error {
 
 func reason(err error) string {
 	var stage *stageError
-	var network net.Error
-	var file *fs.PathError // which is a net.Error too
-	var topic *kafka.TopicError
 	switch {
-	case err == nil:
-		return "other"
 	case errors.Is(err, ErrFencedInstance), errors.Is(err, sarama.ErrProducerFenced),
 		errors.Is(err, sarama.ErrInvalidProducerEpoch), errors.Is(err, sarama.ErrFencedInstancedId),
 		errors.Is(err, sarama.ErrUnknownMemberId), errors.Is(err, sarama.ErrIllegalGeneration),
@@ -89,13 +83,13 @@ func reason(err error) string {
 		return "fenced"
 	case errors.Is(err, errUnknownOutcome):
 		return "unknown_outcome"
-	case errors.As(err, &file):
+	case errors.As(err, new(*fs.PathError)): // which is a net.Error too
 		return "disk"
 	case errors.As(err, &stage):
 		return stage.stage
-	case errors.As(err, &topic):
+	case errors.As(err, new(*kafka.TopicError)):
 		return "topic"
-	case errors.Is(err, sarama.ErrOutOfBrokers), errors.As(err, &network), errors.Is(err, context.DeadlineExceeded):
+	case errors.Is(err, sarama.ErrOutOfBrokers), errors.As(err, new(net.Error)), errors.Is(err, context.DeadlineExceeded):
 		return "broker"
 	default:
 		return "other"

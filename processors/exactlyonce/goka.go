@@ -38,14 +38,6 @@ func OutputTopic(topic string) goka.Edge { return goka.Output(goka.Stream(topic)
 // TableTopic declares that a group has a table. Its name is that of the group with "-table".
 func TableTopic() goka.Edge { return goka.Persist(new(codec.Bytes)) }
 
-// graphTopics returns all topics of a graph, its inputs first.
-func graphTopics(graph *goka.GroupGraph) []string { return graph.AllEdges().Topics() }
-
-// namesOf returns the group of a graph and the name of its table topic, even if it has no table.
-func namesOf(graph *goka.GroupGraph) (group, table string, hasTable bool) {
-	return string(graph.Group()), string(goka.GroupTable(graph.Group())), graph.GroupTable() != nil
-}
-
 // newProcessor returns the group member of an attempt.
 func newProcessor(a *Attempt) (*goka.Processor, error) {
 	return goka.NewProcessor(a.cfg.Client.Brokers, a.cfg.Graph,
@@ -188,11 +180,9 @@ func (h *handler) ConsumeClaim(cs sarama.ConsumerGroupSession, claim sarama.Cons
 	}
 	// A callback that hangs must not keep the rest of the group waiting, nor the
 	// next attempt. It is abandoned, and none of its writes are committed.
-	timeout := time.NewTimer(h.a.cfg.RebalanceTimeout / 4)
-	defer timeout.Stop()
 	select {
 	case <-done:
-	case <-timeout.C:
+	case <-time.After(h.a.cfg.RebalanceTimeout / 4):
 		_ = h.a.fail(at("stalled", fmt.Errorf("a callback of %s/%d has not returned %v after the end of its session",
 			claim.Topic(), claim.Partition(), h.a.cfg.RebalanceTimeout/4)))
 	}

@@ -85,13 +85,7 @@ func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map
 			return nil, err
 		}
 		p.cfg.crash("mid-produce")
-		left := writers[:0]
-		for _, w := range writers {
-			if w.batch != nil || len(w.rows)+len(w.records) > 0 {
-				left = append(left, w)
-			}
-		}
-		writers = left
+		writers = slices.DeleteFunc(writers, func(w *partitionWriter) bool { return w.batch == nil && len(w.rows)+len(w.records) == 0 })
 		if retriable == nil {
 			retry.Reset()
 			continue

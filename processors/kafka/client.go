@@ -119,12 +119,10 @@ func Backoff(minDelay, maxDelay time.Duration) func(retries, maxRetries int) tim
 
 // Pause waits for d, or until ctx is done.
 func Pause(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-t.C:
+	case <-time.After(d):
 		return nil
 	}
 }

@@ -41,10 +41,7 @@ func (h Hasher) Partition(key []byte, n int32) int32 {
 		f := fnv.New32a()
 		_, _ = f.Write(key) // never fails
 		p := int32(f.Sum32()) % n
-		if p < 0 {
-			p = -p // sarama's way; the Java client masks the sign bit instead
-		}
-		return p
+		return max(p, -p) // sarama's way; the Java client masks the sign bit instead
 	default:
 		return int32(murmur2(key)&0x7fffffff) % n
 	}

@@ -263,8 +263,7 @@ func (l *Log) fetch(pos int64, limit int32, wait time.Duration, isolation sarama
 func committed(block *sarama.FetchResponseBlock, pos int64, each func(offset int64, b *sarama.RecordBatch, r *sarama.Record)) {
 	// One producer may have several aborted transactions in one fetch: each
 	// begins at its FirstOffset and ends at its marker.
-	begins := slices.Clone(block.AbortedTransactions)
-	slices.SortFunc(begins, func(a, b *sarama.AbortedTransaction) int { return int(a.FirstOffset - b.FirstOffset) })
+	begins := slices.SortedFunc(slices.Values(block.AbortedTransactions), func(a, b *sarama.AbortedTransaction) int { return int(a.FirstOffset - b.FirstOffset) })
 	aborted := map[int64]bool{}
 	for _, set := range block.RecordsSet {
 		b := set.RecordBatch

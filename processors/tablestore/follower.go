@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -158,12 +159,7 @@ func (f *Follower) Partitions() int32 {
 func (f *Follower) Recovered() bool {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	for _, c := range f.copies {
-		if !c.Recovered() {
-			return false
-		}
-	}
-	return len(f.copies) > 0
+	return len(f.copies) > 0 && !slices.ContainsFunc(f.copies, func(c *Copy) bool { return !c.Recovered() })
 }
 
 // Remaining returns the number of changelog offsets that partition has left to restore.

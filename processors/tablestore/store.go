@@ -82,8 +82,7 @@ func (e *unusableError) Error() string { return e.why }
 
 // IsUnusable reports whether an error means that the content of a store must not be used.
 func IsUnusable(err error) bool {
-	var u *unusableError
-	return errors.As(err, &u) || errors.Is(err, errCorrupt) || errors.Is(err, fs.ErrNotExist)
+	return errors.As(err, new(*unusableError)) || errors.Is(err, errCorrupt) || errors.Is(err, fs.ErrNotExist)
 }
 
 // openHooks are the callbacks of Store.open.

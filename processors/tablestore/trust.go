@@ -23,10 +23,7 @@ const (
 
 // bootID returns the kernel's boot ID; "" if there is none.
 func bootID() string {
-	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
-	if err != nil {
-		return ""
-	}
+	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id") // only Linux has it
 	return strings.TrimSpace(string(id))
 }
 

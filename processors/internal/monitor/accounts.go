@@ -162,10 +162,5 @@ func validSource[T string | []byte](topic T) bool {
 }
 
 func validReasons(counts ...codecs.ReasonCount) bool {
-	for _, c := range counts {
-		if !slices.Contains(codecs.Reasons(), c.Reason) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(counts, func(c codecs.ReasonCount) bool { return !slices.Contains(codecs.Reasons(), c.Reason) })
 }

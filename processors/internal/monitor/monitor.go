@@ -18,10 +18,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-const (
-	// clockTolerance is how far the wall clock of a replica may be behind those of the producers.
-	clockTolerance = time.Minute
-)
+// clockTolerance is how far the wall clock of a replica may be behind those of the producers.
+const clockTolerance = time.Minute
 
 // Config is what a monitor observes.
 type Config struct {
