@@ -25,12 +25,6 @@ var accepted = []string{"Apache-2.0", "BSD-2-Clause", "BSD-2-Clause-Views", "BSD
 
 type module struct{ Path, Version, Dir string }
 
-// notice is a text and the modules that it covers.
-type notice struct {
-	text string
-	of   []string
-}
-
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) != 2 {
@@ -42,15 +36,15 @@ func main() {
 	}
 	// The standard library is linked too. Its version is left out.
 	modules = append(modules, module{Path: "Go", Dir: runtime.GOROOT()})
-	list, notices, err := read(modules)
+	list, texts, covered, err := read(modules)
 	if err != nil {
 		log.Fatal(err)
 	}
 	var out strings.Builder
 	out.WriteString("deliverystat is licensed under Apache-2.0. In its binary there are also:\n\n" + list)
 	out.WriteString("\nIt also embeds the IANA time zone database, which is in the public domain.\n")
-	for _, n := range notices {
-		fmt.Fprintf(&out, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 80), strings.Join(n.of, "\n"), n.text)
+	for _, text := range texts {
+		fmt.Fprintf(&out, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 80), strings.Join(covered[text], "\n"), text)
 	}
 	if err := os.WriteFile(filepath.Join(os.Args[1], "licenses.txt"), []byte(out.String()), 0o644); err != nil {
 		log.Fatal(err)
@@ -75,8 +69,9 @@ func linked(folder string) ([]module, error) {
 	return modules, nil
 }
 
-// read returns a line for each module, and all texts.
-func read(modules []module) (list string, notices []*notice, err error) {
+// read returns a line for each module, all texts, and the modules that each of them covers.
+func read(modules []module) (list string, texts []string, covered map[string][]string, err error) {
+	covered = map[string][]string{}
 	var lines strings.Builder
 	var errs []error
 	for _, m := range modules {
@@ -84,7 +79,7 @@ func read(modules []module) (list string, notices []*notice, err error) {
 		var kinds []string
 		files, err := os.ReadDir(m.Dir)
 		if err != nil {
-			return "", nil, fmt.Errorf("looking for the licence of %s: %w", name, err)
+			return "", nil, nil, fmt.Errorf("looking for the licence of %s: %w", name, err)
 		}
 		for _, f := range files {
 			base, _, _ := strings.Cut(strings.ToUpper(f.Name()), ".")
@@ -93,14 +88,18 @@ func read(modules []module) (list string, notices []*notice, err error) {
 			}
 			text, err := os.ReadFile(filepath.Join(m.Dir, f.Name()))
 			if err != nil {
-				return "", nil, fmt.Errorf("reading the licence of %s: %w", name, err)
+				return "", nil, nil, fmt.Errorf("reading the licence of %s: %w", name, err)
 			}
 			if base != "NOTICE" && base != "PATENTS" {
 				for _, match := range licensecheck.Scan(text).Match {
 					kinds = append(kinds, match.ID)
 				}
 			}
-			notices = add(notices, strings.TrimSpace(string(text)), name)
+			notice := strings.TrimSpace(string(text))
+			if covered[notice] == nil {
+				texts = append(texts, notice)
+			}
+			covered[notice] = append(covered[notice], name)
 		}
 		slices.Sort(kinds)
 		kinds = slices.Compact(kinds)
@@ -109,15 +108,5 @@ func read(modules []module) (list string, notices []*notice, err error) {
 		}
 		fmt.Fprintf(&lines, "%-75s %s\n", name, strings.Join(kinds, ", "))
 	}
-	return lines.String(), notices, errors.Join(errs...)
-}
-
-func add(notices []*notice, text, name string) []*notice {
-	for _, n := range notices {
-		if n.text == text {
-			n.of = append(n.of, name)
-			return notices
-		}
-	}
-	return append(notices, &notice{text, []string{name}})
+	return lines.String(), texts, covered, errors.Join(errs...)
 }

@@ -22,10 +22,7 @@ func deliveries(meanings []meaning) *dashboard.DashboardBuilder {
 	for _, p := range wall(meanings) {
 		b.WithPanel(p)
 	}
-	b.WithRow(dashboard.NewRowBuilder("Trends and durations"))
-	for _, p := range trends() {
-		b.WithPanel(p)
-	}
+	addRow(b, "Trends and durations", trends()...)
 	return b
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"github.com/grafana/grafana-foundation-sdk/go/cog"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/stat"
 	"github.com/grafana/grafana-foundation-sdk/go/units"
@@ -15,12 +14,7 @@ func health() *dashboard.DashboardBuilder {
 		WithVariable(textBox("region", "$__all").Hide(dashboard.VariableHideHideVariable)).
 		WithVariable(textBox("service", "$__all").Hide(dashboard.VariableHideHideVariable)).
 		Link(link("Deliveries", "/d/deliverystat").IncludeVars(true).KeepTime(true))
-	for _, r := range healthRows() {
-		b.WithRow(dashboard.NewRowBuilder(r.title))
-		for _, p := range r.panels {
-			b.WithPanel(p)
-		}
-	}
+	addHealthRows(b)
 	return b
 }
 
@@ -61,77 +55,69 @@ func rejected() string {
 		" label_replace(max by (namespace, job, source) " + series + `, "reason", "none", "", "")`)
 }
 
-type row struct {
-	title  string
-	panels []cog.Builder[dashboard.Panel]
-}
-
-func healthRows() []row {
-	type list = []cog.Builder[dashboard.Panel]
-	return []row{
-		{"Summary", list{replicasReady().Span(8), staleness().Span(8), warnings().Span(8)}},
-		{"Flow", list{
-			lines("Status transitions", "Deliveries that entered each status, per second.", units.OpsPerSecond, 12,
-				`sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!="none",`+replicas+"}[$__rate_interval]))", "{{to}}"),
-			stacked("Events by result", "Input records per second, by processing result.", units.EventsPerSecond, 12,
-				"sum by (namespace, job, result) (rate(deliverystat_events_total{"+replicas+"}[$__rate_interval]))", "{{result}}"),
-			lines("Warnings by type", "Reasons why the counts may be wrong. events_refused means that rejected events are missing from them.", units.Short, 12,
-				"max by (namespace, job, type) (deliverystat_warnings{"+installs+"})", "{{type}}").AxisSoftMax(1),
-			lines("Dead letters", "Rejected records per second, by reason.", units.EventsPerSecond, 12,
-				"sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
-		}},
-		{"Freshness", list{
-			lines("Staleness by replica", "Upper bound on the age of each replica's counts.", units.Seconds, 6,
-				"max by (namespace, job, instance) (deliverystat_staleness_seconds{"+replicas+"})", "{{instance}}"),
-			lines("Lag", "Committed input offsets not yet reflected in the counts.", units.Short, 6,
-				"max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
-			lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 6,
-				"histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p50",
-				"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
-			lines("Notification lag", "How far the clock of notifications is behind, including --notify-delay. Empty without --notify.", units.Seconds, 6,
-				"max by (namespace, job) (deliverystat_notification_lag_seconds{"+installs+"})", "lag"),
-		}},
-		{"Sources and audit", list{
-			lines("Lag by source", "Offsets that the counts are not known to reflect. A gap means that the lag is unknown.", units.Short, 12,
-				bySource("deliverystat_source_lag_records", total("max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})")), "{{source}}").AxisSoftMax(1),
-			lines("Silence by source", "Age of the newest event that the counts reflect. It grows while a source sends nothing, or only records that are ignored or rejected.", units.Seconds, 12,
-				"clamp_min(time() - ("+bySource("deliverystat_source_newest_event_timestamp_seconds",
-					"max by (namespace, job) (deliverystat_newest_event_timestamp_seconds{"+installs+"})")+"), 0)", "{{source}}"),
-			lines("Rejected events by source", "Rejected events that have not been counted since, by reason.", units.Short, 12,
-				rejected(), "{{source}}, {{reason}}").AxisSoftMax(1),
-			lines("Count drift", "The difference that the last audit found and corrected, over all statuses. Any value other than 0 is an error.", units.Short, 12,
-				total("max by (namespace, job, status) (abs(deliverystat_count_drift{"+installs+"}))"), "drift").AxisSoftMax(1),
-		}},
-		{"Processors", list{
-			states("Ready", "A replica receives requests once it has recovered.",
-				"max by (namespace, job, instance) (deliverystat_ready{"+replicas+"} or (up{"+replicas+"} == 0) - 1)", "{{instance}}"),
-			lines("Recovery", "Changelog records left to read.", units.Short, 8,
-				"sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{"+replicas+"})", "{{instance}}").AxisSoftMax(1),
-			lines("Rebalances and failures", "Rebalances, and processor restarts by reason, per second.", units.OpsPerSecond, 8,
-				"sum by (namespace, job) (rate(deliverystat_rebalances_total{"+replicas+"}[$__rate_interval]))", "rebalances",
-				"sum by (namespace, job, reason) (rate(deliverystat_attempts_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
-		}},
-		{"Kafka", list{
-			lines("Transactions", "Kafka transactions per second, by result. Each commits one epoch.", units.OpsPerSecond, 8,
-				"sum by (namespace, job, group, result) (rate(deliverystat_transactions_total{"+replicas+"}[$__rate_interval]))", "{{group}} {{result}}"),
-			lines("Transaction duration", "Time from the end of an epoch to the end of its transaction (p99).", units.Seconds, 8,
-				"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_transaction_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
-			lines("Blocked by open transactions", "Input offsets between the last stable offset and the high watermark.", units.Short, 8,
-				"max by (namespace, job, partition) (deliverystat_open_transaction_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
-		}},
-		{"API", list{
-			lines("Requests", "Requests per second, by route and status code.", units.RequestsPerSecond, 12,
-				"sum by (namespace, job, handler, code) (rate(deliverystat_http_request_duration_seconds_count{"+replicas+"}[$__rate_interval]))", "{{handler}} {{code}}"),
-			lines("Request duration", "Response time by route (p99).", units.Seconds, 12,
-				"histogram_quantile(0.99, sum by (namespace, job, handler, le) (rate(deliverystat_http_request_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "{{handler}}"),
-		}},
-		{"Runtime", list{
-			lines("CPU", "Cores in use.", units.Short, 8,
-				"sum by (namespace, job, instance) (rate(process_cpu_seconds_total{"+replicas+"}[$__rate_interval]))", "{{instance}}"),
-			lines("Memory", "Resident memory.", units.BytesIEC, 8,
-				"max by (namespace, job, instance) (process_resident_memory_bytes{"+replicas+"})", "{{instance}}"),
-			lines("Goroutines", "Continuous growth indicates a leak.", units.Short, 8,
-				"max by (namespace, job, instance) (go_goroutines{"+replicas+"})", "{{instance}}"),
-		}},
-	}
+func addHealthRows(b *dashboard.DashboardBuilder) {
+	addRow(b, "Summary", replicasReady().Span(8), staleness().Span(8), warnings().Span(8))
+	addRow(b, "Flow",
+		lines("Status transitions", "Deliveries that entered each status, per second.", units.OpsPerSecond, 12,
+			`sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!="none",`+replicas+"}[$__rate_interval]))", "{{to}}"),
+		stacked("Events by result", "Input records per second, by processing result.", units.EventsPerSecond, 12,
+			"sum by (namespace, job, result) (rate(deliverystat_events_total{"+replicas+"}[$__rate_interval]))", "{{result}}"),
+		lines("Warnings by type", "Reasons why the counts may be wrong. events_refused means that rejected events are missing from them.", units.Short, 12,
+			"max by (namespace, job, type) (deliverystat_warnings{"+installs+"})", "{{type}}").AxisSoftMax(1),
+		lines("Dead letters", "Rejected records per second, by reason.", units.EventsPerSecond, 12,
+			"sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
+	)
+	addRow(b, "Freshness",
+		lines("Staleness by replica", "Upper bound on the age of each replica's counts.", units.Seconds, 6,
+			"max by (namespace, job, instance) (deliverystat_staleness_seconds{"+replicas+"})", "{{instance}}"),
+		lines("Lag", "Committed input offsets not yet reflected in the counts.", units.Short, 6,
+			"max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
+		lines("Event latency", "Time from event time to commit (p50 and p99).", units.Seconds, 6,
+			"histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p50",
+			"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
+		lines("Notification lag", "How far the clock of notifications is behind, including --notify-delay. Empty without --notify.", units.Seconds, 6,
+			"max by (namespace, job) (deliverystat_notification_lag_seconds{"+installs+"})", "lag"),
+	)
+	addRow(b, "Sources and audit",
+		lines("Lag by source", "Offsets that the counts are not known to reflect. A gap means that the lag is unknown.", units.Short, 12,
+			bySource("deliverystat_source_lag_records", total("max by (namespace, job, partition) (deliverystat_lag_records{"+installs+"})")), "{{source}}").AxisSoftMax(1),
+		lines("Silence by source", "Age of the newest event that the counts reflect. It grows while a source sends nothing, or only records that are ignored or rejected.", units.Seconds, 12,
+			"clamp_min(time() - ("+bySource("deliverystat_source_newest_event_timestamp_seconds",
+				"max by (namespace, job) (deliverystat_newest_event_timestamp_seconds{"+installs+"})")+"), 0)", "{{source}}"),
+		lines("Rejected events by source", "Rejected events that have not been counted since, by reason.", units.Short, 12,
+			rejected(), "{{source}}, {{reason}}").AxisSoftMax(1),
+		lines("Count drift", "The difference that the last audit found and corrected, over all statuses. Any value other than 0 is an error.", units.Short, 12,
+			total("max by (namespace, job, status) (abs(deliverystat_count_drift{"+installs+"}))"), "drift").AxisSoftMax(1),
+	)
+	addRow(b, "Processors",
+		states("Ready", "A replica receives requests once it has recovered.",
+			"max by (namespace, job, instance) (deliverystat_ready{"+replicas+"} or (up{"+replicas+"} == 0) - 1)", "{{instance}}"),
+		lines("Recovery", "Changelog records left to read.", units.Short, 8,
+			"sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{"+replicas+"})", "{{instance}}").AxisSoftMax(1),
+		lines("Rebalances and failures", "Rebalances, and processor restarts by reason, per second.", units.OpsPerSecond, 8,
+			"sum by (namespace, job) (rate(deliverystat_rebalances_total{"+replicas+"}[$__rate_interval]))", "rebalances",
+			"sum by (namespace, job, reason) (rate(deliverystat_attempts_total{"+replicas+"}[$__rate_interval]))", "{{reason}}").AxisSoftMax(1),
+	)
+	addRow(b, "Kafka",
+		lines("Transactions", "Kafka transactions per second, by result. Each commits one epoch.", units.OpsPerSecond, 8,
+			"sum by (namespace, job, group, result) (rate(deliverystat_transactions_total{"+replicas+"}[$__rate_interval]))", "{{group}} {{result}}"),
+		lines("Transaction duration", "Time from the end of an epoch to the end of its transaction (p99).", units.Seconds, 8,
+			"histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_transaction_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "p99"),
+		lines("Blocked by open transactions", "Input offsets between the last stable offset and the high watermark.", units.Short, 8,
+			"max by (namespace, job, partition) (deliverystat_open_transaction_records{"+installs+"})", "partition {{partition}}").AxisSoftMax(1),
+	)
+	addRow(b, "API",
+		lines("Requests", "Requests per second, by route and status code.", units.RequestsPerSecond, 12,
+			"sum by (namespace, job, handler, code) (rate(deliverystat_http_request_duration_seconds_count{"+replicas+"}[$__rate_interval]))", "{{handler}} {{code}}"),
+		lines("Request duration", "Response time by route (p99).", units.Seconds, 12,
+			"histogram_quantile(0.99, sum by (namespace, job, handler, le) (rate(deliverystat_http_request_duration_seconds_bucket{"+replicas+"}[$__rate_interval])))", "{{handler}}"),
+	)
+	addRow(b, "Runtime",
+		lines("CPU", "Cores in use.", units.Short, 8,
+			"sum by (namespace, job, instance) (rate(process_cpu_seconds_total{"+replicas+"}[$__rate_interval]))", "{{instance}}"),
+		lines("Memory", "Resident memory.", units.BytesIEC, 8,
+			"max by (namespace, job, instance) (process_resident_memory_bytes{"+replicas+"})", "{{instance}}"),
+		lines("Goroutines", "Continuous growth indicates a leak.", units.Short, 8,
+			"max by (namespace, job, instance) (go_goroutines{"+replicas+"})", "{{instance}}"),
+	)
 }

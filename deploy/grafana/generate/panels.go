@@ -158,3 +158,11 @@ func stacked(title, description, unit string, width uint32, expr, legend string)
 	return lines(title, description, unit, width, expr, legend).FillOpacity(40).LineWidth(0).
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal))
 }
+
+// addRow adds a titled row of panels.
+func addRow(b *dashboard.DashboardBuilder, title string, panels ...cog.Builder[dashboard.Panel]) {
+	b.WithRow(dashboard.NewRowBuilder(title))
+	for _, p := range panels {
+		b.WithPanel(p)
+	}
+}
