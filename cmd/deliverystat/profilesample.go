@@ -41,8 +41,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 	}
 	sample.Split, c.feed = decoder.Split, samples.NewFeed(decoder)
 	defer func() { c.notes = sample.Notes() }()
-	settings := processors.DefaultSettings()
-	settings.Lifecycle = c.profile.Lifecycle()
+	settings := trial.SettingsOf(c.profile)
 	c.order = trial.NewLogOrder(settings, decoder.ForSamples())
 	for c.events+c.ignored > 0 || c.feed.Refused() < maxLeadingRejections {
 		var record samples.Record
@@ -68,8 +67,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 
 // readTopic decodes records with the reader that serve uses for a source.
 func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas processors.Schemas) error {
-	settings := processors.DefaultSettings()
-	settings.Lifecycle = c.profile.Lifecycle()
+	settings := trial.SettingsOf(c.profile)
 	decoder, err := c.profile.NewSourceDecoder(codecs.FormatAuto, settings.Lifecycle)
 	if err != nil {
 		return err

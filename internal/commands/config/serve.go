@@ -94,7 +94,9 @@ func (s *Serve) Check(problems *Problems) {
 	s.Format.Check(problems)
 	s.CheckUnless(s.AllowUnsafe, problems)
 	s.CheckSources(s.Topics(), problems)
-	s.checkProfiles(problems)
+	if _, err := s.SourceDecoders(); err != nil {
+		problems.Add("sources", "%s", strings.TrimPrefix(err.Error(), "--sources: "))
+	}
 	s.SchemaRegistry.Check(problems)
 	s.SignIn.Check(problems)
 	if len(s.SchemaRegistryURL) > 0 && len(s.Sources) == 0 {

@@ -68,15 +68,6 @@ func (s *Serve) CheckDirect(problems *Problems) {
 	}
 }
 
-// checkProfiles reports sources whose profile cannot be used.
-func (s *Serve) checkProfiles(problems *Problems) {
-	for _, source := range s.SourceList() {
-		if _, err := s.SourceDecoder(source); err != nil {
-			problems.Add("sources", "%s: %v", source.Topic, err)
-		}
-	}
-}
-
 // ProfileWarnings returns a line for each setting of a profile that has no effect. That is not an
 // error, because the deployment may count correctly and must start. Call it after Check.
 func (s *Serve) ProfileWarnings() (lines []string) {

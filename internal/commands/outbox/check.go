@@ -130,14 +130,12 @@ func connectNotSet(l Link) Link {
 	return l
 }
 
-// add records problems.
-func (l *Link) add(problems ...string) {
-	for _, text := range problems {
-		if l.State == Wrong {
-			text = l.Text + "; " + text
-		}
-		l.State, l.Text = Wrong, text
+// add records a problem.
+func (l *Link) add(text string) {
+	if l.State == Wrong {
+		text = l.Text + "; " + text
 	}
+	l.State, l.Text = Wrong, text
 }
 
 func (t *Tail) onePartition(connectors []Connector) Link {
@@ -156,7 +154,7 @@ func (t *Tail) onePartition(connectors []Connector) Link {
 		l.Text = fmt.Sprintf("%s records of %s keys, all partitioned by %s", plural.Thousands(t.records), plural.Thousands(len(t.keys)), t.hasher)
 	}
 	for _, c := range connectors {
-		l.add(c.placementProblems()...)
+		c.checkPlacement(&l)
 	}
 	return l
 }
@@ -178,7 +176,7 @@ func (t *Tail) commitOrder(connectors []Connector) Link {
 		l.State, l.Text = OK, fmt.Sprintf("none of %s is out of order", plural.Thousands(t.placed))
 	}
 	for _, c := range connectors {
-		l.add(c.orderProblems()...)
+		c.checkOrder(&l)
 	}
 	if t.repeated > 0 {
 		l.Text += fmt.Sprintf("; %s repeated, as after a restart", plural.Thousands(t.repeated))

@@ -24,7 +24,7 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 	}
 	largest := defaultMaxRequest
 	for _, c := range connectors {
-		l.add(c.lossProblems()...)
+		c.checkLoss(&l)
 		if n, err := strconv.Atoi(c.Config["producer.override.max.request.size"]); err == nil {
 			largest = n
 		}
@@ -38,49 +38,44 @@ func nothingDropped(topic Topic, connectors []Connector) Link {
 	return l
 }
 
-// lossProblems describes the settings that can lose events.
-func (c *Connector) lossProblems() []string {
-	var problems []string
+// checkLoss adds to l the settings that can lose events.
+func (c *Connector) checkLoss(l *Link) {
 	if strings.EqualFold(c.Config["errors.tolerance"], "all") {
-		problems = append(problems, "errors.tolerance=all of "+c.Name+" drops an event that cannot be sent, and the task stays RUNNING: set it to none")
+		l.add("errors.tolerance=all of " + c.Name + " drops an event that cannot be sent, and the task stays RUNNING: set it to none")
 	}
 	if mode := c.Config["event.processing.failure.handling.mode"]; mode != "" && !strings.EqualFold(mode, "fail") {
-		problems = append(problems, "event.processing.failure.handling.mode="+mode+" of "+c.Name+" drops events that cannot be read: set it to fail")
+		l.add("event.processing.failure.handling.mode=" + mode + " of " + c.Name + " drops events that cannot be read: set it to fail")
 	}
 	if slices.Contains(strings.Split(strings.ReplaceAll(c.Config["skipped.operations"], " ", ""), ","), "c") {
-		problems = append(problems, "skipped.operations of "+c.Name+" includes c, so inserts are not sent: remove it")
+		l.add("skipped.operations of " + c.Name + " includes c, so inserts are not sent: remove it")
 	}
 	if acks := c.Config["producer.override.acks"]; acks == "0" || acks == "1" {
-		problems = append(problems, "producer.override.acks="+acks+" of "+c.Name+" loses events when a broker fails: set it to all")
+		l.add("producer.override.acks=" + acks + " of " + c.Name + " loses events when a broker fails: set it to all")
 	}
-	return problems
 }
 
-// orderProblems describes the settings that can reorder events.
-func (c *Connector) orderProblems() []string {
+// checkOrder adds to l the settings that can reorder events.
+func (c *Connector) checkOrder(l *Link) {
 	inFlight, err := strconv.Atoi(c.Config["producer.override.max.in.flight.requests.per.connection"])
 	if err == nil && inFlight > 1 && !c.enabled("producer.override.enable.idempotence") {
-		return []string{fmt.Sprintf("%s has %d requests in flight, so retries can reorder events: set producer.override.enable.idempotence=true", c.Name, inFlight)}
+		l.add(fmt.Sprintf("%s has %d requests in flight, so retries can reorder events: set producer.override.enable.idempotence=true", c.Name, inFlight))
 	}
-	return nil
 }
 
-// placementProblems describes the settings that spread a key over several partitions.
-func (c *Connector) placementProblems() []string {
-	var problems []string
+// checkPlacement adds to l the settings that spread a key over several partitions.
+func (c *Connector) checkPlacement(l *Link) {
 	setting, placements := c.router("table.fields.additional.placement")
 	for placement := range strings.SplitSeq(placements, ",") {
 		if column, to, _ := strings.Cut(strings.TrimSpace(placement), ":"); to == "partition" {
-			problems = append(problems, "the column "+column+" chooses the partition ("+setting+" of "+c.Name+"): let the key choose it")
+			l.add("the column " + column + " chooses the partition (" + setting + " of " + c.Name + "): let the key choose it")
 		}
 	}
 	if class := c.Config["producer.override.partitioner.class"]; class != "" {
-		problems = append(problems, "producer.override.partitioner.class of "+c.Name+" is "+class+": let the key choose the partition")
+		l.add("producer.override.partitioner.class of " + c.Name + " is " + class + ": let the key choose the partition")
 	}
 	if c.enabled("producer.override.partitioner.ignore.keys") {
-		problems = append(problems, "producer.override.partitioner.ignore.keys=true of "+c.Name+" spreads each key over all partitions: remove it")
+		l.add("producer.override.partitioner.ignore.keys=true of " + c.Name + " spreads each key over all partitions: remove it")
 	}
-	return problems
 }
 
 // survivesFailover checks the replication slots of PostgreSQL connectors; ok is false if there are none. It

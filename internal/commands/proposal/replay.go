@@ -10,7 +10,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/trial"
 	"deliverystat/internal/domain/samples"
-	"deliverystat/processors"
 )
 
 // decode decodes the kept records with a profile, until each returns false. As in a source topic, keys are
@@ -40,7 +39,7 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	if err != nil {
 		return func(func(trial.Delivery) bool) {} // the replay reports it
 	}
-	counted := trial.New(settingsOf(p))
+	counted := trial.New(trial.SettingsOf(p))
 	w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
 		if out.Outcome == codecs.IsEvent {
 			counted.Add(&out.Event)
@@ -50,12 +49,6 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	return counted.Deliveries
 }
 
-func settingsOf(p *codecs.Profile) *processors.Settings {
-	settings := processors.DefaultSettings()
-	settings.Lifecycle = p.Lifecycle()
-	return settings
-}
-
 // replay counts the sample with the profile in text. It returns the number of deliveries, and comments with the
 // counts and a question for each sign that they are wrong.
 func (s *Sample) replay(text string) (deliveries int, comments string) {
@@ -63,7 +56,7 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 	if err != nil {
 		return 0, "# ? " + oneLine(err.Error()) + "\n"
 	}
-	settings := settingsOf(p)
+	settings := trial.SettingsOf(p)
 	counted, events, ignored := trial.NewReview(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
 	var summary samples.Summary

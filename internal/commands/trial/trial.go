@@ -26,6 +26,13 @@ type Trial struct {
 	clocks   [Partitions]int64 // the stream times
 }
 
+// SettingsOf returns the default settings with the lifecycle of a profile.
+func SettingsOf(p *codecs.Profile) *processors.Settings {
+	settings := processors.DefaultSettings()
+	settings.Lifecycle = p.Lifecycle()
+	return settings
+}
+
 // New returns a trial without events.
 func New(settings *processors.Settings) *Trial {
 	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
