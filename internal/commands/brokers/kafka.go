@@ -14,6 +14,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/base/exit"
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
 )
@@ -23,17 +24,6 @@ const (
 	dialTimeout     = 3 * time.Second
 	responseTimeout = 5 * time.Second
 )
-
-// dialer gives up when its context ends, so that stopping does not wait for a broker
-// that does not respond.
-type dialer struct {
-	ctx context.Context //nolint:containedctx // sarama's interface has none
-}
-
-// Dial implements proxy.Dialer.
-func (d dialer) Dial(network, address string) (net.Conn, error) {
-	return (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(d.ctx, network, address)
-}
 
 // Cluster is a connection for look-ups.
 type Cluster struct {
@@ -72,7 +62,10 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	s := cfg.Sarama()
 	s.Net.ReadTimeout = responseTimeout
 	s.Net.Proxy.Enable = true // the only way to dial with a context
-	s.Net.Proxy.Dialer = dialer{ctx}
+	// Stopping must not wait for a broker that does not respond.
+	s.Net.Proxy.Dialer = kafkaapi.DialFunc(func(network, address string) (net.Conn, error) {
+		return (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(ctx, network, address)
+	})
 	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
 	s.Metadata.Full = true                         // to discover the brokers; the short retries below barely wait for leaders
 	s.Metadata.Retry.Max = 1

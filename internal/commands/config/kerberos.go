@@ -17,6 +17,7 @@ import (
 	krb5credentials "github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
+	"deliverystat/internal/base/kafkaapi"
 	"deliverystat/internal/base/reload"
 )
 
@@ -136,24 +137,17 @@ func (c *kerberos) apply(s *sarama.Config) {
 	s.Net.SASL.GSSAPI = c.GSSAPIConfig
 	s.Net.SASL.GSSAPI.Password = s.Net.SASL.Password
 	s.Net.ResolveCanonicalBootstrapServers, s.Net.Proxy.Enable = c.canonicalBrokers, true
-	s.Net.Proxy.Dialer = kerberosDialer{c, &net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}}
+	dialer := &net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}
+	s.Net.Proxy.Dialer = kafkaapi.DialFunc(func(network, address string) (net.Conn, error) {
+		c.refresh()
+		return dialer.Dial(network, address)
+	})
 }
 
 func (c *kerberos) refresh() {
 	for _, file := range c.files {
 		file.Get()
 	}
-}
-
-type kerberosDialer struct {
-	kerberos *kerberos
-	next     *net.Dialer
-}
-
-// Dial implements proxy.Dialer.
-func (d kerberosDialer) Dial(network, address string) (net.Conn, error) {
-	d.kerberos.refresh()
-	return d.next.Dial(network, address)
 }
 
 // keytabStart is the format's version, and the high byte of the first entry's length.
