@@ -66,10 +66,7 @@ func (s Secret) Reveal() string { return s.value }
 // String implements fmt.Stringer.
 func (Secret) String() string { return redacted }
 
-// GoString implements fmt.GoStringer.
-func (Secret) GoString() string { return redacted }
-
-// Format implements fmt.Formatter: verbs such as %x do not ask for String.
+// Format implements fmt.Formatter: verbs such as %x and %#v do not ask for String.
 func (Secret) Format(f fmt.State, _ rune) { _, _ = f.Write([]byte(redacted)) }
 
 // LogValue implements slog.LogValuer.
