@@ -265,6 +265,9 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 					(version.BySequence || settings.Lifecycle.Final(last.Winner.Status)) {
 					continue // neither the sequences nor the final status of an earlier delivery bind this one
 				}
+				if settings.HasEndings() && row.Winner.Hash == 0 { // it has come back from an ending, which keeps neither
+					last.Winner.EventID, last.Winner.Hash = "", 0
+				}
 				if seen && settings.Compare(&row.Winner, &last.Winner) < 0 {
 					t.Fatalf("delivery %s went back at record %d\n%s", id, i, processorstest.Describe(records))
 				}
