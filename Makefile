@@ -44,6 +44,9 @@ FUZZTIME ?= 30s
 CHECKS   ?= 2000
 PREVIOUS ?= 5e38299
 
+# The last release that stores no endings.
+WITHOUT_ENDINGS := 3375c1c
+
 # Flags of go test for the targets that .ci/run calls.
 TESTFLAGS ?=
 
@@ -125,7 +128,7 @@ bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1
 	go run ./e2e/bench/reconcile 1000000 10000000
 
 .PHONY: bench-endings
-bench-endings: $(if $(BINARY),,bin/$(PREVIOUS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
+bench-endings: $(if $(BINARY),,bin/$(WITHOUT_ENDINGS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
 	go run ./e2e/bench endings -baseline=$(abspath $(or $(BINARY),$<)) $(BENCHFLAGS)
 
 .PHONY: bench-notify
@@ -158,9 +161,9 @@ upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous
 upgrade-%: ## The same upgrade from an older release, such as upgrade-3375c1c
 	$(MAKE) upgrade PREVIOUS=$* BINARY=
 
-bin/$(PREVIOUS):
+$(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS)):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
-		git archive $(PREVIOUS) | tar -x -C "$$tree"; \
+		git archive $(@F) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
 
 .PHONY: outbox
