@@ -2,7 +2,9 @@ package tablestore
 
 import (
 	"strconv"
+	"time"
 
+	"github.com/syndtr/goleveldb/leveldb"
 	"github.com/syndtr/goleveldb/leveldb/util"
 )
 
@@ -23,6 +25,26 @@ func (s *Store) postponesCompaction() bool {
 	return s.loading && replaced <= s.appliedRows/32
 }
 
+// A backlog can leave more bytes in level 0 than in the rest of a store. They are mostly old versions, which a failover
+// has to scan. So a store is also compacted once it has not filled its memory for backlogOver, if level 0 has half as
+// many bytes as the rest, and at least minBloatBytes.
+const (
+	backlogOver   = 5 * time.Second
+	minBloatBytes = 8 << 20
+)
+
+// measureBloat records whether level 0 is too large for scans.
+func (d *database) measureBloat() {
+	var stats leveldb.DBStats
+	if d.large == nil && d.level.Stats(&stats) == nil && len(stats.LevelSizes) > 0 {
+		d.bloated.Store(stats.LevelSizes[0] >= max(minBloatBytes, stats.LevelSizes.Sum()/3))
+	}
+}
+
+func (d *database) scansNeedCompaction() bool {
+	return d.bloated.Load() && !d.compacting.Load() && time.Since(time.Unix(0, d.filled.Load())) >= backlogOver
+}
+
 func (d *database) level0Tables() int {
 	property, _ := d.level.GetProperty("leveldb.num-files-at-level0") // fails only once it is closed
 	n, _ := strconv.Atoi(property)
@@ -34,11 +56,12 @@ func (d *database) claimCompaction() bool {
 	if d.large != nil {
 		return (d.level0Tables() >= largeTables || d.readsNeedCompaction()) && d.large.compacting.CompareAndSwap(false, true)
 	}
-	return !d.compacting.Load() && d.level0Tables() >= usualTables
+	return !d.compacting.Load() && d.level0Tables() >= usualTables || d.scansNeedCompaction()
 }
 
 func (d *database) endCompaction() {
 	d.probes.Store(0)
+	d.bloated.Store(false) // also after a failure, which is then retried only after the next flush
 	d.compacting.Store(false)
 	if d.large != nil {
 		d.large.compacting.Store(false)

@@ -1,6 +1,7 @@
 package tablestore
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -47,6 +48,35 @@ func TestARestoreOfOldVersionsIsCompacted(t *testing.T) {
 		require.NoError(t, s.flush())
 		s.disk.compactions.Wait()
 		require.LessOrEqual(t, s.disk.level0Tables(), usualTables)
+	}
+}
+
+// A failover scans all old versions of the rows, so they must not stay until level 0 has its usual number of tables.
+func TestTheOldVersionsOfABacklogAreCompactedOnceItIsOver(t *testing.T) {
+	for name, end := range map[string]func(*Store){
+		"time passes": func(s *Store) { s.disk.filled.Add(-int64(backlogOver)) },
+		"a restart":   func(s *Store) { require.NoError(t, errors.Join(s.close(), s.start(always))) },
+	} {
+		s, offset := newTestStore(t), int64(0)
+		s.pendingLimit = 1 << 20
+		require.NoError(t, s.start(always))
+		tablesAfter := func(rowBytes int) int {
+			offset++
+			s.apply([]Change{{"a", make([]byte, rowBytes)}}, storeMetadata{TopicID: "id", Offset: offset})
+			s.flushIfDue(false, false)
+			s.flushes.Wait()
+			s.disk.compactions.Wait()
+			return s.disk.level0Tables()
+		}
+		for n := 1; n <= 10; n++ {
+			require.Equal(t, n, tablesAfter(1<<20), "during the backlog")
+		}
+
+		end(s)
+
+		require.Zero(t, tablesAfter(1), name)
+		require.Zero(t, tablesAfter(1), "%s: the next row stays in memory", name)
+		require.Equal(t, map[string]string{"a": "\x00"}, contents(t, s))
 	}
 }
 

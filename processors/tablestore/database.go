@@ -76,6 +76,9 @@ type database struct {
 	large  *largeStores // nil unless the table is large
 	probes atomic.Int64 // reads of a large table since the last compaction, in lookups
 
+	bloated atomic.Bool  // see measureBloat
+	filled  atomic.Int64 // when the rows in memory last reached their limit, in Unix nanoseconds
+
 	compacting  atomic.Bool
 	compactions sync.WaitGroup
 }
@@ -95,6 +98,7 @@ func openDatabase(dir string, in storage.Storage, readOnly bool, large *largeSto
 	if err != nil && !errors.Is(err, leveldb.ErrNotFound) {
 		return nil, errors.Join(classify(err), d.close())
 	}
+	d.measureBloat()
 	return d, nil
 }
 
@@ -128,7 +132,7 @@ func (d *database) write(rows []Change, metadata []byte, postpone bool) error {
 		}
 		return classify(err)
 	}
-	if compact {
+	if d.measureBloat(); compact {
 		d.startCompaction()
 	}
 	return d.files.manifest.flush()

@@ -347,6 +347,9 @@ func (s *Store) flushIfDue(loading, wait bool) {
 	if s.loading = loading; loading {
 		limit = loadBytes
 	}
+	if s.bytes >= limit && s.disk != nil {
+		s.disk.filled.Store(time.Now().UnixNano())
+	}
 	if !s.due && s.flushing == nil && (s.failed == nil && (s.bytes >= limit || s.readsAreSlow()) || time.Since(s.flushed) >= s.interval) {
 		s.due = true
 		s.flushes.Go(func() { _ = s.flush() }) // recordFailure keeps the error
@@ -358,7 +361,7 @@ func (s *Store) flushIfDue(loading, wait bool) {
 
 // readsAreSlow reports whether to flush for the sake of a compaction, which only a write can start. s.mu must be held.
 func (s *Store) readsAreSlow() bool {
-	return s.disk != nil && !s.disk.files.readOnly && s.disk.readsNeedCompaction()
+	return s.disk != nil && !s.disk.files.readOnly && (s.disk.readsNeedCompaction() || !s.loading && s.disk.scansNeedCompaction())
 }
 
 // maxUnwrittenFactor times pendingLimit bounds the rows that wait for a failed disk: 128 MiB per process.
