@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"time"
 
 	"deliverystat/codecs"
@@ -128,9 +129,7 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 		return notCompared
 	case !st.Closed:
 		return liveOnlyHere
-	case !c.counts(st.ClosedAt):
-		return notCompared
-	case d.marked == nil && (d.deleted || c.whyAbsent(d) != ""):
+	case !c.counts(st.ClosedAt), d.marked == nil && (d.deleted || c.whyAbsent(d) != ""):
 		return notCompared
 	}
 	return closedOnlyHere
@@ -177,10 +176,7 @@ func (c *comparer) order(d *delivery) int {
 	}
 	ahead := d.occurredAt - d.export.OccurredAt
 	if c.settings.OrderBy == processors.BySequence && d.export.Sequenced && d.sequence != d.export.Sequence && (d.sequenced || !d.ended) {
-		if d.sequence < d.export.Sequence {
-			return -1
-		}
-		return 1
+		return cmp.Compare(d.sequence, d.export.Sequence)
 	}
 	switch {
 	case ahead >= int64(c.precision):

@@ -60,11 +60,8 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeAbandoned
 	case d.correctedAsOf == 0 && d.origin != byDelete && c.order(d) > 0: // a row that outlasts its delete has only moved
 		return causeNewerEvent
-	}
-	if c.replace(d, st, nil) == nil {
+	case c.replace(d, st, nil) == nil:
 		return causeFinalStatus
-	}
-	switch {
 	case st.Removed:
 		return causeRemoved
 	case d.origin == byHand:

@@ -1,12 +1,14 @@
 package reconcile
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
+	"deliverystat/internal/domain/counting"
 )
 
 // schedule is the latest promised time and start time of a delivery; 0 for none.
@@ -49,10 +51,7 @@ func sameTime(exported, table int64) bool {
 // describeSchedule returns the two values of each time that differs.
 func (c *comparer) describeSchedule(d *delivery) (details []string) {
 	for _, i := range c.otherSchedule(d) {
-		here := "none"
-		if d.schedule[i] != 0 {
-			here = corrections.Instant(d.schedule[i])
-		}
+		here := counting.FormatTime(cmp.Or(d.schedule[i], codecs.None))
 		details = append(details, fmt.Sprintf("%s %s, here %s", scheduleColumn(i), corrections.Instant(scheduleOf(d.export)[i]), here))
 	}
 	return details

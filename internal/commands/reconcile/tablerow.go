@@ -73,18 +73,16 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 			previous = max(previous, t.Last)
 		}
 	}
+	h.realStatus, h.realAt, h.realOther = w.Status, w.OccurredAt, previous
 	switch {
 	case l.Terminal(w.Status):
 		h.closedAt = s.ClosedAt(row)
+		h.realAt = h.closedAt
 	case row.Summarized.Status == l.Abandoned():
 		h.closedAt = row.Summarized.ClosedAt
 	}
 	if w.Status == codecs.Unknown {
 		h.rawStatus = checksum(row.RawStatus)
-	}
-	h.realStatus, h.realAt, h.realOther = w.Status, w.OccurredAt, previous
-	if l.Terminal(w.Status) {
-		h.realAt = h.closedAt
 	}
 	var history codecs.History
 	if l.ReadHistory(row.History, &history) == nil {
