@@ -130,7 +130,7 @@ type deadLettersReplayCommand struct {
 }
 
 func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
-	corrected, err := c.corrected(p.stdin)
+	deadLetters, err := c.corrected(p.stdin)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
@@ -155,7 +155,6 @@ func (c *deadLettersReplayCommand) run(ctx context.Context, p *process) error {
 			return err
 		}
 	}
-	deadLetters := corrected
 	if deadLetters == nil {
 		if !c.AcceptLate {
 			rows, _ := checkpointRows(ctx, cluster, names.DeliveryTable) // a replay needs no access to the table
@@ -203,11 +202,10 @@ func (c *deadLettersReplayCommand) readAsTable(ctx context.Context, cluster *bro
 }
 
 // corrected reads --from; nil without that flag.
-func (c *deadLettersReplayCommand) corrected(stdin io.Reader) (iter.Seq2[*deadletters.Letter, error], error) {
+func (c *deadLettersReplayCommand) corrected(in io.Reader) (iter.Seq2[*deadletters.Letter, error], error) {
 	if c.From == "" {
 		return nil, nil //nolint:nilnil // the topic is read instead
 	}
-	in := stdin
 	if c.From != "-" {
 		file, err := os.Open(c.From)
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/base/exit"
 	"deliverystat/internal/commands/config"
+	"deliverystat/internal/commands/corrections"
 	"deliverystat/internal/commands/proposal"
 	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
@@ -78,9 +79,7 @@ func (c *profileProposeCommand) readTopic(ctx context.Context, p *process, to *p
 	records, schemas, err := c.read(ctx, p, "propose")
 	for _, m := range records {
 		r := &samples.Record{Place: samples.PlaceInTopic(m.Partition, m.Offset), Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
-		for _, h := range m.Headers {
-			r.Headers = append(r.Headers, codecs.Header{Key: string(h.Key), Value: h.Value})
-		}
+		r.Headers = corrections.InputRecord(m).Headers()
 		var opened codecs.Record
 		if reason, _ := processors.OpenRecord(schemas, m, &opened); reason == "" { // a rejected record is not JSON, so the proposal skips it
 			r.Key, r.Value = []byte(opened.Key), opened.Value

@@ -92,9 +92,7 @@ func (c *reconcileCommand) run(ctx context.Context, p *process) error {
 		if export.Invalid.Count > 0 {
 			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was compared or written: fix the causes above, or exclude those rows from the export", export.Invalid.Count))
 		}
-		if o.Finished.IsZero() {
-			o.Finished = time.Now()
-		}
+		o.Finished = cmp.Or(o.Finished, time.Now())
 		c.addProfiles(&o, table.Settings.Lifecycle)
 		report, err := reconcile.Run(ctx, table, export, o)
 		if o.Progress.Clear(); report == nil {

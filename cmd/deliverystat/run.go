@@ -137,11 +137,10 @@ func run(ctx context.Context, p process) int {
 		for _, warning := range parsed.PropertyWarnings {
 			p.logger.Warn("security properties of the Kafka client have no effect", "finding", warning)
 		}
-		selected, ok := reflect.TypeAssert[command](parsed.Context.Selected().Target.Addr())
-		if !ok {
-			err = fmt.Errorf("command %s cannot be run", parsed.Context.Command())
-		} else {
+		if selected, ok := reflect.TypeAssert[command](parsed.Context.Selected().Target.Addr()); ok {
 			err = selected.run(ctx, &p)
+		} else {
+			err = fmt.Errorf("command %s cannot be run", parsed.Context.Command())
 		}
 		if err == nil && p.printErr != nil {
 			err = fmt.Errorf("printing: %w", p.printErr)

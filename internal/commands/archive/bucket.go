@@ -236,9 +236,8 @@ func (b *bucket) advice(err error, permission string) string {
 	case "RequestTimeTooSkewed":
 		return "the clock skew of this machine exceeds what S3 accepts: synchronize the clock"
 	}
-	switch {
-	case response.Code == minio.AuthorizationHeaderMalformed, response.Code == minio.InvalidRegion, response.Code == "PermanentRedirect",
-		response.StatusCode == http.StatusMovedPermanently, response.StatusCode == http.StatusTemporaryRedirect:
+	if response.Code == minio.AuthorizationHeaderMalformed || response.Code == minio.InvalidRegion || response.Code == "PermanentRedirect" ||
+		response.StatusCode == http.StatusMovedPermanently || response.StatusCode == http.StatusTemporaryRedirect {
 		region := cmp.Or(response.Region, "the region of the bucket")
 		return "the bucket " + b.name + " is in another region: set AWS_REGION to " + region
 	}

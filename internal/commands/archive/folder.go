@@ -107,8 +107,6 @@ func (d *fileDraft) Publish(context.Context) (int64, error) {
 // explainDiskError adds advice and an exit code to a file system error.
 func explainDiskError(path string, err error) error {
 	switch {
-	case err == nil:
-		return nil
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return fmt.Errorf("the disk of %s is full: free up space and run again; no partial file was left: %w", path, err)
 	case errors.Is(err, fs.ErrPermission), errors.Is(err, syscall.EROFS):

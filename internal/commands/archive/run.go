@@ -75,15 +75,14 @@ func (a *Archive) Run(ctx context.Context) error {
 		if slices.Contains(a.archived, d) {
 			continue
 		}
-		err := a.write(ctx, d, starts, firstComplete)
-		if errors.Is(err, sarama.ErrOffsetOutOfRange) {
+		switch err := a.write(ctx, d, starts, firstComplete); {
+		case errors.Is(err, sarama.ErrOffsetOutOfRange):
 			truncated = append(truncated, d)
-			continue
-		}
-		if err != nil {
+		case err != nil:
 			return fmt.Errorf("writing %s: %w", a.Store.Name(d), err)
+		default:
+			written++
 		}
-		written++
 	}
 	if written+len(truncated) == 0 {
 		a.Say("nothing to do: the last complete day is %s", last)

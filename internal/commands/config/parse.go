@@ -56,23 +56,22 @@ type Checker interface {
 // Parse fills grammar, a pointer to a struct of commands, from an invocation.
 // It returns ErrHelp if help was printed, or a *UsageError with all problems.
 func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) {
-	args := in.Args
 	var unknown []string
 	for {
 		p := &parse{env: environment(in.Env), sources: map[string]string{}}
-		ctx, err := p.parse(grammar, args, in, options)
+		ctx, err := p.parse(grammar, in, options)
 		switch {
 		case p.helped:
 			return nil, ErrHelp
 		case err == nil:
 			return p.finish(ctx, unknown)
 		}
-		rest, found := withoutUnknownFlag(args, err)
+		rest, found := withoutUnknownFlag(in.Args, err)
 		if !found {
 			p.problems.AddLine("%v", err)
 			return nil, &UsageError{append(unknown, p.problems.lines...)}
 		}
-		args, unknown = rest, append(unknown, err.Error())
+		in.Args, unknown = rest, append(unknown, err.Error())
 	}
 }
 
@@ -107,7 +106,7 @@ type parse struct {
 	known    []string // names of the flags of all commands
 }
 
-func (p *parse) parse(grammar any, args []string, in Invocation, options []kong.Option) (*kong.Context, error) {
+func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.Context, error) {
 	options = slices.Concat([]kong.Option{
 		kong.Name("deliverystat"),
 		kong.Writers(in.Stdout, in.Stderr),
@@ -123,7 +122,7 @@ func (p *parse) parse(grammar any, args []string, in Invocation, options []kong.
 		return nil, fmt.Errorf("building the command line: %w", err)
 	}
 	p.known = flagNames(k.Model.Node)
-	return k.Parse(args)
+	return k.Parse(in.Args)
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {

@@ -44,8 +44,8 @@ func (s *Sourcing) Names() []string {
 
 // CheckSources reports sources that a deployment with these topics cannot have.
 func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
-	seen := map[string]bool{}
-	for _, name := range s.Names() {
+	names := s.Names()
+	for i, name := range names {
 		switch {
 		case !topicName(name):
 			problems.Add("sources", "want TOPIC or TOPIC=PROFILE, got topic %q", name)
@@ -53,10 +53,9 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 			problems.Add("sources", "%s is written by this deployment: its rejected records would loop forever", name)
 		case name == topics.Events:
 			problems.Add("sources", "%s is the input itself: remove --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or set it to another topic", name)
-		case seen[name]:
+		case slices.Contains(names[:i], name):
 			problems.Add("sources", "%s is listed twice", name)
 		}
-		seen[name] = true
 	}
 }
 

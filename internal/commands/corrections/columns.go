@@ -65,15 +65,14 @@ func (c *columns) read(value []byte, numbers bool) {
 	if !c.object.IsObject() {
 		return
 	}
-	c.object.ForEach(func(name, v gjson.Result) bool {
+	for name, v := range c.object.ForEach {
 		if i := c.named(name.Str).column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
 			c.values[i], c.exact[i] = v, name.Str == c.names[i]
 			if numbers && v.Type == gjson.Number && columnAttributes <= i && i < columnUpdatedAt {
 				c.values[i], c.exact[i] = gjson.Parse(`"`+v.Raw+`"`), false
 			}
 		}
-		return true
-	})
+	}
 }
 
 func (c *columns) named(name string) meaning {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/IBM/sarama"
@@ -30,15 +31,13 @@ func detectKeyFormat(ctx context.Context, client sarama.Client, topic string) (b
 		return best, false, err
 	}
 	counts := map[keyFormat]int{}
-	for _, records := range partitions {
-		for _, r := range records {
-			if r.Value == nil || len(r.Key) == 0 {
-				continue
-			}
-			format := keyFormatOf(string(r.Key))
-			if counts[format]++; counts[format] > counts[best] {
-				best = format
-			}
+	for _, r := range slices.Concat(partitions...) {
+		if r.Value == nil || len(r.Key) == 0 {
+			continue
+		}
+		format := keyFormatOf(string(r.Key))
+		if counts[format]++; counts[format] > counts[best] {
+			best = format
 		}
 	}
 	return best, len(counts) > 0, nil

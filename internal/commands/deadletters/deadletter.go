@@ -186,11 +186,10 @@ func Parse(r io.Reader) ([]*Letter, error) {
 	var letters []*Letter
 	for {
 		var l Letter
-		err := d.Decode(&l)
-		if errors.Is(err, io.EOF) {
+		switch err := d.Decode(&l); {
+		case errors.Is(err, io.EOF):
 			return letters, nil
-		}
-		if err != nil {
+		case err != nil:
 			return nil, fmt.Errorf("reading dead letter %d: %w", len(letters)+1, err)
 		}
 		letters = append(letters, &l)

@@ -163,11 +163,8 @@ func Read(ctx context.Context, client sarama.Client, topic string, hasher kafka.
 		return nil, err
 	}
 	tail := NewTail(hasher, int32(len(found)))
-	for _, messages := range found {
-		for _, m := range messages {
-			record := FromMessage(m)
-			tail.Add(&record)
-		}
+	for _, m := range slices.Concat(found...) {
+		tail.Add(new(FromMessage(m)))
 	}
 	return tail, nil
 }

@@ -27,11 +27,9 @@ func (b bookkeeping) keep(r *kafka.Record) {
 		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
 	}
 	s := b[r.Partition]
-	if value := header(r, processors.HeaderSourceReport); value != nil {
-		if report, err := codecs.ReadReport(value); err == nil {
-			for i := range report.Series {
-				s.series.Merge(&report.Series[i])
-			}
+	if report, err := codecs.ReadReport(header(r, processors.HeaderSourceReport)); err == nil { // without the header, it has no series
+		for i := range report.Series {
+			s.series.Merge(&report.Series[i])
 		}
 	}
 	if value := header(r, processors.HeaderSourceCheckpoint); value != nil {

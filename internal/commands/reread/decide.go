@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/corrections"
@@ -169,10 +170,7 @@ func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (
 	if x.changed && x.before != nil && x.after != nil {
 		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(table, &e, &x.after.Winner) {
 			e.Hash = c.settings.Lifecycle.HashEvent(&e)
-			i := len(x.Add)
-			for i > 0 && x.Add[i-1].OccurredAt > e.OccurredAt {
-				i--
-			}
+			i := sort.Search(len(x.Add), func(i int) bool { return x.Add[i].OccurredAt > e.OccurredAt })
 			x.Add, x.Origins = slices.Insert(x.Add, i, e), slices.Insert(x.Origins, i, "")
 			x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 		}

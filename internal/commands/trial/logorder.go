@@ -1,6 +1,7 @@
 package trial
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tidwall/gjson"
@@ -54,9 +55,7 @@ func (o *LogOrder) Contradiction() string {
 	n, example := 0, ""
 	for id := range o.byProfile.rows {
 		if o.updates && o.byLog.rows[id] != nil && o.byLog.Status(id) != o.byProfile.Status(id) {
-			if n++; example == "" || id < example {
-				example = id
-			}
+			n, example = n+1, min(id, cmp.Or(example, id))
 		}
 	}
 	if n == 0 {

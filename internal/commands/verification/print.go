@@ -79,6 +79,7 @@ func printRejections(b *bytes.Buffer, x *audit.DeliveryReport) (uncounted int) {
 
 func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 	recorded, occurred, status, event := "", "", "", ""
+	what, why := s.What, s.Why
 	if s.Own {
 		recorded, occurred, status, event = counting.FormatTime(s.Recorded), "-", "-", "-"
 	}
@@ -88,11 +89,9 @@ func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 			status += " (" + e.RawStatus + ")"
 		}
 		event = cmp.Or(e.EventID, event)
-	}
-	what, why := s.What, s.Why
-	if s.Event != nil && s.Event.Correction != nil {
-		c := s.Event.Correction
-		why = fmt.Sprintf("published with %s by %s (%s); %s", c.Kind, c.By, c.Reason, why)
+		if c := e.Correction; c != nil {
+			why = fmt.Sprintf("published with %s by %s (%s); %s", c.Kind, c.By, c.Reason, why)
+		}
 	}
 	if s.What == "refused" {
 		what += ": " + string(s.Reason)
