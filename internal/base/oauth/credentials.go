@@ -2,6 +2,7 @@ package oauth
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/base64"
@@ -56,10 +57,7 @@ func (c ClientCredentials) Fetch() Fetch {
 		if claimed, ok := expiryClaim(token.AccessToken); ok && (expiry.IsZero() || claimed.Before(expiry)) {
 			expiry = claimed // brokers use the claim
 		}
-		if expiry.IsZero() {
-			expiry = time.Now().Add(defaultLifetime)
-		}
-		return Token{token.AccessToken, expiry}, nil
+		return Token{token.AccessToken, cmp.Or(expiry, time.Now().Add(defaultLifetime))}, nil
 	}
 }
 

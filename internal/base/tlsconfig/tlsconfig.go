@@ -64,8 +64,7 @@ func (c Client) Load() (func() *tls.Config, error) {
 		return nil, err
 	}
 	return func() *tls.Config {
-		config := &tls.Config{MinVersion: tls.VersionTLS12, MaxVersion: c.Version}
-		config.MinVersion = max(config.MinVersion, c.Version)
+		config := &tls.Config{MinVersion: max(tls.VersionTLS12, c.Version), MaxVersion: c.Version}
 		if roots != nil {
 			config.RootCAs = roots.Get()
 		}
