@@ -2,6 +2,7 @@ package samples
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -166,10 +167,7 @@ func (v *values) breakOff(r *Record, read int) {
 		return
 	}
 	r.Value = bytes.TrimSpace(v.text[:read:read])
-	first := bytes.IndexByte(v.text[:read], '\n') + 1
-	if first == 0 {
-		first = read
-	}
+	first := cmp.Or(bytes.IndexByte(v.text[:read], '\n')+1, read)
 	v.again = max(v.again, read)
 	v.advance(first)
 }
@@ -191,8 +189,7 @@ func (v *values) findNext() bool {
 		if !v.inLead && !v.passLine() {
 			return false
 		}
-		n := len(v.text) - len(bytes.TrimLeft(v.text, " \t"))
-		v.advance(n)
+		v.advance(len(v.text) - len(bytes.TrimLeft(v.text, " \t")))
 		if len(v.text) == 0 {
 			if !v.more() {
 				return false
