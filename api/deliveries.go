@@ -28,17 +28,15 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError 
 	if len(errs) > 0 {
 		return invalid(errs...)
 	}
-	if !ready {
-		return problemRecovering.with(detailRecovering)
-	}
-	if q.hasPosition {
+	if ready && q.hasPosition {
 		if problem := a.awaitRows(r, &q); problem != nil {
 			return problem
 		}
 		// The first read may be older than the position.
-		if d, at, found, ready = a.options.Deliveries.Get(id); !ready {
-			return problemRecovering.with(detailRecovering)
-		}
+		d, at, found, ready = a.options.Deliveries.Get(id)
+	}
+	if !ready {
+		return problemRecovering.with(detailRecovering)
 	}
 	f := a.freshnessOf(at.Position)
 	if problem := staleProblem(w, q, f); problem != nil {

@@ -75,13 +75,12 @@ func (f *feed) now() (*frame, <-chan struct{}) {
 
 func (f *feed) run(ctx context.Context, stopped chan<- struct{}) {
 	defer close(stopped)
-	ticker := time.NewTicker(feedInterval)
-	defer ticker.Stop()
+	ticks := time.Tick(feedInterval)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-ticks:
 			f.wake(ctx)
 		}
 	}

@@ -94,13 +94,8 @@ func (a *API) acquireHistory(r *http.Request) *problemError {
 
 // span returns the time range and step of a history query, with defaults applied.
 func (q *query) span(now time.Time) (from, to time.Time, step time.Duration, errs []paramError) {
-	to, step = q.to, q.step
-	if to.IsZero() {
-		to = now.Truncate(time.Minute).Add(time.Minute)
-	}
-	if from = q.from; from.IsZero() {
-		from = to.Add(-defaultRange)
-	}
+	to, step = cmp.Or(q.to, now.Truncate(time.Minute).Add(time.Minute)), q.step
+	from = cmp.Or(q.from, to.Add(-defaultRange))
 	length := to.Sub(from)
 	if length <= 0 {
 		return from, to, step, []paramError{{paramFrom, fmt.Sprintf("%s is not before %s", from.Format(time.RFC3339), to.Format(time.RFC3339))}}

@@ -190,9 +190,6 @@ func (s *stream) write(parts ...[]byte) error {
 		return err
 	}
 	for _, part := range parts {
-		if len(part) == 0 {
-			continue
-		}
 		if _, err := s.w.Write(part); err != nil {
 			return err
 		}

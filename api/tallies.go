@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strconv"
@@ -127,10 +128,7 @@ func appendMember(b []byte, name string, n int64) []byte {
 
 // endObject ends an object whose members are each followed by a comma.
 func endObject(b []byte) []byte {
-	if b[len(b)-1] == ',' {
-		b = b[:len(b)-1]
-	}
-	return append(b, '}')
+	return append(bytes.TrimSuffix(b, []byte{','}), '}')
 }
 
 // appendString appends s as encoding/json would.
