@@ -47,12 +47,9 @@ func (s *State) Acknowledgment(in *codecs.Incident) *Acknowledgment {
 // Acknowledge returns the record by which a acknowledges the chosen incidents. It keeps only those
 // earlier acknowledgments that cover one of the current incidents.
 func (s *State) Acknowledge(a Acknowledgment, chosen, current []codecs.Incident) []Record {
-	var all []Acknowledgment
-	for _, previous := range s.acknowledged {
-		if slices.ContainsFunc(current, func(in codecs.Incident) bool { return slices.Contains(previous.Incidents, fingerprint(&in)) }) {
-			all = append(all, previous)
-		}
-	}
+	all := slices.DeleteFunc(slices.Clone(s.acknowledged), func(previous Acknowledgment) bool {
+		return !slices.ContainsFunc(current, func(in codecs.Incident) bool { return slices.Contains(previous.Incidents, fingerprint(&in)) })
+	})
 	a.At, a.Incidents = a.At.UTC().Truncate(time.Second), nil
 	for i := range chosen {
 		a.Incidents = append(a.Incidents, fingerprint(&chosen[i]))

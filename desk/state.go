@@ -60,10 +60,8 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 			err = after.setAcknowledged(r)
 		case isClaim:
 			if !copied {
-				after.Taken, copied = maps.Clone(s.Taken), true
-				if after.Taken == nil {
-					after.Taken = map[string]Taken{}
-				}
+				after.Taken, copied = make(map[string]Taken, len(s.Taken)), true
+				maps.Copy(after.Taken, s.Taken)
 			}
 			if err := after.setClaim(id, r); err != nil { // it is logged, so it must not have the delivery ID
 				errs = append(errs, fmt.Errorf("claim at offset %d: %w", r.Offset, err))

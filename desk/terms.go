@@ -122,8 +122,6 @@ var amount = regexp.MustCompile(`^(\d{1,9}(?:[.,]\d{1,9})?)\s*(s|secs?|seconds?|
 // bareMinutes is 1h30. It requires two digits, because 1h5 may be meant as 1.5h.
 var bareMinutes = regexp.MustCompile(`^\d+\s*(?:h|hrs?|hours?|시간)\s*[0-5]\d$`)
 
-const wantDuration = "the threshold must be a duration such as 40m, 1h30m or 2 hours, or never; got %q"
-
 // parseThreshold returns a threshold in seconds, or nil for "never".
 func parseThreshold(text string) (*int64, error) {
 	typed := strings.ToLower(strings.TrimSpace(norm.NFKC.String(text)))
@@ -135,7 +133,7 @@ func parseThreshold(text string) (*int64, error) {
 	case !ok && typed != "" && strings.Trim(typed, "0123456789., ") == "":
 		return nil, reject("after", "%q has no unit: write %sm for minutes", clip(text), typed)
 	case !ok:
-		return nil, reject("after", wantDuration, clip(text))
+		return nil, reject("after", "the threshold must be a duration such as 40m, 1h30m or 2 hours, or never; got %q", clip(text))
 	case d < minThreshold, d > maxDuration:
 		return nil, reject("after", "the threshold must be between 1s and 366 days, or never; got %q", clip(text))
 	}
@@ -154,10 +152,7 @@ func Duration(text string) (time.Duration, bool) {
 		if m == nil {
 			return 0, false
 		}
-		n, err := strconv.ParseFloat(strings.ReplaceAll(rest[m[2]:m[3]], ",", "."), 64)
-		if err != nil {
-			return 0, false
-		}
+		n, _ := strconv.ParseFloat(strings.ReplaceAll(rest[m[2]:m[3]], ",", "."), 64) // amount matches only valid numbers
 		unit := time.Second
 		switch u := rest[m[4]:m[5]]; {
 		case u[0] == 'm' || u == "분":
@@ -224,7 +219,6 @@ func (t *Terms) parseInstant(typed, text string) (time.Time, error) {
 	if d, ok := Duration(strings.TrimPrefix(strings.TrimPrefix(typed, "in "), "+")); ok {
 		return t.Now.Add(d), nil
 	}
-	invalid := reject("until", "the end time must be a time of day such as 22:00, a date and time such as 2026-12-31 22:00, or a duration such as 2h; got %q", clip(text))
 	if dateOnly.MatchString(typed) {
 		return time.Time{}, reject("until", "the end time needs a time of day, such as %s 22:00", clip(text))
 	}
@@ -234,7 +228,7 @@ func (t *Terms) parseInstant(typed, text string) (time.Time, error) {
 	}
 	hour, minute, second, ok := timeOfDay(fromKorean(clock))
 	if !ok {
-		return time.Time{}, invalid
+		return time.Time{}, reject("until", "the end time must be a time of day such as 22:00, a date and time such as 2026-12-31 22:00, or a duration such as 2h; got %q", clip(text))
 	}
 	if t.Zone == nil {
 		return time.Time{}, reject("until", "%q has no time zone: specify the zone, or use a time such as %s", clip(text), t.Now.UTC().Format(time.RFC3339))

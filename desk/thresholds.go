@@ -146,7 +146,6 @@ func (s *State) SetThresholds(rule Rule, changes []Limit, by string, now time.Ti
 	}
 	now = now.UTC().Truncate(time.Second)
 	next := Limits{Version: set.Version + 1, Limits: set.Valid(now), Changes: slices.Clone(set.Changes)}
-	changed := false
 	anyOverride := slices.ContainsFunc(changes, func(c Limit) bool { return c.ofAll && set.hasOverride(&c, now) })
 	for _, c := range changes {
 		c.By, c.At = by, now
@@ -161,16 +160,14 @@ func (s *State) SetThresholds(rule Rule, changes []Limit, by string, now time.Ti
 		next.Limits = slices.DeleteFunc(next.Limits, func(l Limit) bool {
 			return l.sameTarget(&c) && (!onlyOverride || l.Until != nil)
 		})
-		if c.Removed && len(next.Limits) == before {
-			continue // nothing to remove
-		}
 		if !c.Removed {
 			next.Limits = append(next.Limits, c)
+		} else if len(next.Limits) == before {
+			continue // nothing to remove
 		}
 		next.Changes = slices.Insert(next.Changes, 0, c)
-		changed = true
 	}
-	if !changed {
+	if len(next.Changes) == len(set.Changes) {
 		return nil, nil
 	}
 	if len(next.Limits) > maxThresholds {
@@ -202,7 +199,6 @@ func (l *Limits) inForce(lifecycle *codecs.Lifecycle, defaults map[codecs.Status
 		}
 		if len(threshold.Where) == 0 {
 			out.Status[status] = after
-			continue
 		}
 		for name, value := range threshold.Where {
 			if dimension, ok := codecs.ParseAttribute(name); ok {

@@ -191,9 +191,7 @@ func (r *Recorder) write(past *codecs.PastCounts) error {
 	r.written = r.now().Truncate(time.Minute)
 	if stamped := m.Timestamp; !stamped.IsZero() { // by the broker, under LogAppendTime
 		r.written = stamped.Truncate(time.Minute)
-		if off := stamped.Sub(sent); off.Abs() > time.Second {
-			r.ahead = off
-		} else {
+		if r.ahead = stamped.Sub(sent); r.ahead.Abs() <= time.Second {
 			r.ahead = 0
 		}
 	}

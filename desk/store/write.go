@@ -48,10 +48,8 @@ func (t *Topic) Change(ctx context.Context, base *desk.State, decide desk.Decide
 	case r := <-done:
 		return r.state, r.err
 	case <-ctx.Done():
-		if c.phase.CompareAndSwap(deciding, timedOut) {
-			return nil, &desk.UnconfirmedError{Cause: ctx.Err()}
-		}
-		return nil, &desk.UnconfirmedError{Maybe: true, Cause: ctx.Err()}
+		prevented := c.phase.CompareAndSwap(deciding, timedOut)
+		return nil, &desk.UnconfirmedError{Maybe: !prevented, Cause: ctx.Err()}
 	}
 }
 
