@@ -111,14 +111,12 @@ func Plan(specs []Spec, existing map[string]Topic, partitions int32, factor int1
 			}
 		}
 	}
-	input := existing[specs[0].Name]
-	partitions = cmp.Or(input.Partitions, partitions, table.Partitions, defaultPartitions)
+	partitions = cmp.Or(existing[specs[0].Name].Partitions, partitions, table.Partitions, defaultPartitions)
 	var missing []New
 	for _, spec := range specs {
-		if _, ok := existing[spec.Name]; ok {
-			continue
+		if _, ok := existing[spec.Name]; !ok {
+			missing = append(missing, New{spec, cmp.Or(spec.Partitions, partitions), factor})
 		}
-		missing = append(missing, New{spec, cmp.Or(spec.Partitions, partitions), factor})
 	}
 	return missing, nil
 }

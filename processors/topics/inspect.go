@@ -43,7 +43,6 @@ type Topic struct {
 // Inspect compares the required topics with the existing ones, by name, and returns their problems.
 func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 	i := inspection{window: window}
-	input, haveInput := existing[specs[0].Name]
 	for _, spec := range specs {
 		topic, ok := existing[spec.Name]
 		if !ok {
@@ -51,10 +50,7 @@ func Inspect(specs []Spec, existing map[string]Topic, window Window) []Finding {
 			continue
 		}
 		i.spec, i.topic = spec, topic
-		want := spec.Partitions
-		if want == 0 && haveInput {
-			want = input.Partitions
-		}
+		want := cmp.Or(spec.Partitions, existing[specs[0].Name].Partitions)
 		mustMatch := spec.Kind == Table || spec.Partitions != 0 // any number of dead letter partitions is right
 		if want != 0 && spec.Kind != Input && topic.Partitions != want && mustMatch {
 			cause := fmt.Sprintf(", want %d", want)
@@ -113,10 +109,9 @@ func (i *inspection) add(w Weight, setting, format string, args ...any) {
 // services ignore settings, or do not show them.
 func (i *inspection) unreported() {
 	for _, name := range slices.Sorted(maps.Keys(i.spec.Settings)) {
-		if _, ok := i.topic.Settings[name]; ok || name == timestampAfter && i.topic.Settings[timestampType] != "" {
-			continue
+		if _, ok := i.topic.Settings[name]; !ok && (name != timestampAfter || i.topic.Settings[timestampType] == "") {
+			i.add(Warning, "", "does not report %s=%s: without that setting, %s", name, i.spec.Settings[name], risk(i.spec.Kind, name))
 		}
-		i.add(Warning, "", "does not report %s=%s: without that setting, %s", name, i.spec.Settings[name], risk(i.spec.Kind, name))
 	}
 }
 

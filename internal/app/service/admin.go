@@ -13,6 +13,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/commands/config"
 	"deliverystat/internal/domain/warnings"
+	"deliverystat/processors/exactlyonce"
 )
 
 func (s *Service) adminHandler() http.Handler {
@@ -80,13 +81,9 @@ func (s *Service) processorsRecovered() bool {
 		return false
 	}
 	for group, runtime := range groups {
-		if _, joined := s.observer.joined.Load(group); !joined {
+		_, joined := s.observer.joined.Load(group)
+		if !joined || slices.ContainsFunc(runtime.Status(), func(p exactlyonce.PartitionStatus) bool { return p.State != "running" }) {
 			return false
-		}
-		for _, p := range runtime.Status() {
-			if p.State != "running" {
-				return false
-			}
 		}
 	}
 	s.working.Store(true)

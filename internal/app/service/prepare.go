@@ -131,18 +131,14 @@ func (s *Service) checkFindings(findings []topics.Finding) error {
 	for _, f := range findings {
 		switch {
 		case f.Missing && f.Without != "": // see logDisabledFeatures
-			continue
-		case f.Weight == topics.Warning, f.Without != "" && !(f.Weight == topics.Unsafe && s.o.AllowUnsafe):
-			s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
-			continue
 		case f.Weight == topics.Unsafe && s.o.AllowUnsafe:
 			s.log.Info("unsafe topic accepted", "topic", f.Topic, "finding", f.Text)
-			continue
-		case f.Weight == topics.Unsafe:
-			unsafe = true
+		case f.Weight == topics.Warning, f.Without != "":
+			s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
+		default:
+			missing, unsafe = missing || f.Missing, unsafe || f.Weight == topics.Unsafe
+			problems = append(problems, f.Text)
 		}
-		missing = missing || f.Missing
-		problems = append(problems, f.Text)
 	}
 	if len(problems) == 0 {
 		return nil
