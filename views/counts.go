@@ -119,10 +119,7 @@ func (s countsSink) Reset(int32) (all bool) {
 	fold.OmitGroups = c.fold.OmitGroups
 	c.fold, c.newest, c.broken = fold, nil, false
 	c.mu.Unlock()
-	select {
-	case c.reset <- struct{}{}:
-	default:
-	}
+	signal(c.reset)
 	return true
 }
 

@@ -68,14 +68,13 @@ func (t *CountsFold) Apply(rows []tablestore.Change) (*codecs.Counts, error) {
 			continue
 		}
 		var counts []codecs.StatusCount
+		var err error
 		if row.Value != nil {
-			var err error
 			if counts, err = codecs.ReadCounts(row.Value); err != nil {
 				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
 			}
 		}
 		if t.totals.set(partition, scope, counts); scope == closings.Marker && row.Value != nil {
-			var err error
 			if t.pasts, err = codecs.ReadPasts(row.Value); err != nil {
 				return nil, fmt.Errorf("decoding row %q: %w", row.Key, err)
 			}

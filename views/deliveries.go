@@ -354,13 +354,14 @@ func (s deliveriesSink) Reset(partition int32) (all bool) {
 		d.beforeReset.Store(partition, last)
 		delete(d.announced, partition)
 	}
-	d.requestIndex()
+	signal(d.reset)
 	return false
 }
 
-func (d *Deliveries) requestIndex() {
+// signal sends on a buffered channel, unless a signal is already pending.
+func signal(ch chan<- struct{}) {
 	select {
-	case d.reset <- struct{}{}:
+	case ch <- struct{}{}:
 	default:
 	}
 }
@@ -378,7 +379,7 @@ func (s deliveriesSink) Applied(partition int32, rows []tablestore.Change) {
 		}
 	}
 	if !d.index.Apply(partition, rows, raw, checkpoint) {
-		d.requestIndex()
+		signal(d.reset)
 	}
 	if checkpoint = d.monotonic(partition, checkpoint); checkpoint == nil {
 		return

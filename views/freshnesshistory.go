@@ -92,10 +92,7 @@ func (e *endHistory) withGap(partition int32, g gap) *endHistory {
 	} else {
 		gaps = append(gaps, g)
 	}
-	if len(gaps) > maxGaps {
-		gaps = gaps[1:]
-	}
-	next.gaps[partition] = gaps
+	next.gaps[partition] = gaps[max(0, len(gaps)-maxGaps):]
 	return &next
 }
 

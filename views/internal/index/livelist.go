@@ -162,8 +162,7 @@ func (l *firstRows) truncate() {
 	slices.SortFunc(l.rows, func(a, b Entry) int { return a.compare(&b) })
 	if len(l.rows) >= l.size {
 		l.rows = l.rows[:l.size]
-		last := l.rows[l.size-1]
-		l.last = &last
+		l.last = new(l.rows[l.size-1])
 	}
 }
 
