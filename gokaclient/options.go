@@ -1,6 +1,7 @@
 package gokaclient
 
 import (
+	"cmp"
 	"hash"
 	"sync"
 
@@ -54,13 +55,7 @@ type builders struct {
 }
 
 func newBuilders(base *sarama.Config, topics *goka.TopicManagerConfig) *builders {
-	if base == nil {
-		base = goka.DefaultConfig()
-	}
-	if topics == nil {
-		topics = goka.NewTopicManagerConfig()
-	}
-	b := &builders{config: *base, topics: topics}
+	b := &builders{config: *cmp.Or(base, goka.DefaultConfig()), topics: cmp.Or(topics, goka.NewTopicManagerConfig())}
 	c := &b.config
 	if !c.Version.IsAtLeast(sarama.V2_8_0_0) {
 		c.Version = sarama.V2_8_0_0

@@ -17,13 +17,11 @@ type Counts map[string]map[string]Count
 
 // Add adds n to the count of a scope and status.
 func (c Counts) Add(scope, status string, n Count) {
-	statuses := c[scope]
-	if statuses == nil {
-		statuses = map[string]Count{}
-		c[scope] = statuses
+	if c[scope] == nil {
+		c[scope] = map[string]Count{}
 	}
-	old := statuses[status]
-	statuses[status] = Count{old.Live + n.Live, old.Closed + n.Closed}
+	old := c[scope][status]
+	c[scope][status] = Count{old.Live + n.Live, old.Closed + n.Closed}
 }
 
 // AddAll adds every count of other.

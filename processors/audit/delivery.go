@@ -124,8 +124,7 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 
 // explain replays the partition of x, and compares the row when it is at the position of the
 // table.
-func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, phases schedule) error {
-	var err error
+func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, phases schedule) (err error) {
 	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
 	}

@@ -155,9 +155,6 @@ func (x *Explanation) isOwn(r *codecs.Record, d *codecs.Decoded) bool {
 // expire adds a step if the delivery was abandoned or evicted since the stream time before, or its ending
 // has expired. It returns nil if it was evicted.
 func (x *Explanation) expire(offset int64, row *codecs.Row, before processors.StreamTime) *codecs.Row {
-	if row == nil && x.ending == nil {
-		return nil
-	}
 	at := x.replay.StreamTime()
 	if x.ending != nil && x.settings.GreatestOrderTime(x.ending) <= at.Reach {
 		if x.ending = nil; row == nil {
@@ -230,8 +227,7 @@ func (x *Explanation) addStep(offset int64, what, why string) {
 // Delivery returns the delivery after the records so far, in the form that readers see. ok is
 // false if the delivery is unknown, removed or evicted.
 func (x *Explanation) Delivery() (d codecs.Delivery, ok bool) {
-	at := x.replay.StreamTime()
-	return deliver(x.settings, x.ID, x.replay.Row(x.ID), at)
+	return deliver(x.settings, x.ID, x.replay.Row(x.ID), x.replay.StreamTime())
 }
 
 // Removal returns the correction that has removed the delivery, or nil.
@@ -336,12 +332,9 @@ func (x *Explanation) predatesStatus(got, want []codecs.StatusTimes) bool {
 			}
 		}
 	}
-	for _, t := range want {
-		if !hasEvent(got, t.Status, t.First) || !hasEvent(got, t.Status, t.Last) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(want, func(t codecs.StatusTimes) bool {
+		return !hasEvent(got, t.Status, t.First) || !hasEvent(got, t.Status, t.Last)
+	})
 }
 
 // times returns the times of a status in the timeline of d.

@@ -100,12 +100,10 @@ func (h *History) Remembered(scope string, next []int64) (live, closed map[strin
 	total := make([]int32, h.rules.Lifecycle.Len())
 	for i, p := range h.partitions[:min(len(next), len(h.partitions))] {
 		history := p.scopes[scope]
-		at := sort.Search(len(history), func(j int) bool { return history[j].offset >= next[i] })
-		if at == 0 {
-			continue
-		}
-		for s, n := range history[at-1].n {
-			total[s] += n
+		if at := sort.Search(len(history), func(j int) bool { return history[j].offset >= next[i] }); at > 0 {
+			for s, n := range history[at-1].n {
+				total[s] += n
+			}
 		}
 	}
 	return named(h.rules.Lifecycle, total)

@@ -80,11 +80,9 @@ func Encode(e *codecs.Event, l *codecs.Lifecycle) []byte {
 func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, unix bool) []byte {
 	status := cmp.Or(e.RawStatus, l.Name(e.Status))
 	field := func(snake, camel, value string) {
-		if value == "" {
-			return
+		if value != "" {
+			b = appendString(appendName(b, snake, camel, how), value)
 		}
-		b = appendName(b, snake, camel, how)
-		b = appendString(b, value)
 	}
 	b = append(b, '{')
 	if how == another {

@@ -156,9 +156,8 @@ func (v *Live) emit(t *liveTrip) Record {
 		s.unknown = uint8(1 + v.r.IntN(len(unknownStatuses)))
 	}
 	e := s.event(&t.delivery, t.seed, v.l)
-	record := Record{Key: e.DeliveryID, Event: e}
-	record.Value = appendEvent(make([]byte, 0, 320), &e, v.l, usual, services[s.service].unix)
-	return record
+	value := appendEvent(make([]byte, 0, 320), &e, v.l, usual, services[s.service].unix)
+	return Record{Key: e.DeliveryID, Value: value, Event: e}
 }
 
 // proceed schedules the next event of t. It returns false if there is none.

@@ -48,9 +48,7 @@ func (o Options) Validate() error { return o.normalize() }
 // normalize fills in defaults and reports all errors at once.
 func (o *Options) normalize() error {
 	o.Span = cmp.Or(o.Span, time.Hour)
-	if o.Rules == nil {
-		o.Rules = new(referencemodel.DefaultRules())
-	}
+	o.Rules = cmp.Or(o.Rules, new(referencemodel.DefaultRules()))
 	o.End, o.Span = o.End.Truncate(time.Second), o.Span.Truncate(time.Second)
 	var errs []error
 	errorf := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }
