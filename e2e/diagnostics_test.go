@@ -151,7 +151,7 @@ func TestDiagnosticsCoverSources(t *testing.T) {
 	})
 }
 
-// The procedure of docs/reference/profiles.md.
+// The procedure of docs/how-to/add-a-status.md.
 func TestAddingAStatusAndADimension(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"input", "source"} {
