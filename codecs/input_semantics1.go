@@ -67,7 +67,7 @@ func (f *fields) parseTime1(s string) (int64, bool) {
 func parseSeconds1(s string) (int64, bool) {
 	whole, _, _ := strings.Cut(s, ".")
 	seconds, ok := jsonvalue.ParseInteger(whole)
-	nanos, _, _ := timeparse.Fraction(s[len(whole):]) // JSON has digits there
+	nanos, _, _ := timeparse.Fraction(s[len(whole):], '.') // JSON has digits there
 	if !ok || seconds < 0 || seconds >= math.MaxInt64/int64(time.Second) {
 		return 0, false
 	}

@@ -4,24 +4,16 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"deliverystat/codecs/internal/jsonvalue"
 )
 
 // readDate reads a date, optionally after a weekday. The year may still follow the time of day.
 func (t *timeText) readDate() bool {
-	if t.rest == "" {
-		return false
-	}
-	if !jsonvalue.IsDigit(t.rest[0]) {
+	if !t.atDigit() {
 		word := t.name()
 		if isWeekday(word) {
 			t.accept(',')
 			t.skipSpace()
-			if t.rest == "" {
-				return false
-			}
-			if jsonvalue.IsDigit(t.rest[0]) {
+			if t.atDigit() {
 				return t.readDate()
 			}
 			word = t.name()
@@ -79,24 +71,19 @@ func (t *timeText) skipOrdinal() {
 // readAfterYear reads what follows a year of four digits: a month and a day, a day of
 // the year (-358), or a week and its day (-W52-4).
 func (t *timeText) readAfterYear() bool {
-	if t.rest == "" {
+	if t.accept('W') {
+		return t.readWeek()
+	}
+	if t.rest == "" || !isDateSeparator(t.rest[0]) {
 		return false
 	}
 	separator := t.rest[0]
-	switch {
-	case separator == 'W':
-		return t.readWeek()
-	case separator != '-' && separator != '/' && separator != '.' && separator != ' ':
-		return false
-	}
 	t.rest = t.rest[1:]
 	t.skipSpace()
 	switch {
-	case t.rest == "":
-		return false
-	case t.rest[0] == 'W':
+	case t.accept('W'):
 		return t.readWeek()
-	case !jsonvalue.IsDigit(t.rest[0]):
+	case !t.atDigit():
 		t.month = monthOf(t.name())
 	default:
 		n, digits := t.number(3)
@@ -124,16 +111,13 @@ func (t *timeText) readDayFirst(n int) bool {
 		return false
 	}
 	separator, more := t.rest[0], t.parser.MoreForms
-	if separator != '-' && separator != '/' && separator != '.' && separator != ' ' {
+	if !isDateSeparator(separator) {
 		t.day, t.month = n, monthOf(t.name()) // 22DEC2026
 		return more && t.month > 0 && t.readYearLast(true)
 	}
 	t.rest = t.rest[1:]
 	spaced := more && separator == '.' && t.accept(' ') // 22. 12. 2026, and 22. Dec 2026
-	if t.rest == "" {
-		return false
-	}
-	if !jsonvalue.IsDigit(t.rest[0]) {
+	if !t.atDigit() {
 		t.day, t.month = n, monthOf(t.name())
 		if t.month == 0 || !t.accept(separator) && !spaced && (!more || !t.accept(',')) {
 			return false
@@ -173,7 +157,6 @@ func (t *timeText) readYearLast(short bool) bool {
 }
 
 func (t *timeText) readWeek() bool {
-	t.rest = t.rest[1:]
 	week, digits := t.number(2)
 	t.accept('-')
 	day, one := t.number(1)
@@ -199,6 +182,8 @@ func (t *timeText) setDayOfYear(year, day int) bool {
 	t.year, t.month, t.day, t.yearKnown = year, int(date.Month()), date.Day(), true
 	return true
 }
+
+func isDateSeparator(c byte) bool { return c == '-' || c == '/' || c == '.' || c == ' ' }
 
 func monthOf(name string) int {
 	for m := time.January; m <= time.December; m++ {

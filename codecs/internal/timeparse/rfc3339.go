@@ -26,7 +26,7 @@ func ParseRFC3339(s string) (int64, bool) {
 	if !(c && y && m && d && h && n && sec) || hour > 23 || minute > 59 || second > 59 {
 		return 0, false
 	}
-	nanos, rest, ok := Fraction(s[19:])
+	nanos, rest, ok := Fraction(s[19:], '.')
 	if !ok {
 		return 0, false
 	}
@@ -58,9 +58,9 @@ func daysBefore(year, month int) int {
 	return int(365*y+y/4-y/100+y/400+(153*(m-3)+2)/5) - 719_468
 }
 
-// Fraction parses a leading fraction such as ".123", if any, as nanoseconds.
-func Fraction(s string) (nanos int, rest string, ok bool) {
-	if s[0] != '.' {
+// Fraction parses a leading fraction such as ".123", if any, as nanoseconds. point precedes its digits.
+func Fraction(s string, point byte) (nanos int, rest string, ok bool) {
+	if s[0] != point {
 		return 0, s, true
 	}
 	unit := int(time.Second)

@@ -124,10 +124,7 @@ func (t *timeText) read() (problem string) {
 	if t.skipSpace(); t.parser.Day != nil && t.readEndOfDate() {
 		return ""
 	}
-	if t.rest == "" {
-		return onlyDate
-	}
-	if !t.readSeparator() {
+	if t.rest == "" || !t.readSeparator() {
 		return onlyDate
 	}
 	if !t.readTimeOfDay() {
@@ -210,6 +207,8 @@ func (t *timeText) name() string {
 	return name
 }
 
+func (t *timeText) atDigit() bool { return t.rest != "" && jsonvalue.IsDigit(t.rest[0]) }
+
 func (t *timeText) accept(c byte) bool {
 	if t.rest == "" || t.rest[0] != c {
 		return false
@@ -251,41 +250,29 @@ func (t *timeText) readTimeOfDay() bool {
 
 // readFraction reads a fraction of a second, after a dot, a comma, or the colon of SQL Server.
 // Digits beyond nanoseconds are truncated.
-func (t *timeText) readFraction() bool {
+func (t *timeText) readFraction() (ok bool) {
 	if t.rest == "" || t.rest[0] != '.' && t.rest[0] != ',' && t.rest[0] != ':' {
 		return true
 	}
-	t.rest = t.rest[1:]
-	unit, digits := int(time.Second), 0
-	for digits < len(t.rest) && jsonvalue.IsDigit(t.rest[digits]) {
-		unit /= 10
-		t.nanos += unit * int(t.rest[digits]-'0')
-		digits++
-	}
-	t.rest = t.rest[digits:]
-	return digits > 0
+	t.nanos, t.rest, ok = Fraction(t.rest, t.rest[0])
+	return ok
 }
 
 // readMore reads one element after the time of day.
 func (t *timeText) readMore() bool {
 	switch c := t.rest[0]; {
-	case c == ',':
-		t.rest = t.rest[1:]
+	case t.accept(','):
 		return true
 	case c == '(': // a comment that repeats the zone
-		end := strings.IndexByte(t.rest, ')')
-		if end < 0 || !t.hasOffset && t.abbreviation == "" {
-			return false
-		}
-		t.rest = t.rest[end+1:]
-		return true
+		var closed bool
+		_, t.rest, closed = strings.Cut(t.rest, ")")
+		return closed && (t.hasOffset || t.abbreviation != "")
 	case c == '[': // java.time's zone ID; a preceding offset takes precedence
-		end := strings.IndexByte(t.rest, ']')
-		if end < 0 || t.region != "" {
+		region, rest, closed := strings.Cut(t.rest[1:], "]")
+		if !closed || t.region != "" {
 			return false
 		}
-		t.region = t.rest[1:end]
-		t.rest = t.rest[end+1:]
+		t.region, t.rest = region, rest
 		return true
 	case c == '+', c == '-', strings.HasPrefix(t.rest, "\u2212"):
 		return !t.hasOffset && t.readOffset()

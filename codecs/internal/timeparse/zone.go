@@ -4,7 +4,7 @@ import (
 	"archive/zip"
 	"bytes"
 	_ "embed" // for the time zone database
-	"io"
+	"io/fs"
 	"strings"
 	"sync"
 	"time"
@@ -36,12 +36,7 @@ func Zone(name string) *time.Location {
 	if known, ok := zones.Load(name); ok {
 		return known.(*time.Location)
 	}
-	file, err := zoneArchive().Open(name)
-	if err != nil {
-		return nil
-	}
-	defer func() { _ = file.Close() }() // only read from
-	data, err := io.ReadAll(file)
+	data, err := fs.ReadFile(zoneArchive(), name)
 	if err != nil {
 		return nil
 	}
