@@ -62,12 +62,11 @@ func appendBySchema(b []byte, value, schema gjson.Result, local bool, depth int)
 		return true
 	})
 	b = append(b, '{')
-	first := true
+	start := len(b)
 	value.ForEach(func(key, member gjson.Result) bool {
-		if !first {
+		if len(b) > start {
 			b = append(b, ',')
 		}
-		first = false
 		b = appendBySchema(append(append(b, key.Raw...), ':'), member, columns[key.Str], local, depth+1)
 		return true
 	})

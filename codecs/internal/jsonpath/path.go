@@ -186,9 +186,6 @@ func element(array gjson.Result, index int) (found gjson.Result) {
 			index++
 			return true
 		})
-		if index < 0 {
-			return found
-		}
 	}
 	array.ForEach(func(_, value gjson.Result) bool {
 		if index == 0 {

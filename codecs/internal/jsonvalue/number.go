@@ -1,6 +1,7 @@
 package jsonvalue
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 )
@@ -25,8 +26,7 @@ func ParseDecimal(s string) (d Decimal, ok bool) {
 	if !IsNumber(s) {
 		return d, false
 	}
-	d.Negative = s[0] == '-'
-	s = strings.TrimPrefix(s, "-")
+	s, d.Negative = strings.CutPrefix(s, "-")
 	shift := 0
 	if i := strings.IndexAny(s, "eE"); i >= 0 {
 		n, err := strconv.Atoi(strings.TrimPrefix(s[i+1:], "+"))
@@ -39,11 +39,8 @@ func ParseDecimal(s string) (d Decimal, ok bool) {
 	if shift != 0 {
 		digits := strings.Repeat("0", maxDigits) + d.Whole + d.Fraction + strings.Repeat("0", maxDigits)
 		point := maxDigits + len(d.Whole) + shift
-		d.Whole = strings.TrimLeft(digits[:point], "0")
+		d.Whole = cmp.Or(strings.TrimLeft(digits[:point], "0"), "0")
 		d.Fraction = strings.TrimRight(digits[point:], "0")
-		if d.Whole == "" {
-			d.Whole = "0"
-		}
 	}
 	return d, true
 }
@@ -83,10 +80,6 @@ func ParseInteger(s string) (int64, bool) {
 
 // IsInteger reports whether s consists of digits after an optional minus sign.
 func IsInteger(s string) bool {
-	for i := range len(s) {
-		if !IsDigit(s[i]) && (i > 0 || s[0] != '-') {
-			return false
-		}
-	}
-	return s != ""
+	digits := strings.TrimPrefix(s, "-")
+	return s != "" && SkipDigits(digits, 0) == len(digits)
 }

@@ -1,5 +1,7 @@
 package jsonvalue
 
+import "strings"
+
 // ProjectionScanner fills a projection from JSON. Most records of a topic come from one serializer, and differ only
 // in their values. So it remembers the layout of the last document, and compares the text between the values
 // instead of parsing it. It is not safe for concurrent use.
@@ -113,7 +115,7 @@ func (s *ProjectionScanner) parseValue(p *Projection, text string, i, depth int)
 		return s.parseObject(p, text, i, depth)
 	case p == nil:
 		end = skipValue(text, i, depth)
-	case literal(text, i, "null"): // no hole, because an object here has leaves
+	case strings.HasPrefix(text[i:], "null"): // no hole, because an object here has leaves
 		return i + len("null")
 	default:
 		return -1

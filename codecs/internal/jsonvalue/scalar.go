@@ -91,9 +91,7 @@ func DecimalText(encoded string, scale int64) (string, bool) {
 	case scale < 0 && n.Sign() != 0:
 		digits += strings.Repeat("0", int(-scale))
 	case scale > 0:
-		if missing := int(scale) + 1 - len(digits); missing > 0 {
-			digits = strings.Repeat("0", missing) + digits
-		}
+		digits = strings.Repeat("0", max(0, int(scale)+1-len(digits))) + digits
 		point := len(digits) - int(scale)
 		digits = digits[:point] + "." + digits[point:]
 	}

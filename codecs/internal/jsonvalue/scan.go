@@ -29,18 +29,14 @@ func ScanValue(text string, start int) (v Value, end int) {
 			return Value{}, -1
 		}
 		return Value{Kind: gjson.Number, Text: text[start:end]}, end
-	case c == 't' && literal(text, start, "true"):
+	case c == 't' && strings.HasPrefix(text[start:], "true"):
 		return Value{Kind: gjson.True, Text: "true"}, start + len("true")
-	case c == 'f' && literal(text, start, "false"):
+	case c == 'f' && strings.HasPrefix(text[start:], "false"):
 		return Value{Kind: gjson.False, Text: "false"}, start + len("false")
-	case c == 'n' && literal(text, start, "null"):
+	case c == 'n' && strings.HasPrefix(text[start:], "null"):
 		return Value{}, start + len("null")
 	}
 	return Value{}, -1
-}
-
-func literal(text string, start int, word string) bool {
-	return len(text)-start >= len(word) && text[start:start+len(word)] == word
 }
 
 // ScanString scans a string without escapes whose opening quote is at start. end is the offset
