@@ -36,11 +36,9 @@ var profiles embed.FS
 // BuiltinProfiles returns the names of the built-in profiles.
 func BuiltinProfiles() []string {
 	names := []string{BuiltinProfileName}
-	files, _ := profiles.ReadDir("profiles") // embedded, so it cannot fail
-	for _, f := range files {
-		if !f.IsDir() {
-			names = append(names, strings.TrimSuffix(f.Name(), ".yaml"))
-		}
+	files, _ := fs.Glob(profiles, "profiles/*.yaml") // embedded, so it cannot fail
+	for _, file := range files {
+		names = append(names, strings.TrimSuffix(strings.TrimPrefix(file, "profiles/"), ".yaml"))
 	}
 	slices.Sort(names[1:]) // by name, and not by file name
 	return names
@@ -153,9 +151,6 @@ func (p *Profile) Describe() []string {
 	lines = append(lines, p.describeDisplay()...)
 	if !p.mapping.hasPaths() {
 		lines = append(lines, "  events use the native format")
-	}
-	if p.mapping == nil {
-		return lines
 	}
 	for _, line := range p.mapping.lines() {
 		lines = append(lines, "  "+line)

@@ -132,12 +132,7 @@ func standalone(n *yaml.Node) *yaml.Node {
 func (d *Decoder) Lifecycle() *Lifecycle { return d.lifecycle }
 
 // Describe returns a line for each path and setting of the mapping of d, and none for native events.
-func (d *Decoder) Describe() []string {
-	if d.mapping == nil {
-		return nil
-	}
-	return d.mapping.lines()
-}
+func (d *Decoder) Describe() []string { return d.mapping.lines() }
 
 // Reading returns a short hash of how d turns a record into a native event: its format, its mapping, and the statuses
 // that a source's own profile translates. The lifecycle is no part of it, because native events keep the name that was sent.

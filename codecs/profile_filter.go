@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -34,12 +35,8 @@ func (filter *mappingFilter) matches(v jsonvalue.Value, semantics Rules) bool {
 // matchSpellings makes filter match every name of the statuses that it lists.
 func (filter *mappingFilter) matchSpellings(l *Lifecycle) {
 	filter.statuses = map[string]bool{}
-	known := newSpellings(l)
-	for name, status := range l.synonymsIn(l) {
-		if _, exists := known[name]; !exists {
-			known[name] = status
-		}
-	}
+	known := l.synonymsIn(l)
+	maps.Copy(known, newSpellings(l))
 	for _, value := range filter.values {
 		listed, ok := known[spelling(value)]
 		if _, exact := l.Parse(value); exact && !ok {
@@ -90,10 +87,9 @@ func (d *Decoder) excludesRecord(r *Record, f *fields) bool {
 	s := scope{d: d, f: f, r: r}
 	for i := range d.mapping.filters {
 		filter := &d.mapping.filters[i]
-		if root := filter.path.Root(); root == jsonpath.Key || root == jsonpath.Header || root == jsonpath.Topic {
-			if s.excludes(filter, s.find(filter.path)) {
-				return true
-			}
+		root := filter.path.Root()
+		if (root == jsonpath.Key || root == jsonpath.Header || root == jsonpath.Topic) && s.excludes(filter, s.find(filter.path)) {
+			return true
 		}
 	}
 	return false

@@ -196,8 +196,11 @@ func (m *mapping) read(object *gjson.Result, f *fields) {
 	}
 }
 
-// lines describes the paths, in the order of mappedFields, and then the other settings.
+// lines describes the paths, in the order of mappedFields, and then the other settings. m may be nil.
 func (m *mapping) lines() []string {
+	if m == nil {
+		return nil
+	}
 	var lines []string
 	forms := map[string]timeForm{fieldPromisedBy: m.promiseForm, fieldStartsAt: m.startForm}
 	for _, field := range mappedFields() {

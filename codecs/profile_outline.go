@@ -193,7 +193,7 @@ func (d *Decoder) Outline() string {
 
 // ChangesSince describes how the mapping of d differs from the one with the given hash and outline.
 func (d *Decoder) ChangesSince(mapping, outline string) string {
-	var was, is []string
+	var was []string
 	if outline != "" {
 		was = strings.Split(outline, "\n")
 	} else if p := builtinWithMapping(mapping, d.semantics); p != nil {
@@ -201,10 +201,7 @@ func (d *Decoder) ChangesSince(mapping, outline string) string {
 	} else if mapping != "" {
 		return noOutline
 	}
-	if d.mapping != nil {
-		is = d.mapping.lines()
-	}
-	if changes := listChanges("", was, is); len(changes) > 0 {
+	if changes := listChanges("", was, d.mapping.lines()); len(changes) > 0 {
 		return strings.Join(changes, ", ")
 	}
 	return "the order of its filters changed"

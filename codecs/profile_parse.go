@@ -131,19 +131,17 @@ var yamlLine = regexp.MustCompile(`^yaml: (?:line (\d+): )?`)
 // syntax records a YAML syntax error. It looks for invisible causes, which the library does not
 // name.
 func (r *profileReader) syntax(err error, file []byte) {
-	number := 0
-	for line := range strings.Lines(string(file)) {
-		number++
+	for i, line := range strings.Split(string(file), "\n") {
 		indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
 		switch {
 		case strings.Contains(indent, "\t"):
-			r.errorf(number, "invalid YAML: the line is indented with a tab; use spaces")
+			r.errorf(i+1, "invalid YAML: the line is indented with a tab; use spaces")
 		case strings.Contains(line, "\u00a0"):
-			r.errorf(number, "invalid YAML: the line contains a no-break space (U+00A0); replace it with a regular space")
+			r.errorf(i+1, "invalid YAML: the line contains a no-break space (U+00A0); replace it with a regular space")
 		case strings.HasPrefix(line, "```"):
-			r.errorf(number, "invalid YAML: the line is a Markdown code fence; remove it")
+			r.errorf(i+1, "invalid YAML: the line is a Markdown code fence; remove it")
 		case !utf8.ValidString(line) && !bytes.ContainsRune(file, 0): // UTF-16 has zeros
-			r.errorf(number, "invalid YAML: the line is not UTF-8; save the file as UTF-8")
+			r.errorf(i+1, "invalid YAML: the line is not UTF-8; save the file as UTF-8")
 		default:
 			continue
 		}
@@ -220,16 +218,13 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 }
 
 func (r *profileReader) extends(m yamlMember) *Profile {
-	name, ok := r.text(m.value, "extends")
-	if !ok {
-		return &Profile{}
-	}
-	base, ok := BuiltinProfile(name)
-	if !ok {
+	if name, ok := r.text(m.value, "extends"); ok {
+		if base, ok := BuiltinProfile(name); ok {
+			return base
+		}
 		r.errorf(m.line, "extends %q, which is not one of the built-in profiles %s", name, strings.Join(BuiltinProfiles(), ", "))
-		return &Profile{}
 	}
-	return base
+	return &Profile{}
 }
 
 var profileName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)

@@ -52,9 +52,6 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 			r.errorf(n.Line, "event has no path for %s", field)
 		}
 	}
-	if base != nil {
-		m.extends = base.extends
-	}
 	if len(r.problems) == 0 && !r.builtin {
 		m.source = sourceOf(n)
 	}
