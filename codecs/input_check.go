@@ -131,18 +131,16 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	switch {
 	case f.semantics >= Rules2 && f.deliveryID.Note == jsonvalue.LoneSurrogate:
 		out.reject(InvalidID, fmt.Sprintf("delivery_id %.300q contains a lone surrogate, so it could collide with other IDs", id))
-		return "", false
 	case f.deliveryID.Note == jsonvalue.BinaryDecimal:
 		out.reject(WrongType, binaryDecimalProblem("delivery_id", id))
-		return "", false
 	case !ValidID(id):
 		out.reject(InvalidID, fmt.Sprintf("delivery_id %.64q has %d bytes; it must be 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
-		return "", false
 	case !anyKey && key != id && unwrapText(key) != id && !f.keyedByColumn(key, id):
 		out.reject(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: use --sources for a topic that is not keyed by delivery ID", key, id))
-		return "", false
+	default:
+		return id, true
 	}
-	return id, true
+	return "", false
 }
 
 func noteOfKey(key string, semantics Rules) jsonvalue.Note {
@@ -171,25 +169,22 @@ func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Op == changeevent.Update:
 		out.reject(MissingField, "status is missing in an update of promised_by or starts_at: "+
 			"have the database log all columns of updates, or the connector send the full document")
-		return "", false
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
 		out.reject(MissingField, f.missing("status"))
-		return "", false
 	case f.status.Kind != gjson.String:
 		detail := "status is " + f.status.KindName() + ", not a string"
 		if f.status.Kind == gjson.Number {
 			detail += ": map numeric statuses with aliases in a profile (--profile)"
 		}
 		out.reject(WrongType, detail)
-		return "", false
 	case len(f.status.Text) > maxText:
 		out.reject(WrongType, fmt.Sprintf("status has %d bytes, more than 256", len(f.status.Text)))
-		return "", false
 	case f.status.Note != jsonvalue.PrintableASCII && !printable(f.status.Text):
 		out.reject(WrongType, "status has control characters")
-		return "", false
+	default:
+		return f.status.Text, true
 	}
-	return f.status.Text, true
+	return "", false
 }
 
 // checkSequence parses the sequence, an integer that may be quoted. A change event without one uses

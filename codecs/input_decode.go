@@ -203,20 +203,17 @@ func (d *Decoder) complete(r *Record, f *fields, out *Decoded) {
 		d.readHeaders(f, r.Headers())
 	}
 	f.addCloudEvent()
-	switch d.required &^ f.seen {
-	case changes:
+	switch missing := d.required &^ f.seen; {
+	case missing == changes:
 		out.reject(Unreadable, "value is not a change event")
-	case cloudEvents:
+	case missing == cloudEvents:
 		out.reject(Unreadable, "record is not a CloudEvent 1.0 in structured or binary mode")
+	case f.change != nil && d.semantics >= Rules4:
+		d.checkChange(r, f, out)
+	case d.mapping == nil && !d.sampled:
+		d.check(r, f, out)
 	default:
-		switch {
-		case f.change != nil && d.semantics >= Rules4:
-			d.checkChange(r, f, out)
-		case d.mapping == nil && !d.sampled:
-			d.check(r, f, out)
-		default:
-			d.checkMapped(r, f, out)
-		}
+		d.checkMapped(r, f, out)
 	}
 }
 

@@ -34,13 +34,8 @@ type envelope struct {
 	debezium                                                               bool            // it has an attribute of Debezium's converter
 }
 
-func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) {
-	x.ForEach(object, func(key string, value gjson.Result) {
-		if to := e.named(key); to != nil {
-			*to = jsonvalue.Of(value)
-		}
-	})
-}
+// scan collects the members by their exact names, which is how semantics version 1 reads columns.
+func (e *envelope) scan(x *jsonvalue.Index, object gjson.Result) { e.scanColumns(x, object, Rules1) }
 
 // scanColumns is like scan, but ignores the case of column names, which Oracle capitalizes. An
 // exact match takes precedence.

@@ -65,10 +65,8 @@ func (f *fields) missing(name string) string {
 	case commits && len(f.mapping.paths(name)) == 0:
 		return "occurred_at is missing: the record has no commit time, so list a column after $commit in the profile"
 	}
-	if f.mapping != nil {
-		if paths := f.mapping.paths(name); len(paths) > 0 {
-			return name + " is missing: the profile expects it at " + strings.Join(paths, ", else ")
-		}
+	if paths := f.mapping.paths(name); len(paths) > 0 {
+		return name + " is missing: the profile expects it at " + strings.Join(paths, ", else ")
 	}
 	return name + " is missing: if the field has a different name, map it in a profile (--profile)"
 }

@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"strings"
@@ -53,9 +54,7 @@ func (d *Decoder) textOf(x *jsonvalue.Index, value []byte) (text, problem string
 	}
 	text = strings.TrimPrefix(unframed(text, false), "\ufeff")
 	if problem = x.Validate(text); problem != "" {
-		if framed := frameProblem(text); framed != "" {
-			problem = framed
-		}
+		problem = cmp.Or(frameProblem(text), problem)
 	}
 	return text, problem
 }

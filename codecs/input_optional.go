@@ -114,11 +114,9 @@ func trim(text string) string {
 	return strings.TrimSpace(strings.ToValidUTF8(b.String()[:min(b.Len(), maxText)], ""))
 }
 
-// checkText checks an optional text: at most 256 bytes, no control characters.
+// checkText checks an optional text that is present: at most 256 bytes, no control characters.
 func checkText(name string, v jsonvalue.Value, out *Decoded) bool {
 	switch {
-	case v.Absent():
-		return true
 	case v.Kind != gjson.String:
 		out.reject(WrongType, name+" is "+v.KindName()+", not a string")
 	case v.Note == jsonvalue.BinaryDecimal:

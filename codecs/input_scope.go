@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -214,10 +215,7 @@ func (s *scope) joinStatus(rule *mappingRule) jsonvalue.Value {
 			}
 		}
 	}
-	if known.Absent() {
-		return all
-	}
-	return known
+	return cmp.Or(known, all)
 }
 
 // find returns the value at p. A plain path is looked up in the event and then in the objects

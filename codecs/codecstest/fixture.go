@@ -110,11 +110,9 @@ func Fixtures() []Fixture {
 		f.Format, f.OtherKeys = shape(name)
 		byTime, bySequence := tables(name)
 		f.Winners = f.only(expected[byTime])
-		maps.Copy(f.Winners, exceptions(name))
 		f.Want = statuses(f.Winners)
 		if bySequence != "" {
 			f.WinnersBySequence = f.only(expected[bySequence])
-			maps.Copy(f.WinnersBySequence, exceptions(name))
 			f.WantBySequence = statuses(f.WinnersBySequence)
 		}
 		fixtures = append(fixtures, f)
@@ -122,7 +120,7 @@ func Fixtures() []Fixture {
 	return fixtures
 }
 
-// only returns the latest events of the deliveries that occur in f.
+// only returns the latest events of the deliveries that occur in f, with its exceptions.
 func (f *Fixture) only(latestEvents map[string]Winner) map[string]Winner {
 	present := map[string]Winner{}
 	for id, w := range latestEvents {
@@ -132,6 +130,7 @@ func (f *Fixture) only(latestEvents map[string]Winner) map[string]Winner {
 			present[id] = w
 		}
 	}
+	maps.Copy(present, exceptions(f.Name))
 	return present
 }
 
