@@ -139,56 +139,50 @@ func (s *Summary) readMember(name string, value *gjson.Result) bool {
 		s.Partial = value.Bool()
 		return value.IsBool()
 	case "stays":
-		valid := value.IsArray()
-		value.ForEach(func(_, entry gjson.Result) bool {
-			s.Stays = append(s.Stays, SummaryStay{})
-			valid = valid && s.Stays[len(s.Stays)-1].read(&entry)
-			return valid
-		})
-		return valid
+		return summaryList(&s.Stays, value, (*SummaryStay).readMember)
 	case "timeline":
-		valid := value.IsArray()
-		value.ForEach(func(_, entry gjson.Result) bool {
-			s.Timeline = append(s.Timeline, Stay{})
-			valid = valid && s.Timeline[len(s.Timeline)-1].read(&entry)
-			return valid
-		})
-		return valid
+		return summaryList(&s.Timeline, value, (*Stay).readMember)
 	}
 	return true
 }
 
-func (s *Stay) read(entry *gjson.Result) bool {
-	valid := entry.IsObject()
-	entry.ForEach(func(name, value gjson.Result) bool {
-		switch name.Str {
-		case "status":
-			valid = valid && summaryText(&s.Status, &value)
-		case "first":
-			valid = valid && summaryTime(&s.First, &value)
-		case "last":
-			valid = valid && summaryTime(&s.Last, &value)
-		case "seconds":
-			valid = valid && summarySeconds(&s.Seconds, &value)
-		case "correction":
-			valid = valid && summaryCorrection(&s.Correction, &value)
-		}
-		return valid
-	})
-	return valid
+func (s *Stay) readMember(name string, value gjson.Result) bool {
+	switch name {
+	case "status":
+		return summaryText(&s.Status, &value)
+	case "first":
+		return summaryTime(&s.First, &value)
+	case "last":
+		return summaryTime(&s.Last, &value)
+	case "seconds":
+		return summarySeconds(&s.Seconds, &value)
+	case "correction":
+		return summaryCorrection(&s.Correction, &value)
+	}
+	return true
 }
 
-func (s *SummaryStay) read(entry *gjson.Result) bool {
-	valid := entry.IsObject()
-	entry.ForEach(func(name, value gjson.Result) bool {
-		switch name.Str {
-		case "status":
-			valid = valid && summaryText(&s.Status, &value)
-		case "since":
-			valid = valid && summaryTime(&s.Since, &value)
-		case "seconds":
-			valid = valid && summarySeconds(&s.Seconds, &value)
-		}
+func (s *SummaryStay) readMember(name string, value gjson.Result) bool {
+	switch name {
+	case "status":
+		return summaryText(&s.Status, &value)
+	case "since":
+		return summaryTime(&s.Since, &value)
+	case "seconds":
+		return summarySeconds(&s.Seconds, &value)
+	}
+	return true
+}
+
+// summaryList appends a list of objects. readMember takes a copy of the value, because a pointer would escape to the heap.
+func summaryList[T any](to *[]T, list *gjson.Result, readMember func(*T, string, gjson.Result) bool) bool {
+	valid := list.IsArray()
+	list.ForEach(func(_, entry gjson.Result) bool {
+		*to, valid = append(*to, *new(T)), valid && entry.IsObject()
+		entry.ForEach(func(name, value gjson.Result) bool {
+			valid = valid && readMember(&(*to)[len(*to)-1], name.Str, value)
+			return valid
+		})
 		return valid
 	})
 	return valid

@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strconv"
@@ -48,10 +49,6 @@ func ParsePosition(s string, n int) (Position, error) {
 	if s == "" {
 		return Position{}, errors.New("position is empty")
 	}
-	limit := n
-	if n == 0 {
-		limit = maxPartitions
-	}
 	p := Position{Next: unknownOffsets(nil, n)}
 	for part := range strings.SplitSeq(s, ",") {
 		left, right, _ := strings.Cut(part, ":")
@@ -63,7 +60,7 @@ func ParsePosition(s string, n int) (Position, error) {
 		if err != nil {
 			return Position{}, fmt.Errorf("reading offset of %q: %w", part, err)
 		}
-		if partition >= int64(limit) {
+		if partition >= int64(cmp.Or(n, maxPartitions)) {
 			return Position{}, fmt.Errorf("partition %d does not exist", partition)
 		}
 		p.Next = unknownOffsets(p.Next, int(partition)+1)
@@ -87,10 +84,7 @@ func unknownOffsets(next []int64, n int) []int64 {
 func parseDigits(s string, bits int) (int64, error) {
 	v, err := strconv.ParseUint(s, 10, bits)
 	if err != nil {
-		if syntax, ok := errors.AsType[*strconv.NumError](err); ok {
-			err = syntax.Err
-		}
-		return 0, err
+		return 0, errors.Unwrap(err) // the cause alone, because callers quote the text
 	}
 	return int64(v), nil
 }

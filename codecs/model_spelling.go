@@ -13,19 +13,17 @@ type spellings map[string]Status
 
 func newSpellings(l *Lifecycle) spellings {
 	all := spellings{}
-	ambiguous := map[string]bool{}
+	excluded := []string{spelling(UnknownName), ""}
 	for name, status := range l.bySentName {
 		spelled := spelling(name)
 		if other, exists := all[spelled]; exists && other != status {
-			ambiguous[spelled] = true // ambiguous, so only exact names match
+			excluded = append(excluded, spelled) // ambiguous, so only exact names match
 		}
 		all[spelled] = status
 	}
-	for name := range ambiguous {
+	for _, name := range excluded {
 		delete(all, name)
 	}
-	delete(all, spelling(UnknownName))
-	delete(all, "")
 	return all
 }
 

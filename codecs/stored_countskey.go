@@ -25,16 +25,10 @@ func ParseCountsKey(key string) (partition int32, scope string, total, ok bool) 
 	if scope, ok = strings.CutPrefix(key, totalPrefix); ok {
 		return 0, scope, true, true
 	}
-	rest, ok := strings.CutPrefix(key, contributionPrefix)
-	if !ok {
-		return 0, "", false, false
-	}
-	number, scope, ok := strings.Cut(rest, "/")
-	if !ok {
-		return 0, "", false, false
-	}
+	rest, contribution := strings.CutPrefix(key, contributionPrefix)
+	number, scope, found := strings.Cut(rest, "/")
 	n, err := parseDigits(number, 31)
-	if err != nil || strconv.FormatInt(n, 10) != number {
+	if !contribution || !found || err != nil || strconv.FormatInt(n, 10) != number {
 		return 0, "", false, false
 	}
 	return int32(n), scope, false, true

@@ -185,11 +185,9 @@ type RowBuffer struct {
 // Read is ReadRow without allocation. The row is valid until the next Read or Unpack, and its
 // strings point into b.
 func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
-	if cap(buf.timeline) < l.Len() {
-		buf.timeline = make([]StatusTimes, 0, l.Len())
-	}
+	buf.timeline = slices.Grow(buf.timeline[:0], l.Len())
 	buf.row = Row{}
-	buf.row.Timeline = buf.timeline[:0]
+	buf.row.Timeline = buf.timeline
 	r := rowReader{Reader: wire.NewReader(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0], schedule: buf.schedule[:0]}
 	if err := r.read(&buf.row); err != nil {
 		return nil, err
@@ -450,15 +448,13 @@ func normalTimeline(t []StatusTimes) []StatusTimes {
 		return t[:rising:rising]
 	}
 	slices.SortFunc(t, func(a, b StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	n := 0
-	for i := range t {
-		if i > 0 && t[i].Status == t[n-1].Status {
-			t[n-1].First = min(t[n-1].First, t[i].First)
-			t[n-1].Last = max(t[n-1].Last, t[i].Last)
-			continue
+	merged := t[:1]
+	for _, next := range t[1:] {
+		if last := &merged[len(merged)-1]; last.Status == next.Status {
+			last.First, last.Last = min(last.First, next.First), max(last.Last, next.Last)
+		} else {
+			merged = append(merged, next)
 		}
-		t[n] = t[i]
-		n++
 	}
-	return t[:n:n]
+	return slices.Clip(merged)
 }

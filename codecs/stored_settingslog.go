@@ -2,11 +2,13 @@ package codecs
 
 import (
 	"bytes"
+	"cmp"
 	"compress/flate"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -44,7 +46,7 @@ var errSettingsLog = errors.New("the numbered settings of the checkpoint row are
 
 // NewSettingsLog encodes at least one entry. The values of the last are left to [Progress.Settings].
 func NewSettingsLog(entries []NumberedSettings) SettingsLog {
-	entries = append([]NumberedSettings(nil), entries[max(0, len(entries)-maxSettingsEntries):]...)
+	entries = slices.Clone(entries[max(0, len(entries)-maxSettingsEntries):])
 	entries[len(entries)-1].Values = nil
 	for ; ; entries = entries[1:] {
 		var b bytes.Buffer
@@ -77,16 +79,11 @@ func (p *Progress) NumberedSettings() ([]NumberedSettings, error) {
 // Switching reports whether some partitions have changed their settings, and the others have yet to follow.
 // Their sum is then correct under neither.
 func Switching(partitions []PartitionCounts) bool {
-	var newest *PartitionCounts
-	for i := range partitions {
-		if p := &partitions[i]; newest == nil || p.Settings.Number > newest.Settings.Number {
-			newest = p
-		}
+	if len(partitions) == 0 {
+		return false
 	}
-	for i := range partitions {
-		if p := &partitions[i]; 0 < p.Settings.Number && p.Settings.Number < newest.Settings.Number && p.SettingsHash != newest.SettingsHash {
-			return true
-		}
-	}
-	return false
+	newest := slices.MaxFunc(partitions, func(a, b PartitionCounts) int { return cmp.Compare(a.Settings.Number, b.Settings.Number) })
+	return slices.ContainsFunc(partitions, func(p PartitionCounts) bool {
+		return 0 < p.Settings.Number && p.Settings.Number < newest.Settings.Number && p.SettingsHash != newest.SettingsHash
+	})
 }

@@ -12,7 +12,7 @@ type Coder struct {
 	in       *Reader // the input; nil while writing
 	consumed bool    // the current field has been read
 	version  uint64  // that was read, 0 if there was none
-	names    nameSet
+	names    []string
 }
 
 // AppendFields appends the message that fields describes.
@@ -125,7 +125,7 @@ func (c *Coder) Ints(number protowire.Number, v []int64) {
 // Int32 reads or writes a sint32.
 func (c *Coder) Int32(number protowire.Number, v *int32) {
 	if reading, here := c.reads(number); here {
-		*v = c.in.int32()
+		*v = int32(c.in.Int())
 	} else if !reading {
 		c.out = AppendInt(c.out, number, int64(*v))
 	}
@@ -153,7 +153,7 @@ func (c *Coder) Text(number protowire.Number, v *string) {
 
 // Name is like Text, but interns a string that recurs within a message.
 func (c *Coder) Name(number protowire.Number, v *string) {
-	scalar(c, number, v, func(m *Reader) string { return c.names.get(m.Bytes()) }, AppendText)
+	scalar(c, number, v, func(m *Reader) string { return c.intern(m.Bytes()) }, AppendText)
 }
 
 // Repeated reads or writes a list of messages. Each decoded element starts as a copy of empty.
@@ -192,18 +192,16 @@ func Optional[T comparable](c *Coder, number protowire.Number, v *T, fields func
 // maxNames is how many distinct names are interned: as many as a lifecycle can have statuses.
 const maxNames = 256
 
-// nameSet interns strings: a tally repeats a few names in many scopes.
-type nameSet struct{ names []string }
-
-func (s *nameSet) get(b []byte) string {
-	for _, name := range s.names {
+// intern interns a name: a tally repeats a few names in many scopes.
+func (c *Coder) intern(b []byte) string {
+	for _, name := range c.names {
 		if name == string(b) {
 			return name
 		}
 	}
 	name := string(b)
-	if len(s.names) < maxNames {
-		s.names = append(s.names, name)
+	if len(c.names) < maxNames {
+		c.names = append(c.names, name)
 	}
 	return name
 }

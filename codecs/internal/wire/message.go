@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
@@ -108,13 +109,8 @@ func EndMessage(b []byte, start int) []byte {
 		b[start-1] = byte(n)
 		return b
 	}
-	more := protowire.SizeVarint(uint64(n)) - 1
-	for range more {
-		b = append(b, 0)
-	}
-	copy(b[start+more:], b[start:start+n])
-	protowire.AppendVarint(b[:start-1], uint64(n))
-	return b
+	length := protowire.AppendVarint(make([]byte, 0, 10), uint64(n))
+	return slices.Replace(b, start-1, start, length...)
 }
 
 // Reader reads the fields of a message and, between Enter and Leave, of a nested one. After the
@@ -198,8 +194,7 @@ func (m *Reader) varint() uint64 {
 func (m *Reader) Int() int64 { return protowire.DecodeZigZag(m.Uint()) }
 
 // Bool reads the current field as a bool.
-func (m *Reader) Bool() bool   { return m.Uint() != 0 }
-func (m *Reader) int32() int32 { return int32(m.Int()) }
+func (m *Reader) Bool() bool { return m.Uint() != 0 }
 
 // Hash reads the current field as a fixed64.
 func (m *Reader) Hash() uint64 {
