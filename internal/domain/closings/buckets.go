@@ -74,12 +74,9 @@ func (b *Buckets) Cut(out []codecs.ScopeCounts, scope string, full bool) []codec
 		return out
 	}
 	rows := rowsFor(len(b.entries))
-	send := make([]bool, max(rows, b.rows))
-	if full || rows != b.rows || rows == 0 || len(b.changed) == maxChanged {
-		for row := range send {
-			send[row] = true
-		}
-	} else {
+	all := full || rows != b.rows || rows == 0 || len(b.changed) == maxChanged
+	send := slices.Repeat([]bool{all}, max(rows, b.rows))
+	if !all {
 		for _, bucket := range b.changed {
 			send[bucket%int64(rows)] = true
 		}

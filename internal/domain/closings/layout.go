@@ -1,6 +1,7 @@
 package closings
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
@@ -50,11 +51,7 @@ func stepOf(window time.Duration) time.Duration {
 
 // Marker returns the scope that each full tally contains.
 func (l *Layout) Marker() codecs.ScopeCounts {
-	var fields []string
-	for _, d := range []time.Duration{l.Window, l.Step, l.skew} {
-		fields = append(fields, strconv.FormatInt(int64(d), 10))
-	}
-	text := strings.Join(append(fields, l.statuses...), ",")
+	text := fmt.Sprintf("%d,%d,%d,%s", l.Window, l.Step, l.skew, strings.Join(l.statuses, ","))
 	return codecs.ScopeCounts{Scope: Marker, Counts: []codecs.StatusCount{{Status: text, Live: 1}}}
 }
 

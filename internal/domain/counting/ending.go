@@ -2,6 +2,7 @@ package counting
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -97,11 +98,8 @@ func (h *EndingCodec) Load(value []byte, generation, reach int64) (valid bool, e
 
 // Recall returns what a row and an ending of one ID say together. Either may be nil.
 func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
-	switch {
-	case ending == nil:
-		return row
-	case row == nil:
-		return ending
+	if row == nil || ending == nil {
+		return cmp.Or(row, ending)
 	}
 	h := &history{settings: s}
 	h.addRow(row)

@@ -24,20 +24,13 @@ const (
 // String returns the result as the metrics name it. Every rejected record is a dead
 // letter, whatever the reason.
 func (r Result) String() string {
-	switch r {
-	case Applied:
-		return "applied"
-	case Duplicate:
-		return "duplicate"
-	case Stale:
-		return "stale"
-	case Ignored:
-		return "ignored"
-	case Late, Refused:
-		return "dead_letter"
-	case NumResults:
+	if r >= NumResults {
+		return "invalid"
 	}
-	return "invalid"
+	return [NumResults]string{
+		Applied: "applied", Duplicate: "duplicate", Stale: "stale", Ignored: "ignored",
+		Late: "dead_letter", Refused: "dead_letter",
+	}[r]
 }
 
 // Transition is the outcome of applying an event to a row.
@@ -247,13 +240,9 @@ func (s *Settings) mergeAttributes(row *codecs.Row, e *codecs.Event, key *codecs
 	attributes, changed := row.Attributes, false
 	for a := range attributes {
 		known := &attributes[a]
-		if e.Attributes[a] == "" {
-			continue
+		if e.Attributes[a] != "" && (known.Value == "" || known.Key != nil && s.Compare(key, known.Key) > 0) {
+			*known, changed = codecs.AttributeValue{Value: e.Attributes[a], Key: key}, true
 		}
-		if known.Value != "" && (known.Key == nil || s.Compare(key, known.Key) <= 0) {
-			continue
-		}
-		*known, changed = codecs.AttributeValue{Value: e.Attributes[a], Key: key}, true
 	}
 	return attributes, changed
 }

@@ -53,13 +53,20 @@ func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]co
 	if d.ClosedAt != codecs.None {
 		out.ClosedAt = new(Time(d.ClosedAt))
 	}
-	if after := thresholds.Of(d.Status, &d.Attributes); after > 0 && !d.Closed {
+	if d.Closed {
+		return out
+	}
+	if after := thresholds.Of(d.Status, &d.Attributes); after > 0 {
 		out.StuckAfter = new(after.Seconds())
 	}
-	if !d.Closed {
-		addStuckTimes(&out, d, thresholds)
+	waiting, active := Starts(d)
+	if at := thresholds.StuckAt(d.Status, &d.Attributes, waiting, active); at != math.MaxInt64 {
+		out.StuckAt = new(Time(at))
 	}
-	if t, ok := claims[d.ID]; ok && !d.Closed && t.Holds(d.Status, d.Since) {
+	if after := thresholds.Silence.Of(d.Status, &d.Attributes); after > 0 {
+		out.SilentAfter, out.SilentAt = after.Seconds(), Time(thresholds.CalendarOf(&d.Attributes).Add(active, after))
+	}
+	if t, ok := claims[d.ID]; ok && t.Holds(d.Status, d.Since) {
 		out.Taken = &codecs.DeliveryClaim{By: t.By, Note: t.Note, At: Time(t.At)}
 		if t.Until != codecs.None {
 			out.Taken.Until = new(Time(t.Until))
@@ -71,16 +78,6 @@ func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]co
 // Starts returns the times from which the stuck threshold and the silence threshold of d count, for [codecs.Limits.StuckAt].
 func Starts(d *codecs.Delivery) (waiting, active int64) {
 	return max(d.Since, d.StartsAt), max(d.LastEventAt, d.StartsAt)
-}
-
-func addStuckTimes(out *codecs.DeliveryObject, d *codecs.Delivery, thresholds *codecs.Limits) {
-	waiting, active := Starts(d)
-	if at := thresholds.StuckAt(d.Status, &d.Attributes, waiting, active); at != math.MaxInt64 {
-		out.StuckAt = new(Time(at))
-	}
-	if after := thresholds.Silence.Of(d.Status, &d.Attributes); after > 0 {
-		out.SilentAfter, out.SilentAt = after.Seconds(), Time(thresholds.CalendarOf(&d.Attributes).Add(active, after))
-	}
 }
 
 func stays(lifecycle *codecs.Lifecycle, starts []codecs.StatusStart) []codecs.DeliveryStay {

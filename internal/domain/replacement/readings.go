@@ -58,11 +58,10 @@ func (all Readings) String() string {
 
 // Changed returns the topics that both have, and read differently.
 func (all Readings) Changed(other Readings) (topics []string) {
-	for topic, reading := range all {
-		if its, both := other[topic]; both && its != reading {
+	for _, topic := range slices.Sorted(maps.Keys(all)) {
+		if its, both := other[topic]; both && its != all[topic] {
 			topics = append(topics, topic)
 		}
 	}
-	slices.Sort(topics)
 	return topics
 }
