@@ -144,23 +144,29 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	switch {
 	case d.origin == byDelete && d.removedAt > c.asOf: // a final status hides that the row has changed in between
 		return moved, st
-	case d.export != nil && c.order(d) < 0:
-	case d.deleted && st.Removed && d.removedAt > c.asOf:
+	case d.deleted && st.Removed && d.removedAt > c.asOf && !c.missedClosing(d):
 		return moved, st
+	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:
 		if d.correctedAsOf > c.asOf {
 			return moved, st
 		}
 	case d.occurredAt > c.asOf:
 		return moved, st
-	// An event time precedes its commit. Without any later event, nothing was being committed.
-	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
+	// An event time precedes its commit. Without any later event, nothing was being committed, but the
+	// query may still have read a row before its delete.
+	case d.occurredAt > c.snapshot-int64(c.inFlight) && (c.eventTime > c.asOf || d.origin == byDelete):
 		return tooRecent, st
 	// It may have been created while the query ran, however quiet the system is.
 	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):
 		return tooRecent, st
 	}
 	return difference, st
+}
+
+// missedClosing reports whether the export has an outcome that is newer than the table's row. A later delete yields to it.
+func (c *comparer) missedClosing(d *delivery) bool {
+	return d.export != nil && c.settings.Lifecycle.Terminal(d.export.Status) && c.order(d) < 0
 }
 
 // order compares the latest event in the table with the exported row: negative if it is older,

@@ -127,7 +127,7 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	}
 	// A delete that yields counts again once a correction before it has revived the delivery, and no status outranks a
 	// removal. So e must follow them all, which are compared as if they had its status.
-	if d.removedAt != 0 && (st.Removed || !terminal && d.removedAt <= c.asOf) {
+	if d.removedAt != 0 && d.removedAt <= c.asOf && (st.Removed || !terminal) {
 		corrections.Supersede(c.settings, &e, &codecs.OrderKey{OccurredAt: d.removedAt, Status: e.Status, Sequence: d.removedSequence})
 	}
 	events := []codecs.Event{e}

@@ -53,7 +53,8 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 		if deletedSince {
 			deleteAt(asOf + int64(time.Second))
 		}
-		row := event(rapid.SampledFrom([]string{"CREATED", "PICKED_UP", "DELIVERED"}).Draw(t, "exported status"), epoch+int64(time.Millisecond))
+		changedAt := rapid.SampledFrom([]int64{epoch + int64(time.Millisecond), asOf - int64(30*time.Second)}).Draw(t, "last change of the row")
+		row := event(rapid.SampledFrom([]string{"CREATED", "PICKED_UP", "DELIVERED"}).Draw(t, "exported status"), changedAt)
 		row.Sequence, row.Sequenced = 0, false
 		x := &export{at: asOf, rows: []corrections.Row{corrections.NewRow(new(strings.Builder), row, 2)}}
 		x.rows[0].Updated = rapid.Bool().Draw(t, "updated_at")
@@ -69,8 +70,10 @@ func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
 		}
 
 		st := s.RowState(w.table.Row("a"), w.table.StreamTime())
-		require.Equal(t, deletedSince, st.Removed)
-		require.True(t, deletedSince || st.Status == row.Status, "the status is %s", s.Lifecycle.Name(st.Status))
+		if !deletedSince || !s.Lifecycle.Terminal(row.Status) { // else the delete is a cleanup, which yields to the closing
+			require.Equal(t, deletedSince, st.Removed)
+		}
+		require.True(t, st.Removed || st.Status == row.Status, "the status is %s", s.Lifecycle.Name(st.Status))
 		require.Empty(t, comparer().report(codecs.Position{}).Differences)
 	})
 }
