@@ -94,8 +94,10 @@ func (s *Serve) Check(problems *Problems) {
 	s.Format.Check(problems)
 	s.CheckUnless(s.AllowUnsafe, problems)
 	s.CheckSources(s.Topics(), problems)
-	if _, err := s.SourceDecoders(); err != nil {
-		problems.Add("sources", "%s", strings.TrimPrefix(err.Error(), "--sources: "))
+	for _, source := range s.SourceList() {
+		if _, err := s.SourceDecoder(source); err != nil {
+			problems.Add("sources", "%s: %v", source.Topic, err)
+		}
 	}
 	s.SchemaRegistry.Check(problems)
 	s.SignIn.Check(problems)
