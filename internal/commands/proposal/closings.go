@@ -162,8 +162,12 @@ func (w *writer) final(l *codecs.Lifecycle, dated []string) string {
 	}
 	open := slices.DeleteFunc(slices.Clone(dated), func(name string) bool { return !resumed[name] })
 	if len(open) > 0 {
+		all := slices.Clone(names)
+		for _, name := range open {
+			all = append(all, scalar(name))
+		}
 		w.ask("Can a delivery continue after %s? Some do in the sample, so a step that is reported after the time in closed_at reopens its delivery. If not, set final: [%s] at the top level.",
-			strings.Join(open, " or "), strings.Join(slices.Concat(names, open), ", "))
+			strings.Join(open, " or "), strings.Join(all, ", "))
 	}
 	if len(open) == len(dated) {
 		return ""
