@@ -265,7 +265,7 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 					(version.BySequence || settings.Lifecycle.Final(last.Winner.Status)) {
 					continue // neither the sequences nor the final status of an earlier delivery bind this one
 				}
-				if settings.HasEndings() && row.Winner.Hash == 0 { // it has come back from an ending, which keeps neither
+				if row.Partial() && row.Winner.Hash == 0 { // it has come back from an ending, which keeps neither
 					last.Winner.EventID, last.Winner.Hash = "", 0
 				}
 				if seen && settings.Compare(&row.Winner, &last.Winner) < 0 {
