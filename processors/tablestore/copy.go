@@ -46,6 +46,7 @@ type Copy struct {
 	current atomic.Int32 // a copyState, changed only by transition
 	next    atomic.Int64 // next changelog offset that the writer reads
 	target  atomic.Int64 // end offset that the writer must reach first; -1 if unknown
+	closed  atomic.Bool  // for good: nothing would close it again if a writer that was abandoned at a shutdown opened it
 
 	publishMu sync.Mutex   // held from when the sink receives a batch until readers see it
 	viewMu    sync.RWMutex // shared by readers, exclusive while their rows change
@@ -145,7 +146,7 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error) error {
 	stored, err := c.store.open(topicID, openHooks{
 		allowed: func() error {
-			if !c.isWriter(writer) {
+			if !c.isWriter(writer) || c.closed.Load() {
 				return c.releasedError()
 			}
 			return nil
@@ -317,6 +318,7 @@ func (c *Copy) Fault() error {
 }
 
 func (c *Copy) close() error {
+	c.closed.Store(true)
 	c.publisher.Wait()
 	return c.store.close()
 }

@@ -191,7 +191,8 @@ func TestAStoreWhoseDiskLostRowsIsPublishedAgain(t *testing.T) {
 	require.NoError(t, os.CopyFS(older, os.DirFS(c.store.dir)))
 	c.epoch(t, nil, "2", 3)
 	c.requirePublished(t, "2")
-	require.NoError(t, c.close())
+	c.publisher.Wait()
+	require.NoError(t, c.store.close())
 	require.NoError(t, os.RemoveAll(c.store.dir))
 	require.NoError(t, os.Rename(older, c.store.dir))
 
@@ -212,7 +213,8 @@ func TestAFailedSinkLoadIsRepeatedInFull(t *testing.T) {
 	c, s := newTestCopy(t)
 	require.NoError(t, c.open(nil, "id", always))
 	c.epoch(t, nil, "1", 1)
-	require.NoError(t, c.close())
+	c.publisher.Wait()
+	require.NoError(t, c.store.close())
 	require.NoError(t, c.open(nil, "id", always))
 	damageTables(t, c.store)
 	require.NoError(t, c.Complete(nil))
@@ -532,4 +534,18 @@ func TestTheVersionOfAStateStoreChangesWithItsRows(t *testing.T) {
 	c.epoch(t, nil, "other", 1)
 
 	require.NotEqual(t, version, c.Version(), "filled again up to the same offset")
+}
+
+// A shutdown does not wait for a consumer that hangs, which may then still get to its state store.
+func TestNoStoreIsOpenedAfterAllWereClosed(t *testing.T) {
+	stores := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
+	known := stores.Get("table", 0)
+	require.NoError(t, known.open(nil, "id", always))
+
+	require.NoError(t, stores.Close())
+
+	for _, c := range []*Copy{known, stores.Get("table", 1)} {
+		require.EqualError(t, c.open(nil, "id", always), c.releasedError().Error())
+		require.Nil(t, c.store.disk)
+	}
 }

@@ -1,7 +1,6 @@
 package tablestore
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -11,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 )
 
 // The stores of a process share pendingBytes of memory between flushes, so a row that changes again is written once.
@@ -36,6 +37,7 @@ type Stores struct {
 	mu     sync.Mutex
 	all    map[string]*Copy
 	tables map[string]*tableUse
+	closed bool
 }
 
 type tableUse struct {
@@ -87,6 +89,7 @@ func (s *Stores) Get(table string, partition int32) *Copy {
 		if use.large {
 			c.store.large, c.store.interval = &s.large, largeIntervals*s.interval
 		}
+		c.closed.Store(s.closed)
 		s.all[name] = c
 		usual, large := s.pendingShare(false), s.pendingShare(true)
 		for _, each := range s.all {
@@ -171,17 +174,14 @@ func (s *Stores) Kept(table string) map[int32]int64 {
 	return remaining
 }
 
-// Close flushes and closes all state stores.
+// Close flushes and closes all state stores, and returns the first error. None can be opened afterwards.
 func (s *Stores) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	errs := make(chan error, len(s.all))
+	s.closed = true
+	var closing errgroup.Group
 	for _, c := range s.all {
-		go func() { errs <- c.close() }()
+		closing.Go(c.close)
 	}
-	var err error
-	for range s.all {
-		err = errors.Join(err, <-errs)
-	}
-	return err
+	return closing.Wait()
 }
