@@ -1,7 +1,6 @@
 package views
 
 import (
-	"cmp"
 	"time"
 
 	"deliverystat/codecs"
@@ -9,13 +8,6 @@ import (
 
 // gapRetryDelay is the pause after a failed gap query.
 const gapRetryDelay = 10 * time.Second
-
-// A range of longRange offsets is checked only after its position has stood for longRangeDelay. It is nearly always a
-// backlog, whose position stands during each epoch of up to 2 s, and whose large batches are expensive to fetch.
-const (
-	longRange      = 1000
-	longRangeDelay = 3 * time.Second
-)
 
 type partitionOffset struct {
 	partition int32
@@ -32,7 +24,7 @@ type rangeQuery struct {
 // that has not moved since the previous probe. A moving position needs no check, because it will pass the
 // end offsets of older probes. It is not safe for concurrent use.
 type gapFinder struct {
-	positions map[partitionOffset]time.Time // at the last probe, and since when
+	positions map[partitionOffset]bool      // at the last probe
 	unread    map[partitionOffset]bool      // a committed record is known to follow
 	retryAt   map[partitionOffset]time.Time // of failed queries
 }
@@ -40,7 +32,7 @@ type gapFinder struct {
 // queries returns the ranges to check now, and records the positions.
 func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time.Time) []rangeQuery {
 	var out []rangeQuery
-	current := map[partitionOffset]time.Time{}
+	current := map[partitionOffset]bool{}
 	unread := map[partitionOffset]bool{}
 	retryAt := map[partitionOffset]time.Time{}
 	queried := map[partitionOffset]bool{}
@@ -52,15 +44,11 @@ func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time
 			if next < 0 {
 				continue
 			}
-			since, stationary := s.positions[partitionOffset{int32(i), next}]
-			current[partitionOffset{int32(i), next}] = cmp.Or(since, now)
+			current[partitionOffset{int32(i), next}] = true
 			from := partitionOffset{int32(i), e.skipGaps(i, next)}
 			// Keep the results for this offset while a position is at it.
 			unread[from], retryAt[from] = s.unread[from], s.retryAt[from]
-			end := e.newest().Stable[i]
-			if end-from.offset >= longRange && now.Sub(since) < longRangeDelay {
-				continue
-			}
+			end, stationary := e.newest().Stable[i], s.positions[partitionOffset{int32(i), next}]
 			if !stationary || unread[from] || queried[from] || from.offset >= end || now.Before(retryAt[from]) {
 				continue
 			}

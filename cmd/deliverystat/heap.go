@@ -21,14 +21,6 @@ const (
 // collection.
 const compactGrowth = 50
 
-// sampleHeapLess reduces the sampling rate of the heap profile, unless GODEBUG may have set it. Sarama allocates
-// about 5 kB per event, so Go's sample per 512 KiB costs almost 1% of the CPU time on a backlog.
-func sampleHeapLess() {
-	if os.Getenv("GODEBUG") == "" {
-		runtime.MemProfileRate = 4 << 20
-	}
-}
-
 // keepHeapCompact trades some CPU time for memory, unless GOGC is set.
 func (p *process) keepHeapCompact() {
 	if p.owned && os.Getenv("GOGC") == "" {

@@ -15,7 +15,6 @@ import (
 )
 
 func main() {
-	sampleHeapLess()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// After one second, restore the default handler, so that a second signal ends the process at once.
 	// Not sooner: one Ctrl-C may arrive twice, for the process and for its group.

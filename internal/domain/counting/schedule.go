@@ -22,11 +22,6 @@ func scheduledBy(e *codecs.Event) (scheduled codecs.Scheduled, some bool) {
 
 // compareScheduled orders the events that have stated times. Of two events that only their IDs would order, the later time wins.
 func (s *Settings) compareScheduled(a, b codecs.Scheduled) int {
-	if s.OrderBy != BySequence { // the usual case needs no keys
-		if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
-			return c
-		}
-	}
 	keyA, keyB := a.Key(), b.Key()
 	return cmp.Or(s.compareOccurrence(&keyA, &keyB), cmp.Compare(a.PromisedBy, b.PromisedBy), cmp.Compare(a.StartsAt, b.StartsAt))
 }
