@@ -94,10 +94,8 @@ func (s *Serve) Check(problems *Problems) {
 	s.Format.Check(problems)
 	s.CheckUnless(s.AllowUnsafe, problems)
 	s.CheckSources(s.Topics(), problems)
-	for _, source := range s.SourceList() {
-		if _, err := s.SourceDecoder(source); err != nil {
-			problems.Add("sources", "%s: %v", source.Topic, err)
-		}
+	if _, err := s.SourceDecoders(); err != nil {
+		problems.Add("sources", "%s", strings.TrimPrefix(err.Error(), "--sources: "))
 	}
 	s.SchemaRegistry.Check(problems)
 	s.SignIn.Check(problems)
