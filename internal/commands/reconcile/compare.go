@@ -141,11 +141,12 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	if !difference.differs() || st.Forgotten {
 		return difference, st
 	}
-	switch {
-	case d.origin == byDelete && d.removedAt > c.asOf: // a final status hides that the row has changed in between
+	// The time of the delete decides, because a final status hides that the row has changed in between.
+	switch deleted := d.origin == byDelete || d.deleted && st.Removed && !c.missedClosing(d); {
+	case deleted && d.removedAt > c.asOf:
 		return moved, st
-	case d.deleted && st.Removed && d.removedAt > c.asOf && !c.missedClosing(d):
-		return moved, st
+	case deleted && d.removedAt > c.snapshot-int64(c.inFlight): // the query may have read the row before its delete
+		return tooRecent, st
 	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:
 		if d.correctedAsOf > c.asOf {
@@ -153,9 +154,8 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 		}
 	case d.occurredAt > c.asOf:
 		return moved, st
-	// An event time precedes its commit. Without any later event, nothing was being committed, but the
-	// query may still have read a row before its delete.
-	case d.occurredAt > c.snapshot-int64(c.inFlight) && (c.eventTime > c.asOf || d.origin == byDelete):
+	// An event time precedes its commit. Without any later event, nothing was being committed.
+	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
 		return tooRecent, st
 	// It may have been created while the query ran, however quiet the system is.
 	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):

@@ -126,7 +126,7 @@ func TestThePrintedRepairRestoresMovedRows(t *testing.T) {
 }
 
 // The export still has the row, and was saved after its delete. No later event shows that the database was busy.
-func TestARowThatIsDeletedWhileTheQueryRunsKeepsTheStatusOfItsDelete(t *testing.T) {
+func TestARowThatIsDeletedWhileTheQueryRunsStaysDeleted(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := newPartitionedTable(t)
 		p.write(t, "a", "CREATED")
@@ -134,13 +134,12 @@ func TestARowThatIsDeletedWhileTheQueryRunsKeepsTheStatusOfItsDelete(t *testing.
 		p.write(t, "traffic", "CREATED")
 		x := p.export()
 		p.delete(t, "a")
-		if p.settings.RowState(p.table.Row("a"), p.table.StreamTime()).Removed {
-			t.Skip("the profile has no status for deletes")
-		}
 		x.at += int64(5 * time.Second)
+		deleted := p.settings.RowState(p.table.Row("a"), p.table.StreamTime())
 
 		p.repair(t, x)
 
-		require.Equal(t, "CANCELLED", p.settings.Lifecycle.Name(p.table.Row("a").Winner.Status))
+		require.Empty(t, p.liveStatus("a"))
+		require.Equal(t, deleted, p.settings.RowState(p.table.Row("a"), p.table.StreamTime()))
 	})
 }
