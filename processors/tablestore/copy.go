@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -146,7 +147,10 @@ func (c *Copy) Open(ctx context.Context, writer any, cluster *kafka.Cluster, top
 func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error) error {
 	stored, err := c.store.open(topicID, openHooks{
 		allowed: func() error {
-			if !c.isWriter(writer) || c.closed.Load() {
+			if c.closed.Load() {
+				return fmt.Errorf("opening state store %s: %w", c.store.dir, fs.ErrClosed)
+			}
+			if !c.isWriter(writer) {
 				return c.releasedError()
 			}
 			return nil

@@ -545,7 +545,23 @@ func TestNoStoreIsOpenedAfterAllWereClosed(t *testing.T) {
 	require.NoError(t, stores.Close())
 
 	for _, c := range []*Copy{known, stores.Get("table", 1)} {
-		require.EqualError(t, c.open(nil, "id", always), c.releasedError().Error())
+		require.ErrorIs(t, c.open(nil, "id", always), os.ErrClosed)
 		require.Nil(t, c.store.disk)
 	}
+}
+
+func TestClosingReportsEveryStoreThatFailedToFlush(t *testing.T) {
+	stores := NewStores(t.TempDir(), time.Hour, slog.New(slog.DiscardHandler))
+	for partition := range int32(2) {
+		c := stores.Get("table", partition)
+		disk := limited(c.store)
+		require.NoError(t, c.open(nil, "id", always))
+		c.store.apply([]Change{{"a", []byte("CREATED")}}, storeMetadata{TopicID: "id", Partition: partition})
+		disk.full.Store(true)
+	}
+
+	err := stores.Close()
+
+	require.ErrorContains(t, err, "table.0")
+	require.ErrorContains(t, err, "table.1")
 }

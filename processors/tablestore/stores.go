@@ -1,6 +1,7 @@
 package tablestore
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -10,8 +11,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 )
 
 // The stores of a process share pendingBytes of memory between flushes, so a row that changes again is written once.
@@ -174,14 +173,18 @@ func (s *Stores) Kept(table string) map[int32]int64 {
 	return remaining
 }
 
-// Close flushes and closes all state stores, and returns the first error. None can be opened afterwards.
+// Close flushes and closes all state stores. None can be opened afterwards.
 func (s *Stores) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
-	var closing errgroup.Group
+	errs := make(chan error, len(s.all))
 	for _, c := range s.all {
-		closing.Go(c.close)
+		go func() { errs <- c.close() }()
 	}
-	return closing.Wait()
+	var err error
+	for range s.all {
+		err = errors.Join(err, <-errs)
+	}
+	return err
 }
