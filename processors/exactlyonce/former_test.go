@@ -98,3 +98,40 @@ func TestAFormerStateIsReusedOnceAndOnlyIfRetained(t *testing.T) {
 	require.Same(t, stays.state, f.pop(stays))
 	require.Nil(t, f.pop(stays))
 }
+
+// tablesProbe reports the tables that its partition is recovered with.
+type tablesProbe struct {
+	State
+	tables chan<- []Table
+}
+
+func (p tablesProbe) Recover(a *Assignment) error {
+	p.tables <- a.AllTables
+	return p.State.Recover(a)
+}
+
+// States read all tables once per slice. With a slice for each partition, the recovery would be quadratic.
+func TestThePartitionsOfAnAssignmentShareTheSliceOfAllTables(t *testing.T) {
+	t.Parallel()
+	tables := make(chan []Table, 100*partitions)
+	w := newWorld(t, fakeBroker(t))
+	rt, _ := w.replica(t, "a").run(t, func(c *Config) {
+		newLedger := c.NewState
+		c.NewState = func(p int32) State { return tablesProbe{newLedger(p), tables} }
+		c.Callbacks = map[string]Callback{w.Input: CallbackOf(func(tablesProbe, *kafka.Record) error { return nil })}
+	})
+	assignment := func() *Table {
+		wait(t, time.Minute, func() bool { return len(tables) >= partitions }, func() string { return fmt.Sprint(len(tables), " recoveries") })
+		first := <-tables
+		require.Len(t, first, partitions)
+		for range partitions - 1 {
+			require.Same(t, &first[0], &(<-tables)[0])
+		}
+		return &first[0]
+	}
+
+	before := assignment()
+	rt.Restart()
+
+	require.NotSame(t, before, assignment())
+}
