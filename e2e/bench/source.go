@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -68,9 +69,9 @@ func (s *stage) backdate(ctx context.Context, input string) error {
 
 // checkEndings fails unless nearly all of the evictions that are due have been committed, and so were measured.
 func (r *sourced) checkEndings(ctx context.Context, due int64) error {
-	ends, err := r.stage.client.Ends(ctx, r.prefix+"delivery-endings", kafka.Committed)
-	if err == nil && sum(ends) < due*9/10 {
-		err = fmt.Errorf("%d endings were written, want about %d", sum(ends), due)
+	endings, err := r.stage.client.ReadAll(ctx, r.prefix+"delivery-endings")
+	if written := int64(len(slices.Concat(endings...))); err == nil && written < due*9/10 {
+		err = fmt.Errorf("%d endings were written, want about %d", written, due)
 	}
 	return err
 }

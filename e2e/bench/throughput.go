@@ -159,25 +159,20 @@ func (s *stage) floor(ctx context.Context, f floor, topic string) (m measurement
 		return m, fmt.Errorf("finding this program: %w", err)
 	}
 	log := filepath.Join(s.dir, "floor.log")
-	var p *process.Process
-	done, err := s.startMeasuring(func() (u process.Usage, err error) {
-		if p != nil { // it has ended
-			u = process.Usage{CPU: p.CPU(), PeakRSS: p.PeakRSS()}
-		}
-		return u, nil
-	})
+	var used process.Usage
+	done, err := s.startMeasuring(func() (process.Usage, error) { return used, nil })
 	if err != nil {
 		return m, err
 	}
-	if p, err = process.Start(log, nil, append([]string{self, "floor", s.cluster.Addresses(), topic}, f.args...)...); err != nil {
+	p, err := process.Start(log, nil, append([]string{self, "floor", s.cluster.Addresses(), topic}, f.args...)...)
+	if err != nil {
 		return m, err
 	}
 	defer func() { _ = p.Kill() }()
-	select {
-	case <-p.Done():
-	case <-ctx.Done():
-		return m, fmt.Errorf("waiting for the floor: %w", ctx.Err())
+	if used.PeakRSS, err = p.AwaitPeakRSS(ctx); err != nil {
+		return m, err
 	}
+	used.CPU = p.CPU()
 	if p.ExitCode() != 0 {
 		b, _ := os.ReadFile(log)
 		return m, fmt.Errorf("running the floor: exit code %d\n%s", p.ExitCode(), b)

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -75,19 +74,6 @@ func (p *Process) line(file, name string) (int64, error) {
 		}
 	}
 	return 0, fmt.Errorf("%s has no %s", file, name)
-}
-
-// PeakRSS returns the greatest resident set size that an ended process has had,
-// bytes.
-func (p *Process) PeakRSS() int64 {
-	if p.Running() {
-		return 0
-	}
-	usage, ok := p.cmd.ProcessState.SysUsage().(*syscall.Rusage)
-	if !ok {
-		return 0
-	}
-	return usage.Maxrss << 10
 }
 
 // Connections counts the established TCP connections of a running process to the ports of addresses.

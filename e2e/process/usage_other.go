@@ -19,10 +19,6 @@ func (p *Process) Usage() (Usage, error) {
 	return Usage{}, errors.New("reading the usage of a process: only known on linux")
 }
 
-// PeakRSS returns the greatest resident set size that an ended process has had,
-// bytes, which is only known on Linux.
-func (p *Process) PeakRSS() int64 { return 0 }
-
 // Connections is known on Linux only.
 func (p *Process) Connections([]string) (int, error) { return 0, errors.ErrUnsupported }
 

@@ -169,14 +169,13 @@ func (b *bench) command(ctx context.Context, exit int, args ...string) (usage, e
 	if err != nil {
 		return usage{}, err
 	}
-	select {
-	case <-p.Done():
-	case <-ctx.Done():
-		return usage{}, errors.Join(ctx.Err(), p.Kill())
+	peak, err := p.AwaitPeakRSS(ctx)
+	if err != nil {
+		return usage{}, errors.Join(err, p.Kill())
 	}
 	if p.ExitCode() != exit {
 		output, _ := os.ReadFile(log) // the exit code is reported anyway
 		return usage{}, fmt.Errorf("%v exited with %d: %.2000s", args, p.ExitCode(), output)
 	}
-	return usage{time.Since(began), p.CPU(), p.PeakRSS()}, nil
+	return usage{time.Since(began), p.CPU(), peak}, nil
 }
