@@ -83,3 +83,28 @@ func readExtent(from io.ReaderAt, size int64) (*Extent, error) {
 	}
 	return e, nil
 }
+
+// discontinuities describes each partition in which the second of two consecutive days does not begin where
+// the first ends.
+func discontinuities(first, second *Extent) []string {
+	var found []string
+	if first == nil || !first.sameLog(second) {
+		return nil
+	}
+	for p := range min(len(first.Spans), len(second.Spans)) {
+		if till, from := first.Spans[p].Till, second.Spans[p].From; till != from {
+			found = append(found, fmt.Sprintf("partition %d ends at offset %d and continues at %d", p, till, from))
+		}
+	}
+	return found
+}
+
+// stillInLog reports whether a log still has any record of an object.
+func stillInLog(starts []logStart, e *Extent) bool {
+	for p := range min(len(starts), len(e.Spans)) {
+		if starts[p].oldest < e.Spans[p].Till {
+			return true
+		}
+	}
+	return false
+}

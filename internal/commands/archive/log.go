@@ -142,3 +142,29 @@ func (l *Log) awaitStable(ctx context.Context, partition int32, till int64) erro
 func (l *Log) partition(p int32) *kafka.Log {
 	return &kafka.Log{Client: l.Client, Topic: l.Topic, Partition: p}
 }
+
+// firstDay returns the day of the oldest record, and false if there is none.
+func firstDay(starts []logStart) (first Day, found bool) {
+	for _, b := range starts {
+		if d := DayOf(b.first); !b.first.IsZero() && (!found || d < first) {
+			first, found = d, true
+		}
+	}
+	return first, found
+}
+
+// firstCompleteDay returns the first day of which retention cannot have deleted a record. retention is 0 if it
+// is unknown.
+func firstCompleteDay(starts []logStart, retention time.Duration, now time.Time) Day {
+	firstComplete := Day(0)
+	for _, b := range starts {
+		switch {
+		case b.oldest == 0: // nothing was deleted
+		case b.first.IsZero(): // an idle partition whose records have all expired
+			firstComplete = max(firstComplete, DayOf(now.Add(-retention))+1)
+		default: // deleted records may be from the same day
+			firstComplete = max(firstComplete, DayOf(b.first)+1)
+		}
+	}
+	return firstComplete
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"net/url"
 	"regexp"
 	"strings"
@@ -202,4 +203,47 @@ func (c *conversation) Begin(_, _, authorization string) error {
 	}
 	c.ClientConversation = client.NewConversation()
 	return nil
+}
+
+// tokenSource describes where Kafka or the schema registry gets its bearer tokens.
+type tokenSource struct {
+	// flags begins the names of the flags: it is followed by "file", "url" and "ca-file".
+	flags         string
+	file, url, ca string
+	scopes        []string
+	audience      string
+	client        func() credentials
+}
+
+// bearerTokens returns the tokens of a file, which another program renews, or of the client credentials grant.
+func (f *clientFile) bearerTokens(e tokenSource, logger *slog.Logger) (func() (string, error), error) {
+	file, noFile := f.credentials("", "", e.flags+"file", e.file, logger)
+	trust := f.tls(tlsFlags{prefix: e.flags, ca: e.ca}, logger)
+	if !trust.CAPassword.IsSet() { // only a client file has that password
+		trust.CAPassword.Setting = ""
+	}
+	tlsConfig, noTLS := trust.Load()
+	if err := errors.Join(noFile, noTLS); err != nil || e.url == "" {
+		return func() (string, error) { return file().password.Reveal(), nil }, err
+	}
+	cache := oauth.NewCache(f.name(e.flags+"url"), oauth.ClientCredentials{
+		URL: e.url, Scopes: e.scopes, Audience: e.audience, CASetting: "--" + e.flags + "ca-file",
+		Client: func() (id, secret string) {
+			c := e.client()
+			return c.user, c.password.Reveal()
+		},
+		Transport: func() *http.Transport {
+			return &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig(), ForceAttemptHTTP2: true}
+		},
+	}.Fetch(), logger)
+	return f.share(cache, append([]string{e.url, e.ca, f.value(e.flags + "any-host"), e.client().user, e.audience}, e.scopes...)...).Token, nil
+}
+
+// share returns the first cache that was made for a client.
+func (f *clientFile) share(cache *oauth.Cache, client ...string) *oauth.Cache {
+	if f == nil {
+		return cache
+	}
+	first, _ := f.tokens.LoadOrStore(strings.Join(client, "\n"), cache)
+	return first.(*oauth.Cache)
 }

@@ -128,12 +128,6 @@ func (t *Table) await(ctx context.Context, group string, target []sourceprogress
 	}
 }
 
-// Key returns the record key that the producers of the input use for a delivery.
-func (t *Table) Key(id string) []byte { return t.input.keys.key(id) }
-
-// Hasher returns the partitioner of the input.
-func (t *Table) Hasher() kafka.Hasher { return t.input.config.Hasher }
-
 // AwaitProcessed waits until the published counts reflect a range of each partition of the input. Unlike
 // [Table.AwaitCounted], it reads no rows.
 func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Range) error {

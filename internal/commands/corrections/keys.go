@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/internal/commands/brokers"
+	"deliverystat/processors/kafka"
 )
 
 // keyFormat is how the producers of the input encode a delivery ID as a record key. A converter
@@ -75,3 +76,9 @@ func (f keyFormat) key(id string) []byte {
 	_ = encoder.Encode(id)       // a string is always encoded
 	return append(b.Bytes()[:b.Len()-1], f.suffix...)
 }
+
+// Key returns the record key that the producers of the input use for a delivery.
+func (t *Table) Key(id string) []byte { return t.input.keys.key(id) }
+
+// Hasher returns the partitioner of the input.
+func (t *Table) Hasher() kafka.Hasher { return t.input.config.Hasher }

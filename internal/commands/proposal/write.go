@@ -9,10 +9,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-
-	"github.com/tidwall/gjson"
-	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/base/changeevent"
@@ -98,45 +94,6 @@ type writer struct {
 	native   bool   // the fields with native names need no path
 }
 
-func (w *writer) line(format string, args ...any) { _, _ = fmt.Fprintf(w, format+"\n", args...) }
-
-func (w *writer) ask(format string, args ...any) {
-	w.line("  # ? %s", oneLine(fmt.Sprintf(format, args...)))
-}
-
-// oneLine keeps the text of a sample from ending a comment.
-func oneLine(text string) string {
-	return strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return ' '
-		}
-		return r
-	}, text)
-}
-
-// path returns the path in the profile, with the index of the newest element of each list.
-func (w *writer) path(path string) string {
-	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
-		if l := w.sample.lists[path[:i]]; path[:i] == w.list {
-			return cmp.Or(strings.TrimPrefix(path[i+len(".-1"):], "."), path) // no path names the element itself
-		} else if l != nil && l.notLast > 0 && l.notFirst == 0 {
-			path = path[:i] + ".0" + path[i+len(".-1"):]
-		}
-	}
-	return path
-}
-
-// paths returns one path, or a list of which the first that is present counts.
-func (w *writer) paths(all ...string) string {
-	for i, path := range all {
-		all[i] = scalar(w.path(path))
-	}
-	if len(all) == 1 {
-		return all[0]
-	}
-	return "[" + strings.Join(all, ", ") + "]"
-}
-
 func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
 
 // field writes the paths of one field, the evidence for the choice, and the alternatives.
@@ -152,26 +109,6 @@ func (w *writer) field(key string, c choice, why, paths string) {
 		last := map[bool]string{true: ".-1"}[key == "delivery_id"] // each element of a list is a delivery
 		w.ask("Or is it %s, such as %s? Then set that path as %s.", strings.TrimSuffix(w.path(other.path), last), examples(other), key)
 	}
-}
-
-// join returns the paths of a joined field, or "" if it has one part.
-func (w *writer) join(a, b *field) string {
-	if a == nil || b == nil {
-		return ""
-	}
-	return "{join: " + w.paths(a.path, b.path) + "}"
-}
-
-// writeRest writes sections to w.rest, so that the section event stays open for more keys.
-func (w *writer) writeRest(sections ...func()) {
-	event := w.String()
-	w.Reset()
-	for _, write := range sections {
-		write()
-	}
-	w.rest += w.String()
-	w.Reset()
-	_, _ = w.WriteString(event) // a strings.Builder does not fail
 }
 
 // eventEntry matches a key of the section event, or a question whose answer may be one.
@@ -488,15 +425,4 @@ func examples(f *field) string {
 		all = append(all, fmt.Sprintf("%.60q", text))
 	}
 	return strings.Join(all, ", ")
-}
-
-func quoted(text string) []byte { return gjson.AppendJSONString(nil, text) }
-
-// scalar returns text as a single-line YAML scalar.
-func scalar(text string) string {
-	out, err := yaml.Marshal(text)
-	if plain := strings.TrimSpace(string(out)); err == nil && !strings.ContainsAny(plain, "\n,[]{}#") {
-		return plain
-	}
-	return string(quoted(text)) // JSON is YAML
 }
