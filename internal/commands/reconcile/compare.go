@@ -142,10 +142,12 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 		return difference, st
 	}
 	// The time of the delete decides, because a final status hides that the row has changed in between.
-	switch deleted := d.origin == byDelete || d.deleted && st.Removed && !c.missedClosing(d); {
+	deleted := d.origin == byDelete || (d.deleted && st.Removed && !c.missedClosing(d))
+	switch {
 	case deleted && d.removedAt > c.asOf:
 		return moved, st
-	case deleted && d.removedAt > c.snapshot-int64(c.inFlight): // the query may have read the row before its delete
+	// The query may have read the row before its delete, unless the export has a later change.
+	case deleted && d.removedAt > max(c.newest, c.snapshot-int64(c.inFlight)):
 		return tooRecent, st
 	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:

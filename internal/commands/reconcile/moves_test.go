@@ -143,3 +143,22 @@ func TestARowThatIsDeletedWhileTheQueryRunsStaysDeleted(t *testing.T) {
 		require.Equal(t, deleted, p.settings.RowState(p.table.Row("a"), p.table.StreamTime()))
 	})
 }
+
+// A row that is newer than a delete shows that the query began after it. Otherwise every run would defer the
+// difference for as long as no row changes.
+func TestALostInsertAfterADeleteIsFoundOnAQuietSystem(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := newPartitionedTable(t)
+		p.write(t, "a", "CREATED")
+		inserted := *p.rows["a"]
+		p.now += int64(time.Hour)
+		p.delete(t, "a")
+		p.now += int64(2 * time.Second)
+		inserted.OccurredAt = p.now
+		p.rows["a"] = &inserted
+
+		p.repair(t, p.export())
+
+		require.Equal(t, "CREATED", p.liveStatus("a"))
+	})
+}
