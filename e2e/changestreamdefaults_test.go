@@ -350,10 +350,15 @@ func (r *tableReader) repair(t *testing.T, detail string) {
 	printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w=-]+)+) .*deliverystat (warnings acknowledge \w+)`).FindStringSubmatch(detail)
 	require.NotNil(t, printed, detail)
 	export := filepath.Join(r.dir, "export.csv")
-	rows := r.shop.sql(t, "COPY (SELECT delivery_id, status, updated_at, promised_by FROM ("+r.rows+") r WHERE kind = 'parcel') TO STDOUT WITH (FORMAT csv, HEADER);")
-	require.NoError(t, os.WriteFile(export, []byte(rows+"\n"), 0o600))
 	d := r.in(t)
-	d.mustRun(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
+	// Unlike a person, the test may export within --in-flight of a delete.
+	eventually(t, "reconcile leaves nothing to its next run", func() (string, bool) {
+		rows := r.shop.sql(t, "COPY (SELECT delivery_id, status, updated_at, promised_by FROM ("+r.rows+") r WHERE kind = 'parcel') TO STDOUT WITH (FORMAT csv, HEADER);")
+		require.NoError(t, os.WriteFile(export, []byte(rows+"\n"), 0o600))
+		result := d.run(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
+		require.Zero(t, result.ExitCode, "%s%s", result.Stdout, result.Stderr)
+		return result.Stdout, !strings.Contains(result.Stdout, "left to the next run")
+	})
 	d.mustRun(strings.Fields(printed[2]))
 	awaitWarningTypes(t, r.replica)
 }

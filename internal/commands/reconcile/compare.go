@@ -147,7 +147,7 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	case deleted && d.removedAt > c.asOf:
 		return moved, st
 	// The query may have read the row before its delete, unless the export has a later change.
-	case deleted && d.removedAt > max(c.newest, c.snapshot-int64(c.inFlight)):
+	case deleted && d.removedAt > max(c.newest, c.asOf-int64(c.inFlight)):
 		return tooRecent, st
 	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:

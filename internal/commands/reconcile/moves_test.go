@@ -162,3 +162,23 @@ func TestALostInsertAfterADeleteIsFoundOnAQuietSystem(t *testing.T) {
 		require.Equal(t, "CREATED", p.liveStatus("a"))
 	})
 }
+
+// The newest row of a quiet system says little about when the query began. If it decided, the repair
+// would leave moved rows deleted for a quarter of an hour, and their warning would be acknowledged meanwhile.
+func TestAMoveIsRepairedSoonAfterTheNewestRowOfASavedFile(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		p := newPartitionedTable(t)
+		p.write(t, "a", "CREATED")
+		moved := p.rows["a"]
+		p.now += int64(time.Minute)
+		p.delete(t, "a")
+		p.rows["a"] = moved
+		p.now += int64(time.Minute)
+		x := p.export()
+		x.saved = true
+
+		p.repair(t, x)
+
+		require.Equal(t, "CREATED", p.liveStatus("a"))
+	})
+}

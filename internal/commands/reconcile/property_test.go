@@ -105,6 +105,7 @@ func (w *world) liveName(status codecs.Status) string {
 
 // export is the database at one time.
 type export struct {
+	saved bool // at is when its file was saved, as with --as-of=now
 	at    int64
 	truth map[string]codecs.Event
 	rows  []corrections.Row
@@ -143,6 +144,7 @@ func (w *world) comparer(x *export) *comparer {
 	for _, row := range x.rows {
 		l.visitEnding(row.ID(), 0, w.table.Ending(row.ID()))
 	}
+	l.finished = x.saved
 	return newComparer(l, corrections.StreamTimes{w.table.StreamTime()}, x.at, inFlight)
 }
 
