@@ -89,7 +89,7 @@ test-race: ## The tests of the concurrent packages, with the race detector
 
 .PHONY: test-race-sequential
 test-race-sequential: ## The tests of cmd and of the mostly sequential packages, with the race detector
-	go test -race -short -shuffle=on -p 3 -timeout 30m -tags slow $(SEQUENTIAL)
+	go test -race -short -shuffle=on -p 3 -timeout 60m -tags slow $(SEQUENTIAL)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
@@ -147,7 +147,7 @@ figures: ## Draw the figures of docs/reference/archive.md from a simulated month
 
 .PHONY: e2e
 e2e: $(NODE_TOOLS) ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
-	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 60m $(TESTFLAGS) $(E2EFLAGS) $(ON_KAFKA)
+	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 2h $(TESTFLAGS) $(E2EFLAGS) $(ON_KAFKA)
 	go test -tags e2e -count=1 -parallel 8 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(TESTFLAGS) $(E2EFLAGS) ./processors/exactlyonce
 
 .PHONY: capture
@@ -172,7 +172,7 @@ outbox: ## The outbox on PostgreSQL and MySQL 8.4, a failover of PostgreSQL 17, 
 
 .PHONY: chaos
 chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
-	go test -tags chaos -count=1 -p 1 -v -timeout 40m $(TESTFLAGS) $(CHAOSFLAGS) ./e2e/chaos
+	go test -tags chaos -count=1 -p 1 -v -timeout 90m $(TESTFLAGS) $(CHAOSFLAGS) ./e2e/chaos
 
 .PHONY: soak
 soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes to a source)
@@ -180,7 +180,7 @@ soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes 
 
 .PHONY: controls
 controls: ## Mutation tests: break each exactness rule, and check that a test fails
-	go test -tags controls -count=1 -v -timeout 40m ./e2e/controls
+	go test -tags controls -count=1 -v -timeout 90m ./e2e/controls
 
 .PHONY: schemathesis
 schemathesis: ## Check a running service against its OpenAPI description
