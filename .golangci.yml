@@ -83,7 +83,7 @@ linters:
         codecs:
           list-mode: lax
           files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "**/codecstest/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/base/changeevent, deliverystat/internal/base/logposition]
+          allow: [deliverystat/codecs, deliverystat/internal/changeevent, deliverystat/internal/logposition]
           deny: &leaf
             - pkg: deliverystat
               desc: most packages import this one
@@ -126,33 +126,33 @@ linters:
               desc: examples must build in another module
         config:
           list-mode: lax
-          files: ["**/internal/commands/config/*.go", "!$test"]
+          files: ["**/cmd/internal/config/*.go", "!$test"]
           deny:
             - pkg: deliverystat/api
-              desc: flags are validated with internal/domain/apiaccess
+              desc: flags are validated with internal/apiaccess
         archive:
           list-mode: lax
-          files: ["**/internal/commands/archive/*.go", "!$test"]
+          files: ["**/cmd/internal/archive/*.go", "!$test"]
           deny:
-            - pkg: deliverystat/internal/commands/config
+            - pkg: deliverystat/cmd/internal/config
               desc: the command passes the settings
         counting:
           list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
-          files: ["**/internal/domain/counting/*.go", "!$test"]
+          files: ["**/internal/counting/*.go", "!$test"]
           allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, github.com/cespare/xxhash]
         processors:
           list-mode: lax
           files: ["**/processors/*.go", "**/processors/internal/**/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/base/intern
-            - deliverystat/internal/domain/closings
-            - deliverystat/internal/domain/counting
-            - deliverystat/internal/domain/feed
-            - deliverystat/internal/domain/ledger
-            - deliverystat/internal/domain/packed
-            - deliverystat/internal/domain/replacement
-            - deliverystat/internal/domain/warnings
+            - deliverystat/internal/intern
+            - deliverystat/internal/closings
+            - deliverystat/internal/counting
+            - deliverystat/internal/health/feed
+            - deliverystat/internal/health/ledger
+            - deliverystat/internal/packed
+            - deliverystat/internal/replacement
+            - deliverystat/internal/health/warnings
             - deliverystat/processors/exactlyonce$
             - deliverystat/processors/internal
             - deliverystat/processors/kafka
@@ -168,8 +168,8 @@ linters:
           files: ["**/processors/exactlyonce/*.go", "!$test"]
           allow:
             - deliverystat/processors/exactlyonce$
-            - deliverystat/internal/base/backoff
-            - deliverystat/internal/base/kafkaapi
+            - deliverystat/internal/backoff
+            - deliverystat/internal/kafkaio/kafkaapi
             - deliverystat/processors/kafka
             - deliverystat/processors/tablestore$
           deny:
@@ -181,8 +181,8 @@ linters:
           list-mode: lax
           files: ["**/processors/tablestore/*.go", "!$test"]
           allow:
-            - deliverystat/internal/base/backoff
-            - deliverystat/internal/base/kafkaapi
+            - deliverystat/internal/backoff
+            - deliverystat/internal/kafkaio/kafkaapi
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -194,8 +194,8 @@ linters:
           files: ["**/history/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/base/backoff
-            - deliverystat/internal/base/topk
+            - deliverystat/internal/backoff
+            - deliverystat/internal/topk
             - deliverystat/internal/kafkaio
             - deliverystat/processors/kafka
           deny:
@@ -204,7 +204,7 @@ linters:
         kafka:
           list-mode: lax
           files: ["**/processors/kafka/*.go", "!$test"]
-          allow: [deliverystat/internal/base/backoff, deliverystat/internal/base/kafkaapi]
+          allow: [deliverystat/internal/backoff, deliverystat/internal/kafkaio/kafkaapi]
           deny: *leaf
         referencemodel:
           list-mode: lax
@@ -229,7 +229,7 @@ linters:
           files: ["**/schemas/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/base/backoff
+            - deliverystat/internal/backoff
             - deliverystat/processors/kafka
           deny:
             - pkg: deliverystat
@@ -239,11 +239,11 @@ linters:
           files: ["**/processors/audit/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/base/kafkaapi
-            - deliverystat/internal/base/plural
-            - deliverystat/internal/domain/closings
-            - deliverystat/internal/domain/counting
-            - deliverystat/internal/domain/replacement
+            - deliverystat/internal/kafkaio/kafkaapi
+            - deliverystat/internal/plural
+            - deliverystat/internal/closings
+            - deliverystat/internal/counting
+            - deliverystat/internal/replacement
             - deliverystat/internal/kafkaio
             - deliverystat/processors$
             - deliverystat/processors/kafka
@@ -254,8 +254,8 @@ linters:
           list-mode: lax
           files: ["**/processors/topics/*.go", "**/processors/access/*.go", "!$test"]
           allow:
-            - deliverystat/internal/base/kafkaapi
-            - deliverystat/internal/base/plural
+            - deliverystat/internal/kafkaio/kafkaapi
+            - deliverystat/internal/plural
             - deliverystat/processors$
             - deliverystat/processors/exactlyonce
             - deliverystat/processors/kafka
@@ -275,16 +275,16 @@ linters:
           files: ["**/views/*.go", "**/views/internal/**/*.go", "!$test"]
           allow:
             - deliverystat/codecs
-            - deliverystat/internal/base/backoff
-            - deliverystat/internal/domain/attention
-            - deliverystat/internal/domain/closings
-            - deliverystat/internal/domain/counting
-            - deliverystat/internal/base/intern
-            - deliverystat/internal/base/kafkaapi
-            - deliverystat/internal/base/topk
-            - deliverystat/internal/domain/feed
-            - deliverystat/internal/domain/ledger
-            - deliverystat/internal/domain/packed
+            - deliverystat/internal/backoff
+            - deliverystat/internal/attention
+            - deliverystat/internal/closings
+            - deliverystat/internal/counting
+            - deliverystat/internal/intern
+            - deliverystat/internal/kafkaio/kafkaapi
+            - deliverystat/internal/topk
+            - deliverystat/internal/health/feed
+            - deliverystat/internal/health/ledger
+            - deliverystat/internal/packed
             - deliverystat/internal/kafkaio/sourceprogress
             - deliverystat/processors$
             - deliverystat/processors/kafka
@@ -302,18 +302,18 @@ linters:
             - deliverystat/api
             - deliverystat/codecs
             - deliverystat/desk$
-            - deliverystat/internal/domain/apiaccess
-            - deliverystat/internal/domain/attention
-            - deliverystat/internal/domain/deliveryjson
-            - deliverystat/internal/base/reload
-            - deliverystat/internal/base/tlsconfig
-            - deliverystat/internal/base/topk
-            - deliverystat/internal/domain/warnings
+            - deliverystat/internal/apiaccess
+            - deliverystat/internal/attention
+            - deliverystat/internal/deliveryjson
+            - deliverystat/internal/reload
+            - deliverystat/internal/tlsconfig
+            - deliverystat/internal/topk
+            - deliverystat/internal/health/warnings
           deny: *onlycodecs
         domain:
           list-mode: lax
           files: ["**/internal/domain/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/base/plural, deliverystat/internal/domain]
+          allow: [deliverystat/codecs, deliverystat/internal/plural, deliverystat/internal/domain]
           deny: *onlycodecs
         desk:
           list-mode: lax
@@ -326,8 +326,8 @@ linters:
           allow:
             - deliverystat/codecs
             - deliverystat/desk$
-            - deliverystat/internal/base/backoff
-            - deliverystat/internal/base/kafkaapi
+            - deliverystat/internal/backoff
+            - deliverystat/internal/kafkaio/kafkaapi
             - deliverystat/internal/kafkaio
             - deliverystat/processors/kafka
           deny:
@@ -423,7 +423,7 @@ linters:
       # The wall clock is forbidden where it could decide what an event means.
       # Elsewhere it paces and measures.
       - linters: [forbidigo]
-        path-except: ^(codecs|processors|processors/internal/\w+|internal/domain/counting)/[^/]*\.go$
+        path-except: ^(codecs|processors|processors/internal/\w+|internal/counting)/[^/]*\.go$
         text: the wall clock decides nothing
       - linters: [forbidigo]
         path: _test\.go$
@@ -434,7 +434,7 @@ linters:
         text: sarama
       # Commands print, and read the environment.
       - linters: [forbidigo]
-        path: ^(cmd|e2e|examples|internal/commands/archive)/
+        path: ^(cmd|e2e|examples|cmd/internal/archive)/
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]
@@ -455,7 +455,7 @@ linters:
         text: G705
       # kong tells several variables by several tags of one name.
       - linters: [staticcheck]
-        path: ^(cmd|internal/commands/config)/
+        path: ^(cmd|cmd/internal/config)/
         text: SA5008.*"set"
       # Their subtests share a broker that ends with the test.
       - linters: [tparallel]

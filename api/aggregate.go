@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
 )
 
 // An aggregate is a request for counts that groups them or reads the index, so its cost grows with the

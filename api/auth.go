@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/base/reload"
-	"deliverystat/internal/domain/apiaccess"
+	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/reload"
 )
 
 // Token is a line of a token file.

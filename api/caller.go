@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"deliverystat/internal/domain/apiaccess"
+	"deliverystat/internal/apiaccess"
 )
 
 // Identity is a person who signed in, with their permissions.

@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/domain/deliveryjson"
+	"deliverystat/internal/deliveryjson"
 )
 
 // claimResponse is the response to a claim or a release.

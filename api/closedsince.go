@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/deliveryjson"
+	"deliverystat/internal/deliveryjson"
 )
 
 const detailWindow = "closed deliveries cannot be counted from a given time while a partition is processed by an older release or with different settings"

@@ -8,7 +8,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/deliveryjson"
+	"deliverystat/internal/deliveryjson"
 )
 
 const detailDeliveryID = "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/topk"
+	"deliverystat/internal/topk"
 )
 
 // The orders of groups. All but the first two put the greatest first.

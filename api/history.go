@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
 )
 
 // History provides the counts that were recorded in the past.

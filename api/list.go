@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
-	"deliverystat/internal/domain/deliveryjson"
+	"deliverystat/internal/attention"
+	"deliverystat/internal/deliveryjson"
 )
 
 const pathList = "/v1/deliveries"

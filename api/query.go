@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
 )
 
 // The query parameters that are not dimensions.

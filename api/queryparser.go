@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/duration"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
+	"deliverystat/internal/duration"
 )
 
 // queryParser builds a query from the parameters of one request, and collects all errors.

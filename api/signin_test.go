@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/signin"
-	"deliverystat/internal/domain/signin/signintest"
+	"deliverystat/internal/signin"
+	"deliverystat/internal/signin/signintest"
 )
 
 // signInWorld is a desk with a live delivery D-1, at which the groups staff, desk and leads sign in.

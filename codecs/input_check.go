@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/base/changeevent"
+	"deliverystat/internal/changeevent"
 )
 
 // check validates the fields of record r, and sets out to an event or a rejection.

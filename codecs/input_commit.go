@@ -5,7 +5,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/codecs/internal/timeparse"
-	"deliverystat/internal/base/changeevent"
+	"deliverystat/internal/changeevent"
 )
 
 // A table holds what was committed last, whatever its time columns say: PostgreSQL's now() is the

@@ -9,7 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/base/changeevent"
+	"deliverystat/internal/changeevent"
 )
 
 // This file reads what a change event says about the row before the change.

@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/base/changeevent"
+	"deliverystat/internal/changeevent"
 )
 
 // This file reads the columns and keys of database rows as Debezium encodes them.

@@ -2,7 +2,7 @@ package codecs
 
 import "deliverystat/codecs/internal/wire"
 
-// These types store what a topic usually sends, which internal/domain/feed maintains and judges. Their times are in
+// These types store what a topic usually sends, which internal/health/feed maintains and judges. Their times are in
 // Unix milliseconds, with 0 for none.
 
 // Arrivals is what a system of record has sent to a topic in one hour. Corrections, replays and ignored records are not

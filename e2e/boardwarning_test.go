@@ -14,7 +14,7 @@ import (
 
 	"deliverystat/e2e/browser"
 	"deliverystat/e2e/kafka"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
 )
 
 // The events of a source never get to the input if they are rejected, and the board of

@@ -20,7 +20,7 @@ import (
 
 // TestAChangeStreamCountsLikeItsTable follows docs/reference/change-streams.md with PostgreSQL and Debezium.
 func TestAChangeStreamCountsLikeItsTable(t *testing.T) {
-	beforeRelease(t, "TestAChangeStreamCountsLikeItsTableInAnyOrder in internal/commands/trial")
+	beforeRelease(t, "TestAChangeStreamCountsLikeItsTableInAnyOrder in cmd/internal/trial")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.sql(t, `DROP TABLE deliveries;

@@ -26,7 +26,6 @@ import (
 	"deliverystat/e2e/guide"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
-	outboxcheck "deliverystat/internal/commands/outbox"
 )
 
 // outbox is a database whose deliveries reach a deployment through the files of
@@ -263,7 +262,7 @@ func (o *outbox) committed(t *testing.T, r *replica.Replica) {
 	result := o.check()
 	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
 	seen, _, _ := strings.Cut(result.Stdout, "survives a failover") // which only the database can confirm
-	require.NotContains(t, seen, string(outboxcheck.NotSeen))
+	require.NotContains(t, seen, "not seen")
 	require.Contains(t, result.Stdout, "none of ")
 }
 

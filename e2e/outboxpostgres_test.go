@@ -25,7 +25,7 @@ func outboxExample(t *testing.T, page, name string) string {
 }
 
 func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
-	beforeRelease(t, "TestWritersAreFound in internal/commands/outbox")
+	beforeRelease(t, "TestWritersAreFound in cmd/internal/outbox")
 	t.Parallel()
 	server, err := database.PostgreSQL(t.Context(), t.TempDir())
 	require.NoError(t, err)

@@ -230,7 +230,7 @@ func (o *outbox) killApply(t *testing.T) {
 
 // The table is what does not fit, so only more memory helps.
 func TestTheAdviceOnMemoryHelps(t *testing.T) {
-	beforeRelease(t, "TestAFileBeyondTheMemoryLimitIsRefused in internal/commands/corrections")
+	beforeRelease(t, "TestAFileBeyondTheMemoryLimitIsRefused in cmd/internal/corrections")
 	t.Parallel()
 	const rows, header = 300_000, "delivery_id,status,occurred_at\n"
 	d := install(t)

@@ -25,7 +25,7 @@ import (
 	"deliverystat/e2e/browser"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
-	"deliverystat/internal/domain/signin/signintest"
+	"deliverystat/internal/signin/signintest"
 )
 
 // provider is an OpenID Connect provider without passwords: /login sets the account of a browser. An

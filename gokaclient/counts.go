@@ -11,8 +11,8 @@ import (
 	"github.com/lovoo/goka/storage"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )

@@ -11,8 +11,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/gokaclient"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/health/warnings"
 )
 
 // countsTable is a view under Goka's tester, with a way to write raw rows to its table.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/processors/kafka"
 )

@@ -12,8 +12,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/topk"
 	"deliverystat/internal/kafkaio/syncproducer"
+	"deliverystat/internal/topk"
 	"deliverystat/processors/kafka"
 )
 

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/closings"
 )
 
 // contributions runs the callbacks of count-per-status, and is their table: the counts of each input

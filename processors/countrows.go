@@ -5,8 +5,8 @@ import (
 	"iter"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/intern"
-	"deliverystat/internal/domain/packed"
+	"deliverystat/internal/intern"
+	"deliverystat/internal/packed"
 )
 
 // totalRow takes the place of the partition in the row of a total.

@@ -13,9 +13,9 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/feed"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

@@ -2,8 +2,8 @@ package processors
 
 import (
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/feed"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/feed"
 	"deliverystat/processors/internal/records"
 )
 

@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"

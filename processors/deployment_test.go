@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/feed"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 )
 
 // entry is the part of a row that always stays in memory. It is enough to update the counts

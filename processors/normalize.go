@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/republish"

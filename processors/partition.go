@@ -9,8 +9,8 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/kafka"

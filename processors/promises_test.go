@@ -16,7 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/notify"
+	"deliverystat/internal/notify"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"

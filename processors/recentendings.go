@@ -4,7 +4,7 @@ import (
 	"hash/maphash"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
 )
 

@@ -4,7 +4,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 )
 
 // replacementMessage is the message of [latestDelivery.onReplace].

@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

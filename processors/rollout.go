@@ -5,8 +5,8 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/warnings"
 )
 
 // Rollout changes the settings of a table while its processors restart one by one.

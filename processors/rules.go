@@ -4,7 +4,7 @@ import (
 	"bytes"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 )
 
 // The released names of the counting rules. Package counting has their code and their full documentation.

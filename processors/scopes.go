@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/intern"
-	"deliverystat/internal/domain/packed"
+	"deliverystat/internal/intern"
+	"deliverystat/internal/packed"
 )
 
 // AllScope is the scope of all deliveries.

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/intern"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/packed"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/intern"
+	"deliverystat/internal/packed"
 )
 
 // scopeTable holds the counts of a partition by the name of the scope. A store_id has few deliveries in one

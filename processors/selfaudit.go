@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
 )
 

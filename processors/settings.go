@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/kafka"
 )
 

@@ -11,7 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/closings"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"

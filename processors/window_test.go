@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/closings"
 	"deliverystat/processors"
 	"deliverystat/views"
 )

@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )

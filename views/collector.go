@@ -11,7 +11,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/topk"
+	"deliverystat/internal/topk"
 	"deliverystat/processors"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/feed"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/packed"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/packed"
 	"deliverystat/processors"
 )
 

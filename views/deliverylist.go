@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/views/internal/index"
 )
 

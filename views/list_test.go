@@ -15,7 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 

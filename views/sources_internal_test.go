@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
 )
 
 // sourceWorld is a source, its group and an input of one partition. It is changed only while all

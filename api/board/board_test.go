@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
 )
 
 func TestThePageChangesWithEachFileThatItLoads(t *testing.T) {

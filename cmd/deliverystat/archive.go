@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/internal/base/plural"
-	"deliverystat/internal/commands/archive"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
+	"deliverystat/cmd/internal/archive"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/internal/plural"
 )
 
 type archiveCommand struct {

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"deliverystat/internal/commands/archive"
-	"deliverystat/internal/commands/corrections"
+	"deliverystat/cmd/internal/archive"
+	"deliverystat/cmd/internal/corrections"
 )
 
 func TestArchiveWritesFinishedDays(t *testing.T) {

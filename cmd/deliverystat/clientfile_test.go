@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"deliverystat/internal/commands/config"
+	"deliverystat/cmd/internal/config"
 )
 
 func TestEachCommandWithBrokersTakesAClientFile(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
 )
 
 type closeCommand struct {

@@ -8,13 +8,13 @@ import (
 	"slices"
 	"time"
 
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/memory"
+	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/base/memory"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
-	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deadletters"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/duration"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/deadletters"
+	"deliverystat/internal/duration"
 	"deliverystat/processors/audit"
 )
 

@@ -7,12 +7,12 @@ import (
 	"fmt"
 	"io"
 
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/demo"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
-	"deliverystat/internal/app/demo"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
-	"deliverystat/internal/domain/samples"
 )
 
 type demoCommand struct {

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/verification"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/verify"
+	"deliverystat/internal/health/warnings"
 )
 
 type explainCommand struct {
@@ -40,7 +40,7 @@ func (c *explainCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return err
 	}
-	if err := verification.Print(p.stdout, x); err != nil {
+	if err := verify.Print(p.stdout, x); err != nil {
 		return err
 	}
 	active, err := activeWarnings(ctx, cluster, &c.Deployment)

@@ -11,7 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/internal/commands/config"
+	"deliverystat/cmd/internal/config"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/reference/commands.md, and the output in the guides")

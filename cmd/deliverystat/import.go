@@ -5,11 +5,11 @@ import (
 	"context"
 	"fmt"
 
+	"deliverystat/cmd/internal/backfill"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/backfill"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
 )
 
 type importCommand struct {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

@@ -20,8 +20,8 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
-	"deliverystat/internal/app/service"
-	"deliverystat/internal/commands/config"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/service"
 	"deliverystat/processors/access"
 	"deliverystat/processors/topics"
 )

@@ -11,9 +11,9 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/outbox"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/outbox"
 	"deliverystat/processors/kafka"
 )
 

@@ -9,10 +9,10 @@ import (
 	"io/fs"
 	"strings"
 
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/base/plural"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/domain/samples"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/samples"
+	"deliverystat/internal/plural"
 )
 
 type profileCommand struct {

@@ -7,12 +7,12 @@ import (
 	"io"
 	"strings"
 
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/profile/proposal"
+	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
-	"deliverystat/internal/commands/proposal"
-	"deliverystat/internal/domain/samples"
 	"deliverystat/processors"
 )
 

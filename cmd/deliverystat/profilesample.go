@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"time"
 
+	"deliverystat/cmd/internal/samples"
+	"deliverystat/cmd/internal/trial"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/plural"
-	"deliverystat/internal/commands/trial"
-	"deliverystat/internal/domain/samples"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

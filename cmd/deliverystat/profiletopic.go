@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/schemas"

@@ -7,11 +7,11 @@ import (
 	"os"
 	"time"
 
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/reconcile"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
-	"deliverystat/internal/commands/reconcile"
 	"deliverystat/processors"
 )
 

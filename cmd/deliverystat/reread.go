@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"time"
 
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/reread"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/corrections"
-	"deliverystat/internal/commands/reread"
 	"deliverystat/processors/audit"
 )
 

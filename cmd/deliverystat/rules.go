@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
 )
 
 // rulesCommand shows or changes the thresholds and working days of all replicas.

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"deliverystat/cmd/internal/config"
 	"deliverystat/desk"
-	"deliverystat/internal/commands/config"
 )
 
 // calendarOptions are the flags of rules set working-days.

@@ -16,10 +16,10 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/desk"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )

@@ -4,9 +4,9 @@ import (
 	"context"
 	"sync"
 
-	"deliverystat/internal/app/service"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/service"
 )
 
 // serveCommand runs the service against a real Kafka.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/simulation"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/simulate"
 	"deliverystat/processors/simulator"
 	"deliverystat/processors/topics"
 )
@@ -80,14 +80,14 @@ func (c *simulateCommand) run(ctx context.Context, p *process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	producer, err := simulation.NewProducer(cluster.Config, topic, nil)
+	producer, err := simulate.NewProducer(cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
 	if isTerminal(p.stderr) {
-		defer simulation.Progress(p.stderr, c.Events, producer.Sent)()
+		defer simulate.Progress(p.stderr, c.Events, producer.Sent)()
 	}
-	err = simulation.Produce(ctx, simulated.Next, producer, c.Rate)
+	err = simulate.Produce(ctx, simulated.Next, producer, c.Rate)
 	if err = errors.Join(err, producer.Close()); err != nil {
 		return fmt.Errorf("stopped after %d of %d events: %w", producer.Sent(), c.Events, err)
 	}

@@ -10,10 +10,10 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/iampolicy"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/topicscmd/iampolicy"
 	"deliverystat/processors/access"
 )
 

@@ -117,7 +117,7 @@ func TestTourNamesExistingCode(t *testing.T) {
 		return string(text)
 	}
 	page := read(tourPage)
-	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go") + read("../../internal/domain/counting/order.go")
+	code := read("../../processors/latestdelivery.go") + read("../../processors/countperstatus.go") + read("../../internal/counting/order.go")
 	functions := regexp.MustCompile("`([A-Z]?[a-z]+[A-Z]\\w+)`").FindAllStringSubmatch(page, -1)
 	require.NotEmpty(t, functions)
 	for _, function := range functions {

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"deliverystat/api"
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/verify"
 	"deliverystat/codecs"
-	"deliverystat/internal/base/exit"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/verification"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/audit"
 	"deliverystat/schemas"
 )
@@ -30,7 +30,7 @@ type verifyCommand struct {
 	From         string        `help:"What to recount: table (its rows) or events (all that the input and sources retain)." default:"table" oneof:"table,events"`
 	Timeout      time.Duration `help:"Timeout of the command." default:"10m"`
 
-	replica verification.API // at --url; set by Check
+	replica verify.API // at --url; set by Check
 }
 
 // Check implements config.Checker.
@@ -89,7 +89,7 @@ func (c *verifyCommand) run(ctx context.Context, p *process) error {
 			report.Notes = append(report.Notes, warningLine(&w))
 		}
 	}
-	return verification.Conclude(p.stdout, report, losses)
+	return verify.Conclude(p.stdout, report, losses)
 }
 
 // openAudit connects, and returns the audit of a deployment whose tables exist and match its input.

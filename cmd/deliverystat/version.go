@@ -7,8 +7,8 @@ import (
 	"runtime"
 	"runtime/debug"
 
+	"deliverystat/cmd/internal/service"
 	"deliverystat/codecs"
-	"deliverystat/internal/app/service"
 )
 
 //go:generate go -C ../../.ci/licenses run . ../../cmd/deliverystat

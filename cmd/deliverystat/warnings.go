@@ -8,14 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/verify"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/commands/brokers"
-	"deliverystat/internal/commands/config"
-	"deliverystat/internal/commands/verification"
-	"deliverystat/internal/domain/ledger"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/ledger"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/views"
@@ -154,7 +154,7 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil || counted == nil {
 		return facts, err
 	}
-	if err := verification.AttachPasts(ctx, cluster.Client, topics.CountsTable, counted, facts.Now); err != nil {
+	if err := verify.AttachPasts(ctx, cluster.Client, topics.CountsTable, counted, facts.Now); err != nil {
 		return nil, fmt.Errorf("reading %s: %w", topics.CountsTable, err)
 	}
 	ledger.Summarize(counted, facts.Counts)

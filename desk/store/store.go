@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"

@@ -13,8 +13,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/desk"
-	"deliverystat/internal/base/backoff"
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )

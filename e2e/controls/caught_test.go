@@ -13,7 +13,7 @@ import (
 )
 
 func TestEachBrokenRuleIsCaught(t *testing.T) {
-	testedIn := strings.NewReplacer(rules, counts, awaited, "internal/domain/feed/")
+	testedIn := strings.NewReplacer(rules, counts, awaited, "internal/health/feed/")
 	for _, c := range controls {
 		t.Run(c.name, func(t *testing.T) {
 			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(testedIn.Replace(c.edits[0].file))

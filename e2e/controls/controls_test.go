@@ -31,9 +31,9 @@ const (
 	runtime = "processors/exactlyonce/"
 	stores  = "processors/tablestore/"
 	counts  = "processors/"
-	rules   = "internal/domain/counting/"
-	writer  = "internal/app/notifier/"
-	awaited = "internal/domain/warnings/awaited.go"
+	rules   = "internal/counting/"
+	writer  = "cmd/internal/notifier/"
+	awaited = "internal/health/warnings/awaited.go"
 )
 
 // The three rules of the design, each broken where it is decided. A goka/tester test and the chaos suite must
@@ -241,7 +241,7 @@ var controls = []control{
 	},
 	{
 		"the notification clock follows an event before the other partitions are processed",
-		[]edit{{"internal/domain/notify/clock.go", " && !s.observed[0].countsAt.After(f.ReadUntil)", ""}},
+		[]edit{{"internal/notify/clock.go", " && !s.observed[0].countsAt.After(f.ReadUntil)", ""}},
 		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
 	},
 }
@@ -261,7 +261,7 @@ var silences = []control{
 	},
 	{
 		"the balance is not in the response",
-		[]edit{{"internal/domain/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
+		[]edit{{"internal/health/ledger/summary.go", "c.Rejected, outstanding = append(c.Rejected, total), outstanding[n:]", "outstanding = outstanding[n:]"}},
 		"TestAResponseIsCorrectOrSaysWhyNot/a_release_without_time_zones", "neither counted nor ignored",
 	},
 	{

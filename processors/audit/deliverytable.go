@@ -5,7 +5,7 @@ import (
 	"maps"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/plural"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/plural"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/plural"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 

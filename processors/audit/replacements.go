@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

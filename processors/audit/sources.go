@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors"

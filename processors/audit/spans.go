@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/plural"
+	"deliverystat/internal/plural"
 	"deliverystat/processors/kafka"
 )
 

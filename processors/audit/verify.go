@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/closings"
 )
 
 // Finding is a count that differs from the recount.

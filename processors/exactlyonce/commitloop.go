@@ -3,7 +3,7 @@ package exactlyonce
 import (
 	"time"
 
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 )
 
 // commitLoop commits as soon as there is something to commit and commitDelay has passed. It also polls

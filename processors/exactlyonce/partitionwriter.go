@@ -11,8 +11,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/backoff"
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )

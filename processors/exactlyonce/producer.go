@@ -10,8 +10,8 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/backoff"
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 

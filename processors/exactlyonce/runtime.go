@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )

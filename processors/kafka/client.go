@@ -8,7 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 )
 
 // consumerWait is a consumer's fetch.max.wait.ms. It is short because a rebalance waits for the

@@ -7,7 +7,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // CloseAfter makes the connections of the clients of s close a second after ctx is done. Sarama

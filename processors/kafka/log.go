@@ -12,7 +12,7 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/cespare/xxhash/v2"
 
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // VisibleEnd returns 1 + the offset of the last committed record in [from, end)

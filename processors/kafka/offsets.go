@@ -7,7 +7,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/kafkaapi"
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails quickly: after

@@ -13,7 +13,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/base/backoff"
+	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
 

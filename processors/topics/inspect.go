@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/base/plural"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
 

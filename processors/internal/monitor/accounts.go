@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/feed"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )

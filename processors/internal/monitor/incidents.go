@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

@@ -2,8 +2,8 @@ package monitor
 
 import (
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/replacement"
-	"deliverystat/internal/domain/warnings"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )

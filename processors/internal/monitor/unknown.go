@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
 )
 
 const (

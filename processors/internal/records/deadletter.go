@@ -5,8 +5,8 @@ import (
 	"encoding/hex"
 	"strconv"
 
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )

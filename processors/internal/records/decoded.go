@@ -9,8 +9,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/kafka"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/kafka"
 )
 

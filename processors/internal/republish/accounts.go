@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"

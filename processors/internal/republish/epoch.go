@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/ledger"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"

@@ -5,7 +5,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
+	"deliverystat/internal/counting"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/counting"
-	"deliverystat/internal/domain/replacement"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/closings"
+	"deliverystat/internal/closings"
 )
 
 // closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.

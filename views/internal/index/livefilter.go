@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
 )
 
 // liveFilter selects the rows of a partition that match a query, apart from its status filter.

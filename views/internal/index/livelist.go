@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
 )
 
 // Page is one page of a list.

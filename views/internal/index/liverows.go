@@ -8,8 +8,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/base/intern"
-	"deliverystat/internal/domain/packed"
+	"deliverystat/internal/intern"
+	"deliverystat/internal/packed"
 	"deliverystat/processors"
 )
 

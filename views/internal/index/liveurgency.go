@@ -2,7 +2,7 @@ package index
 
 import (
 	"deliverystat/codecs"
-	"deliverystat/internal/domain/attention"
+	"deliverystat/internal/attention"
 )
 
 // urgency returns the sort key of a row that needs attention.

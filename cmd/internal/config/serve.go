@@ -1,0 +1,217 @@
+package config
+
+import (
+	"cmp"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/duration"
+)
+
+// Roles of a process.
+const (
+	RoleProcessors = "processors" // owns partitions, writes the tables
+	RoleAPI        = "api"        // follows the tables, serves HTTP
+	RoleCounts     = "counts"     // follows only the counts table, and serves what needs no rows; api includes it
+)
+
+// Serve has the flags that serve and demo share. Standby is off by default, because without the api
+// role it doubles what a replica reads and stores.
+type Serve struct {
+	Naming
+	Format
+	Semantics
+	Safety
+	Sourcing
+	SchemaRegistry
+	SignIn
+	Notifications
+
+	Roles             []string      `help:"Roles of this process: processors, api, counts (the part of api that needs no delivery rows)." default:"processors,api" oneof:"processors,api,counts" group:"Replica"`
+	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and its endings, and CPU to consume them." group:"Replica"`
+	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
+	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast, or under load with --sources." default:"50ms" group:"Replica"`
+	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h" group:"Replica"`
+	RejectedThreshold float64       `help:"Percentage of a topic's events in an hour or a day whose rejection raises the warning events_refused, if they are at least three." default:"1" placeholder:"PERCENT" group:"Replica"`
+	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
+	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
+	TimeZone          string        `help:"Time zone, such as Asia/Seoul, whose midnight starts the day in the metrics and in Grafana, and by which notifications learn opening hours. It does not affect how event times are read." default:"UTC" placeholder:"ZONE" group:"HTTP API"`
+	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
+	AcceptNewMeaning  bool          `help:"Accept a change of settings that is more than an addition, and upgrade the semantics version of the tables. It applies once all processors have restarted with it." group:"Counting"`
+	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), or TOKEN NAME and read, write, close or write,close. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
+	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
+	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN" group:"HTTP API"`
+	NotifyDelay       time.Duration `help:"How long a notification waits for an event that is on its way. Set it above the usual delay of your events." default:"1m" group:"Notifications"`
+	DrainDelay        time.Duration `help:"How long a stopping replica keeps serving requests after its readiness probe starts to fail." default:"0s" group:"Replica"`
+}
+
+// Instance names one replica and its disk.
+type Instance struct {
+	InstanceID string `help:"Name of this replica, unique and stable across restarts (default: the host name)." placeholder:"NAME" group:"Replica"`
+	StateDir   string `help:"Directory of the local state stores." default:"./state" placeholder:"DIR" group:"Replica"`
+}
+
+var instanceName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,200}$`)
+
+// Check implements [Checker].
+func (i *Instance) Check(problems *Problems) {
+	if i.InstanceID != "" {
+		CheckInstance(i.InstanceID, problems)
+	}
+	if i.StateDir == "" {
+		problems.Add("state-dir", "required")
+	}
+}
+
+// CheckInstance reports a problem if name is not a valid instance ID.
+func CheckInstance(name string, problems *Problems) {
+	switch {
+	case name == "":
+		problems.Add("instance-id", "required")
+	case !instanceName.MatchString(name):
+		problems.Add("instance-id", "want letters, digits, dots, hyphens and underscores, got %q", name)
+	}
+}
+
+// Name returns the effective instance ID.
+func (i *Instance) Name() string {
+	host, _ := os.Hostname() // "" after an error
+	return cmp.Or(i.InstanceID, host, "deliverystat")
+}
+
+// Check implements [Checker].
+func (s *Serve) Check(problems *Problems) {
+	s.Naming.Check(problems)
+	s.Format.Check(problems)
+	s.CheckUnless(s.AllowUnsafe, problems)
+	s.CheckSources(s.Topics(), problems)
+	if _, err := s.SourceDecoders(); err != nil {
+		problems.Add("sources", "%s", strings.TrimPrefix(err.Error(), "--sources: "))
+	}
+	s.SchemaRegistry.Check(problems)
+	s.SignIn.Check(problems)
+	if len(s.SchemaRegistryURL) > 0 && len(s.Sources) == 0 {
+		problems.Add("schema-registry-url", "applies only to --sources: list the topic there, and set --events-topic to another topic")
+	}
+	if len(s.Roles) == 0 {
+		problems.Add("roles", "want at least one of processors, api, counts")
+	}
+	atLeast := func(flag string, got, minimum time.Duration) {
+		if got < minimum {
+			problems.Add(flag, "want at least %v, got %v", minimum, got)
+		}
+	}
+	atLeast("session-timeout", s.SessionTimeout, 6*time.Second)
+	atLeast("commit-interval", s.CommitInterval, time.Millisecond)
+	if s.AuditInterval != 0 {
+		atLeast("audit-interval", s.AuditInterval, time.Second)
+	}
+	atLeast("stale-after", s.StaleAfter, 100*time.Millisecond)
+	atLeast("max-staleness", s.MaxStaleness, 100*time.Millisecond)
+	atLeast("drain-delay", s.DrainDelay, 0)
+	if s.NotifyDelay < 0 || s.NotifyDelay > 24*time.Hour {
+		problems.Add("notify-delay", "want 0s to 24h, got %v", s.NotifyDelay)
+	}
+	if s.CheckNotify(s.Topics(), s.Names(), problems); s.Notify && s.Has(RoleProcessors) && !s.Has(RoleAPI) {
+		problems.Add("notify", "a processor needs the deliveries of all partitions to write notifications: set --roles=processors,api")
+	}
+	if !(s.RejectedThreshold > 0 && s.RejectedThreshold <= 100) { // also NaN
+		problems.Add("rejected-threshold", "want a percentage above 0 and at most 100, got %v", s.RejectedThreshold)
+	}
+	if s.CommitInterval > 10*time.Second {
+		problems.Add("commit-interval", "want at most 10s, got %v", s.CommitInterval)
+	}
+	if s.DrainDelay > 30*time.Second {
+		problems.Add("drain-delay", "want at most 30s, got %v", s.DrainDelay)
+	}
+	if s.TimeZone != "" && codecs.Zone(s.TimeZone) == nil {
+		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", s.TimeZone)
+	}
+	_, err := s.Stuck(s.Lifecycle())
+	problems.AddError("stuck-after", err)
+	if s.APITokenFile != "" {
+		if _, err := apiaccess.ReadTokens(s.APITokenFile); err != nil && !errors.Is(err, apiaccess.ErrNoTokens) {
+			problems.Add("api-token-file", "%v", err)
+		}
+	}
+	if s.APIPublicOrigin != "" {
+		problems.AddError("api-public-origin", apiaccess.CheckOrigin(s.APIPublicOrigin))
+	}
+	for _, origin := range s.APIAllowedOrigins {
+		problems.AddError("api-allowed-origins", apiaccess.CheckOrigin(origin))
+	}
+}
+
+// Has reports whether the process has a role. The role api includes counts.
+func (s *Serve) Has(role string) bool {
+	return slices.Contains(s.Roles, role) || role == RoleCounts && slices.Contains(s.Roles, RoleAPI)
+}
+
+// Stuck returns the default threshold of each live status. With STATUS=DURATION pairs, the other
+// statuses have none.
+func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, error) {
+	stuck := map[codecs.Status]time.Duration{}
+	if !strings.Contains(s.StuckAfter, "=") {
+		d, err := duration.Parse(s.StuckAfter)
+		if err != nil || d <= 0 {
+			return nil, fmt.Errorf("want a positive duration such as 30m, or STATUS=DURATION,…, got %q", s.StuckAfter)
+		}
+		for i := range l.Len() {
+			if status := codecs.Status(i); !l.Terminal(status) {
+				stuck[status] = d
+			}
+		}
+		return stuck, nil
+	}
+	for item := range strings.SplitSeq(s.StuckAfter, ",") {
+		name, value, _ := strings.Cut(strings.TrimSpace(item), "=")
+		status, ok := l.Lookup(name)
+		if !ok || l.Terminal(status) {
+			return nil, fmt.Errorf("%q is not a live status", name)
+		}
+		d, err := duration.Parse(value)
+		if err != nil || d <= 0 {
+			return nil, fmt.Errorf("%s: want a positive duration, got %q", name, value)
+		}
+		stuck[status] = d
+	}
+	return stuck, nil
+}
+
+// Listen are the addresses of the two HTTP servers.
+type Listen struct {
+	HTTPAddress     string `name:"http-address" help:"Listen address of the API and the board." default:"${http_address}" placeholder:"HOST:PORT" group:"HTTP API"`
+	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Certificate chain to serve the API over TLS (PEM); reloaded when it changes." placeholder:"FILE" group:"HTTP API"`
+	HTTPTLSKeyFile  string `name:"http-tls-key-file" help:"Private key of the server certificate (PEM)." placeholder:"FILE" group:"HTTP API"`
+	AdminAddress    string `help:"Listen address of probes, metrics and diagnostics." default:"${admin_address}" placeholder:"HOST:PORT" group:"HTTP API"`
+}
+
+// Check implements [Checker].
+func (l *Listen) Check(problems *Problems) {
+	checkAddress("http-address", l.HTTPAddress, problems)
+	checkAddress("admin-address", l.AdminAddress, problems)
+	switch {
+	case l.HTTPTLSCertFile != "" && l.HTTPTLSKeyFile == "":
+		problems.Add("http-tls-key-file", "required by --http-tls-cert-file")
+	case l.HTTPTLSKeyFile != "" && l.HTTPTLSCertFile == "":
+		problems.Add("http-tls-cert-file", "required by --http-tls-key-file")
+	case l.HTTPTLSCertFile != "":
+		_, err := tls.LoadX509KeyPair(l.HTTPTLSCertFile, l.HTTPTLSKeyFile)
+		problems.AddError("http-tls-cert-file", err)
+	}
+}
+
+func checkAddress(flag, address string, problems *Problems) {
+	if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
+		problems.Add(flag, "want host:port or :port, got %q", address)
+	}
+}

@@ -1,0 +1,149 @@
+package corrections
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+const (
+	pollInterval = 100 * time.Millisecond
+	// stallTimeout exceeds the default session timeout, after which a dead replica's partitions move.
+	stallTimeout = time.Minute
+)
+
+// CatchUp advances until the table reflects everything that the sources and the input hold now.
+func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
+	sources, err := t.sources(ctx)
+	if err != nil {
+		return err
+	}
+	for _, source := range sources {
+		switch err := t.AwaitSource(ctx, source); {
+		case kafkaapi.Forbidden(err):
+			return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections --sources=%s prints the ACLs", err, source))
+		case errors.As(err, new(*kafka.TopicError)):
+			if note := "source " + source + " does not exist"; !slices.Contains(t.Notes, note) {
+				t.Notes = append(t.Notes, note)
+			}
+		case err != nil:
+			return err
+		}
+	}
+	// The commit marker of republished events may follow that of their source's offset.
+	_, input, err := sourceprogress.Reader{Client: t.Client, Topic: t.Topics.Events, AwaitOpen: true}.Ranges(ctx)
+	if err != nil {
+		return err
+	}
+	if err := t.awaitRows(ctx, input, visit); err != nil {
+		return err
+	}
+	return t.checkKeys()
+}
+
+// AwaitCounted advances until the table and the published counts reflect a position.
+func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visitor) error {
+	target := make([]sourceprogress.Range, len(at.Next))
+	for p, next := range at.Next {
+		target[p].End = next
+	}
+	if err := t.awaitRows(ctx, target, visit); err != nil {
+		return err
+	}
+	return t.awaitCounts(ctx, t.Topics.CountsGroup, target)
+}
+
+func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, visit Visitor) error {
+	return t.await(ctx, t.Topics.DeliveryGroup, target, func() ([]int64, error) {
+		err := t.Advance(ctx, visit)
+		return t.Position().Next, err
+	})
+}
+
+// sources returns the configured sources, and those that the processors report.
+func (t *Table) sources(ctx context.Context) ([]string, error) {
+	counted, err := t.audit().CountedPartitions(ctx)
+	names := slices.Clone(t.Sources)
+	for _, c := range counted {
+		names = slices.AppendSeq(names, strings.FieldsFuncSeq(c.Sources, func(r rune) bool { return r == ',' }))
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+func (d *Deployment) audit() *audit.Source {
+	return &audit.Source{Client: d.Client, Topics: d.Topics, Profiles: d.Profiles}
+}
+
+// AwaitSource waits until everything that a source holds now is republished to the input.
+func (t *Table) AwaitSource(ctx context.Context, topic string) error {
+	source := sourceprogress.Reader{Client: t.Client, Topic: topic, Group: t.Topics.NormalizeGroup(topic), AwaitOpen: true}
+	identity, ranges, err := source.Ranges(ctx)
+	if err != nil {
+		return err
+	}
+	return t.await(ctx, source.Group, ranges, func() ([]int64, error) {
+		offsets, err := source.Committed(identity)
+		if err != nil {
+			return nil, fmt.Errorf("fetching the offsets of %s: %w", source.Group, err)
+		}
+		return offsets, nil
+	})
+}
+
+// await polls the offsets of a consumer group until they reach the target, as long as they advance.
+func (t *Table) await(ctx context.Context, group string, target []sourceprogress.Range, poll func() ([]int64, error)) error {
+	for lag, since := int64(-1), time.Now(); ; {
+		offsets, err := poll()
+		if err != nil {
+			return err
+		}
+		var remaining int64
+		for p, r := range target {
+			remaining += r.Lag(offsets[p])
+		}
+		switch {
+		case remaining == 0:
+			return nil
+		case remaining != lag:
+			lag, since = remaining, time.Now()
+		case time.Since(since) > stallTimeout:
+			return exit.With(exit.Unreachable, fmt.Errorf(
+				"consumer group %s has been %d records behind for %v: check that deliverystat serve is running and ready", group, lag, stallTimeout))
+		}
+		t.Progress.Show("waiting for consumer group %s: %d records behind", group, remaining)
+		if err := kafka.Pause(ctx, pollInterval); err != nil {
+			return fmt.Errorf("waiting for consumer group %s, which is %d records behind: %w", group, lag, err)
+		}
+	}
+}
+
+// AwaitProcessed waits until the published counts reflect a range of each partition of the input. Unlike
+// [Table.AwaitCounted], it reads no rows.
+func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Range) error {
+	return t.awaitCounts(ctx, t.Topics.DeliveryGroup, target)
+}
+
+// awaitCounts waits until the published counts reach a target, and blames group if they do not.
+func (t *Table) awaitCounts(ctx context.Context, group string, target []sourceprogress.Range) error {
+	return t.await(ctx, group, target, func() ([]int64, error) {
+		counted, err := t.audit().CountedPartitions(ctx)
+		offsets := make([]int64, len(target))
+		for _, c := range counted {
+			if c.TopicID == t.topicID && int(c.Partition) < len(offsets) {
+				offsets[c.Partition] = c.Position
+			}
+		}
+		return offsets, err
+	})
+}

@@ -1,0 +1,268 @@
+package corrections
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/memory"
+	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/endingslog"
+	"deliverystat/internal/kafkaio/tablelog"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// parallel is how many partitions are read at the same time.
+const parallel = 4
+
+// Deployment identifies a deployment.
+type Deployment struct {
+	Client   sarama.Client
+	Config   kafka.ClientConfig // for the producer
+	Topics   processors.Topics
+	Profiles audit.Profiles // with one of which the table was written
+	Sources  []string       // in addition to those that the table names
+	Progress *Progress      // may be nil
+	Memory   *memory.Budget // may be nil
+
+	AnyProfile bool // if none of Profiles is the table's, the one that it has recorded is used
+}
+
+// Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
+// a tombstone. Both arguments are valid only during the call.
+type Visitor func(id string, partition int32, row *codecs.Row)
+
+// Table follows the table latest-delivery without keeping its rows, and publishes to its input.
+type Table struct {
+	Deployment
+	// Settings are those that the table was written with, in the oldest semantics version of its partitions.
+	Settings *processors.Settings
+	// New is true if the service has never run.
+	New bool
+	// Notes describe what could not be checked.
+	Notes []string
+
+	input       input
+	topicID     string             // of the input
+	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
+	next        []int64            // offsets in the table
+	endings     []*endingslog.Reader
+
+	mu      sync.Mutex
+	visited int
+	strays  map[stray]bool
+}
+
+// stray is a row that is not in the partition of its key.
+type stray struct {
+	id        string
+	partition int32
+}
+
+// Open reads the settings of the table. initial are used if the service has never run; if they
+// are nil, that is an error.
+func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Table, error) {
+	if err := d.audit().CheckPartitions(ctx); err != nil {
+		return nil, err
+	}
+	identity, err := kafka.DescribeTopic(d.Client, d.Topics.DeliveryTable)
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{Deployment: d, Settings: initial, New: true, next: make([]int64, identity.Partitions), strays: map[stray]bool{}}
+	if t.checkpoints, err = audit.Progress(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
+		return nil, err
+	}
+	for p, c := range t.checkpoints {
+		if t.endings = append(t.endings, endingslog.NewReader(d.Client, d.Topics.Endings, int32(p))); c == nil {
+			continue
+		}
+		settings, err := d.Profiles.ParseSettings(c.Settings)
+		if entries, _ := c.NumberedSettings(); err != nil && d.AnyProfile && len(entries) > 0 { // older releases have recorded none
+			settings, _, err = processors.SettingsOf(&entries[len(entries)-1])
+		}
+		if err != nil {
+			return nil, exit.With(exit.Usage, err)
+		}
+		if t.New || settings.Rules < t.Settings.Rules {
+			t.Settings, t.New = settings, false
+		}
+	}
+	if t.Settings == nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", d.Topics.DeliveryTable))
+	}
+	t.Topics.Events = cmp.Or(t.Settings.EventsTopic, t.Topics.Events)
+	if identity, err = kafka.DescribeTopic(d.Client, t.Topics.Events); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	t.topicID = identity.ID
+	t.input = input{config: d.Config, topic: t.Topics.Events, partitions: int32(identity.Partitions), lifecycle: t.Settings.Lifecycle}
+	t.input.config.Hasher = cmp.Or(kafka.Hasher(t.Settings.KeyPartitioner), d.Config.Hasher)
+	var sampled bool
+	if t.input.keys, sampled, err = detectKeyFormat(ctx, d.Client, t.Topics.Events); !sampled && len(d.Sources) == 0 {
+		t.Notes = append(t.Notes, t.Topics.Events+" has no events, so keys are plain delivery IDs; producers that write to it directly must use the same")
+	}
+	return t, err
+}
+
+// Advance reads each partition up to its last checkpoint row, so that the visitor has seen the
+// table at [Table.Position].
+func (t *Table) Advance(ctx context.Context, visit Visitor) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallel)
+	for p := range int32(len(t.next)) {
+		group.Go(func() (err error) {
+			var buffer codecs.RowBuffer
+			t.next[p], err = t.ReadPartition(ctx, p, t.next[p], &t.checkpoints[p], func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
+			if err != nil {
+				return fmt.Errorf("reading %s/%d: %w", t.Topics.DeliveryTable, p, err)
+			}
+			return nil
+		})
+	}
+	return group.Wait()
+}
+
+// ReadPartition passes the records of a partition of the table to visit, from offset next up to a checkpoint row, which it
+// stores in checkpoint. It returns the offset to continue at.
+func (t *Table) ReadPartition(ctx context.Context, p int32, next int64, checkpoint **codecs.Progress, visit func(*kafka.Record) error) (int64, error) {
+	log, atCheckpoint := &kafka.Log{Client: t.Client, Topic: t.Topics.DeliveryTable, Partition: p}, true
+	return tablelog.Read(ctx, log, next, func(r *kafka.Record) (err error) {
+		if atCheckpoint = string(r.Key) == codecs.ProgressKey; !atCheckpoint {
+			return visit(r)
+		}
+		*checkpoint, err = codecs.ReadProgress(r.Value)
+		return err
+	}, func() bool { return atCheckpoint })
+}
+
+func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {
+	var row *codecs.Row
+	if r.Value != nil {
+		if row, err = t.Settings.ReadRow(buffer, r.Value); err != nil {
+			return err
+		}
+	}
+	id := string(r.Key)
+	home := t.input.partitionOf(id) == r.Partition
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.visited++; t.visited%4096 == 0 { // visitors keep a part of what they see
+		if err := t.Memory.Reserve(0); err != nil {
+			return err
+		}
+	}
+	switch {
+	case home:
+		visit(id, r.Partition, row)
+	case row == nil:
+		delete(t.strays, stray{id, r.Partition})
+	default:
+		t.strays[stray{id, r.Partition}] = true
+	}
+	return nil
+}
+
+// checkKeys returns an error if corrections would not reach the rows of some deliveries.
+func (t *Table) checkKeys() error {
+	if len(t.strays) == 0 {
+		return nil
+	}
+	first := slices.MinFunc(slices.Collect(maps.Keys(t.strays)), func(a, b stray) int { return cmp.Compare(a.id, b.id) })
+	return exit.With(exit.Usage, fmt.Errorf(
+		"%d deliveries were produced with another key encoding than the newest records of %s, so they may be counted twice: "+
+			"%q is in partition %d, but the key %s hashes to partition %d; read the topic with --sources",
+		len(t.strays), t.Topics.Events, first.id, first.partition, t.input.keys.key(first.id), t.input.partitionOf(first.id)))
+}
+
+// Position returns the input offsets that the visited rows reflect.
+func (t *Table) Position() codecs.Position {
+	at := codecs.Position{TopicID: t.topicID, Next: make([]int64, len(t.checkpoints))}
+	for p, c := range t.checkpoints {
+		if c != nil && c.TopicID == t.topicID {
+			at.Next[p] = c.Position
+		}
+	}
+	return at
+}
+
+// StreamTimes returns the stream time of each partition.
+func (t *Table) StreamTimes() StreamTimes {
+	times := make(StreamTimes, len(t.checkpoints))
+	for p, c := range t.checkpoints {
+		if times[p] = processors.NewStreamTime(); c != nil {
+			times[p] = processors.StreamTimeOf(c)
+		}
+	}
+	return times
+}
+
+// PartitionOf returns the partition of the input and of the table that holds a delivery.
+func (t *Table) PartitionOf(id string) int32 { return t.input.partitionOf(id) }
+
+// StreamTimes has the stream time of each partition.
+type StreamTimes []processors.StreamTime
+
+// Newest returns the newest event time and the newest eviction watermark of all partitions.
+func (all StreamTimes) Newest() (eventTime, watermark int64) {
+	eventTime, watermark = codecs.None, codecs.None
+	for _, at := range all {
+		eventTime, watermark = max(eventTime, at.Clock), max(watermark, at.Horizon)
+	}
+	return eventTime, watermark
+}
+
+// Reach returns the newest reach of all partitions: an event after it is not late in any of them.
+func (all StreamTimes) Reach() int64 {
+	reach := int64(codecs.None)
+	for _, at := range all {
+		reach = max(reach, at.Reach)
+	}
+	return reach
+}
+
+// ErrUpgrading means that a correction would be misread.
+var ErrUpgrading = errors.New("a replica of an older release still processes the input: finish the upgrade first")
+
+// CheckWritable returns an error if corrections cannot be published, or would be misread.
+func (t *Table) CheckWritable() error {
+	// Older releases do not record the partition count, and would drop the correction's mark or
+	// reject the event.
+	if slices.ContainsFunc(t.checkpoints, func(c *codecs.Progress) bool { return c != nil && c.Partitions == 0 }) {
+		return exit.With(exit.Usage, ErrUpgrading)
+	}
+	return checkAccess(t.Client, t.Topics.Events)
+}
+
+// Publish sends records to the input in order, and returns the position that reflects them.
+// progress, if not nil, is called with the number of acknowledged records.
+func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
+	if err := t.CheckWritable(); err != nil {
+		return codecs.Position{}, err
+	}
+	return t.input.publish(ctx, records, progress)
+}
+
+// InputRecord returns a record of the input for a decoder.
+func InputRecord(r *kafka.Record) *codecs.Record {
+	return &codecs.Record{
+		Key: string(r.Key), Value: r.Value, Topic: r.Topic, Timestamp: processors.RecordTime(r.Timestamp),
+		Headers: func() (all []codecs.Header) {
+			for _, h := range r.Headers {
+				all = append(all, codecs.Header{Key: string(h.Key), Value: h.Value})
+			}
+			return all
+		},
+	}
+}

@@ -1,0 +1,428 @@
+package proposal
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/samples"
+	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
+)
+
+// ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.
+var ErrNoEvents = errors.New("no field looks like the status of a delivery")
+
+// Profile returns a profile for the sample as YAML; from names the sample. Comments give the evidence, and
+// those that start with "?" ask about uncertain choices.
+func (s *Sample) Profile(from string) (string, error) {
+	r, filters := s.narrow()
+	w := writer{sample: s, roles: r, filters: filters}
+	if r.found() {
+		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
+	}
+	plain := len(filters) == 0 && r.idPart == nil && r.statusPart == nil && (r.still == nil || r.time.field != nil || r.table) &&
+		!slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
+	switch name, vendor := s.builtin(!r.found()); {
+	case name != "" && (vendor || !r.found()):
+		w.base = name
+	case name != "" && plain:
+		w.base, w.native = name, true
+		w.attributes()
+		w.unmapped()
+		w.doubts()
+		w.writeRest(w.dimensionLabels, w.evidence)
+		w.otherTimes()
+	case r.status.field == nil:
+		return "", fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint())
+	case r.delivery.field == nil:
+		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
+	default:
+		w.event()
+		w.writeRest(w.dimensionLabels, w.statuses)
+		w.otherTimes()
+	}
+	profile := w.profile("")
+	deliveries, text := s.replay(profile)
+	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, deliveries)
+	if len(s.examined) < s.records {
+		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.examined))
+	}
+	if s.Full() {
+		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
+	}
+	if text += profile; strings.Contains(text, "# ? ") {
+		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
+	}
+	return head + text, nil
+}
+
+// names lists the fields of the sample.
+func (s *Sample) names() string {
+	var all []string
+	for _, f := range s.fields[:min(len(s.fields), 40)] {
+		all = append(all, f.path)
+	}
+	return cmp.Or(strings.Join(all, ", "), "none: the records are not JSON objects")
+}
+
+// exportHint returns advice for a sample that has only the values of its records.
+func (s *Sample) exportHint() string {
+	if len(s.fields) == 0 || slices.ContainsFunc(s.examined, func(r samples.Record) bool { return len(r.Key)+len(r.Headers) > 0 }) {
+		return ""
+	}
+	return ". If it is in the key or a header, export those too, for example with kcat -J"
+}
+
+// writer writes a profile. What it has written is the section event, apart from the sections in rest.
+type writer struct {
+	strings.Builder
+	base     string // the built-in profile that it extends, if any
+	rest     string
+	measured int        // readings that were tried as the promise
+	format   timeFormat // what the other times need beyond the event time
+	sample   *Sample    // without the records that filters drop
+	roles    *roles
+	filters  []filter
+	all      []*status
+	list     string // path of the list whose elements are the events, "" if the records are
+	native   bool   // the fields with native names need no path
+}
+
+func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
+
+// field writes the paths of one field, the evidence for the choice, and the alternatives.
+func (w *writer) field(key string, c choice, why, paths string) {
+	if c.field == nil {
+		return
+	}
+	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, cmp.Or(paths, w.paths(c.paths()...)))
+	if c.unsure {
+		w.ask("No field clearly holds %s, so this is a guess. If it is wrong, set another path. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
+	}
+	for _, other := range c.others {
+		last := map[bool]string{true: ".-1"}[key == "delivery_id"] // each element of a list is a delivery
+		w.ask("Or is it %s, such as %s? Then set that path as %s.", strings.TrimSuffix(w.path(other.path), last), examples(other), key)
+	}
+}
+
+// eventEntry matches a key of the section event, or a question whose answer may be one.
+var eventEntry = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
+
+// profile returns the whole profile, with more lines in its section event.
+func (w *writer) profile(more string) string {
+	event := w.String() + more
+	var head string
+	switch {
+	case w.base == "":
+		head = "name: proposed\nevent:\n"
+	case eventEntry.MatchString(event):
+		head = fmt.Sprintf("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:\n", w.base)
+	case w.base == codecs.BuiltinProfileName:
+		head = fmt.Sprintf("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s\n", w.base)
+	default:
+		head = fmt.Sprintf("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s\n", w.base)
+	}
+	return head + event + w.rest
+}
+
+// event writes the event section.
+func (w *writer) event() {
+	s, r := w.sample, w.roles
+	w.events()
+	changed, several := r.changes(s, r.status.field, nil)
+	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(r.delivery.values)), w.join(r.idPart, r.delivery.field))
+	switch {
+	case r.idPart != nil:
+		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s", w.path(r.delivery.path), w.path(r.idPart.path))
+	case strings.HasPrefix(r.delivery.path, "$key"):
+		w.ask("Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
+	case several == 0 && r.delivery.name != "_delivery_id_":
+		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
+	}
+	w.field("status", r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(r.status.values)), w.join(r.status.field, r.statusPart))
+	w.time()
+	w.field("event_id", r.event, "Unique for each event", "")
+	w.field("sequence", r.sequence, "Changes with the status", "")
+	w.attributes()
+	w.unmapped()
+	w.filter("only", false)
+	w.filter("except", true)
+	w.doubts()
+}
+
+// events says which element of a list has the status.
+func (w *writer) events() {
+	path, _, inList := strings.Cut(w.roles.status.path, ".-1.")
+	path = cmp.Or(w.sample.each, path)
+	switch l := cmp.Or(w.sample.lists[path], &list{}); {
+	case !inList && w.sample.each == "", strings.HasPrefix(path, "$"):
+	case w.roles.delivery.path == path+".-1":
+		w.line("  # A record names a list of deliveries, so its topic has to be read with --sources.")
+		w.roles.delivery.path = path
+	case w.sample.each != "", l.notFirst > 0 && l.notLast > 0:
+		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", w.paths(path))
+		w.list = path
+	case l.timed == 0:
+		w.ask("%s is a list whose order the sample does not show: its last element is used. Or is each element an event (events: %s)?", path, scalar(path))
+	default:
+		w.line("  # %s is a history. Its times show at which end the newest element is.", oneLine(path))
+	}
+}
+
+// time writes the paths of the event time, of which the first that is present counts, and their settings.
+func (w *writer) time() {
+	s, r := w.sample, w.roles
+	var paths []string
+	if s.tool != "" && s.tool != changeevent.Webhook && (r.table || r.time.field == nil) {
+		w.line("  # $commit is the order of the database's log, which a column can contradict. Snapshot rows use the next path.")
+		paths = append(paths, "$commit")
+	}
+	if r.time.field == nil {
+		w.line("  occurred_at: %s", w.paths(append(paths, "$record")...))
+		if paths == nil && r.still != nil {
+			w.ask("%s does not advance within a delivery, so the record timestamp is used. Which field holds the event time? Put its path in place of $record.", w.path(r.still.path))
+		} else if paths == nil {
+			w.ask("No event time was found, so the record timestamp is used. Which field holds the event time? Put its path in place of $record.")
+		} else if slices.ContainsFunc(s.rows, func(one row) bool { return one.op == changeevent.Snapshot }) {
+			w.ask("No time column was recognized, so the closed rows of a snapshot count as just closed. Which column has the time of the last change? Put it in place of $record.")
+		}
+		return
+	}
+	for _, f := range append(r.steps, r.time.field) {
+		paths = append(paths, f.paths()...)
+	}
+	if r.time.n < r.status.n {
+		paths = append(paths, "$record")
+	}
+	changed, of := r.changes(s, r.time.field, r.status.field)
+	w.field("occurred_at", r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), w.paths(paths...))
+	if len(r.steps) > 0 {
+		w.ask("Each delivery has one row with several times. Are these the times of its steps, last step first? If not, reorder them, and remove those that are none.")
+	} else if of == 0 && r.time.name != "_occurred_at_" && r.time.name != "_updated_at_" && paths[0] != "$commit" {
+		w.ask("The sample cannot show whether %s advances. Is it the time of the status? If not, set the path of that time.", w.path(r.time.path))
+	}
+	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
+	switch t := r.times; {
+	case t.zone == "":
+	case !t.proven:
+		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
+	case t.offset == 0 || t.offset > 3*time.Hour && t.offset <= 9*time.Hour: // no daylight saving time there
+		w.line("  # The record timestamps prove this offset.")
+	default:
+		w.ask("The record timestamps prove this offset. Does it change with daylight saving time? Then set the name of the zone.")
+	}
+	if r.times.ambiguous {
+		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
+	}
+}
+
+// value returns a reading as it is written in the profile.
+func (w *writer) value(x *reading) string {
+	return x.written(w.paths(x.paths()...), w.paths(cmp.Or(x.clock, x.field).path))
+}
+
+// otherTimes writes the paths of the closing time, the promised time and the start time, and the settings that they need.
+func (w *writer) otherTimes() {
+	s, r := w.sample, w.roles
+	var readings []*reading
+	for _, f := range s.fields {
+		if f != r.delivery.field && f != r.status.field && f != r.time.field && !slices.Contains(r.steps, f) {
+			if x := s.readingOf(r, f); x != nil {
+				readings = append(readings, x)
+			}
+		}
+	}
+	readings = w.closings(readings)
+	w.start(readings, w.promise(readings))
+	w.settings(w.format)
+	switch t := w.format; {
+	case t.zone == eventZone && !t.local:
+		w.ask("Promised, start or closing times have no time zone. Are they in that of the event times? If not, set zone to a name such as Asia/Seoul.")
+	case t.zone == eventZone:
+		w.line("  # %s reads the times that have no zone in the offset of their event time.", eventZone)
+	case t.zone != "":
+		w.ask("Promised, start or closing times have no time zone. In which zone do their days begin? Set a name such as Asia/Seoul, or a UTC offset.")
+	}
+	if w.format.ambiguous {
+		w.ask("Day and month of promised or start times are ambiguous. If the month comes first, set dates: month-first")
+	}
+}
+
+// needs adds the settings of a reading to those that the profile gets.
+func (w *writer) needs(t timeFormat) { w.format = w.format.with(t) }
+
+// settings writes the settings of the times other than the event time.
+func (w *writer) settings(t timeFormat) {
+	_, _ = w.WriteString(t.lines()) // a strings.Builder does not fail
+	if f := w.roles.time.field; t.zone != "" && w.sample.tool != "" && f != nil && f.numbers > 0 {
+		w.line("  unix_times: utc # the event times are not in that zone")
+	}
+}
+
+// filter writes the entries of only or except.
+func (w *writer) filter(key string, except bool) {
+	for i, f := range slices.DeleteFunc(slices.Clone(w.filters), func(f filter) bool { return f.except != except }) {
+		if i == 0 {
+			w.line("  %s:", key)
+		}
+		var listed []string
+		for _, value := range f.listed {
+			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
+		}
+		path := f.path
+		if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // it lacks only where both do
+			path = f.fallback.path
+		}
+		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(path), strings.Join(listed, ", "))
+		if f.promise != nil {
+			w.ask("%s may be a promised time, but cannot be read from a record without a status. Send it with the delivery's current status, or in its next event.", w.path(f.promise.path))
+		}
+	}
+}
+
+// doubts writes what deletes mean, and asks about records that are counted without evidence.
+func (w *writer) doubts() {
+	s, r := w.sample, w.roles
+	if r.table {
+		w.line("  # %s sent %d updates and %d deletes. Read its topic with --sources. A deleted row leaves the counts,\n"+
+			"  # as it leaves the table; name a status instead if a delete is an outcome.\n  deleted: remove", s.tool, r.updates, s.deleted)
+	}
+	if r.table && s.byConnector {
+		w.line("  # The changes have no commit time, so the row's time orders and dates them. To have it sent, see docs/reference/change-streams.md.")
+	}
+	if r.table && s.truncated {
+		w.ask("A table was truncated. If it is this one, its former rows are still counted, and responses will have a warning.")
+	}
+	if r.table && r.updates == 0 {
+		w.ask("The sample has no update. Does the table have one row per delivery? If it is a history, remove deleted and $commit.")
+	}
+	if question := r.hiddenEnd(s); question != "" {
+		w.ask("%s", question)
+	}
+	if r.partDoubt != "" {
+		w.line("  # %s", oneLine(r.partDoubt))
+	}
+	_, changing := r.changes(s, r.status.field, r.status.field)
+	for _, f := range s.kinds(r, slices.Concat(vocabulary().table, vocabulary().kind)) {
+		if len(f.values) > 1 && (changing == 0 || f.score(vocabulary().table) > 0) {
+			w.ask("Records with any %s are counted, such as %s. If some are no status changes, list them: except: {%s: [...]}", w.path(f.path), examples(f), w.paths(f.path))
+		}
+	}
+}
+
+// evidence lists the statuses in comments.
+func (w *writer) evidence() {
+	w.line("# All statuses are built in. Their deliveries:")
+	for _, one := range w.all {
+		w.status(one, "# "+oneLine(one.sent)+":")
+	}
+}
+
+func (w *writer) status(one *status, begin string) {
+	w.line("  %s %d reached, %d moved on, %d rest", begin, one.reached, one.reached-one.rest, one.rest)
+	if one.doubt != "" {
+		w.ask("%s", one.doubt)
+	}
+	if one.terminal && one.unexplained > 0 {
+		w.ask("%d deliveries first appear in an update that has %s, and count as closed by it. Can a closed row be updated, as by a rating? Then have the tool send the previous row.", one.unexplained, one.sent)
+	}
+}
+
+// statuses writes a lifecycle unless all statuses are built in, and the aliases that it needs.
+func (w *writer) statuses() {
+	builtin, live := true, map[string]bool{} // the built-in lifecycle must have all statuses, and distinguish the live ones
+	for _, one := range w.all {
+		builtin, live[one.builtin] = builtin && one.builtin != "" && !one.onlyRests && !live[one.builtin], !one.terminal
+	}
+	if builtin {
+		w.evidence()
+	} else {
+		w.lifecycle()
+	}
+	aliases := map[string]string{}
+	if p, err := codecs.ParseProfile([]byte("name: statuses\nevent: {zone: Z}\n" + w.String())); err == nil { // the replay reports an error
+		for _, one := range w.all {
+			if name := map[bool]string{true: one.builtin, false: one.name}[builtin]; resolve(p.Lifecycle(), one.sent) != name {
+				aliases[one.sent] = name
+			}
+		}
+		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); w.mayEndEarly() && status < l.Abandoned(); status++ {
+			for _, alias := range l.Info(status).Aliases {
+				if resolve(p.Lifecycle(), alias) == "" && resolve(p.Lifecycle(), l.Name(status)) != "" {
+					aliases[alias] = l.Name(status)
+				}
+			}
+		}
+	}
+	if maps.Copy(aliases, w.roles.joined); len(aliases) > 0 {
+		w.line("aliases:")
+	}
+	for _, sent := range slices.Sorted(maps.Keys(aliases)) {
+		w.line("  %s: %s", scalar(sent), scalar(aliases[sent]))
+	}
+}
+
+// mayEndEarly reports whether the sample has only built-in statuses, and seems to end in a live one. It may also be too short, and
+// lack those that follow.
+func (w *writer) mayEndEarly() bool {
+	return slices.ContainsFunc(w.all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" })
+}
+
+func (w *writer) lifecycle() {
+	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.\nlifecycle:", codecs.UnknownName)
+	all := w.all
+	unseen := slices.Sorted(maps.Values(w.roles.joined)) // the sample may lack the meaning of an alias
+	if w.mayEndEarly() {
+		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); status < l.Abandoned(); status++ {
+			unseen = append(unseen, l.Name(status))
+		}
+	}
+	for _, name := range unseen {
+		if !slices.ContainsFunc(all, func(one *status) bool { return one.name == name || one.builtin == name }) {
+			stage := stageOf(name)
+			next := slices.IndexFunc(all, func(one *status) bool { return one.stage.rank > stage.rank })
+			if next < 0 {
+				next = len(all)
+			}
+			all = slices.Insert(slices.Clip(all), next, &status{name: name, stage: stage, terminal: endsIn(name)})
+		}
+	}
+	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })) // a sole one is the success
+	for _, one := range all {
+		more := map[bool]string{true: ", terminal: true"}[one.terminal]
+		wanted := one.terminal && isWanted(one)
+		if wanted {
+			more += ", successful: true"
+		}
+		if hasHangul(one.sent) {
+			more += ", labels: {ko: " + scalar(one.sent) + "}"
+		}
+		w.status(one, "- {name: "+scalar(one.name)+more+"} #")
+		if wanted && rivals > 1 && !one.stage.terminal && one.builtin == "" && one.sent != "" {
+			w.ask("Is %s an outcome that the customer wanted? If not, set successful: false.", one.sent)
+		}
+	}
+	if !slices.ContainsFunc(all, func(one *status) bool { return one.terminal }) {
+		w.ask("No status here ends a delivery. Which ones do? Add them with terminal: true.")
+	}
+}
+
+// count returns "1 value" or "7 values". Counting stops at maxValues.
+func count(values map[string]int) string {
+	return fmt.Sprint(len(values), cmp.Or(map[int]string{1: " value", maxValues: " values or more"}[len(values)], " values"))
+}
+
+// examples returns up to three values of f, quoted for a comment.
+func examples(f *field) string {
+	var all []string
+	for _, text := range f.order[:min(len(f.order), 3)] {
+		all = append(all, fmt.Sprintf("%.60q", text))
+	}
+	return strings.Join(all, ", ")
+}

@@ -1,0 +1,62 @@
+package reconcile
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/deadletters"
+	"deliverystat/codecs"
+)
+
+// findDeadLetters names a rejected record as the cause where it may be the event that the table lacks.
+func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
+	if len(report.Differences) == 0 {
+		return nil
+	}
+	r.Progress.Show("searching the dead letters")
+	for letter, err := range deadletters.Read(ctx, r.table.Client, r.table.Topics.DeadLetters, time.Time{}) {
+		if err != nil {
+			return err
+		}
+		id := r.deliveryOf(letter)
+		i, found := slices.BinarySearchFunc(report.Differences, id, func(d Difference, id string) int { return strings.Compare(d.ID, id) })
+		if !found {
+			continue
+		}
+		d, h := &report.Differences[i], r.ledger.lookup(id)
+		// Record timestamps are in milliseconds.
+		if h.present && letter.Source.Time.Add(time.Millisecond).UnixNano() < h.occurredAt {
+			continue
+		}
+		if d.Cause == causeMissedEvent || d.Cause == causeNeverSeen || d.Cause == causeDeadLetter {
+			d.Cause = causeDeadLetter
+			d.Detail = fmt.Sprintf("%s at %s/%d offset %d: %s", letter.Reason, letter.Source.Topic, letter.Source.Partition, letter.Source.Offset, letter.Detail)
+		}
+	}
+	return nil
+}
+
+// deliveryOf returns the delivery ID of a dead letter. It first tries the decoders that may have rejected it,
+// because the key of one source is a delivery ID and that of another is not.
+func (r *run) deliveryOf(letter *deadletters.Letter) string {
+	record := letter.Record()
+	record.Timestamp = letter.Source.Time.UnixNano()
+	for _, decoder := range r.Decoders {
+		var d codecs.Decoded
+		decoder.AnyKey().Decode(record, &d)
+		if d.Outcome == codecs.IsEvent || d.Reason == letter.Reason && d.Detail == letter.Detail {
+			if id, ok := decoder.DeliveryIDOf(record); ok {
+				return id
+			}
+		}
+	}
+	for _, decoder := range r.Decoders {
+		if id, ok := decoder.DeliveryID(letter.Value); ok {
+			return id
+		}
+	}
+	return strings.Trim(string(letter.Key), `"`)
+}

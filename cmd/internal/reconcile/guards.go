@@ -1,0 +1,227 @@
+package reconcile
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/codecs"
+)
+
+// checkAge rejects an outdated export, as of a job whose query has stopped: nearly all deliveries would have moved
+// since, and it would succeed without comparing them. Without endings, it would also revive those that were evicted.
+func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
+	s := c.settings
+	if c.retained(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
+		return nil
+	}
+	basis := "its newest row is from " + corrections.Instant(c.asOf)
+	fix := "take a new export; if this one is recent although its rows are old, pass its time as --as-of"
+	if explicit {
+		basis, fix = "it was taken at "+corrections.Instant(c.asOf), "take a new export"
+	}
+	why := fmt.Sprintf("the table keeps closed deliveries for only %v (--allowed-lateness), so deliveries that have ended since would look missing", s.Lateness)
+	if s.HasEndings() {
+		why = fmt.Sprintf("it must be less than %v older (--allowed-lateness) to say anything about the current counts", s.Lateness)
+	}
+	return corrections.GuardAge.Refuse("the export is too old: %s, the newest event is from %s, and %s; %s",
+		basis, corrections.Instant(c.eventTime), why, fix)
+}
+
+// checkZone rejects an export whose times are off by a time zone. Recent changes would then count as moved, and
+// corrections would get wrong times. Each column of times may have another type, so it is checked apart.
+func (c *comparer) checkZone() *corrections.Refusal {
+	var rows, closings shifts
+	var schedules [len(schedule{})]shifts
+	for i := range c.exported {
+		if h, e := &c.tableRow[i], &c.exported[i]; h.present && !h.ended && h.correctedAsOf == 0 && h.status == e.Status {
+			if rows.add(e.OccurredAt - h.occurredAt); e.ClosedAt != 0 {
+				closings.add(e.ClosedAt - h.closedAt)
+			}
+			for j, exported := range scheduleOf(e) {
+				if exported != 0 && h.schedule[j] != 0 {
+					schedules[j].add(exported - h.schedule[j])
+				}
+			}
+		}
+	}
+	for _, s := range []shifts{rows, closings, schedules[promisedBy], schedules[startsAt]} {
+		if offset, n := s.zone(); n > 0 {
+			return corrections.GuardZone.Refuse("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone), "+
+				"and the zone in the profile", n, offset)
+		}
+	}
+	return nil
+}
+
+// shifts counts the time differences that are close to a zone offset, or to 0.
+type shifts struct {
+	byOffset map[time.Duration]int
+	total    int
+}
+
+func (s *shifts) add(nanos int64) {
+	const step, tolerance = 15 * time.Minute, time.Minute
+	if s.total++; s.byOffset == nil {
+		s.byOffset = map[time.Duration]int{}
+	}
+	ahead := time.Duration(nanos)
+	if offset := ahead.Round(step); offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
+		s.byOffset[offset]++
+	}
+}
+
+// zone returns the offset of most times and their number, or 0. A wrong zone shifts all times, whereas a job that
+// updates closed rows after a fixed delay leaves the others equal.
+func (s *shifts) zone() (time.Duration, int) {
+	for offset, n := range s.byOffset {
+		if offset != 0 && n >= few && 2*n > s.total && s.byOffset[0] <= n/200 {
+			return offset, n
+		}
+	}
+	return 0, 0
+}
+
+// checkCorrections returns the refusals of corrections that suggest a wrong export.
+func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusal {
+	newer := r.having(func(d *Difference) bool { return d.tableTime > c.newest && d.kind <= otherStatus })
+	var all []*corrections.Refusal
+	added, absent := r.count(missing), r.absent(liveOnlyHere)
+	if added > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)) {
+		all = append(all, corrections.GuardAge.Refuse("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
+			"so it could revive deliveries that have ended; take a new export, or add --partial if this one is current and has only old deliveries",
+			corrections.Instant(c.newest), newer))
+	}
+	if o.CloseMissing != nil || o.RemoveMissing {
+		all = append(all, c.checkGroups(r), c.checkMassClose(r, newer))
+	}
+	if added > few && absent > few && 2*absent > r.live && !slices.Contains(o.Overrides, corrections.GuardMassClose) {
+		all = append(all, corrections.GuardIDs.Refuse("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
+			"if it deliberately has only some deliveries, add --partial", absent, r.live, added))
+	}
+	return append(all, c.checkMassChange(r), c.checkRenamedGroups(r))
+}
+
+// checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
+// differences that are newer than all its rows.
+func (c *comparer) checkMassClose(r *Report, newer int) *corrections.Refusal {
+	const suspicion = "so the export may be empty, cut off or outdated"
+	flag, verb := "--close-missing", "close"
+	if c.removeMissing {
+		flag, verb = "--remove-missing", "remove"
+	}
+	many := func(n, of int) bool { return 2*n > of || n > few && 10*n > of }
+	switch live, closed := r.absent(liveOnlyHere), r.absent(closedOnlyHere); {
+	case many(live, r.live):
+		return corrections.GuardMassClose.Refuse("%s would %s %d of %d live deliveries, %s", flag, verb, live, r.live, suspicion)
+	case c.removeMissing && many(closed, r.closed):
+		return corrections.GuardMassClose.Refuse("%s would %s %d of %d closed deliveries, %s", flag, verb, closed, r.closed, suspicion)
+	case newer > few:
+		return corrections.GuardMassClose.Refuse("%d deliveries have events after the export's newest row, so --as-of may be too late for %s", newer, flag)
+	}
+	return nil
+}
+
+// minGroup is the size from which a region cannot have vanished by chance.
+const minGroup = 5
+
+// checkGroups rejects an export that has no delivery of a region, as when one shard has not responded.
+func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
+	absent := map[*groupState]int{}
+	for i := range r.Differences {
+		if d := &r.Differences[i]; d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing {
+			for _, g := range c.others[d.ID].groups {
+				if g != nil && !g.exported {
+					absent[g]++
+				}
+			}
+		}
+	}
+	if len(absent) == 0 || r.matched == 0 { // checkMassClose describes an empty export better
+		return nil
+	}
+	g := slices.MaxFunc(slices.Collect(maps.Keys(absent)), func(a, b *groupState) int {
+		return cmp.Or(absent[a]-absent[b], cmp.Compare(b.value, a.value))
+	})
+	if absent[g] < minGroup {
+		return nil
+	}
+	return corrections.GuardMissingRegion.Refuse("the export lacks all %d deliveries whose %s is %q: export every %[2]s", absent[g], g.attribute, g.value)
+}
+
+// checkRenamedGroups rejects an export that has a region only under a name that no event has, as after a wrong encoding.
+func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
+	type renaming struct {
+		from group
+		to   string
+	}
+	renamed := map[renaming]int{}
+	for i := range r.Differences {
+		if d := c.lookup(r.Differences[i].ID); r.Differences[i].kind == otherAttributes && d.correctedAsOf == 0 {
+			for _, a := range c.otherAttributes(&d) {
+				from, to := group{a, d.attributes[a]}, d.export.Event().Attributes[a]
+				if c.groups[from] != nil && c.groups[group{a, to}] == nil {
+					renamed[renaming{from, to}]++
+				}
+			}
+		}
+	}
+	for _, k := range slices.SortedFunc(maps.Keys(renamed), func(a, b renaming) int { return cmp.Or(renamed[b]-renamed[a], cmp.Compare(a.to, b.to)) }) {
+		if renamed[k] >= minGroup && !c.groups[k.from].named {
+			return corrections.GuardMissingRegion.Refuse("the export has the %s %q for %d deliveries whose events have %q, and lacks that name: "+
+				"check its spelling and encoding", k.from.attribute, k.to, renamed[k], k.from.value)
+		}
+	}
+	return nil
+}
+
+// checkMassChange rejects an export with a wrong column or other IDs. Lost events move deliveries forward and leave
+// attributes empty; they rarely undo what real events have said.
+func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
+	l := c.settings.Lifecycle
+	var backwards, outcomes, closings, replaced, rescheduled, marked int
+	for i := range r.Differences {
+		diff := &r.Differences[i]
+		switch d := c.lookup(diff.ID); {
+		case diff.Cause == causeMarked:
+			marked++
+		case diff.Cause == causeAttributes && d.correctedAsOf == 0:
+			if slices.ContainsFunc(c.otherAttributes(&d), func(a codecs.Attribute) bool { return d.attributes[a] != "" }) {
+				replaced++
+			}
+		case diff.Cause == causeSchedule && d.correctedAsOf == 0:
+			if slices.ContainsFunc(c.otherSchedule(&d), func(i int) bool { return d.schedule[i] != 0 }) {
+				rescheduled++
+			}
+		case d.origin != byEvent:
+		case diff.Cause == causeEventTime && (diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther):
+			closings++
+		case diff.kind != otherStatus || diff.Cause != causeMissedEvent && diff.Cause != causeDeadLetter, diff.tableStatus == codecs.AbandonedName:
+		case l.Terminal(d.status) && l.Terminal(d.export.Status):
+			outcomes++
+		case c.reusesID(&d):
+		case l.Terminal(d.status) || !l.Terminal(d.export.Status) && d.export.Status < d.status:
+			backwards++
+		}
+	}
+	most := func(n int) bool { return n >= few/2 && 2*n > r.matched }
+	refuse := corrections.GuardMassChange.Refuse
+	switch {
+	case most(backwards) || backwards > few && 10*backwards > r.live:
+		return refuse("%d deliveries would move backwards or reopen, and %d are live: check the export's status and ID columns", backwards, r.live)
+	case outcomes > few && 10*outcomes > r.closed:
+		return refuse("%d closed deliveries would get another outcome: check the export's status and ID columns", outcomes)
+	case most(closings) || closings > few && 10*closings > r.closed:
+		return refuse("%d of %d closings would become later, or precede other events of their deliveries: check that closed_at is the time of the closing", closings, r.closed)
+	case most(replaced):
+		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
+	case rescheduled >= few/2 && 2*rescheduled > r.live || rescheduled > few && 10*rescheduled > r.live:
+		return refuse("%d of %d live deliveries would get another promised or start time than their events have: check those columns of the export", rescheduled, r.live)
+	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }):
+		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)
+	}
+	return nil
+}

@@ -1,0 +1,251 @@
+package reconcile
+
+import (
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/processors"
+)
+
+type attributes = [codecs.NumAttributes]string
+
+// ledger has the export's and the table's state of each delivery. It keeps some 200 bytes per row of the export,
+// and as much for each other row of the table.
+type ledger struct {
+	settings *processors.Settings
+	reuse    counting.ReuseRule
+	exported []corrections.Row // the latest row of each delivery
+	tableRow []tableRow        // at the same index
+	index    *corrections.Index
+	texts    *corrections.TextCheck
+	unread   map[string][]string          // see corrections.File
+	later    map[string][]corrections.Row // by ID: the rows long after a final status that start no delivery by themselves
+	// attributes are those of the table, by index, where the export has other ones or another outcome.
+	attributes map[int32]*attributes
+	others     map[string]other // not in the export
+
+	groups  map[group]*groupState
+	columns [codecs.NumAttributes]bool // the export has a value
+	carried [codecs.NumAttributes]bool // an event has had a value
+
+	inputStart int64 // see corrections.Table.InputStart
+
+	newest       int64  // time in the export; codecs.None if it is empty
+	oldestClosed int64  // the earliest time of a closed row; codecs.None if there is none
+	outcomes     []bool // by status: the export has such a row
+	// precision is the coarsest unit of which all exported times are multiples. Databases and
+	// spreadsheets drop fractions or seconds that the events have.
+	precision time.Duration
+
+	partial       bool // deliveries that the export lacks are not compared
+	removeMissing bool
+	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
+	// finished means that the as-of time is the end of the export's query, not its snapshot.
+	finished bool
+}
+
+// other is a row of the table that the export lacks.
+type other struct {
+	tableRow
+	groups [codecs.NumAttributes]*groupState // nil for a value that is no group
+}
+
+// group is a region, or a value of another dimension.
+type group struct {
+	attribute codecs.Attribute
+	value     string
+}
+
+type groupState struct {
+	group
+	exported bool // the export has one of its deliveries
+	named    bool // with this value
+}
+
+// newLedger takes ownership of the rows of file.
+func newLedger(s *processors.Settings, file *corrections.File) *ledger {
+	l := &ledger{
+		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]other{}, groups: map[group]*groupState{},
+		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
+		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
+	}
+	l.index = corrections.NewIndex(len(file.Rows), func(i int32) *corrections.Row { return &l.exported[i] })
+	l.texts = corrections.NewTextCheck(file, l.index)
+	units := []time.Duration{time.Minute, time.Second, time.Millisecond, time.Microsecond, time.Nanosecond}
+	repeats := map[int32][]corrections.Row{}
+	for _, row := range file.Rows {
+		e := row.Event()
+		l.newest = max(l.newest, row.OccurredAt)
+		for row.OccurredAt%int64(units[0]) != 0 {
+			units = units[1:]
+		}
+		if s.Lifecycle.Terminal(row.Status) && !row.Removed {
+			if l.outcomes[row.Status] = true; l.oldestClosed == codecs.None || row.OccurredAt < l.oldestClosed {
+				l.oldestClosed = row.OccurredAt
+			}
+		}
+		for a, value := range e.Attributes {
+			l.columns[a] = l.columns[a] || value != ""
+		}
+		if i, repeated := l.index.Add(e.DeliveryID, int32(len(l.exported))); repeated {
+			repeats[i] = append(repeats[i], row)
+		} else {
+			l.exported = append(l.exported, row)
+		}
+	}
+	for i, rows := range repeats {
+		l.choose(i, slices.Insert(rows, 0, l.exported[i]))
+	}
+	l.tableRow, l.precision = make([]tableRow, len(l.exported)), units[0]
+	return l
+}
+
+// visit implements corrections.Visitor.
+func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
+	i, exported := l.texts.Find(id, row)
+	var groups [codecs.NumAttributes]*groupState
+	for a := codecs.Attribute(0); row != nil && a < codecs.NumAttributes; a++ {
+		value := row.Attributes[a].Value
+		l.carried[a] = l.carried[a] || value != "" && row.Corrections == ""
+		if value != "" && (a == codecs.Region || slices.Contains(l.settings.Dimensions, a)) {
+			groups[a] = l.group(a, value)
+			groups[a].exported = groups[a].exported || exported
+			groups[a].named = groups[a].named || exported && !contradicts(l.exported[i].Event().Attributes[a], value)
+		}
+	}
+	switch {
+	case exported:
+		l.set(i, partition, row)
+	case row == nil:
+		delete(l.others, id)
+	default:
+		l.others[strings.Clone(id)] = other{tableRowOf(l.settings, partition, row), groups}
+	}
+}
+
+func (l *ledger) group(a codecs.Attribute, value string) *groupState {
+	g := l.groups[group{a, value}]
+	if g == nil {
+		g = &groupState{group: group{a, strings.Clone(value)}}
+		l.groups[g.group] = g
+	}
+	return g
+}
+
+// visitEnding implements corrections.Visitor for the endings of exported deliveries. A row is more recent
+// than an ending, and leaves a new one when it is evicted.
+func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
+	i, exported := l.texts.Find(id, ending)
+	if !exported {
+		return
+	}
+	switch h := &l.tableRow[i]; {
+	case !h.present || h.ended:
+		l.set(i, partition, ending)
+		h.ended = ending != nil
+	case ending != nil && h.correctedAsOf != 0 && h.realStatus == codecs.Unknown: // only corrections have started it again
+		h.realStatus, h.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
+	}
+}
+
+// set records the table's state of an exported delivery.
+func (l *ledger) set(i, partition int32, row *codecs.Row) {
+	delete(l.attributes, i)
+	if l.tableRow[i] = (tableRow{}); row == nil {
+		return
+	}
+	l.tableRow[i] = tableRowOf(l.settings, partition, row)
+	l.followReuse(i)
+	e := l.exported[i].Event()
+	keep := l.settings.Lifecycle.Terminal(row.Winner.Status) && row.Winner.Status != e.Status
+	for a, value := range e.Attributes {
+		keep = keep || contradicts(value, row.Attributes[a].Value)
+	}
+	if keep {
+		kept := new(attributes)
+		for a := range kept {
+			kept[a] = strings.Clone(row.Attributes[a].Value)
+		}
+		l.attributes[i] = kept
+	}
+}
+
+// contradicts reports whether an exported value proves that of the table wrong. An empty cell does not,
+// because no event can clear an attribute. Tables lose the blanks around a value.
+func contradicts(exported, table string) bool {
+	return exported != "" && exported != table && exported != strings.TrimSpace(table)
+}
+
+// delivery is one delivery on both sides.
+type delivery struct {
+	id         string
+	export     *corrections.Row // nil if the export lacks it, or marks it as removed
+	marked     *corrections.Row // in the second case
+	attributes *attributes      // see ledger.attributes
+	tableRow
+}
+
+func (l *ledger) at(i int32) delivery {
+	d := delivery{id: l.exported[i].ID(), export: &l.exported[i], attributes: l.attributes[i], tableRow: l.tableRow[i]}
+	if d.export.Removed {
+		d.export, d.marked = nil, d.export
+	}
+	return d
+}
+
+// lookup returns the current state of a delivery.
+func (l *ledger) lookup(id string) delivery {
+	if i, exported := l.index.Find(id); exported {
+		return l.at(i)
+	}
+	return delivery{id: id, tableRow: l.others[id].tableRow}
+}
+
+func (l *ledger) all() iter.Seq[delivery] {
+	return func(yield func(delivery) bool) {
+		for i := range int32(len(l.exported)) {
+			if !yield(l.at(i)) {
+				return
+			}
+		}
+		for id, o := range l.others {
+			if !yield(delivery{id: id, tableRow: o.tableRow}) {
+				return
+			}
+		}
+	}
+}
+
+// choose picks the row to compare among several with one ID: the latest of the ID's current delivery. The
+// counting rules say where that begins.
+func (l *ledger) choose(i int32, rows []corrections.Row) {
+	var merged *codecs.Row
+	for _, row := range rows {
+		e := row.Event()
+		e.OccurredAt = exportedClosing(&row)
+		merged = l.settings.Merge(merged, &e, processors.NewStreamTime()).Row
+	}
+	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool { return exportedClosing(&r) < merged.OpenedAt() })
+	l.exported[i] = slices.MaxFunc(rows, func(a, b corrections.Row) int {
+		return l.settings.Compare(new(processors.KeyOf(new(a.Event()))), new(processors.KeyOf(new(b.Event()))))
+	})
+	e := &l.exported[i]
+	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool { return exportedClosing(&r) <= l.reuse.ReusableAfter(exportedClosing(e)) })
+	if delete(l.later, e.ID()); len(rows) > 0 && l.settings.Lifecycle.Terminal(e.Status) && !counting.Legacy(l.settings.Rules) {
+		l.later[e.ID()] = rows
+	}
+}
+
+// followReuse chooses again if the table has seen the start of a new delivery. An export with one row per
+// delivery lacks that as soon as the delivery has left its first status.
+func (l *ledger) followReuse(i int32) {
+	e := &l.exported[i]
+	if later := l.later[e.ID()]; later != nil && l.tableRow[i].opened > l.reuse.ReusableAfter(exportedClosing(e)) {
+		l.choose(i, later)
+	}
+}

@@ -1,0 +1,176 @@
+package reconcile
+
+import (
+	"cmp"
+	"hash/crc32"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/processors"
+)
+
+// tableRow is the part of a table row, or of an ending, that the comparison needs.
+type tableRow struct {
+	occurredAt, sequence int64 // of the latest event
+	newest               int64 // event time in the row, which with --order-by=sequence may be another
+	lastEvent            int64 // from which its silence counts
+	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
+	correctedAsOf        int64 // 0 unless the latest event is a correction
+	// closedAt is when it got its terminal status. For a live status it is 0, unless the row has recorded an
+	// abandonment, perhaps under another --abandon-after.
+	closedAt int64
+	// realAt is the time of the last event that is no correction, or the start of its status if that is terminal.
+	// Without such an event it is the time of the first correction.
+	realAt    int64
+	realOther int64 // the latest time of an event that is no correction and has another status than the row
+	// removedAt and removedSequence are the greatest among the removals and deletes since the latest event, including
+	// that event and those that yield. removedAt is 0 if there is none.
+	removedAt, removedSequence int64
+	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event follows that.
+	undo []codecs.OrderKey
+
+	schedule   schedule
+	partition  int32
+	rawStatus  uint32 // checksum, if the status is UNKNOWN
+	status     codecs.Status
+	realStatus codecs.Status // of the event at realAt
+	present    bool
+	ended      bool // the delivery was evicted, and this is its ending
+	sequenced  bool
+	removed    bool
+	deleted    bool   // a change stream has deleted the row since its latest event, so no export has it
+	origin     origin // of the status
+}
+
+// origin says what has given a delivery its status.
+type origin uint8
+
+const (
+	byEvent  origin = iota
+	byDelete        // of a change stream, under a profile that gives deleted rows an outcome
+	byExport
+	byUndatedExport // which had the outcome, but not its time
+	byMissing       // --close-missing
+	byHand
+)
+
+func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableRow {
+	l, w := s.Lifecycle, &row.Winner
+	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
+	times := row.Schedule.Times()
+	h.schedule, h.lastEvent = schedule{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
+	var previous, first int64 // the last event time of other statuses, and the first of the current one
+	for _, t := range row.Timeline {
+		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
+			h.opened = t.Last
+		}
+		if t.Status == w.Status {
+			first = t.First
+		} else {
+			previous = max(previous, t.Last)
+		}
+	}
+	h.realStatus, h.realAt, h.realOther = w.Status, w.OccurredAt, previous
+	switch {
+	case l.Terminal(w.Status):
+		h.closedAt = s.ClosedAt(row)
+		h.realAt = h.closedAt
+	case row.Summarized.Status == l.Abandoned():
+		h.closedAt = row.Summarized.ClosedAt
+	}
+	if w.Status == codecs.Unknown {
+		h.rawStatus = checksum(row.RawStatus)
+	}
+	var history codecs.History
+	if l.ReadHistory(row.History, &history) == nil {
+		for _, c := range history.Corrections.All() {
+			later := c.OccurredAt >= w.OccurredAt
+			if c.FromStream() && (later || s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()) {
+				h.deleted, h.removedAt, h.removedSequence = h.deleted || later, max(h.removedAt, c.OccurredAt), max(h.removedSequence, c.Sequence)
+			}
+			if c.DeletedRow != "" && c.Kind == codecs.CorrectionDelete && counting.IsAt(l, &c, w) {
+				h.origin = byDelete
+			}
+		}
+	}
+	if h.origin == byDelete && l.Final(w.Status) {
+		h.undo = undoDeletes(l, &history, w.OccurredAt)
+	}
+	if row.Corrections == "" {
+		return h
+	}
+	if h.removed = s.RowState(row, processors.NewStreamTime()).Removed; h.removed {
+		h.removedAt, h.removedSequence = max(h.removedAt, w.OccurredAt), max(h.removedSequence, w.Sequence)
+	}
+	h.findRealEvent(l, row, &history)
+	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
+	// A mark that is dated in the future must not hide its delivery until then.
+	c := row.Correction()
+	if c == nil || time.Until(c.AsOf) >= time.Minute {
+		return h
+	}
+	// A closing that no export has dated has the time of the event before it.
+	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
+	switch h.correctedAsOf = c.AsOf.UnixNano(); {
+	case c.Kind == codecs.CorrectionClose:
+		h.origin = byHand
+	case undated && c.ClosedAt.IsZero():
+		h.origin = byMissing
+	case undated:
+		h.origin = byUndatedExport
+	case first == w.OccurredAt || h.realStatus != w.Status:
+		h.origin = byExport
+	}
+	return h
+}
+
+// undoDeletes returns an event for each delete since a time, oldest first. Like the insert that completes a move, it has
+// the time of the delete and follows it. It repeats the live status that the delivery had then.
+func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) (undo []codecs.OrderKey) {
+	for _, c := range history.Corrections.All() {
+		if c.DeletedRow == "" || c.OccurredAt < since {
+			continue
+		}
+		before := codecs.OrderKey{Status: l.First()}
+		for _, e := range history.Events {
+			if !l.Terminal(e.Status) && before.OccurredAt <= e.OccurredAt && e.OccurredAt <= c.OccurredAt {
+				before = e
+			}
+		}
+		undo = append(undo, codecs.OrderKey{OccurredAt: c.OccurredAt, Status: before.Status, Sequence: c.Sequence + 1})
+	}
+	slices.SortFunc(undo, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	return undo
+}
+
+// findRealEvent sets what h says about the events of row that are no corrections.
+func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *codecs.History) {
+	if row.History == "" {
+		for _, t := range row.Timeline {
+			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
+		}
+	}
+	corrections := append(row.Corrections.All(), history.Corrections.All()...)
+	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
+		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool { return c.DeletedRow == "" && counting.IsAt(l, &c, &e) })
+	})
+	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
+	h.realStatus, h.realAt, h.realOther = codecs.Unknown, row.OpenedAt(), 0
+	for i, e := range events {
+		if i == 0 || e.Status != h.realStatus || !l.Terminal(e.Status) {
+			h.realStatus, h.realAt = e.Status, e.OccurredAt
+		}
+		if e.Status != h.status {
+			h.realOther = e.OccurredAt
+		}
+	}
+}
+
+func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
+
+func (h *tableRow) key() codecs.OrderKey {
+	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
+}

@@ -1,0 +1,106 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/ledger"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// activity is what a run learns about the traffic of a topic. Its events are no new traffic, but they end the warnings
+// that came from reading them wrongly.
+type activity struct {
+	known     codecs.TopicLedger // before the run
+	newest    int64              // the record timestamp of the last valid event, in milliseconds
+	eventTime int64              // the newest of a source
+
+	// The events during the shift of known, and those that still have it.
+	duringShift, shifted int64
+
+	fields     []feed.Review // of the incidents of known
+	dimensions []string      // that are counted
+}
+
+// add records a valid event, whose record has a timestamp in milliseconds.
+func (a *activity) add(d *codecs.Decoded, timestamp int64) {
+	e := &d.Event
+	if a.eventTime = max(a.eventTime, e.OccurredAt); e.Correction != nil && !e.Correction.FromStream() {
+		return
+	}
+	a.newest = max(a.newest, timestamp)
+	for i := range a.fields {
+		a.fields[i].Add(d, timestamp)
+	}
+	if shift := &a.known.Shift; shift.First <= timestamp && timestamp <= shift.Last {
+		if a.duringShift++; ledger.ShiftOf(ledger.Millis(e.OccurredAt), timestamp).Minutes == shift.Minutes {
+			a.shifted++
+		}
+	}
+}
+
+// readActivity reads what count-per-status knows about the topics.
+func (r *run) readActivity(ctx context.Context) error {
+	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
+	for i := 0; counted != nil && i < len(counted.Topics); i++ {
+		if known := counted.Topics[i]; r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0) {
+			t := r.report.topic(cmp.Or(known.Source, r.accounts.input))
+			t.known, t.dimensions = known, ledger.CommonDimensions(counted.Partitions)
+			for _, in := range known.Feed.Fields {
+				t.fields = append(t.fields, feed.Review{Incident: in})
+			}
+		}
+	}
+	return err
+}
+
+const fieldStays = "field_missing stays recorded for %s of %s until deliverystat reread, without a topic and without --since, " +
+	"has run with a changed profile that finds it in the old and in the new events"
+
+// activities returns what ends events_ignored, event_time_shifted and field_missing. It counts as no event.
+func (r *run) activities() (all []codecs.Activity) {
+	for _, t := range r.report.Topics {
+		a := codecs.Activity{Source: t.known.Source}
+		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
+			a.Last = last // the topic seems to have had only ignored records since an earlier event
+		}
+		if r.scope.whole && 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events {
+			a.Unshifted = t.known.Shift.Last
+		}
+		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
+			all = append(all, a)
+		}
+		for _, review := range t.fields {
+			// With the same profile, the table has all that the events have.
+			if repair, ok := review.Repair(ledger.Reached); ok && r.scope.changed() {
+				all = append(all, repair)
+			} else if note := fmt.Sprintf(fieldStays, review.Incident.Field, t.Name); feed.Counted(&review.Incident, t.dimensions) && !slices.Contains(r.report.Notes, note) {
+				r.report.Notes = append(r.report.Notes, note)
+			}
+		}
+	}
+	return all
+}
+
+// eventTimes returns checkpoints that advance the newest event time of the sources of a partition, and repeat
+// an offset that it knows.
+func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
+	for _, s := range known {
+		for _, t := range r.report.Topics {
+			if t.Name == s.Source && t.eventTime > s.EventTime && len(s.Partitions) > 0 {
+				all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, &codecs.Checkpoint{
+					Source: s.Source, TopicID: s.TopicID, PartitionCount: s.PartitionCount,
+					Partition: s.Partitions[0].Partition, Next: s.Partitions[0].Next, EventTime: t.eventTime,
+				})})
+			}
+		}
+	}
+	return all
+}

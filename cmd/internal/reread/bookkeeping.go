@@ -1,0 +1,80 @@
+package reread
+
+import (
+	"maps"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/ledger"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// bookkeeping is what the processors of the sources had sent along with the skipped records of each partition
+// of the input. Without it, the end of that incident would hide their rejected events and incidents, and
+// their next checkpoint would look like a lost transaction.
+type bookkeeping map[int32]*skippedHeaders
+
+type skippedHeaders struct {
+	series      ledger.Book
+	checkpoints map[topicPartition]*codecs.Checkpoint // the last one of each source partition
+	incidents   []*codecs.Checkpoint                  // earlier ones that have incidents
+}
+
+// keep records the headers of a skipped record. Their activity is dropped, because a second run would add it again.
+func (b bookkeeping) keep(r *kafka.Record) {
+	if b[r.Partition] == nil {
+		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
+	}
+	s := b[r.Partition]
+	if report, err := codecs.ReadReport(header(r, processors.HeaderSourceReport)); err == nil { // without the header, it has no series
+		for i := range report.Series {
+			s.series.Merge(&report.Series[i])
+		}
+	}
+	if value := header(r, processors.HeaderSourceCheckpoint); value != nil {
+		if c, err := codecs.ReadCheckpoint(value); err == nil {
+			at := topicPartition{c.Source, c.Partition}
+			if last := s.checkpoints[at]; last != nil && len(last.Incidents) > 0 {
+				s.incidents = append(s.incidents, last)
+			}
+			c.Resumed, c.Previous = false, 0 // both describe a moment that has passed
+			s.checkpoints[at] = c
+		}
+	}
+}
+
+// addRejected adds the rejected events to copies of the checkpoint rows, as the partitions will once they have the headers.
+func (b bookkeeping) addRejected(rows []*codecs.Progress) {
+	for p, s := range b {
+		for i := 0; rows[p] != nil && i < len(s.series); i++ {
+			(*ledger.Book)(&rows[p].Rejected).Merge(&s.series[i])
+		}
+	}
+}
+
+// headers returns those of the records that bring a partition up to date, one for each. known are its
+// source checkpoints, which must not return to a former topic.
+func (b bookkeeping) headers(partition int32, known []codecs.SourceOffsets) (all []kafka.Header) {
+	s := b[partition]
+	if s == nil {
+		return nil
+	}
+	for _, c := range slices.AppendSeq(slices.Clone(s.incidents), maps.Values(s.checkpoints)) {
+		if i := slices.IndexFunc(known, func(o codecs.SourceOffsets) bool { return o.Source == c.Source }); i >= 0 && known[i].TopicID != c.TopicID {
+			c.TopicID, c.Next = known[i].TopicID, 0
+			if len(c.Incidents) == 0 {
+				continue
+			}
+		}
+		all = append(all, kafka.Header{Key: []byte(processors.HeaderSourceCheckpoint), Value: codecs.AppendCheckpoint(nil, c)})
+	}
+	if len(s.series) > 0 {
+		all = append(all, reportHeader(&codecs.Report{Series: s.series}))
+	}
+	return all
+}
+
+func reportHeader(r *codecs.Report) kafka.Header {
+	return kafka.Header{Key: []byte(processors.HeaderSourceReport), Value: codecs.AppendReport(nil, r)}
+}

@@ -1,0 +1,163 @@
+package reread
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors/kafka"
+)
+
+// collection gathers all that a run reads about each delivery: what the table has, the old reading of its
+// events, which is in the input, and the new one. It does no I/O but that of its spill.
+type collection struct {
+	*spill
+	settings *counting.Settings // the new ones
+	codec    replacement.Codec
+	rows     []*codecs.Progress // the checkpoint rows up to which the table and the input are read
+	phases   [][]phase          // by partition
+	trial    bool               // the table does not have the new settings
+
+	topics  []string // of origins; entries have their index
+	encoded []byte
+	event   []byte
+}
+
+// phase is the offsets of a partition from which the input was read with the same settings.
+type phase struct {
+	from     int64
+	settings *counting.Settings
+	decoder  *codecs.Decoder
+}
+
+type entryKind int64
+
+const (
+	rowEntry    entryKind = iota // a record of the table
+	endingEntry                  // a record of the endings
+	oldEntry                     // an event or a replacement of the input
+	wantedEntry                  // an old event that was rejected or skipped, or whose topic was named
+	newEntry                     // an event as it is read now, or a replacement in a source
+	copyEntry                    // an event of a source that is a former input, with its origin in another source
+	letterEntry                  // an event of a dead letter; its offset may be that of another record by now
+)
+
+// entry is one thing that was read about a delivery.
+type entry struct {
+	kind      entryKind
+	origin    origin
+	timestamp int64  // of its record, in milliseconds
+	earlier   bool   // an old one was counted under earlier settings
+	key       []byte // of the record; empty if it is the ID
+	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone
+}
+
+func newCollection(s *counting.Settings, trial bool) *collection {
+	return &collection{spill: newSpill(), settings: s, codec: replacement.NewCodec(s.Lifecycle), trial: trial}
+}
+
+// setRows must be called before a record of the input is added.
+func (c *collection) setRows(rows []*codecs.Progress) error {
+	c.rows, c.phases = rows, make([][]phase, len(rows))
+	for p, row := range rows {
+		entries, err := row.NumberedSettings()
+		if err != nil {
+			return err //nolint:wrapcheck // names the checkpoint row
+		}
+		for i := range entries {
+			if entries[i].Profile != nil { // else an older release has recorded only hashes
+				settings, decoder, err := counting.SettingsOf(&entries[i])
+				if err != nil {
+					return err
+				}
+				c.phases[p] = append(c.phases[p], phase{entries[i].From, settings, decoder})
+			}
+		}
+	}
+	return nil
+}
+
+// dropPhasesBefore forgets the settings that have ended before the first offset that is read of a partition.
+func (c *collection) dropPhasesBefore(partition int32, offset int64) {
+	for len(c.phases[partition]) > 1 && c.phases[partition][1].from < offset {
+		c.phases[partition] = c.phases[partition][1:]
+	}
+}
+
+// phaseOf returns the settings with which a record of the input was read, or the oldest that are known.
+func (c *collection) phaseOf(r *kafka.Record) (_ *phase, earlier bool) {
+	phases := c.phases[r.Partition]
+	i := len(phases) - 1
+	for i > 0 && phases[i].from > r.Offset {
+		i--
+	}
+	return &phases[i], c.trial || r.Offset < phases[len(phases)-1].from
+}
+
+// addOld adds a record of the input as it was read at its time, and returns the outcome then.
+func (c *collection) addOld(r *kafka.Record, first origin) codecs.Outcome {
+	then, earlier := c.phaseOf(r)
+	e := entry{kind: oldEntry, origin: first, timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
+	if replacement.Is(r.Value) {
+		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &e)
+		return codecs.IsIgnored
+	}
+	var d codecs.Decoded
+	in := corrections.InputRecord(r)
+	then.decoder.Decode(in, &d)
+	misplaced := kafka.Hasher(then.settings.KeyPartitioner).Partition(r.Key, int32(len(c.rows))) != r.Partition
+	if then.settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
+		return codecs.IsRefused
+	}
+	if d.Outcome == codecs.IsEvent {
+		c.addEvent(r.Partition, &e, &d.Event, then.settings.Lifecycle)
+	}
+	return d.Outcome
+}
+
+// addEvent adds an entry whose value is an event.
+func (c *collection) addEvent(partition int32, e *entry, event *codecs.Event, l *codecs.Lifecycle) {
+	c.event = codecs.AppendNative(c.event[:0], event, l)
+	e.value = c.event
+	c.add(unit{partition, event.DeliveryID}, e)
+}
+
+func (c *collection) add(u unit, e *entry) {
+	topic := slices.Index(c.topics, e.origin.topic)
+	if topic < 0 {
+		topic, c.topics = len(c.topics), append(c.topics, e.origin.topic)
+	}
+	var earlier int64
+	if e.earlier {
+		earlier = 1
+	}
+	b, key := c.encoded[:0], e.key
+	for _, n := range [...]int64{int64(e.kind), int64(topic), int64(e.origin.partition), e.origin.offset, int64(e.origin.index), e.timestamp, earlier} {
+		b = binary.AppendVarint(b, n)
+	}
+	if string(key) == u.id {
+		key = nil
+	}
+	c.encoded = append(appendField(b, key), e.value...)
+	c.spill.add(u, c.encoded)
+}
+
+// each calls visit once for each delivery, with its entries in the order in which they were added. It empties c.
+func (c *collection) each(visit func(u unit, entries []entry) error) error {
+	var entries []entry
+	return c.spill.each(func(u unit, values [][]byte) error {
+		entries = entries[:0]
+		for _, value := range values {
+			r := fieldReader{value}
+			e := entry{kind: entryKind(r.number())}
+			e.origin = origin{topicPartition{c.topics[r.number()], int32(r.number())}, place{r.number(), int(r.number())}}
+			e.timestamp, e.earlier, e.key = r.number(), r.number() == 1, r.field()
+			e.value = r.rest
+			entries = append(entries, e)
+		}
+		return visit(u, entries)
+	})
+}

@@ -1,0 +1,137 @@
+package reread
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"time"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/deadletters"
+	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// readDeadLetters records a claim for each dead letter, and publishes those whose records will not be read.
+func (r *run) readDeadLetters(ctx context.Context) error {
+	defer r.accounts.sortClaims()
+	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
+		c := r.accounts.addClaim(o.topicPartition, claim{place: o.place, timestamp: record.Timestamp.UnixMilli(), reason: l.Reason}, l.Rejection)
+		if r.accounts.log(o.topicPartition).reads(o.offset) {
+			return nil
+		}
+		return r.readDeadLetter(ctx, record, l, c)
+	})
+}
+
+// readRemainingDeadLetters publishes the dead letters whose records were removed by compaction, or with a former topic.
+func (r *run) readRemainingDeadLetters(ctx context.Context) error {
+	if !r.accounts.unread() {
+		return nil
+	}
+	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
+		log := r.accounts.log(o.topicPartition)
+		for _, c := range log.claimsOf(o.offset, record.Timestamp.UnixMilli()) {
+			if log.reads(o.offset) && !c.reread && c.index == o.index {
+				if err := r.readDeadLetter(ctx, record, l, c); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// eachDeadLetter calls visit with the dead letters that the run covers, and the records that they hold.
+func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *deadletters.Letter, origin) error) error {
+	seen := 0
+	for l, err := range deadletters.Read(ctx, r.table.Client, r.table.Topics.DeadLetters, time.Time{}) {
+		if err != nil {
+			return err
+		}
+		seen++
+		r.Progress("reading dead letters: %d", seen)
+		record := &kafka.Record{Topic: l.Source.Topic, Partition: l.Source.Partition, Offset: l.Source.Offset, Timestamp: l.Source.Time, Key: l.Key, Value: l.Value}
+		for _, h := range l.Headers {
+			record.Headers = append(record.Headers, &kafka.Header{Key: []byte(h.Key), Value: h.Value})
+		}
+		source, index := record.Topic, wholeRecord
+		if record.Topic == r.accounts.input {
+			source = string(header(record, processors.HeaderSourceTopic))
+		} else if i, err := strconv.Atoi(string(header(record, processors.HeaderSourceIndex))); err == nil {
+			index = i
+		}
+		covered := record.Topic == r.accounts.input && r.covers("") || source != "" && r.covers(source)
+		if replacement.Is(l.Value) && !r.scope.whole { // only a run that compares all deliveries makes up for it
+			continue
+		}
+		if covered && l.Reread == "" { // else the original has a dead letter of its own, or needs none
+			if err := visit(record, l, originOf(record, index)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadletters.Letter, c *claim) error {
+	switch {
+	case c.settled || record.Timestamp.Before(r.Since):
+		return nil
+	case l.Incomplete != "":
+		r.report.topic(record.Topic).Truncated++
+		r.accounts.fail(originOf(record, c.index))
+		return nil
+	}
+	r.report.topic(record.Topic).DeadLetters++
+	return r.read(ctx, &rereadRecord{Record: record, first: firstOrigin(record), index: c.index, claims: []*claim{c}, letter: true})
+}
+
+// deadLetterSpans returns all offsets of the dead letter topic. A transaction's dead letters may become visible
+// after its other records, so it waits for those that are open.
+func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
+	topic := r.table.Topics.DeadLetters
+	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
+	spans := make([]brokers.Span, len(ranges))
+	for p, retained := range ranges {
+		spans[p] = brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}
+	}
+	return spans, err
+}
+
+// findRejected records the published events that latest-delivery has rejected, for example because the
+// limits advanced while they were waiting. Their dead letters follow the earlier ones. After a rejected replacement,
+// nothing can be settled.
+func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
+	if r.DryRun {
+		return nil
+	}
+	spans, err := r.deadLetterSpans(ctx)
+	if err != nil {
+		return err
+	}
+	for p := range min(len(spans), len(earlier)) {
+		spans[p].From = max(spans[p].From, earlier[p].To)
+	}
+	for record, err := range brokers.Merge(ctx, r.table.Client, spans) {
+		if err != nil {
+			return err
+		}
+		letter := deadletters.FromRecord(record)
+		if r.collection != nil && replacement.Is(letter.Value) {
+			return fmt.Errorf("a processor has rejected a replacement as %s (release 0.4.0 rejects all as %s): "+
+				"see deliverystat dead-letters list, finish any upgrade, and run the command again", letter.Reason, codecs.MissingField)
+		}
+		if o, ok := parseOrigin(letter.Reread); ok && r.accounts.logs[o.topicPartition] != nil {
+			r.accounts.fail(o)
+			r.report.topic(o.topic).RejectedOnArrival++
+		}
+	}
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	return r.checkUnchanged(r.rows)
+}

@@ -1,0 +1,79 @@
+package reread
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+)
+
+const maxExamples = 5
+
+// describe adds a delivery to the report if it changes. With a profile on trial, that includes what the restart alone would change.
+func (r *run) describe(d *delivery, x *decision) error {
+	var changes string
+	c, examples := r.collection, r.report.Examples
+	rank, _ := slices.BinarySearch(examples, d.id+": ") // the first ones, so that each run shows the same
+	if c.trial || x.changed && rank < maxExamples {
+		before, ending, err := c.stored(d, x.former)
+		if err != nil {
+			return err
+		}
+		if before == nil && ending != nil && x.former.Lifecycle.Terminal(ending.Winner.Status) { // else it was evicted too early
+			before = ending
+		}
+		at := counting.StreamTimeOf(c.rows[d.partition])
+		changes = differences(facts(x.former, before, at), facts(c.settings, x.after, at))
+	}
+	if x.changed || changes != "" {
+		r.report.Corrected++
+	}
+	if changes != "" && rank < maxExamples {
+		r.report.Examples = slices.Insert(examples[:min(len(examples), maxExamples-1)], rank, codecs.Printable(d.id+": "+changes))
+	}
+	return nil
+}
+
+// facts returns what users see of a delivery. It is nil for one that is not counted.
+func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []codecs.Setting {
+	if row == nil {
+		return nil
+	}
+	st, times := s.RowState(row, at), row.Schedule.Times()
+	if st.Removed {
+		return nil
+	}
+	optional := func(t int64) string { return counting.FormatTime(cmp.Or(t, codecs.None)) }
+	all := []codecs.Setting{{Name: "status", Value: s.Lifecycle.Name(st.Status)}, {Name: "closed_at", Value: counting.FormatTime(st.ClosedAt)}}
+	if !st.Closed { // else it is closed_at
+		all = append(all, codecs.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
+	}
+	for a := range codecs.NumAttributes {
+		if !st.Forgotten || slices.Contains(s.Dimensions, a) { // an ending lacks the others
+			all = append(all, codecs.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
+		}
+	}
+	return append(all, codecs.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, codecs.Setting{Name: "starts_at", Value: optional(times.StartsAt)})
+}
+
+// differences compares two results of facts, apart from those that either lacks.
+func differences(before, after []codecs.Setting) string {
+	switch {
+	case before == nil && after == nil:
+		return ""
+	case before == nil:
+		return "not counted -> " + counting.ValueOf(after, "status")
+	case after == nil:
+		return counting.ValueOf(before, "status") + " -> not counted"
+	}
+	var parts []string
+	for _, was := range before {
+		if is := counting.ValueOf(after, was.Name); is != was.Value && is != "" {
+			parts = append(parts, fmt.Sprintf("%s %s -> %s", was.Name, was.Value, is))
+		}
+	}
+	return strings.Join(parts, ", ")
+}

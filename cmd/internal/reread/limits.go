@@ -1,0 +1,82 @@
+package reread
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/processors"
+)
+
+// limits holds, for each partition of the input, the order time up to which the table may have forgotten a
+// delivery, or codecs.None. An event up to then could revive one.
+type limits []int64
+
+// limitsOf takes the checkpoint row of each partition, nil where there is none.
+func limitsOf(rows []*codecs.Progress) limits {
+	all := make(limits, len(rows))
+	for p, row := range rows {
+		if all[p] = codecs.None; row == nil {
+			continue
+		}
+		all[p] = processors.StreamTimeOf(row).Reach
+		start := counting.SeenFrom(row) // 0 in a table without endings, which has only the incident
+		if start == 0 && slices.ContainsFunc(row.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTableRebuilt }) {
+			start = row.FirstRecord
+		}
+		if start > 0 {
+			all[p] = max(all[p], start-1)
+		}
+	}
+	return all
+}
+
+// firstUseful returns the record timestamp before which no record has an event that is after a limit. It is
+// zero if there is none.
+func (all limits) firstUseful(s *processors.Settings) time.Time {
+	if oldest := slices.Min(all); oldest != codecs.None {
+		return time.Unix(0, oldest).Add(-s.MaxFuture - s.TerminalSkew)
+	}
+	return time.Time{}
+}
+
+// earliest returns the first whole second that is after all limits, or zero if there are none.
+func (all limits) earliest() time.Time {
+	if newest := slices.Max(all); newest != codecs.None {
+		return time.Unix(0, newest).UTC().Truncate(time.Second).Add(time.Second)
+	}
+	return time.Time{}
+}
+
+// TooEarlyError means that the table cannot take all events since the requested time exactly.
+type TooEarlyError struct {
+	Earliest   time.Time
+	HasEndings bool
+}
+
+// Error implements error.
+func (e *TooEarlyError) Error() string {
+	why := "the table has no endings of deliveries from before then"
+	if !e.HasEndings {
+		why = "the table has no endings, and may have evicted deliveries up to then"
+	}
+	return fmt.Sprintf("the earliest possible --since is %s, because %s: omit --since to publish what is possible, "+
+		"and correct older deliveries with deliverystat reconcile FILE --apply", e.Earliest.Format(time.RFC3339), why)
+}
+
+// check returns a *TooEarlyError unless since is zero or after all limits.
+func (all limits) check(since time.Time, s *processors.Settings) error {
+	if !since.IsZero() && since.Before(all.earliest()) {
+		return &TooEarlyError{all.earliest(), s.HasEndings()}
+	}
+	return nil
+}
+
+// mayBeForgotten reports whether a delivery that the table lacks may have been counted and forgotten, given all its events that
+// the run has found. One that would be counted now is exempt: the input outlasts --abandon-after, so it would have the closing.
+func (c *collection) mayBeForgotten(row *codecs.Row, partition int32, all limits) bool {
+	_, counted := c.counted(row, counting.StreamTimeOf(c.rows[partition]))
+	return c.settings.GreatestOrderTime(row) <= all[partition] && (!counted || c.settings.AbandonAfter == 0)
+}

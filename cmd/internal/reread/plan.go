@@ -1,0 +1,113 @@
+package reread
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/processors/kafka"
+)
+
+// plan returns the offsets to read of some topics.
+func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span, err error) {
+	for _, topic := range topics {
+		isInput := topic == r.accounts.input
+		if isInput && r.collection == nil && !r.covers("") {
+			continue
+		}
+		_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
+		if errors.As(err, new(*kafka.TopicError)) {
+			r.report.Notes = append(r.report.Notes, "source "+topic+" does not exist, so only its dead letters were read")
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		for p, retained := range ranges {
+			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
+			switch skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition); {
+			case isInput && r.collection != nil: // a later event would look like a difference
+				to = r.collection.rows[p].Position
+			case !isInput || r.Topic == topic:
+			case skipped == nil:
+				continue
+			default:
+				span.From, to = max(span.From, skipped.From), skipped.To
+			}
+			span.To = max(span.From, min(span.To, to))
+			if err := r.planSpan(ctx, &span, to); err != nil {
+				return nil, err
+			}
+			spans = append(spans, span)
+		}
+	}
+	return spans, nil
+}
+
+// planSpan leaves out the older records of a span, and records that the others are read up to an offset.
+func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error {
+	useful, err := r.offsetAt(ctx, span, r.firstUseful())
+	if err != nil {
+		return err
+	}
+	from := useful
+	if !r.Since.IsZero() {
+		if from, err = r.offsetAt(ctx, span, r.Since); err != nil {
+			return err
+		}
+	}
+	isInput, s := span.Topic == r.accounts.input, r.table.Settings
+	if span.From > 0 && r.Since.IsZero() && len(profileChanges(r.rows)) > 0 && (!isInput || len(r.Decoders) == 0) && !slices.Contains(r.report.Incomplete, span.Topic) {
+		counted, err := r.offsetAt(ctx, span, r.began.Add(-s.AbandonAfter))
+		if err != nil {
+			return err
+		}
+		if counted == span.From || s.AbandonAfter == 0 {
+			r.report.Incomplete = append(r.report.Incomplete, span.Topic)
+		}
+	}
+	if useful > span.From && r.Since.IsZero() && (!isInput || r.collection == nil || len(r.readers) == 0) {
+		r.report.topic(span.Topic).Older += useful - span.From
+	}
+	log := r.accounts.log(topicPartition{span.Topic, span.Partition})
+	log.read, log.from, log.to = !isInput || r.covers(""), from, to
+	if span.From = from; isInput && r.collection != nil { // earlier events are added again if they have the time of a retracted one
+		span.From = min(from, useful)
+		r.collection.dropPhasesBefore(span.Partition, span.From)
+	}
+	return nil
+}
+
+// firstUseful returns the record timestamp before which nothing is read, or zero. Older events than the limits can only be
+// part of a replacement, for a delivery that the table still has.
+func (r *run) firstUseful() time.Time {
+	s := r.table.Settings
+	first := r.limits.firstUseful(s)
+	switch oldest := time.Now().Add(-s.RememberEndings).Add(-s.AbandonAfter).Add(-s.Lateness); {
+	case whyOnlyAdd(r.rows) != "":
+	case s.AbandonAfter == 0:
+		return time.Time{}
+	case oldest.Before(first):
+		return oldest
+	}
+	return first
+}
+
+// offsetAt returns the first offset of a span whose record is not before a time, or its end.
+func (r *run) offsetAt(ctx context.Context, span *brokers.Span, since time.Time) (int64, error) {
+	if since.UnixMilli() <= 0 || span.From >= span.To {
+		return span.From, nil
+	}
+	log := kafka.Log{Client: r.table.Client, Topic: span.Topic, Partition: span.Partition}
+	first, _, err := log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted)
+	if first < 0 || first > span.To {
+		first = span.To
+	}
+	return max(span.From, first), err
+}

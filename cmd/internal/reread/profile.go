@@ -1,0 +1,76 @@
+package reread
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/codecs"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// A processor that has just restarted names its profiles in its first tally.
+const (
+	tallyTimeout  = 3 * time.Second
+	tallyInterval = 100 * time.Millisecond
+)
+
+// compareSources returns the sources of a processor, and whether their hash differs from the command's. It does
+// if that of any owner of a partition does.
+func (r *run) compareSources(ctx context.Context) (sources string, differ bool, err error) {
+	tables := audit.Source{Client: r.table.Client, Topics: r.table.Topics}
+	for deadline := time.Now().Add(tallyTimeout); ; {
+		counted, err := tables.CountedPartitions(ctx)
+		if err != nil {
+			return "", false, err
+		}
+		i := slices.IndexFunc(counted, func(c codecs.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
+		switch {
+		case i < 0 && len(counted) > 0:
+			return counted[0].Sources, false, nil
+		case time.Now().Before(deadline):
+			if err := kafka.Pause(ctx, tallyInterval); err != nil {
+				return "", false, err
+			}
+		case i < 0:
+			return "", false, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.CountsTable))
+		case counted[i].SourcesHash == 0:
+			return "", false, exit.With(exit.Usage, corrections.ErrUpgrading)
+		default:
+			return counted[i].Sources, true, nil
+		}
+	}
+}
+
+// readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
+func (r *run) readsDifferently(row *codecs.Progress) bool {
+	return len(r.readings.Changed(replacement.RecordedIn(row))) > 0
+}
+
+// chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.
+func (r *run) chooseProfile() (err error) {
+	table := r.table.Settings
+	if _, err = r.table.Profiles.ParseSettings(table.Values()); err == nil {
+		r.input, err = r.table.Profiles.NewDecoder(table)
+	}
+	if r.DefaultProfile && err == nil { // a built-in profile need not be named
+		return nil
+	}
+	own := r.Input.Under(table.Rules)
+	switch differs := own.Mapping() != table.Mapping || own.Lifecycle().Version() != table.Lifecycle.Version(); {
+	case differs && r.DryRun:
+		tried := *table
+		tried.Lifecycle = own.Lifecycle()
+		tried.SetDecoder(own)
+		r.table.Settings, r.input, r.trial, err = &tried, own, true, nil
+		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
+	case differs && err == nil:
+		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")
+	}
+	return err
+}

@@ -1,0 +1,223 @@
+package reread
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// schemaTimeout is how long a record waits for the schema registry.
+const schemaTimeout = time.Minute
+
+// readRecord publishes the events of a record that its topic still has.
+func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
+	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
+	in := &rereadRecord{Record: record, first: firstOrigin(record), index: wholeRecord, claims: log.claimsOf(record.Offset, record.Timestamp.UnixMilli())}
+	if record.Topic == r.accounts.input {
+		reset := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
+		skipped := reset != nil && reset.From <= record.Offset && record.Offset < reset.To
+		if skipped && log.reads(record.Offset) {
+			r.bookkeeping.keep(record)
+		}
+		covered, missed := log.reads(record.Offset), skipped || len(in.claims) > 0
+		if r.collection != nil {
+			in.tolerated = r.collectOld(in, covered) && !missed && r.Topic == ""
+		}
+		if !r.rereads(in, covered, missed) {
+			return nil
+		}
+	}
+	r.report.topic(record.Topic).Records++
+	return r.read(ctx, in)
+}
+
+// collectOld collects the old reading of a record of the input, and reports whether the record, if it is invalid now, has always been.
+func (r *run) collectOld(in *rereadRecord, covered bool) bool {
+	if r.scope.addCheckpoint(in.Record); in.Value == nil {
+		return false
+	}
+	_, earlier := r.collection.phaseOf(in.Record)
+	unchanged := covered && in.isOriginal() && !earlier // so the new reading is the old one
+	return unchanged || r.collection.addOld(in.Record, in.first) == codecs.IsRefused
+}
+
+// rereads reports whether a record of the input is read again. covered means that the run may do so, and missed that
+// the record was rejected or skipped.
+func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
+	isCopy := header(in.Record, processors.HeaderReread) != nil
+	if r.collection == nil {
+		return missed || !isCopy // or each run would double the last one
+	}
+	return covered && in.Value != nil && (in.isOriginal() || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
+}
+
+// rereadRecord is a record that a run reads again.
+type rereadRecord struct {
+	*kafka.Record
+	first     origin   // see firstOrigin
+	index     int      // of the event, if the record is the dead letter of one among several
+	claims    []*claim // the dead letters of the record
+	letter    bool     // the record is taken from its dead letter
+	tolerated bool     // if it is invalid, it has always been, and its dead letter has expired
+}
+
+func (in *rereadRecord) isOriginal() bool { return in.first == originOf(in.Record, wholeRecord) }
+
+// read publishes the events of a record.
+func (r *run) read(ctx context.Context, in *rereadRecord) error {
+	for _, c := range in.claims {
+		c.reread = true
+	}
+	if in.Topic == r.accounts.input {
+		r.readInput(in)
+	} else if err := r.readSource(ctx, in); err != nil {
+		return err
+	}
+	return r.flushIfFull(ctx)
+}
+
+func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
+	record := in.Record
+	if r.collection != nil && replacement.Is(record.Value) { // the source is a former input
+		id, o := replacement.DeliveryID(record.Value), originOf(record, wholeRecord)
+		r.scope.add(o, true)
+		r.collection.add(unit{r.partitionOf([]byte(id)), id}, &entry{kind: newEntry, origin: o, timestamp: record.Timestamp.UnixMilli(), value: record.Value})
+		return nil
+	}
+	if err := r.awaitSchemas(ctx, record); err != nil {
+		return err
+	}
+	r.readers[record.Topic].Read(record, func(d *codecs.Decoded, e codecs.Element, v processors.Verdict) {
+		o := originOf(record, e.Index)
+		if in.index != wholeRecord {
+			o.index = in.index
+		}
+		r.readEvent(in, o, []byte(d.Event.DeliveryID), d, v)
+	})
+	return nil
+}
+
+func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
+	if r.Schemas == nil || r.Schemas.Missing(record) == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
+	defer cancel()
+	for wait := r.Schemas.Missing(record); wait != nil; wait = r.Schemas.Missing(record) {
+		if wait(ctx); ctx.Err() != nil {
+			return fmt.Errorf("waiting for the schema of %s/%d offset %d: %w", record.Topic, record.Partition, record.Offset, ctx.Err())
+		}
+	}
+	return nil
+}
+
+// readInput reads a record of the input. It corrects the key and the partition.
+func (r *run) readInput(in *rereadRecord) {
+	record := corrections.InputRecord(in.Record)
+	var d codecs.Decoded
+	if r.input.Decode(record, &d); d.Reason == codecs.KeyMismatch {
+		if r.input.AnyKey().Decode(record, &d); d.Outcome == codecs.IsEvent {
+			record.Key = string(r.table.Key(d.Event.DeliveryID))
+			r.input.Decode(record, &d)
+		}
+	}
+	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
+}
+
+// readEvent collects or publishes a valid event with that key.
+func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v processors.Verdict) {
+	event := &d.Event
+	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), key: key}
+	switch first := in.first; { // the current profile has not read a copy
+	case in.Topic == r.accounts.input && first != o:
+		e.kind, e.origin = wantedEntry, first
+	case in.letter:
+		e.kind = letterEntry
+	case r.collection != nil && first.topic != o.topic && r.readers[first.topic] != nil:
+		e.kind, e.origin = copyEntry, first
+	}
+	switch {
+	case !r.admit(in, o, &e, d, v):
+	case r.collection != nil:
+		r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
+	default:
+		r.publish(o, &e, *event)
+	}
+}
+
+// admit records the verdict on an event, and reports whether it is to be counted.
+func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v processors.Verdict) bool {
+	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
+	if v.Result == processors.Applied && r.isFuture(e, partition) {
+		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(e.OccurredAt) + " is in the future"}
+	}
+	// Whether the table may have forgotten a delivery is decided later for a replacement, which knows all its events.
+	decidedLater := r.collection != nil && as.kind != wantedEntry
+	if decidedLater && !in.letter {
+		r.scope.add(o, v.Reason == "")
+	}
+	switch {
+	case v.Result == processors.Ignored:
+		t.Ignored++
+	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
+		t.add(d, in.Timestamp.UnixMilli())
+		return true
+	case in.tolerated, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
+	case v.Reason != "":
+		t.addInvalid(v.Reason, v.Detail, o, int64(1+d.More))
+		r.accounts.fail(o)
+	default:
+		t.TooOld++
+		r.accounts.fail(o)
+	}
+	return false
+}
+
+// isFuture reports whether an event would move the stream time of a partition into the future. The timestamp of its
+// record does not show that, because it can be in the future too.
+func (r *run) isFuture(e *codecs.Event, partition int32) bool {
+	row := r.rows[partition]
+	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
+}
+
+// publish buffers an event that was read at o, for a table that cannot take replacements.
+func (r *run) publish(o origin, e *entry, event codecs.Event) {
+	var headers []kafka.Header
+	add := func(name string, value any) {
+		headers = append(headers, kafka.Header{Key: []byte(name), Value: fmt.Append(nil, value)})
+	}
+	if first := e.origin; first.topic != r.accounts.input {
+		add(processors.HeaderSourceTopic, first.topic)
+		add(processors.HeaderSourcePartition, first.partition)
+		if add(processors.HeaderSourceOffset, first.offset); first.index != wholeRecord {
+			add(processors.HeaderSourceIndex, first.index)
+		}
+	} else if event.Correction == nil { // the mark makes a native event readable under any profile, and changes nothing else
+		event.Correction = &codecs.Correction{Kind: codecs.CorrectionImport, By: "deliverystat", Reason: "reread", AsOf: time.Now()}
+	}
+	add(processors.HeaderReread, o)
+	r.report.topic(o.topic).Published++
+	r.add(&sarama.ProducerMessage{
+		Partition: r.partitionOf(e.key), Key: sarama.ByteEncoder(e.key), Value: sarama.ByteEncoder(codecs.EncodeNative(&event, r.table.Settings.Lifecycle)), Headers: headers,
+	}, event.OccurredAt)
+}
+
+// header returns the value of the first header with a name, or nil.
+func header(r *kafka.Record, name string) []byte {
+	for _, h := range r.Headers {
+		if string(h.Key) == name {
+			return h.Value
+		}
+	}
+	return nil
+}

@@ -1,0 +1,225 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/kafkaio/endingslog"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors/kafka"
+)
+
+// dryRunCatchUp is how long a dry run waits for the processors, which need not be running. Events that they have not
+// processed look like differences.
+const dryRunCatchUp = 5 * time.Second
+
+// whyOnlyAdd returns why a table with these checkpoint rows cannot take replacements, and the fix, or "".
+func whyOnlyAdd(rows []*codecs.Progress) string {
+	for _, row := range rows {
+		if len(replacement.RecordedIn(row)) == 0 {
+			return "a processor of release 0.4.0 or earlier still processes the input: finish the upgrade"
+		}
+		if row.Endings.Generation == 0 {
+			return "the table has no endings: enable them (docs/reference/upgrade-notes.md#enable-endings)"
+		}
+	}
+	return ""
+}
+
+// beginReplacing reads the table, unless the run can only add events. The offsets of the sources must be planned
+// before: the table then reflects all of them, and differs only where the reading does.
+func (r *run) beginReplacing(ctx context.Context) error {
+	if r.report.OnlyAdded = whyOnlyAdd(r.rows); r.report.OnlyAdded != "" {
+		return nil
+	}
+	if r.DryRun {
+		limited, cancel := context.WithTimeout(ctx, dryRunCatchUp)
+		_ = r.catchUp(limited) // see dryRunCatchUp
+		cancel()
+	} else if err := r.catchUp(ctx); err != nil {
+		return err
+	}
+	settings, err := counting.ParseSettings(r.table.Settings.Values(), r.table.Settings.Lifecycle)
+	if err != nil {
+		return err
+	}
+	r.collection = newCollection(settings, r.trial)
+	rows, err := r.readTable(ctx, r.collection)
+	if _, unavailable := errors.AsType[*endingslog.UnavailableError](err); unavailable {
+		r.collection.close()
+		r.collection, r.report.OnlyAdded = nil, err.Error()
+		return nil
+	} else if err != nil {
+		return err
+	}
+	if slices.Contains(rows, nil) {
+		return fmt.Errorf("%s was emptied meanwhile: run the command again", r.table.Topics.DeliveryTable)
+	}
+	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: r.Since.IsZero() && len(r.readers) == len(r.Decoders)}
+	if r.scope.whole {
+		r.scope.repaired = profileChanges(r.accounts.rows)
+	}
+	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
+}
+
+// checkUnchanged returns an error unless the processors still read and count as the run does.
+func (r *run) checkUnchanged(rows []*codecs.Progress) error {
+	if r.DryRun || r.collection == nil {
+		return nil
+	}
+	if why := whyOnlyAdd(rows); why != "" {
+		return errors.New(why + ", and run the command again")
+	}
+	for _, row := range rows {
+		if !slices.Equal(row.Settings, r.table.Settings.Values()) || r.readsDifferently(row) {
+			return errors.New("the settings or a profile of the processors have changed meanwhile: finish the rollout, and run the command again with its settings")
+		}
+	}
+	return nil
+}
+
+// replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until they are processed.
+func (r *run) replaceAll(ctx context.Context) error {
+	if err := r.compareAll(ctx); err != nil {
+		return err
+	}
+	r.report.Oversized = r.collection.oversized
+	if err := r.drain(ctx); err != nil || r.DryRun {
+		return err
+	}
+	var meanwhile []brokers.Span
+	for p, row := range r.collection.rows {
+		start, err := (&kafka.Log{Client: r.table.Client, Topic: r.accounts.input, Partition: int32(p)}).Start() // retention may have emptied it
+		if err != nil {
+			return err
+		}
+		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: max(start, row.Position), To: r.sent[p].End})
+	}
+	if err := r.restoreOvertaken(ctx, r.records(ctx, meanwhile)); err != nil {
+		return err
+	}
+	return r.drain(ctx)
+}
+
+// compareAll empties the collection, and publishes a replacement for each delivery that differs.
+func (r *run) compareAll(ctx context.Context) error {
+	c, compared := r.collection, 0
+	limits := limitsOf(c.rows)
+	return c.each(func(u unit, entries []entry) error {
+		compared++
+		r.Progress("comparing deliveries: %d, of which %d differ", compared, r.report.Corrected)
+		d := c.delivery(u, entries)
+		x, err := c.decide(d, &r.scope, r.table.Settings)
+		switch {
+		case err != nil:
+			return err
+		case x.before == nil && x.after != nil && c.mayBeForgotten(x.after, u.partition, limits):
+			for _, e := range d.fresh {
+				r.report.topic(e.entry.origin.topic).TooOld++
+				r.accounts.fail(e.entry.origin)
+			}
+			return nil
+		}
+		if r.scope.changed() && c.inDoubt(d, &x, r.began.UnixNano()) {
+			r.report.InDoubt, r.report.FirstInDoubt = r.report.InDoubt+1, min(d.id, cmp.Or(r.report.FirstInDoubt, d.id))
+		}
+		if err := r.describe(d, &x); err != nil || !x.changed {
+			return err
+		}
+		for _, e := range d.fresh {
+			r.report.topic(e.entry.origin.topic).Published++
+		}
+		return r.send(ctx, d, x.Record)
+	})
+}
+
+// send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
+func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record) error {
+	var occurredAt int64
+	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
+		occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
+	}
+	for _, value := range r.collection.codec.Encode(record) {
+		r.add(&sarama.ProducerMessage{
+			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: []kafka.Header{r.readingHeader},
+		}, occurredAt)
+	}
+	return r.flushIfFull(ctx)
+}
+
+// restoreOvertaken takes the records of the input between the table's position and the last replacement, and adds the
+// events again that a replacement has overtaken. If the run is killed before, the next one finds them missing.
+func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Record, error]) error {
+	c := r.collection
+	for record, err := range records {
+		if err != nil {
+			return err
+		}
+		r.Progress("reading the events that have arrived meanwhile")
+		c.addOld(record, firstOrigin(record))
+	}
+	return c.each(func(u unit, entries []entry) error {
+		d := c.delivery(u, overtaken(entries))
+		if len(d.old) == 0 {
+			return nil
+		}
+		return r.send(ctx, d, withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: d.id}}, d.old))
+	})
+}
+
+func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
+	for _, row := range rows {
+		for i := 0; row != nil && i < len(row.Incidents); i++ {
+			if warnings.CauseOf(&row.Incidents[i]).Repair == warnings.RereadAll {
+				all = append(all, row.Incidents[i])
+			}
+		}
+	}
+	return all
+}
+
+// noteRemainingWarning says so if responses still ask for a run.
+func (r *run) noteRemainingWarning(ctx context.Context) error {
+	if r.DryRun {
+		return nil
+	}
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	if len(profileChanges(r.rows)) > 0 {
+		r.report.Notes = append(r.report.Notes, "the warning profile_changed stays until deliverystat reread, without a topic and without --since, has replaced what was read")
+	}
+	return nil
+}
+
+// readTable adds the rows and the endings to the collection, and returns the checkpoint rows that they belong to.
+func (r *run) readTable(ctx context.Context, c *collection) ([]*codecs.Progress, error) {
+	rows := make([]*codecs.Progress, len(r.sent))
+	for p := range int32(len(rows)) {
+		r.Progress("reading the table: partition %d of %d", p+1, len(rows))
+		if _, err := r.table.ReadPartition(ctx, p, 0, &rows[p], func(record *kafka.Record) error {
+			c.add(unit{p, string(record.Key)}, &entry{kind: rowEntry, value: record.Value})
+			return c.err
+		}); err != nil {
+			return nil, fmt.Errorf("reading %s/%d: %w", r.table.Topics.DeliveryTable, p, err)
+		}
+		if err := endingslog.NewReader(r.table.Client, r.table.Topics.Endings, p).Advance(ctx, rows[p], func(id string, value []byte) error {
+			c.add(unit{p, id}, &entry{kind: endingEntry, value: value})
+			return c.err
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return rows, nil
+}

@@ -1,0 +1,282 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// Options configure a run.
+type Options struct {
+	// Topic is a source or the input. "" means all of them.
+	Topic  string
+	Since  time.Time // the first record timestamp; zero for all that is possible
+	DryRun bool
+
+	Input          *codecs.Decoder            // as the command's profile reads the input
+	DefaultProfile bool                       // no profile was given
+	Decoders       map[string]*codecs.Decoder // of all sources, by topic
+	SourcesHash    uint64                     // as in processors.LatestDeliveryConfig
+	Schemas        processors.Schemas         // may be nil
+
+	Progress func(format string, args ...any) // called for each record
+}
+
+// run is one execution.
+type run struct {
+	Options
+	publisher
+
+	readers       map[string]*processors.SourceReader // of the sources that are read
+	input         *codecs.Decoder
+	readings      replacement.Readings // of the topics that are read
+	readingHeader kafka.Header         // has them
+	began         time.Time
+	trial         bool        // a dry run with another lifecycle or mapping than the table's
+	collection    *collection // nil if the run only adds events
+	scope         scope
+	accounts      accounts
+	bookkeeping   bookkeeping
+	report        *Report
+}
+
+// Run publishes the events, and settles those that were missing. If it refuses to begin, its error has the code exit.Usage.
+func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, error) {
+	if input := table.Topics.Events; o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input))
+	}
+	r := newRun(table, o, len(table.StreamTimes()))
+	if err := r.chooseProfile(); err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	r.addReaders()
+	defer func() {
+		if r.batch.Close(); r.collection != nil {
+			r.collection.close()
+		}
+	}()
+	switch err := r.execute(ctx); {
+	case kafkaapi.Forbidden(err):
+		return nil, exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections, with the same --sources, prints the ACLs", err))
+	case err != nil:
+		return nil, err
+	}
+	return r.report, nil
+}
+
+func (r *run) execute(ctx context.Context) error {
+	if err := r.prepare(ctx); err != nil {
+		return err
+	}
+	spans, err := r.plan(ctx, slices.Sorted(maps.Keys(r.readers))...)
+	if err != nil {
+		return err
+	}
+	if err := r.beginReplacing(ctx); err != nil {
+		return err
+	}
+	input, err := r.plan(ctx, r.accounts.input)
+	if err != nil {
+		return err
+	}
+	earlier, err := r.deadLetterSpans(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.publishAll(ctx, append(spans, input...)); err != nil {
+		return err
+	}
+	err = r.findRejected(ctx, earlier)
+	if r.report.Earliest = r.limits.earliest(); err != nil || len(r.report.Oversized) > 0 {
+		return err
+	}
+	if err := r.settle(ctx); err != nil {
+		return err
+	}
+	return r.noteRemainingWarning(ctx)
+}
+
+func newRun(table *corrections.Table, o Options, partitions int) *run {
+	r := &run{
+		Options: o, began: time.Now(), readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
+		publisher: newPublisher(table, o.DryRun, partitions),
+		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
+	}
+	r.accounts, r.check = accounts{input: table.Topics.Events, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged
+	return r
+}
+
+// addReaders prepares the sources that the run reads, once its profile is chosen.
+func (r *run) addReaders() {
+	settings, decoders := r.table.Settings, map[string]*codecs.Decoder{}
+	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
+		if r.Topic == "" || r.Topic == source {
+			decoders[source] = r.Decoders[source].Under(settings.SourceRules())
+			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{Source: source, Settings: settings, Decoder: decoders[source], Schemas: r.Schemas})
+			r.report.topic(source)
+		}
+	}
+	if len(r.readers) == 0 {
+		r.report.topic(r.accounts.input)
+	}
+	r.readings = replacement.ReadingsOf(r.input, decoders)
+	r.readingHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.readings.String())}
+}
+
+// covers reports whether the run repairs a source, or the input if that is "".
+func (r *run) covers(source string) bool {
+	if source == "" {
+		return r.Topic == "" || r.Topic == r.accounts.input
+	}
+	return r.readers[source] != nil
+}
+
+// prepare waits until the checkpoint rows know all that is missing, reads them, and checks that the run is safe.
+func (r *run) prepare(ctx context.Context) error {
+	if !r.DryRun {
+		if err := r.table.CheckWritable(); err != nil {
+			return err
+		}
+	}
+	sources, differ, err := r.compareSources(ctx)
+	if err == nil && !differ && !r.DryRun {
+		err = r.catchUp(ctx)
+	}
+	if err == nil {
+		err = r.refresh(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	// The readings have what the hash leaves out, such as promised_by. A table without endings reads fewer fields than
+	// processors that are about to enable them. Of a trial, chooseProfile has said so.
+	if !r.trial && (differ || whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)) {
+		// The table would have one reading of the old events, and another of the new ones.
+		refusal := fmt.Errorf("the --sources or their profiles differ from those of the running processors (sources: %s): "+
+			"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(sources, "none"))
+		if !r.DryRun { // else it is a way to try a profile
+			return exit.With(exit.Usage, refusal)
+		}
+		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+refusal.Error())
+	}
+	if err := r.readActivity(ctx); err != nil {
+		return err
+	}
+	r.accounts.rows = r.rows
+	return exit.With(exit.Usage, r.limits.check(r.Since, r.table.Settings))
+}
+
+func (r *run) catchUp(ctx context.Context) error {
+	for source := range r.readers {
+		if err := r.table.AwaitSource(ctx, source); err != nil && !errors.As(err, new(*kafka.TopicError)) {
+			return err
+		}
+	}
+	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: r.accounts.input, AwaitOpen: true}.Ranges(ctx)
+	if err != nil {
+		return err
+	}
+	return r.table.AwaitProcessed(ctx, ranges)
+}
+
+// records yields those of the spans. Events that are published at once need the order of their timestamps, to advance stream
+// time as they would have. For a collection, it reads one span at a time, because each takes the memory of a fetch.
+func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
+	if r.collection == nil {
+		return brokers.Merge(ctx, r.table.Client, spans)
+	}
+	return func(yield func(*kafka.Record, error) bool) {
+		for one := range slices.Chunk(spans, 1) {
+			for record, err := range brokers.Merge(ctx, r.table.Client, one) {
+				if !yield(record, err) || err != nil {
+					return
+				}
+			}
+		}
+	}
+}
+
+// publishAll reads and publishes, and waits until all is processed.
+func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
+	if err := r.readDeadLetters(ctx); err != nil {
+		return err
+	}
+	var read, total int64
+	for _, span := range spans {
+		total += max(0, span.To-span.From)
+	}
+	for record, err := range r.records(ctx, spans) {
+		if err == nil {
+			err = r.readRecord(ctx, record)
+		}
+		if err == nil && r.collection != nil {
+			err = r.collection.err
+		}
+		if err != nil {
+			return err
+		}
+		read++
+		r.Progress("reading records: %d of at most %d", read, total)
+	}
+	if err := r.readRemainingDeadLetters(ctx); err != nil {
+		return err
+	}
+	if r.collection != nil {
+		return r.replaceAll(ctx)
+	}
+	return r.drain(ctx)
+}
+
+// reportKey returns a key of a partition, so that a record without a value does not look like the work of
+// another partitioner.
+func (r *run) reportKey(partition int32) []byte {
+	for n := 0; ; n++ {
+		if key := fmt.Appendf(nil, "%s/%d", processors.HeaderReread, n); r.partitionOf(key) == partition {
+			return key
+		}
+	}
+}
+
+// settle sends the reports, and waits until responses reflect them.
+func (r *run) settle(ctx context.Context) error {
+	r.bookkeeping.addRejected(r.accounts.rows)
+	s := r.accounts.settle()
+	r.report.Settled, r.report.Left = s.settled, s.left
+	s.reports[0].Activity = r.activities()
+	for _, in := range r.scope.repaired {
+		s.reports[in.Partition].Repairs = append(s.reports[in.Partition].Repairs, wholeRepair(&in))
+	}
+	for p := range s.reports {
+		var headers []kafka.Header
+		if row := r.rows[p]; row != nil {
+			headers = append(r.bookkeeping.headers(int32(p), row.Sources), r.eventTimes(row.Sources)...)
+		}
+		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
+			if r.collection != nil && len(report.Repairs) > 0 { // if the profile has changed again just now, this keeps the warning
+				headers = append(headers, r.readingHeader)
+			}
+			headers = append(headers, reportHeader(report))
+		}
+		for _, h := range headers {
+			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, 0)
+		}
+	}
+	return r.drain(ctx)
+}

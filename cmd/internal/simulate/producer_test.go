@@ -1,0 +1,41 @@
+package simulate
+
+import (
+	"testing"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/processors/kafka"
+)
+
+// Close waits for the records that are sent again while their partition has no leader.
+func TestCloseWaitsForRetries(t *testing.T) {
+	const topic, retries = "events", 6
+	broker := sarama.NewMockBroker(t, 1)
+	defer broker.Close()
+	response := func(err sarama.KError) sarama.MockResponse {
+		return sarama.NewMockProduceResponse(t).SetVersion(8).SetError(topic, 0, err)
+	}
+	responses := make([]any, 0, retries+1)
+	for range retries {
+		responses = append(responses, response(sarama.ErrNotLeaderForPartition))
+	}
+	broker.SetHandlerByMap(map[string]sarama.MockResponse{
+		"ApiVersionsRequest": sarama.NewMockApiVersionsResponse(t).SetApiKeys([]sarama.ApiVersionsResponseKey{
+			{ApiKey: 0, MaxVersion: 8},  // Produce
+			{ApiKey: 3, MaxVersion: 8},  // Metadata
+			{ApiKey: 18, MaxVersion: 3}, // ApiVersions
+			{ApiKey: 22, MaxVersion: 1}, // InitProducerId
+		}),
+		"MetadataRequest": sarama.NewMockMetadataResponse(t).
+			SetBroker(broker.Addr(), broker.BrokerID()).SetLeader(topic, 0, broker.BrokerID()),
+		"InitProducerIDRequest": sarama.NewMockInitProducerIDResponse(t),
+		"ProduceRequest":        sarama.NewMockSequence(append(responses, response(sarama.ErrNoError))...),
+	})
+	p, err := NewProducer(kafka.ClientConfig{Brokers: []string{broker.Addr()}, Hasher: kafka.Murmur2}, topic, nil)
+	require.NoError(t, err)
+	require.NoError(t, p.Send(t.Context(), Record{Value: []byte("x")}))
+	require.NoError(t, p.Close())
+	require.EqualValues(t, 1, p.Sent())
+}

@@ -1,0 +1,83 @@
+package trial
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/plural"
+	"deliverystat/processors"
+)
+
+const day = 24 * time.Hour
+
+// Review is a trial that also keeps the time of each event, for its findings.
+type Review struct {
+	*Trial
+	moments map[string][]moment
+}
+
+// moment is what a review keeps of each event. Rows keep only the first and the last time of a status.
+type moment struct {
+	at     int64
+	status codecs.Status
+}
+
+// NewReview returns a review without events.
+func NewReview(settings *processors.Settings) *Review {
+	return &Review{New(settings), map[string][]moment{}}
+}
+
+// Add applies e, in any order.
+func (t *Review) Add(e *codecs.Event) {
+	t.Trial.Add(e)
+	t.moments[e.DeliveryID] = append(t.moments[e.DeliveryID], moment{e.OccurredAt, e.Status})
+}
+
+// Findings returns a sentence for each sign that the settings do not fit the events, with what to set.
+func (t *Review) Findings() []string {
+	return slices.DeleteFunc([]string{t.Reopened(), t.longSteps()}, func(text string) bool { return text == "" })
+}
+
+// longSteps names the statuses in which deliveries were silent for longer than --abandon-after and then continued, and the value
+// to set. It returns "" if there are none. The longest hundredth of the silences of a status are forgotten deliveries, and left out.
+func (t *Review) longSteps() string {
+	l, limit := t.settings.Lifecycle, t.settings.AbandonAfter
+	silences := map[codecs.Status][]time.Duration{}
+	for id, row := range t.counted {
+		events, start := t.moments[id], row.Schedule.Times().StartsAt
+		slices.SortFunc(events, func(a, b moment) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status)) })
+		longest := map[codecs.Status]time.Duration{}
+		for i, next := range events[1:] {
+			if e := events[i]; !l.Terminal(e.status) {
+				longest[e.status] = max(longest[e.status], time.Duration(next.at-max(e.at, start)))
+			}
+		}
+		for status, silence := range longest {
+			silences[status] = append(silences[status], silence)
+		}
+	}
+	var steps []string
+	var longest time.Duration
+	for _, status := range slices.Sorted(maps.Keys(silences)) {
+		all := silences[status]
+		slices.Sort(all)
+		if usual := all[len(all)-1-len(all)/100]; limit > 0 && usual > limit {
+			within, _ := slices.BinarySearch(all, limit+1)
+			steps = append(steps, fmt.Sprintf("%d in %s, after up to %s", len(all)-within, l.Name(status), plural.Count(days(usual), "day")))
+			longest = max(longest, usual)
+		}
+	}
+	if len(steps) == 0 {
+		return ""
+	}
+	// A sample lacks the silences that have not ended yet, which are the longest.
+	return fmt.Sprintf("Deliveries continued after they had counted as %s: %s. To keep them live, set --abandon-after=%dh",
+		codecs.AbandonedName, strings.Join(steps, "; "), 24*days(longest+longest/2))
+}
+
+func days(d time.Duration) int { return int((d + day - 1) / day) }

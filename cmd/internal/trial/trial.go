@@ -1,0 +1,202 @@
+// Package trial counts the events of a sample in memory, with the processors' counting logic. No row is evicted,
+// so the result depends only on the events.
+package trial
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/closings"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// Partitions is the number of partitions of the demo's input: enough to show that there are several. A trial has as many,
+// because each abandons its deliveries by its own stream time.
+const Partitions = 4
+
+// Trial holds the row of each delivery.
+type Trial struct {
+	settings *processors.Settings
+	rows     map[string]*codecs.Row
+	clocks   [Partitions]int64 // the stream times
+}
+
+// SettingsOf returns the default settings with the lifecycle of a profile.
+func SettingsOf(p *codecs.Profile) *processors.Settings {
+	settings := processors.DefaultSettings()
+	settings.Lifecycle = p.Lifecycle()
+	return settings
+}
+
+// New returns a trial without events.
+func New(settings *processors.Settings) *Trial {
+	return &Trial{settings: settings, rows: map[string]*codecs.Row{}}
+}
+
+// Add applies e, in any order.
+func (t *Trial) Add(e *codecs.Event) {
+	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
+	*t.clockOf(e.DeliveryID) = max(*t.clockOf(e.DeliveryID), e.OccurredAt)
+}
+
+func (t *Trial) clockOf(id string) *int64 {
+	return &t.clocks[kafka.Murmur2.Partition([]byte(id), Partitions)]
+}
+
+// state returns the state of a delivery after the last event of its partition.
+func (t *Trial) state(id string) processors.RowState {
+	at := processors.NewStreamTime()
+	at.Clock = *t.clockOf(id)
+	return t.settings.RowState(t.rows[id], at)
+}
+
+// counted yields the rows of the deliveries that are not removed.
+func (t *Trial) counted(yield func(id string, row *codecs.Row) bool) {
+	for id, row := range t.rows {
+		if !t.settings.RowState(row, processors.NewStreamTime()).Removed && !yield(id, row) {
+			return
+		}
+	}
+}
+
+// Delivery is what became of one delivery. Its times are Unix nanoseconds.
+type Delivery struct {
+	Schedule codecs.Schedule
+	OpenedAt int64
+	BegunAt  int64 // when it left its first status for one that is no failure; 0 if it has not
+	ClosedAt int64
+
+	LastStep   string // the live status that it entered last, if any
+	LastStepAt int64
+
+	Punctuality codecs.Punctuality // OnTime, Late or NotJudged
+}
+
+// Deliveries yields the deliveries that are counted.
+func (t *Trial) Deliveries(yield func(Delivery) bool) {
+	l := t.settings.Lifecycle
+	for id, row := range t.counted {
+		state := t.state(id)
+		d := Delivery{Schedule: row.Schedule, OpenedAt: row.OpenedAt(), ClosedAt: state.ClosedAt}
+		for _, s := range row.Timeline {
+			if !l.Terminal(s.Status) && s.First >= d.LastStepAt {
+				d.LastStep, d.LastStepAt = l.Name(s.Status), s.First
+			}
+			if s.First > d.OpenedAt && (!l.Terminal(s.Status) || l.Successful(s.Status)) {
+				d.BegunAt = min(cmp.Or(d.BegunAt, s.First), s.First)
+			}
+		}
+		if state.Closed {
+			d.Punctuality = l.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
+		}
+		if !yield(d) {
+			return
+		}
+	}
+}
+
+// Differing returns how many of these deliveries have another status than the given one.
+func (t *Trial) Differing(statuses map[string]codecs.Status) (n int) {
+	for id, status := range statuses {
+		if t.Status(id) != status {
+			n++
+		}
+	}
+	return n
+}
+
+// Closed returns how many deliveries have a terminal status.
+func (t *Trial) Closed() (n int) {
+	for _, row := range t.counted {
+		if t.settings.Lifecycle.Terminal(row.Winner.Status) {
+			n++
+		}
+	}
+	return n
+}
+
+// Status returns the current status of a delivery that was added.
+func (t *Trial) Status(id string) codecs.Status { return t.rows[id].Winner.Status }
+
+// Counts returns the counts that are not 0 as the API gives them after the last event, as in "live: CREATED 1;
+// closed: none". Deliveries that closed before the window of closed deliveries follow, if there are any.
+func (t *Trial) Counts() string {
+	const live, closed, earlier = 0, 1, 2
+	l := t.settings.Lifecycle
+	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(slices.Max(t.clocks[:]), codecs.None)
+	counts := make([][3]int, l.Len())
+	for id := range t.counted {
+		switch state := t.state(id); {
+		case !state.Closed:
+			counts[state.Status][live]++
+		case state.ClosedAt >= since:
+			counts[state.Status][closed]++
+		default:
+			counts[state.Status][earlier]++
+		}
+	}
+	var lists [3][]string
+	for status, groups := range counts {
+		for group, n := range groups {
+			if n > 0 {
+				lists[group] = append(lists[group], fmt.Sprintf("%s %d", l.Name(codecs.Status(status)), n))
+			}
+		}
+	}
+	list := func(group int) string { return cmp.Or(strings.Join(lists[group], ", "), "none") }
+	text := "live: " + list(live) + "; closed: " + list(closed)
+	if len(lists[earlier]) > 0 {
+		text += "; closed over a day before the last event: " + list(earlier)
+	}
+	judged := map[codecs.Punctuality]int{}
+	for d := range t.Deliveries {
+		judged[d.Punctuality]++
+	}
+	if judged[codecs.OnTime]+judged[codecs.Late] > 0 {
+		text += fmt.Sprintf("; of all closed ones, on time: %d, late: %d", judged[codecs.OnTime], judged[codecs.Late])
+	}
+	return text
+}
+
+// Reopened says how many deliveries are live although they had a terminal status, and what to
+// set. It returns "" if there are none.
+func (t *Trial) Reopened() string {
+	l := t.settings.Lifecycle
+	n, example := 0, ""
+	ends := map[string]bool{}
+	for id, row := range t.counted {
+		i := slices.IndexFunc(row.Timeline, func(s codecs.StatusTimes) bool { return l.Terminal(s.Status) && !t.isHalfOfAnUpdate(row, s) })
+		if i < 0 || t.state(id).Closed {
+			continue
+		}
+		n++
+		end := l.Name(row.Timeline[i].Status)
+		ends[end] = true
+		if one := fmt.Sprintf("%q went from %s to %s", id, end, l.Name(row.Winner.Status)); example == "" || one < example {
+			example = one
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	what := fmt.Sprintf("%d deliveries were reopened by a later event and count", n)
+	if n == 1 {
+		what = "1 delivery was reopened by a later event and counts"
+	}
+	return fmt.Sprintf("%s as live (%s) until abandoned. If nothing can follow these statuses, set final: [%s] in the profile", what, example, strings.Join(slices.Sorted(maps.Keys(ends)), ", "))
+}
+
+// isHalfOfAnUpdate reports whether the closing of row has the very time of a live status, as the delete of a
+// moved row does. Declaring its status final would keep such deliveries closed.
+func (t *Trial) isHalfOfAnUpdate(row *codecs.Row, closing codecs.StatusTimes) bool {
+	var history codecs.History
+	_ = t.settings.Lifecycle.ReadHistory(row.History, &history) // only a reopened row has one
+	live := func(status codecs.Status) bool { return !t.settings.Lifecycle.Terminal(status) }
+	return row.Winner.Sequenced() && (slices.ContainsFunc(history.Events, func(e codecs.OrderKey) bool { return live(e.Status) && e.OccurredAt == closing.Last }) ||
+		slices.ContainsFunc(row.Timeline, func(s codecs.StatusTimes) bool { return live(s.Status) && s.Last == closing.Last }))
+}

@@ -1,0 +1,126 @@
+package feed
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/closings"
+)
+
+// PastKey returns the key of the row of count-per-status that also holds the pasts. Its counts change only with the settings.
+func PastKey() string { return codecs.TotalKey(closings.Marker) }
+
+// Attach gives the topics of a checkpoint row their pasts. One without a feed gets none: an older release has written the
+// checkpoint row since, and has not recorded what arrived.
+func Attach(p *codecs.CountsProgress, pasts []codecs.TopicLedger) {
+	for i := range p.Topics {
+		for j := range pasts {
+			if t := &p.Topics[i]; t.Source == pasts[j].Source && t.Feed.Last != 0 {
+				t.Feed.Past = pasts[j].Feed.Past
+			}
+		}
+	}
+}
+
+// Recorder keeps the past of one topic in count-per-status.
+type Recorder struct {
+	feed     codecs.Feed // its Past includes recent
+	recent   []codecs.Arrivals
+	accepted int64 // the record timestamp of the last accepted event
+	others   func(hour int64) int64
+	problems [2]string // the latest, as in codecs.Arrivals
+	changed  bool      // since the fields were judged
+
+	carried int  // how many hours checkpoint rows have repeated since the past was written
+	rewrite bool // the stored past is wrong
+}
+
+// NewRecorder returns a recorder that continues from a feed with its past. others returns the [Recorder.Deliveries] of all topics.
+func NewRecorder(f codecs.Feed, others func(hour int64) int64) *Recorder {
+	r := &Recorder{feed: f, recent: f.Recent, accepted: f.Last, others: others, changed: true}
+	r.feed.Recent = nil
+	for i := range f.Recent {
+		r.feed.Past = addHour(r.feed.Past, &f.Recent[i])
+	}
+	return r
+}
+
+// maxProblem bounds what other producers of the input can make a checkpoint row hold.
+const maxProblem = 300
+
+// Add adds the result of [Of].
+func (r *Recorder) Add(a *codecs.Arrivals) {
+	f := &r.feed
+	r.rewrite = r.rewrite || f.Last == 0 && a.Last != 0 // see Attach
+	if f.Last = max(f.Last, a.Last); a.Newest != 0 {
+		f.Unproved = max(0, min(f.Unproved, f.Newest-a.Newest))
+		f.Newest, r.accepted = max(f.Newest, a.Newest), max(r.accepted, a.Last)
+	} else if a.Last-r.accepted > slot {
+		// Rejected events have no event time. They show that the feed is alive, but not that a backlog among them has ended.
+		f.Newest, f.Unproved = max(f.Newest, a.Last), f.Unproved+max(0, a.Last-f.Newest)
+	}
+	if a.Events+a.Deliveries > 0 || a.Gained != [numFields]int64{} {
+		f.Past, r.recent, r.changed = addHour(f.Past, a), addHour(r.recent, a), true
+	}
+	for i, problem := range a.Problems {
+		if problem != "" && len(problem) <= maxProblem {
+			r.problems[i] = problem
+		}
+	}
+	if a.Repaired != 0 {
+		r.repair(a.Hour, a.Repaired)
+	}
+}
+
+// addHour adds the counts of a to its hour, and drops the oldest hours. Empty ones do not count, so a silence of any length
+// keeps the past before it.
+func addHour(hours []codecs.Arrivals, a *codecs.Arrivals) []codecs.Arrivals {
+	i, found := findHour(hours, a.Hour)
+	if !found {
+		hours = slices.Insert(hours, i, codecs.Arrivals{Hour: a.Hour})
+	}
+	addCounts(&hours[i], a)
+	return hours[max(0, len(hours)-pastHours-1):]
+}
+
+// maxRecent limits the hours of a topic in a checkpoint row.
+const maxRecent = 48
+
+// PastDue reports whether the past should be written with the next checkpoint row, which is when repeating the recent
+// hours has cost as much as that.
+func (r *Recorder) PastDue() bool {
+	return r.rewrite || r.carried+len(r.recent)-1 > len(r.feed.Past) || len(r.recent) > maxRecent
+}
+
+// TakePast returns at most the newest limit hours, which are valid until r changes. The caller must write them
+// together with the next checkpoint row.
+func (r *Recorder) TakePast(limit int) []codecs.Arrivals {
+	r.feed.Past = r.feed.Past[max(0, len(r.feed.Past)-limit):]
+	r.recent, r.carried, r.rewrite = nil, 0, false
+	return r.feed.Past
+}
+
+// Deliveries returns the new deliveries of an hour.
+func (r *Recorder) Deliveries(h int64) int64 { return sum(between(r.feed.Past, h, h+1)).Deliveries }
+
+// Scheduled reports whether deliveries of the topic have had start times.
+func (r *Recorder) Scheduled() bool {
+	return slices.ContainsFunc(r.feed.Past, func(a codecs.Arrivals) bool { return a.Gained[startsAt] > 0 })
+}
+
+// Checkpoint returns the feed for a checkpoint row. Incidents that ended before expired have no effect any more.
+func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) codecs.Feed {
+	f := &r.feed
+	r.carried += max(0, len(r.recent)-1)
+	if r.changed {
+		f.Fields, r.changed = r.judgeFields(source, reached), false
+	}
+	if f.Last-f.Newest < minSilence || f.Last-silentSince(f) < minSilence {
+		f.Current = f.Last
+	}
+	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < max(expired, f.Last-MaxIncidentAge) })
+	return codecs.Feed{
+		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved,
+		Recent: append([]codecs.Arrivals(nil), r.recent...), Fields: append([]codecs.Incident(nil), f.Fields...),
+	}
+}

@@ -1,0 +1,91 @@
+package ledger
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
+)
+
+// A wrong time zone puts event times at a constant distance from their record timestamps. For a
+// backlog, the distance changes while it is published.
+const (
+	zoneStep      = 15 * minute
+	minShift      = 30 * minute
+	maxShift      = 26 * hour  // from the westernmost zone to the easternmost
+	shiftAccuracy = 2 * minute // covers the producer's delay and its clock
+)
+
+// ShiftOf returns the shift of one event, which is zero unless it is a difference between two zones.
+func ShiftOf(eventTime, at int64) codecs.Shift {
+	distance, sign := eventTime-at, int64(1)
+	if distance < 0 {
+		distance, sign = -distance, -1
+	}
+	offset := (distance + zoneStep/2) / zoneStep * zoneStep
+	if offset < minShift || offset > maxShift || max(distance-offset, offset-distance) > shiftAccuracy {
+		return codecs.Shift{}
+	}
+	return codecs.Shift{Minutes: sign * offset / minute, Events: 1, First: at, Last: at}
+}
+
+// vote combines two shifts by the Boyer-Moore majority vote: one that most events have remains.
+func vote(a, b codecs.Shift) codecs.Shift {
+	if a.Events < b.Events {
+		a, b = b, a
+	}
+	if b.Events > 0 && a.Minutes == b.Minutes {
+		return codecs.Shift{Minutes: a.Minutes, Events: a.Events + b.Events, First: min(a.First, b.First), Last: max(a.Last, b.Last)}
+	}
+	if a.Events -= b.Events; a.Events == 0 {
+		return codecs.Shift{}
+	}
+	return a
+}
+
+// lastingShift returns the shift of the last of hours, if most zoneless events have had it for at
+// least an hour.
+func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
+	var zoneless int64
+	for i := range slices.Backward(hours) {
+		w := &hours[i]
+		if w.Zoneless == 0 {
+			continue
+		}
+		if w.Shift.Events == 0 || zoneless > 0 && w.Shift.Minutes != shift.Minutes {
+			break
+		}
+		shift, zoneless = vote(shift, w.Shift), zoneless+w.Zoneless
+		if shift.Last-shift.First >= hour && shift.Events >= feed.MinEvents {
+			return shift, 2*shift.Events > zoneless
+		}
+	}
+	return shift, false
+}
+
+// noteShift updates the shift of a topic after the last of hours has changed. First is kept while
+// the shift continues, so that an acknowledgment stays valid.
+func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
+	shift, ok := lastingShift(hours)
+	switch w := &hours[len(hours)-1]; {
+	case !ok:
+		// Only an hour that is over can show that most of its events were right.
+		if i := len(hours) - 2; i >= 0 && t.Shift.Events > 0 && w.Zoneless > 0 {
+			before := &hours[i]
+			t.ShiftEnded = t.ShiftEnded || before.Zoneless > 0 && before.First > t.Shift.Last && before.Shift.Minutes != t.Shift.Minutes
+		}
+	case shift.Last <= t.Shift.Last:
+	case shift.Minutes == t.Shift.Minutes && !t.ShiftEnded:
+		t.Shift.Last = shift.Last
+	default:
+		t.Shift, t.ShiftEnded = shift, false
+	}
+}
+
+// endShift forgets the shift of a topic, and the hours that would raise it again.
+func endShift(t *codecs.TopicLedger) {
+	t.Shift, t.ShiftEnded = codecs.Shift{}, false
+	for i := range t.Hours {
+		t.Hours[i].Zoneless, t.Hours[i].Shift = 0, codecs.Shift{}
+	}
+}

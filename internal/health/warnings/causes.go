@@ -1,0 +1,207 @@
+package warnings
+
+import (
+	"cmp"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
+)
+
+// Cause describes one cause of a warning. Code that detects it only has to name its row of [causes].
+type Cause struct {
+	Type   string
+	Reason codecs.Cause // "" if the type has no reasons, or if they are those of dead letters or the names of dimensions
+	Merge  Merge
+	Expiry Expiry
+	Repair Repair
+	Unread bool   // records never reached the table, so verify cannot have compared them
+	Text   string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
+}
+
+// Merge says how another occurrence changes the incident of the same cause, topic and partition.
+type Merge uint8
+
+// The ways to merge.
+const (
+	MergeOffsets Merge = iota // the range of offsets grows, and bounds the count, because a replay reports the same ones again
+	MergeCounts               // there are no offsets, so the counts add up
+	KeepLatest                // it replaces the incident, which names one record
+)
+
+// Expiry says when a warning ends by itself. One that does not end with a condition or a request can be acknowledged.
+type Expiry uint8
+
+// The expiries.
+const (
+	WithEvents    Expiry = iota // when no affected delivery is counted any more
+	WithEndings                 // --remember-endings after that, because a lost ending matters for so long
+	WithSilence                 // when the topic has recent events again
+	Never                       // unless the cause is undone
+	WithCondition               // as soon as its condition does
+	WithRequest                 // it concerns one request, and has no metric
+)
+
+// Repair says how reread ends a warning.
+type Repair uint8
+
+// The repairs.
+const (
+	NoReread        Repair = iota // it does not
+	RereadOffsets                 // by reading the offsets of the incident
+	RereadMisplaced               // by republishing the dead letters within those offsets
+	RereadRejected                // by settling the balance of rejected events
+	RereadShift                   // by reading its events with a corrected zone
+	RereadField                   // by reading its events with a profile that finds the field
+	RereadAll                     // by replacing all that was read of its topic
+)
+
+// CauseProfileChanged is the cause of an incident whose offsets, those of the input, were counted under another profile.
+const CauseProfileChanged codecs.Cause = ProfileChanged
+
+const (
+	acknowledge       = "deliverystat warnings acknowledge ${type}"
+	reconcile         = "deliverystat reconcile FILE --apply with a current export"
+	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
+	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge
+	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
+		", which corrects the live deliveries, then ${acknowledge}"
+	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
+)
+
+// causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
+var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
+	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, Unread: true, Repair: RereadOffsets, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
+	{Type: EventsSkipped, Reason: codecs.CauseSourceRemoved, Unread: true, Expiry: Never, Text: "no processor consumes ${topic} any more, and ${unread}: " +
+		"add it to --sources again, or, if it is retired, run " + acknowledge},
+	{Type: EventsSkipped, Reason: codecs.CauseLate, Unread: true, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
+		"run " + reconcile + ", then " + acknowledge},
+	{Type: EventsSkipped, Reason: codecs.CauseDelayed, Unread: true, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
+		"when it has caught up, run " + reconcile + ", then " + acknowledge},
+
+	{Type: EventsLost, Reason: codecs.CauseRetention, Unread: true, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
+		"publish the current status of the affected deliveries again, then run " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseTopicReplaced, Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
+		"if there were some, publish them again; then run " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseTableRebuilt, Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
+		"if live deliveries are older than its retention, publish their status again; then run " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseRowsMissing, Merge: MergeCounts, Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
+		"as when Kafka deletes its records: set its cleanup.policy to compact, and run " + reconcile + "${afterwards}"},
+	{Type: EventsLost, Reason: codecs.CauseEndingsMissing, Merge: MergeCounts, Expiry: WithEndings, Text: "the table has lost its endings (partition ${partitions}), " +
+		"so a delivery that ended or was removed may be counted again: set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
+		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
+	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Unread: true, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
+	{Type: EventsLost, Reason: codecs.CauseTruncated, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
+		removeDeleted + ". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile"},
+	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
+		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
+	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
+		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
+	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), so its delivery stays live: " +
+		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
+	{Type: EventsLost, Reason: codecs.CauseIDChanged, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
+		"read this topic with --sources under a new --topic-prefix; or " + removeDeleted},
+
+	{Type: EventsMisplaced, Reason: codecs.CauseWrongPartition, Repair: RereadMisplaced, Text: "rejected ${records} because a producer uses " +
+		"a different partitioner than --key-partitioner (${offsets}): " + fixKeys},
+	{Type: EventsMisplaced, Reason: codecs.CauseKeyMismatch, Repair: RereadMisplaced, Text: "rejected ${records} because the key is not the delivery ID (${offsets}): " + fixKeys},
+
+	{Type: StreamTimeAhead, Reason: codecs.CauseFutureEvent, Merge: KeepLatest, Text: "stream time was moved into the future (${future}), " +
+		"so later events can be treated as out of order or rejected as late, deliveries expire early, and closed counts are too low: " +
+		"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run " + acknowledge},
+
+	{Type: EventsRefused, Reason: codecs.CauseBeforeUpgrade, Text: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events: " +
+		"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge},
+	{Type: EventsRefused, Repair: RereadRejected, Text: "${rejection}"}, // last of its type, because it has any other reason
+
+	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Text: "the profile or the settings with which ${topic} is counted have changed, " +
+		"and earlier events are still counted as they were read then: run deliverystat reread"},
+
+	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
+		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
+		"or, if the times are right, run " + acknowledge},
+
+	{Type: FieldMissing, Reason: feed.Absent, Repair: RereadField, Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, so ${effect}: " +
+		"if the producer has renamed it, list both the new and the old path in the profile, " + fixField},
+	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; correct the profile, " + fixField},
+
+	{Type: SourceSilent, Expiry: WithSilence, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high, and closed ones too low: " +
+		"check its connector or producer, and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, run ${acknowledge}"},
+	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
+		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
+		"or, if none of them is a delivery event, run ${acknowledge}"},
+
+	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
+		"their statuses${names}, and some may have ended: add the statuses to the profile"},
+	{Type: SourceUnavailable, Reason: "not_found", Expiry: WithCondition, Text: "${topic} does not exist: create it, or remove it from --sources"},
+	{Type: SourceUnavailable, Reason: "stalled", Expiry: WithCondition, Text: "${topic} has unread records and does not advance in partition ${partitions}: " +
+		"check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"},
+	{Type: SourceUnavailable, Reason: "unassigned", Expiry: WithCondition, Text: "${topic} has no consumer for partition ${partitions}: " +
+		"start a replica with the processors role and this topic in --sources, or check its /readyz"},
+	{Type: SourceUnverified, Reason: "unauthorized", Expiry: WithCondition, Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
+		"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"},
+	{Type: InputRepartitioned, Expiry: WithCondition, Text: "${error}"},
+	{Type: ClosedInexact, Expiry: WithCondition, Text: "closed counts may include deliveries from before the window, " +
+		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},
+	{Type: SettingsDiffer, Reason: "sources", Expiry: WithCondition, Text: "the processors have had different --sources or source profiles since ${since}, " +
+		"so whether an event is counted depends on who reads it: restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run ${reread}"},
+	{Type: SettingsDiffer, Reason: "table", Expiry: WithCondition, Text: "this replica has other settings than the table, so it may show a delivery in another status than the table " +
+		"counts it in: finish the rollout, because new settings apply once all processors have them; or restart this replica with the settings of the table"},
+
+	{Type: TooManyValues, Expiry: WithRequest, Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; the counts are exact, but each value needs memory: " +
+		"correct its field in the profile or the producer, or restart the replicas with --dimensions=${others} --accept-new-meaning"},
+	{Type: UnknownValue, Expiry: WithRequest, Text: "no live or recently closed delivery has this value of ${reason}: " +
+		"a filter matches one value exactly, including its case, and /v1/counts?by=${reason} lists the values"},
+	{Type: ValuesLeftOut, Expiry: WithRequest, Text: "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete"},
+}
+
+// CauseOf returns the row of an incident.
+func CauseOf(in *codecs.Incident) Cause {
+	// The reason of rejected events is that of their dead letters, so their row has none. Those of silences have no stored incidents.
+	return find(func(c Cause) bool { return c.Expiry <= Never && cmp.Or(c.Reason, codecs.CauseRejected) == in.Cause })
+}
+
+// Describing returns the row of a warning.
+func Describing(w *codecs.Warning) Cause {
+	return find(func(c Cause) bool { return c.Type == w.Type && (string(c.Reason) == w.Reason || c.Reason == "") })
+}
+
+// find returns the first row that matches. A cause that only a later release knows counts as a loss.
+func find(matches func(Cause) bool) Cause {
+	if i := slices.IndexFunc(causes, matches); i >= 0 {
+		return causes[i]
+	}
+	return Cause{Type: EventsLost, Text: "events of ${topic} may be missing (${offsets}): recorded by a later release"}
+}
+
+// Described returns w with the text of its cause as the detail. values has those of the text that w itself lacks.
+func Described(w codecs.Warning, values map[string]string) codecs.Warning {
+	all := map[string]string{"type": w.Type, "reason": w.Reason, "count": strconv.FormatInt(w.Count, 10), "topic": "the input", "reread": "deliverystat reread"}
+	if all["acknowledge"] = "deliverystat warnings acknowledge " + w.Type; w.Source != "" {
+		all["topic"], all["reread"], all["acknowledge"] = "source "+w.Source, all["reread"]+" "+w.Source, all["acknowledge"]+" "+w.Source
+	}
+	if all["records"] = all["count"] + " records of " + all["topic"]; w.Count == 1 {
+		all["records"] = "1 record of " + all["topic"]
+	}
+	maps.Copy(all, values)
+	w.Detail = os.Expand(Describing(&w).Text, func(name string) string { return all[name] })
+	return w
+}
+
+// Types returns the types of the warnings that concern the counts as a whole, and so have a metric.
+func Types() []string { return typesUpTo(WithCondition) }
+
+// IncidentTypes returns the types of warnings that an operator can acknowledge.
+func IncidentTypes() []string { return typesUpTo(Never) }
+
+func typesUpTo(last Expiry) (types []string) {
+	for _, c := range causes {
+		if c.Expiry <= last && !slices.Contains(types, c.Type) {
+			types = append(types, c.Type)
+		}
+	}
+	return types
+}

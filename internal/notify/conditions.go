@@ -1,0 +1,162 @@
+package notify
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/deliveryjson"
+)
+
+type kind int
+
+// The order is that of a delivery's records in one round, so at_risk is cleared before overdue is raised.
+const (
+	stuck kind = iota
+	atRisk
+	overdue
+	numKinds
+)
+
+// Kinds returns the names of the kinds of notifications.
+func Kinds() [numKinds]string { return [...]string{"stuck", "at_risk", "overdue"} }
+
+// The states of a notification.
+const (
+	Raised  = "raised"
+	Cleared = "cleared"
+)
+
+// The reasons of raised.
+const (
+	timeInStatus  = "time_in_status"
+	silence       = "silence"
+	promiseNear   = "promise_near"
+	promisePassed = "promise_passed"
+)
+
+// condition is an open notification, as it is stored.
+type condition struct {
+	ID        string    `json:"id"`
+	Reason    string    `json:"reason"`
+	DueAt     time.Time `json:"due_at"`
+	Backdated bool      `json:"backdated"`
+
+	// The facts of the delivery that it followed from. If it ends although they are unchanged, the rules have changed.
+	Status     string `json:"status"`
+	From       int64  `json:"from"`       // see from
+	Dimensions uint64 `json:"dimensions"` // a hash
+}
+
+// from returns the time of a delivery from which the due time is derived for a reason.
+func from(reason string, d *codecs.Delivery) int64 {
+	switch waiting, active := deliveryjson.Starts(d); reason {
+	case timeInStatus:
+		return waiting
+	case silence:
+		return active
+	}
+	return d.PromisedBy
+}
+
+func dimensionsOf(d *codecs.Delivery) uint64 {
+	values := d.Attributes
+	values[codecs.OrderID] = "" // no rule depends on it
+	return xxhash.Sum64String(strings.Join(values[:], "\x00"))
+}
+
+// due returns when and why a live delivery gets a condition under some rules, and whether it has it at the clock.
+func (s *State) due(k kind, d *codecs.Delivery, limits *codecs.Limits) (at int64, reason string, holds bool) {
+	switch clock := s.checkpoint.Clock.UnixNano(); k {
+	case stuck:
+		waiting, active := deliveryjson.Starts(d)
+		at, reason = limits.StuckAt(d.Status, &d.Attributes, waiting, active), silence
+		if after := limits.Of(d.Status, &d.Attributes); after > 0 && limits.CalendarOf(&d.Attributes).Add(waiting, after) == at {
+			reason = timeInStatus
+		}
+		return at, reason, at < clock
+	case atRisk:
+		return d.PromisedBy - int64(limits.AtRisk.Of(d.Status, &d.Attributes)), promiseNear, limits.Punctuality(d, clock) == codecs.AtRisk
+	default:
+		return d.PromisedBy, promisePassed, limits.Punctuality(d, clock) == codecs.Overdue
+	}
+}
+
+// covers reports whether c is about a delivery in this status. Being stuck in another status is another notification.
+func (c *condition) covers(k kind, status string) bool { return k != stuck || c.Status == status }
+
+// clearedBy returns the reason for which c has ended, or "" if it lasts. d is nil if the table does not have the delivery.
+func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
+	if d == nil {
+		return "removed"
+	}
+	status := s.lifecycle.Name(d.Status)
+	lasts := func(r rules) bool {
+		_, _, holds := s.due(k, d, r.limits)
+		return holds && c.covers(k, status)
+	}
+	switch changed := from(c.Reason, d) != c.From; {
+	case d.Closed && status == codecs.AbandonedName:
+		return "abandoned"
+	case d.Closed:
+		return "closed"
+	case lasts(s.rules):
+		return ""
+	case k == atRisk && s.rules.limits.Punctuality(d, s.checkpoint.Clock.UnixNano()) == codecs.Overdue:
+		return "overdue"
+	case slices.ContainsFunc(s.former, lasts):
+	case changed && k != stuck:
+		return "promise_changed"
+	case status != c.Status:
+		return "status_changed"
+	case changed || dimensionsOf(d) != c.Dimensions:
+		return "event"
+	}
+	return "rules_changed"
+}
+
+// raise returns the condition that a live delivery has at the clock, or nil.
+func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
+	at, reason, holds := s.due(k, d, s.rules.limits)
+	if !holds {
+		return nil
+	}
+	// A promise or a margin may reach back to before the event that has brought it, which is news all the same.
+	began := at
+	if k != stuck {
+		began = max(began, promisedAt(f.Table, d))
+	}
+	if k == atRisk {
+		began = max(began, d.Since)
+	}
+	lowered := slices.ContainsFunc(s.former, func(r rules) bool {
+		before, _, _ := s.due(k, d, r.limits)
+		return before > at && began < r.until.UnixNano()
+	})
+	return &condition{
+		// The clock would not do, because it may stand still while a notification is raised, cleared and raised again.
+		ID:     d.ID + "/" + Kinds()[k] + "/" + f.Now.UTC().Format("2006-01-02T15:04:05.000Z"),
+		Reason: reason, DueAt: time.Unix(0, at).UTC(),
+		Backdated: lowered || began < s.checkpoint.NewsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
+		Status:    s.lifecycle.Name(d.Status), From: from(reason, d), Dimensions: dimensionsOf(d),
+	}
+}
+
+// promisedAt returns the time of the event since which a delivery has had its promise, or 0 if its row has just gone.
+func promisedAt(table Table, d *codecs.Delivery) (at int64) {
+	row, _, _, err := table.Row(d.ID)
+	if err != nil {
+		return 0
+	}
+	for _, e := range slices.Backward(row.Schedule) {
+		if e.PromisedBy == d.PromisedBy {
+			at = e.OccurredAt
+		} else if e.PromisedBy != 0 {
+			break
+		}
+	}
+	return at
+}

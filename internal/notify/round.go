@@ -1,0 +1,180 @@
+package notify
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/deliveryjson"
+)
+
+// Table has the deliveries, as views.Deliveries does.
+type Table interface {
+	Attention(ctx context.Context, limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) (ready bool)
+	Get(id string) (delivery codecs.Delivery, at codecs.Reflected, found, ready bool)
+	Row(id string) (row *codecs.Row, partition int32, checkpoint *codecs.Progress, err error)
+}
+
+// Facts are the inputs of a round.
+type Facts struct {
+	Now time.Time
+	// ReadUntil is the time up to which the table reflects the input and all sources, and CompleteUntil the time up to which
+	// the producers have presumably sent their events. Each is zero if it is unknown.
+	ReadUntil, CompleteUntil time.Time
+
+	Table        Table
+	RowsMissing  bool           // a delivery that the table lacks may still be live
+	Limits       *codecs.Limits // immutable; each version has its own
+	RulesVersion int64          // of the desk state that Limits are from
+	Claims       map[string]codecs.Taken
+	Warnings     []codecs.Warning
+}
+
+// Batch is the content of one transaction.
+type Batch struct {
+	Notifications []codecs.Notification
+	Open          []Record
+}
+
+// ErrNotReady ends a round that could not read the table. The state stays valid.
+var ErrNotReady = errors.New("the deliveries are being restored or indexed")
+
+const (
+	// maxBatch is how many notifications end a transaction, which must not come near its timeout.
+	maxBatch = 2000
+	// heartbeat is how often the checkpoint is written while nothing changes. That also shows a writer that it was fenced.
+	heartbeat = time.Minute
+	// maxPause is longer than a failover or an upgrade. After a longer time without a writer, notifications were switched off.
+	maxPause = time.Hour
+)
+
+// Round advances the clock, and commits the notifications that are due at it.
+func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) error {
+	s.round++
+	s.adoptRules(f)
+	if s.advance(f); s.checkpoint.Clock.IsZero() {
+		return nil
+	}
+	var batch Batch
+	flush := func() error {
+		s.checkpoint.WrittenAt = f.Now.UTC()
+		batch.Open = append(batch.Open, Record{checkpointKey, s.checkpoint})
+		err := commit(&batch)
+		batch = Batch{}
+		return err
+	}
+	ids, ready := s.differences(ctx, f.Table)
+	for i := 0; i < len(ids) && ready; i++ {
+		if ready = s.compare(ids[i], f, &batch); len(batch.Notifications) >= maxBatch {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
+	}
+	if ready { // only now, or what an interrupted round has left would be backdated
+		s.checkpoint.NewsSince = later(s.checkpoint.NewsSince, s.checkpoint.Clock)
+		s.former = slices.DeleteFunc(s.former, func(r rules) bool { return !r.until.After(s.checkpoint.Clock) })
+	}
+	if len(batch.Open) > 0 || f.Now.Sub(s.checkpoint.WrittenAt) >= heartbeat {
+		if err := flush(); err != nil {
+			return err
+		}
+	}
+	if !ready {
+		return ErrNotReady
+	}
+	return nil
+}
+
+// adoptRules makes the rules of a round the current ones, and remembers what tells news from their change.
+func (s *State) adoptRules(f *Facts) {
+	c, before := &s.checkpoint, s.rules.limits
+	if f.Limits == before {
+		return
+	}
+	s.rules.limits = f.Limits
+	thresholds, _ := json.Marshal(f.Limits) // it cannot fail; the version stands for the calendars, which it omits
+	hash := xxhash.Sum64(thresholds) + uint64(f.RulesVersion)
+	changed := hash != c.Rules
+	if changed {
+		c.Rules, c.RulesChangedAt = hash, f.Now.UTC()
+	}
+	switch newWriter := before == nil; {
+	case newWriter && f.Now.Sub(c.WrittenAt) > maxPause:
+		c.NewsSince = f.Now.UTC()
+	case newWriter: // it does not know the former rules, so whatever was due when they changed may have been due because of that
+		c.NewsSince = later(c.NewsSince, c.RulesChangedAt)
+	case changed:
+		s.former = append(s.former, rules{before, f.Now})
+	}
+}
+
+// differences returns the deliveries for which the index disagrees with the open notifications. Only their rows are read.
+func (s *State) differences(ctx context.Context, table Table) (ids []string, ready bool) {
+	ready = table.Attention(ctx, s.rules.limits, s.checkpoint.Clock.UnixNano(), func(id []byte, status codecs.Status, isStuck bool, promise codecs.Punctuality) {
+		d := s.open[string(id)]
+		if d == nil {
+			ids = append(ids, string(id))
+			return
+		}
+		for k, holds := range [numKinds]bool{isStuck, promise == codecs.AtRisk, promise == codecs.Overdue} {
+			if c := d.conditions[k]; holds != (c != nil) || holds && !c.covers(kind(k), s.lifecycle.Name(status)) {
+				return
+			}
+		}
+		d.confirmed = s.round
+	})
+	for id, d := range s.open {
+		if d.confirmed != s.round {
+			ids = append(ids, id)
+		}
+	}
+	return ids, ready
+}
+
+// compare adds the changes of one delivery to the batch. Its row decides, because it may be newer than the index was.
+func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
+	row, _, found, ready := f.Table.Get(id)
+	if !ready || !found && f.RowsMissing {
+		return ready
+	}
+	var d *codecs.Delivery
+	var object *codecs.DeliveryObject
+	if found {
+		d, object = &row, new(deliveryjson.Brief(s.lifecycle, &row, f.Claims, f.Limits, s.checkpoint.Clock.UnixNano()))
+	}
+	var open [numKinds]*condition
+	if known := s.open[id]; known != nil {
+		open = known.conditions
+	}
+	add := func(k kind, c *condition, state, reason string, stored any) {
+		batch.Notifications = append(batch.Notifications, codecs.Notification{
+			ID: c.ID, DeliveryID: id, Kind: Kinds()[k], State: state, Reason: reason, DueAt: c.DueAt, JudgedAt: s.checkpoint.Clock,
+			Backdated: c.Backdated, Warnings: append([]codecs.Warning{}, f.Warnings...), Delivery: object,
+		})
+		batch.Open = append(batch.Open, Record{Kinds()[k] + "/" + id, stored})
+	}
+	for k := range numKinds {
+		if c := open[k]; c != nil {
+			reason := s.clearedBy(k, c, d)
+			if reason == "" {
+				continue
+			}
+			s.set(id, k, nil)
+			add(k, c, Cleared, reason, nil)
+		}
+		if !found || d.Closed {
+			continue
+		}
+		if c := s.raise(k, d, f); c != nil {
+			s.set(id, k, c)
+			add(k, c, Raised, c.Reason, c)
+		}
+	}
+	return true
+}
