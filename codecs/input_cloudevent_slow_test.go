@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // sent is the record that the official SDK makes of a CloudEvent.
@@ -45,7 +46,7 @@ func TestPropertyCloudEventsOfTheOfficialSDK(t *testing.T) {
 	binary := func(m *binding.EventMessage, to *sarama.ProducerMessage) error {
 		return kafka_sarama.WriteProducerMessage(binding.WithForceBinary(t.Context()), m, to)
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		e := codecs.Event{
 			DeliveryID: rapid.StringMatching(`[A-Za-z0-9가-힣 /"\\_-]{1,40}`).Draw(t, "delivery"),
 			Status:     codecs.Status(rapid.IntRange(1, 9).Draw(t, "status")),

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestNativeEvent(t *testing.T) {
@@ -87,7 +88,7 @@ func TestEventTime(t *testing.T) {
 }
 
 func TestEventTimeInAnyZoneAndPrecision(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		nanos := rapid.Int64Range(codecs.MinEventTime, time.Date(2261, 12, 30, 0, 0, 0, 0, time.UTC).UnixNano()).Draw(t, "nanos")
 		minutes := rapid.OneOf(rapid.Map(rapid.IntRange(-12, 14), func(h int) int { return 60 * h }), rapid.SampledFrom([]int{-570, -210, 330, 345, 825})).Draw(t, "zone")
 		digits := rapid.IntRange(0, 9).Draw(t, "digits")
@@ -317,7 +318,7 @@ func TestPropertyFlatAndNestedObjectsDecodeAlike(t *testing.T) {
 		`"D-1"`, `"D-1"`, `"CREATED"`, `"picked_up"`, `1796032800`, `"2026-11-30T10:00:00Z"`, `"1796032800"`, `7`, `7.0`, `1.5`, `""`, `null`, `true`, `"배달"`,
 		`"__debezium_unavailable_value"`, `"X19kZWJleml1bV91bmF2YWlsYWJsZV92YWx1ZQ=="`,
 	})
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		members := []string{`"delivery_id":"D-1"`, `"status":"CREATED"`, `"occurred_at":1796032800`}[rapid.IntRange(0, 2).Draw(t, "missing"):]
 		for range rapid.IntRange(0, 4).Draw(t, "more") {
 			members = append(members, quoteJSON(name.Draw(t, "name"))+":"+value.Draw(t, "value"))

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // inZone returns a decoder of native events whose times without zone are of zone.
@@ -233,7 +234,7 @@ func TestAnyWallTimeIsReadInItsZone(t *testing.T) {
 		zone, err := time.LoadLocation(name)
 		require.NoError(t, err)
 		d := inZone(t, name)
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			at := time.Unix(rapid.Int64Range(1_420_200_000, 2_000_000_000).Draw(t, "seconds"), 0).In(zone)
 			const layout = `"2006-01-02 15:04:05"`
 			got, detail := timeBy(d, at.Format(layout))
@@ -404,7 +405,7 @@ func TestAnyInstantIsReadFromAnySpelling(t *testing.T) {
 	seoul, err := time.LoadLocation("Asia/Seoul")
 	require.NoError(t, err)
 	d := inZone(t, "Asia/Seoul")
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		// Whole seconds are left out by some writers, so that they are tried more often.
 		nanos := rapid.OneOf(rapid.Just(0), rapid.IntRange(1000, 999_999_999)).Draw(t, "nanos")
 		at := time.Unix(rapid.Int64Range(1_420_200_000, 4_102_000_000).Draw(t, "seconds"), int64(nanos)).In(seoul)

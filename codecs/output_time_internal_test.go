@@ -6,11 +6,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"deliverystat/internal/testtier"
 )
 
 // One writer writes many times, of one day and of others.
 func TestPropertyTimesAreWrittenAsPackageTimeWritesThem(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		var w timeWriter
 		for _, start := range rapid.SliceOfN(rapid.Int64(), 1, 4).Draw(t, "starts") {
 			for _, unit := range []time.Duration{1, time.Millisecond, time.Second, time.Hour, 24 * time.Hour} {

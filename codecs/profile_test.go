@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func profile(t testing.TB, text string) *codecs.Profile {
@@ -49,7 +50,7 @@ event:
 
 // A value is read from its mapped path, for any lifecycle, paths and event.
 func TestPropertyAMappedEventIsReadFromItsPaths(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		names := rapid.SliceOfNDistinct(rapid.StringMatching(`[A-Z][A-Z0-9_]{0,6}`), 1, 6, rapid.ID).Filter(func(names []string) bool {
 			for _, n := range names {
 				if n == codecs.UnknownName || n == codecs.AbandonedName {

@@ -7,11 +7,12 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("StatusCounts")
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		a, hour := rapid.Make[codecs.Arrivals]().Draw(t, "arrivals"), object{}
 		for name, v := range map[string]int64{
 			"hour": a.Hour, "events": a.Events, "slots": a.Slots, "age": a.Age, "deliveries": a.Deliveries,

@@ -9,13 +9,14 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // It makes no difference whether a row comes from memory or from the table, nor what the
 // buffers held before.
 func TestPropertyPackedRowIsTheRowOfTheTable(t *testing.T) {
 	l := codecs.BuiltinLifecycle()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		var buffer codecs.RowBuffer
 		var packed codecs.PackedRow
 		for _, row := range rapid.SliceOfN(anyRow(l), 1, 4).Draw(t, "rows") {

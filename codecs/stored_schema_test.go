@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // The bytes are written and read by hand. These tests hold them to the schema:
@@ -306,31 +307,31 @@ func TestBytesMatchTheSchema(t *testing.T) {
 	}
 	l := codecs.BuiltinLifecycle()
 	t.Run("Row", func(t *testing.T) {
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			r := anyRow(l).Draw(t, "row")
 			holdsTo(t, message("Row"), r, rowObject(l, r), l.AppendRow(nil, r), l.ReadRow)
 		})
 	})
 	t.Run("Progress", func(t *testing.T) {
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			p := anyCheckpointRow.Draw(t, "progress")
 			holdsTo(t, message("Progress"), p, checkpointRowObject(p), codecs.AppendProgress(nil, p), codecs.ReadProgress)
 		})
 	})
 	t.Run("CountsProgress", func(t *testing.T) {
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			p := anyCountsCheckpointRow.Draw(t, "progress")
 			holdsTo(t, message("CountsProgress"), p, countsCheckpointRowObject(p), codecs.AppendCountsProgress(nil, p), codecs.ReadCountsProgress)
 		})
 	})
 	t.Run("Tally", func(t *testing.T) {
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			tally := anyTally.Draw(t, "tally")
 			holdsTo(t, message("Tally"), tally, tallyObject(tally), codecs.AppendTally(nil, tally), codecs.ReadTally)
 		})
 	})
 	t.Run("StatusCounts", func(t *testing.T) {
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			counts := anyStatusCounts.Draw(t, "counts")
 			want := object{"version": uint32(1)}
 			putAll(want, "counts", counts, statusCountObject)
@@ -341,7 +342,7 @@ func TestBytesMatchTheSchema(t *testing.T) {
 
 func TestSourceReportsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("SourceReport")
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		recent := anyRecent.Draw(t, "recent")
 		want := object{"version": uint32(1)}
 		putAll(want, "recent", recent, recentObject)
@@ -351,7 +352,7 @@ func TestSourceReportsMatchTheSchema(t *testing.T) {
 
 func TestPastCountsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("PastCounts")
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		tally := anyTally.Draw(t, "counts")
 		past := &codecs.PastCounts{
 			Position:  codecs.Position{TopicID: tally.TopicID, Next: rapid.SliceOf(rapid.Int64Min(0)).Draw(t, "position")},

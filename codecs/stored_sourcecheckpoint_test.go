@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 var anyIncidents = rapid.Custom(func(t *rapid.T) []codecs.Incident {
@@ -56,7 +57,7 @@ func sourceOffsetsObject(s codecs.SourceOffsets) object {
 
 func TestSourceCheckpointsMatchTheSchema(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("Checkpoint")
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		c := rapid.Make[codecs.Checkpoint]().Draw(t, "checkpoint")
 		c.Incidents = anyIncidents.Draw(t, "incidents")
 		want := object{"version": uint32(1)}

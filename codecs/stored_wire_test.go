@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // reader reads bytes and writes what it read anew.
@@ -246,7 +247,7 @@ func TestReadKeepsNothingOfItsInput(t *testing.T) {
 
 func TestAppendKeepsWhatIsBefore(t *testing.T) {
 	l := codecs.BuiltinLifecycle()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		row := anyRow(l).Draw(t, "row")
 		before := rapid.SliceOfN(rapid.Byte(), 0, 300).Draw(t, "before")
 		b := l.AppendRow(bytes.Clone(before), row)

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/history"
+	"deliverystat/internal/testtier"
 )
 
 // midnight is the beginning of a day, in UTC.
@@ -32,7 +33,7 @@ func add(t require.TestingT, h *history.History, at time.Time, n int64) {
 // Whatever minutes have a record, each step has the first one in it.
 func TestPropertyEachStepHasItsFirstRecord(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		var h history.History
 		recorded := map[int64]int64{} // by minute after midnight
 		minute := int64(0)

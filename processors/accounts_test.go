@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -309,7 +310,7 @@ func TestInvalidHeadersDoNotChangeTheBalance(t *testing.T) {
 
 // Whatever crashes, and whatever is replayed how often: events = counted + outstanding.
 func TestPropertyEveryEventIsCountedOrOutstanding(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := newDeployment(t, rapid.Int32Range(0, 3).Draw(t, "source partitions"), rapid.Int32Range(1, 3).Draw(t, "input partitions"))
 		written := 0
 		t.Repeat(map[string]func(*rapid.T){

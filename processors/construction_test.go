@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/referencemodel"
 )
@@ -122,7 +123,7 @@ func reusedID(random *rand.Rand, l *codecs.Lifecycle, id string) ([]builtEvent, 
 func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 	t.Parallel()
 	evicted := 0
-	for seed := range *scenarios {
+	for seed := range testtier.Seeds(t, scenarios) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := inHours(int(seed % 3))
 		s.AbandonAfter, s.Dimensions = 0, []codecs.Attribute{codecs.Region}
@@ -168,7 +169,9 @@ func TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom(t *testing.T) {
 			require.Equal(t, is, truthOf(s, modelled), "seed %d: %s in the reference model", seed, id)
 		}
 	}
-	require.Greater(t, evicted, 100)
+	if testtier.Thorough(t) {
+		require.Greater(t, evicted, 100)
+	}
 }
 
 func truthOf(s *processors.Settings, d codecs.Delivery) truth {

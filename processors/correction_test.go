@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -45,18 +46,20 @@ func TestRowsShowCorrectionsInAnyOrderOfArrival(t *testing.T) {
 		"a real event is newer":              {[]codecs.Event{at(6, "DELIVERED", nil)}, nil},
 		"the original event arrives too":     {[]codecs.Event{at(5, "CANCELLED", nil)}, nil},
 	} {
-		t.Run(name, rapid.MakeCheck(func(t *rapid.T) {
-			replay := processors.NewReplay(s)
-			for _, e := range rapid.Permutation(append(c.more, history...)).Draw(t, "arrival") {
-				replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
-			}
+		t.Run(name, func(t *testing.T) {
+			testtier.Check(t, func(t *rapid.T) {
+				replay := processors.NewReplay(s)
+				for _, e := range rapid.Permutation(append(c.more, history...)).Draw(t, "arrival") {
+					replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+				}
 
-			d, _ := s.Delivery("D", replay.Row("D"), &codecs.Progress{Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None})
+				d, _ := s.Delivery("D", replay.Row("D"), &codecs.Progress{Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None})
 
-			require.Equal(t, c.current, d.Correction)
-			require.Nil(t, d.Corrections.OfStatus("CREATED"))
-			require.Equal(t, mark(codecs.CorrectionReconcile, "second run"), d.Corrections.OfStatus("ASSIGNED"))
-			require.Equal(t, mark(codecs.CorrectionClose, "night desk"), d.Corrections.OfStatus("CANCELLED"))
-		}))
+				require.Equal(t, c.current, d.Correction)
+				require.Nil(t, d.Corrections.OfStatus("CREATED"))
+				require.Equal(t, mark(codecs.CorrectionReconcile, "second run"), d.Corrections.OfStatus("ASSIGNED"))
+				require.Equal(t, mark(codecs.CorrectionClose, "night desk"), d.Corrections.OfStatus("CANCELLED"))
+			})
+		})
 	}
 }

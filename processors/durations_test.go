@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/referencemodel"
 )
@@ -58,7 +59,7 @@ func TestACorrectionIsNoDuration(t *testing.T) {
 // Epochs that are lost in a crash and repeated count once.
 func TestPropertyDurationsEqualTheReferenceModel(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t)
 		s.AbandonAfter = 0 // the model shows an abandoned delivery without its last stay
 		reg, f := prometheus.NewRegistry(), newFirstStage(t, s, anyInput(t, 40)...)

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -146,7 +147,7 @@ func TestRereadingRepairsAReset(t *testing.T) {
 }
 
 func TestPropertyAMissingEventIsNeverSilent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		const n = 12
 		p := newCountedTopic(t, rapid.Bool().Draw(t, "source"), createdRecords(n)...)
 		p.restart(1)
@@ -284,7 +285,7 @@ func TestARestoreThatLacksRowsIsRecorded(t *testing.T) {
 }
 
 func TestPropertyTheCheckpointRowCountsTheRows(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		f := newFirstStage(t, shortSettings(), anyInput(t, rapid.IntRange(1, 60).Draw(t, "n"))...)
 		f.cfg.DeletesPerEpoch, f.cfg.SummariesPerEpoch = 1, 1
 		f.assign()

@@ -18,13 +18,14 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/internal/records"
 )
 
 // The index gives what a search through all entries gives, in the same order,
 // whichever way due times move.
 func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		x := newIndex(0)
 		due := rapid.Map(rapid.IntRange(0, 12), func(n int) int64 {
 			if n == 12 {
@@ -86,7 +87,7 @@ func TestPropertyIndexFindsWhatIsDue(t *testing.T) {
 }
 
 func TestPropertyEntryMapIsAMap(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		m, want := newEntryMap(rapid.IntRange(0, 20).Draw(t, "room")), map[string]*entry{}
 		for _, n := range rapid.SliceOfN(rapid.IntRange(0, 40), 100, 200).Draw(t, "added or removed") {
 			key := fmt.Sprint(n)

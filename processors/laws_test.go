@@ -14,6 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
@@ -149,7 +150,7 @@ func requireEqualStates(t *rapid.T, want, got partitionState, records []processo
 // TestLawIdempotence: delivering any suffix again, as an at-least-once log does,
 // changes nothing: no row, no count, neither clock nor eviction watermark.
 func TestLawIdempotence(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		rules.RememberEndings = 24 * time.Hour // a row cannot tell an event whose ending has expired from its own
 		r := newReader(settingsOf(rules))
@@ -169,7 +170,7 @@ func TestLawIdempotence(t *testing.T) {
 // which records arrive decides nothing, not even about closings and abandonment:
 // an initial snapshot may come as it likes.
 func TestLawLatestWinsInAnyOrder(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
 		records := processorstest.Records(30).Draw(t, "records")
 		now := processorstest.Start.Add(time.Hour)
@@ -187,7 +188,7 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 // what it had put into the counts and puts in what it stands for now. A first
 // event only adds, evicting only takes back, and no count is ever negative.
 func TestLawRetractionBalance(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
 		records := processorstest.Records(40).Draw(t, "records")
 		r := newReader(settings)
@@ -244,7 +245,7 @@ func TestLawRetractionBalance(t *testing.T) {
 // TestLawRowsNeverGoBack: what a reader sees of a delivery never gets older
 // until it is evicted, and what comes after that is newer than all before.
 func TestLawRowsNeverGoBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		version := processorstest.Rules().Draw(t, "rules")
 		settings := settingsOf(version)
 		records := processorstest.Records(60).Draw(t, "records")
@@ -279,7 +280,7 @@ func TestLawRowsNeverGoBack(t *testing.T) {
 // TestLawPartitionsDoNotMatter: where nothing depends on stream time, the number
 // of partitions that the input is spread over changes no total.
 func TestLawPartitionsDoNotMatter(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		version := processorstest.Rules().Draw(t, "rules")
 		version.Lateness, version.AbandonAfter = 24*time.Hour, 0
 		settings := settingsOf(version)
@@ -318,7 +319,7 @@ func TestLawPartitionsDoNotMatter(t *testing.T) {
 func FuzzApply(f *testing.F) { f.Fuzz(rapid.MakeFuzz(applyCommutes)) }
 
 // TestLawApplyCommutes is what FuzzApply fuzzes, on random inputs.
-func TestLawApplyCommutes(t *testing.T) { rapid.Check(t, applyCommutes) }
+func TestLawApplyCommutes(t *testing.T) { testtier.Check(t, applyCommutes) }
 
 func applyCommutes(t *rapid.T) {
 	settings := settingsOf(processorstest.Rules().Draw(t, "rules"))

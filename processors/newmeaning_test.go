@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -16,7 +17,7 @@ import (
 // wherever the change comes, as long as nothing was evicted under the old one. Only
 // what was abandoned stays so, until it gets a newer event.
 func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		before := anySettings(t)
 		before.Lateness, before.MaxFuture = 24*time.Hour, 24*time.Hour
 		after := *before

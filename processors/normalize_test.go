@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 )
@@ -162,7 +163,7 @@ deliverystat_source_lost_total{source="orders"} 1
 // wherever epochs end and whatever crashes; and the event says the same as the
 // record.
 func TestPropertyNormalizeIsExactlyOnce(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		records := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
 		src := newSource(t, records...)
 		src.assign()
@@ -259,7 +260,7 @@ func TestNormalizeTakesSeveralEventsOfOneRecord(t *testing.T) {
 
 // How events are put into records changes nothing of what is republished.
 func TestPropertyAnySplitOfEventsGivesTheSame(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		records := anyInput(t, rapid.IntRange(1, 20).Draw(t, "n"))
 		var events []string
 		for _, r := range records {

@@ -17,6 +17,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/notify"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -27,7 +28,7 @@ import (
 func TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached, desks := paths{}, someDesks(t)
-	for seed := range *scenarios / 3 {
+	for seed := range testtier.Seeds(t, scenarios/3) {
 		g := newGenerator(seed)
 		sc, desk := g.withPromises(g.scenario(), oneOf(g, 12, 14, 16)*week), desks[seed%uint64(len(desks))]
 		requireScenario(t, seed, sc, reached, func(f failer, sc scenario, reached paths) {
@@ -38,12 +39,10 @@ func TestPromisesSilenceAndStaysEqualThoseOfTheUnboundedModel(t *testing.T) {
 		})
 	}
 	t.Logf("paths: %v", reached)
-	for _, path := range []string{
+	reached.requireEach(t, 5,
 		"overdue", "at risk", "on time", "late", "late only by the first promise", "stuck", "stuck only by silence", "saved by a start",
 		"saved by a non-working day", "waiting across a daylight saving change", "recurring status", "partial stays", "promise from an ending",
-	} {
-		require.GreaterOrEqual(t, reached[path], 5, "times that the scenarios reach the path %q", path)
-	}
+	)
 }
 
 // withPromises moves a scenario by some hours, and lets its events state and revise promises and starts.

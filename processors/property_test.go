@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/referencemodel"
@@ -235,7 +236,7 @@ func checkCommitted(t failer, f *firstStage, all []expectation) {
 // wherever epochs end and whatever crashes came before, rows, counts, clock and
 // eviction watermark are those of the reference model at the same position.
 func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		f := newFirstStage(t, anySettings(t), anyInput(t, rapid.IntRange(1, 40).Draw(t, "n"))...)
 		f.partitions = int32(rapid.SampledFrom([]int{1, 1, 4}).Draw(t, "partitions"))
 		f.cfg.DeletesPerEpoch = rapid.IntRange(1, 3).Draw(t, "deletes")
@@ -317,7 +318,7 @@ func TestPropertyStateIsAFunctionOfTheInput(t *testing.T) {
 
 // Every result and reason is that of the model, in a replay in memory too.
 func TestPropertyVerdicts(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t)
 		f := newFirstStage(t, s, anyInput(t, 40)...)
 		m := referencemodel.New(versionOf(s))
@@ -359,7 +360,7 @@ func TestPropertyVerdicts(t *testing.T) {
 // Events of one delivery give the same row in whatever order they arrive, and
 // however often.
 func TestPropertyApplyCommutes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t)
 		events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
 			e := event(rapid.SampledFrom([]string{"UNKNOWN", "CREATED", "ASSIGNED", "DELIVERED", "FAILED"}).Draw(t, "status"),

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -129,7 +130,7 @@ func TestAClosingTimeAfterItsCorrectionIsRejected(t *testing.T) {
 func TestCorrectedCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
-	for seed := range *scenarios / 2 {
+	for seed := range testtier.Seeds(t, scenarios/2) {
 		g := newGenerator(seed)
 		sc := g.scenario()
 		for range 8 {
@@ -137,9 +138,7 @@ func TestCorrectedCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 		}
 		requireScenario(t, seed, g.withActions(sc), reached, checkCorrected)
 	}
-	for _, path := range []string{"removed at the end", "revived", "stated closing time"} {
-		require.GreaterOrEqual(t, reached[path], 20, "times that the scenarios reach the path %q", path)
-	}
+	reached.requireEach(t, 20, "removed at the end", "revived", "stated closing time")
 }
 
 // correction draws a correction that repeats the status which a delivery has at some time.

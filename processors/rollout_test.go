@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 )
@@ -346,7 +347,7 @@ func TestSettingsChangeAfterTheDeferredTombstones(t *testing.T) {
 // Replicas restart with any settings, take over partitions, and act on counts of any age.
 func TestPropertySettingsHaveOneOrder(t *testing.T) {
 	files := []*processors.Settings{withLateness(5 * time.Second), withLateness(6 * time.Second), withLateness(7 * time.Second)}
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		f := newFleet(t, 3, files[1])
 		anyOf3, seen := rapid.IntRange(0, 2), [][]codecs.PartitionCounts{f.published()}
 		meaning := map[int64]string{}

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
@@ -256,7 +257,7 @@ func anyAddition(t *rapid.T, s *processors.Settings) *processors.Settings {
 
 // A processor that crashes and changes its settings at any time has the rows of a replay that switches at the recorded offsets.
 func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t)
 		f := newFirstStage(t, s, anyInput(t, 40)...)
 		f.assign()
@@ -312,7 +313,7 @@ func TestPropertyAReplaySwitchesAsTheTableDid(t *testing.T) {
 // In version 3 the model needs no allowance for what endings lose. Events with equal times are left out, because
 // the rank of an event that was UNKNOWN has already decided such a tie.
 func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t).Under(codecs.Rules3)
 		s.Lifecycle, s.OrderBy, s.TerminalSkew = codecs.BuiltinLifecycle(), processors.ByEventTime, 0
 		replay, model := processors.NewReplay(s), referencemodel.New(versionOf(s))

@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // summaries are the summaries that were committed, by delivery.
@@ -165,7 +166,7 @@ var staysOfSummary = regexp.MustCompile(`,"seconds":[\d.]+|,"stays":\[[^]]*]`)
 // Summaries in any order of arrival: the last of each delivery says the same.
 // REOPENED says that none stands, like no summary at all.
 func TestPropertyLastSummariesInAnyOrder(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := anySettings(t)
 		s.Lateness, s.MaxFuture = 24*time.Hour, 24*time.Hour // so that no event is late
 		records := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))

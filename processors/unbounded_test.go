@@ -2,7 +2,6 @@ package processors_test
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/referencemodel"
@@ -22,20 +22,21 @@ import (
 // The tests in this file compare both stages with the model that never evicts. Their scenarios are seeded,
 // and a failure prints its scenario without the steps that do not matter. To try more:
 //
-//	go test ./processors -run Unbounded -scenarios=20000
+//	RAPID_CHECKS=10000 go test -tags slow ./processors -run Unbounded
 
-var scenarios = flag.Uint64("scenarios", 150, "how many scenarios the comparisons with the unbounded model draw")
+// scenarios is how many scenarios a comparison with the unbounded model draws in the slow tier.
+const scenarios = 150
 
 // Within --remember-endings, the live counts of all scopes and the window of closed deliveries equal
 // those of the unbounded model after every commit, for any order, delay and repetition of events.
 func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
-	for seed := range *scenarios {
+	for seed := range testtier.Seeds(t, scenarios) {
 		requireScenario(t, seed, newGenerator(seed).scenario(), reached, checkInvariant)
 	}
 	t.Logf("paths: %v", reached)
-	for _, path := range []string{
+	reached.requireEach(t, 5,
 		"order by sequence", "terminal skew", "final statuses", "no final status",
 		"delay of two weeks", "duplicate", "reread", "equal times", "twelve repeats of a status",
 		"older event of an ended delivery", "older event changes the dimensions of an ending",
@@ -45,9 +46,7 @@ func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 		"delayed event joins two deliveries", "abandoned delivery comes back", "changed row is held",
 		"commit with a deferred tombstone", "recovery with a deferred tombstone", "record during a commit",
 		string(crash), string(unknownCommit), string(rebalance), string(crashCounting), "expired ending deleted",
-	} {
-		require.GreaterOrEqual(t, reached[path], 5, "times that the scenarios reach the path %q", path)
-	}
+	)
 }
 
 // The comparison is sharp enough to notice a table without endings, whichever rules the model follows.
@@ -76,7 +75,7 @@ func TestTablesWithoutEndingsDifferFromTheUnboundedModel(t *testing.T) {
 func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
-	for seed := range *scenarios / 2 {
+	for seed := range testtier.Seeds(t, scenarios/2) {
 		g := newGenerator(seed)
 		sc, added := g.deployment(), oneOf(g, g.Uint32(), ^uint32(0))
 		sc.partitions = 1
@@ -99,7 +98,7 @@ func TestAddedHistoryGivesTheLastSummariesOfTheUnboundedModel(t *testing.T) {
 		}
 		requireScenario(t, seed, sc, reached, checkAddedHistory)
 	}
-	require.GreaterOrEqual(t, reached["whole summary of added history"], 100)
+	reached.requireEach(t, 100, "whole summary of added history")
 }
 
 // checkAddedHistory requires the whole summary for each delivery that had not ended before the history. An
@@ -173,6 +172,18 @@ type paths map[string]int
 func (p paths) count(path string, reached bool) {
 	if reached {
 		p[path]++
+	}
+}
+
+// requireEach requires that the scenarios have reached each path so many times. The few scenarios of the
+// default tier cannot.
+func (p paths) requireEach(t *testing.T, times int, names ...string) {
+	t.Helper()
+	if !testtier.Thorough(t) {
+		return
+	}
+	for _, name := range names {
+		require.GreaterOrEqual(t, p[name], times, "times that the scenarios reach the path %q", name)
 	}
 }
 

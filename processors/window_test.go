@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/views"
 )
@@ -127,7 +128,7 @@ func shown(snapshot *codecs.Counts, since int64) counts {
 // that fall silent and crash.
 func TestSnapshotsCountExactlyTheClosingsOfTheirWindow(t *testing.T) {
 	statuses := []string{"CREATED", "DELIVERED", "DELIVERED", "CANCELLED"}
-	for seed := range uint64(6) {
+	for seed := range testtier.Seeds(t, 6) {
 		random, s := rand.New(rand.NewPCG(seed, 5)), shortSettings()
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 100*time.Second, 60*time.Second, time.Duration(seed%3)*time.Second
 		p, now := newPipeline(t, s, 3), 0.0

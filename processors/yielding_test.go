@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 )
@@ -222,7 +223,7 @@ func TestExplainSaysWhatYields(t *testing.T) {
 func TestYieldingEventsCountAsInTheUnboundedModel(t *testing.T) {
 	t.Parallel()
 	reached := paths{}
-	for seed := range *scenarios / 2 {
+	for seed := range testtier.Seeds(t, scenarios/2) {
 		g := newGenerator(seed)
 		sc := g.scenario()
 		var added []step
@@ -242,9 +243,7 @@ func TestYieldingEventsCountAsInTheUnboundedModel(t *testing.T) {
 			}
 		})
 	}
-	for _, path := range []string{"remove counts", "remove yields", "delete counts", "delete yields", "reconcile counts", "reconcile yields"} {
-		require.GreaterOrEqual(t, reached[path], 20, "times that the scenarios reach the path %q", path)
-	}
+	reached.requireEach(t, 20, "remove counts", "remove yields", "delete counts", "delete yields", "reconcile counts", "reconcile yields")
 }
 
 // yielding draws a delete, two at one time, or a guessed closing, after some event.

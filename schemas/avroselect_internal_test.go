@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 const (
@@ -279,13 +280,15 @@ func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, se
 func TestFastPathsHaveTheOutcomeOfTheWholeValue(t *testing.T) {
 	decoders, events := selectionDecoders(t), map[string]int{}
 	for _, text := range selectionValues() {
-		for seed := range uint64(25) {
+		for seed := range testtier.Seeds(t, 25) {
 			compareSelections(t, decoders, text, seed, events)
 		}
 	}
-	require.Greater(t, events["selected"], 1000)
-	require.Greater(t, events["projected"], 200)
-	require.Greater(t, events["projected JSON"], 200)
+	if testtier.Thorough(t) {
+		require.Greater(t, events["selected"], 1000)
+		require.Greater(t, events["projected"], 200)
+		require.Greater(t, events["projected JSON"], 200)
+	}
 }
 
 func FuzzSelection(f *testing.F) {

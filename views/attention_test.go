@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
+	"deliverystat/internal/testtier"
 )
 
 // The scan skips rows once a page is full, which needs more deliveries than the property tests have. Times
@@ -19,7 +20,7 @@ import (
 func TestAttentionFindsTheMostRecentlyStuckAmongMany(t *testing.T) {
 	t.Parallel()
 	everySecondDay := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Day()%2 == 0 })
-	for seed := range uint64(12) {
+	for seed := range testtier.Seeds(t, 12) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		limits := &codecs.Limits{
 			Status:    map[codecs.Status]time.Duration{1: 5 * time.Hour, 2: 30 * time.Hour},

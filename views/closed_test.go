@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )
@@ -62,7 +63,7 @@ func allPages(t require.TestingT, d *views.Deliveries, q codecs.LiveQuery) (all 
 // Deliveries close, reopen, are abandoned, evicted and tombstoned, before and after the index is built.
 func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		m := newMarket(2)
 		for step := range 2 {
 			for range rapid.IntRange(0, 25).Draw(t, "epochs") {

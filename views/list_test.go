@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -289,7 +290,7 @@ func (m *market) check(t *rapid.T, q *codecs.LiveQuery) {
 // total is their number.
 func TestPropertyListsEqualAScanOfTheTable(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		m := newMarket(3)
 		indexed(m.deliveries)
 		for range rapid.IntRange(0, 40).Draw(t, "steps") {
@@ -306,7 +307,7 @@ func TestPropertyListsEqualAScanOfTheTable(t *testing.T) {
 // The same holds for the deliveries that need attention, with any other filter.
 func TestPropertyAttentionListsEachDeliveryOnceByUrgency(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		m := newMarket(3)
 		indexed(m.deliveries)
 		for range rapid.IntRange(5, 40).Draw(t, "epochs") {
@@ -334,7 +335,7 @@ func TestPropertyAttentionListsEachDeliveryOnceByUrgency(t *testing.T) {
 // Neither the time of a build nor the batches during it affect the result.
 func TestPropertyListsDoNotDependOnWhenTheIndexIsBuilt(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		m := newMarket(1) // several are indexed at once, which no seed would repeat
 		index := func() {
 			meanwhile := make([]func(), rapid.IntRange(0, 4).Draw(t, "epochs meanwhile"))

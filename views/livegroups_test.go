@@ -12,11 +12,12 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 	t.Parallel()
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		m := newMarket(3)
 		indexed(m.deliveries)
 		for range rapid.IntRange(0, 60).Draw(t, "epochs") {

@@ -8,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"deliverystat/internal/testtier"
 )
 
 func TestATableBehavesLikeAMap(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		table, ids := New[string](), map[string]ID{}
 		var returned, want []string
 		for range rapid.IntRange(0, 300).Draw(t, "steps") {

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // consumer checks what a read_committed consumer may rely on.
@@ -61,7 +62,7 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 			d.Attributes[codecs.Region] = "seoul"
 		}
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		w, c := newWorld(t), &consumer{open: map[string]codecs.Notification{}, ids: map[string]bool{}}
 		var bound, resumed time.Time // of the clock, and the first round after an outage
 		held := false

@@ -8,11 +8,12 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/internal/topk"
 )
 
 func TestASelectionEqualsTheStartOfTheSortedItems(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		items := rapid.SliceOfN(rapid.IntRange(0, 50), 1, 200).Draw(t, "items")
 		s := topk.Selection[int]{K: rapid.IntRange(1, 10).Draw(t, "k"), Compare: cmp.Compare[int]}
 		for _, item := range items {

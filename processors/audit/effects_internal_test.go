@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -19,7 +20,7 @@ import (
 // intact table must pass, and one that skipped the newest event must not.
 func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 	base := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano()
-	for seed := range uint64(300) {
+	for seed := range testtier.Seeds(t, 300) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := processors.DefaultSettings().Under(codecs.Rules3)
 		s.Lateness, s.AbandonAfter, s.TerminalSkew = 10*time.Second, 20*time.Second, time.Duration(seed%3)*time.Second
@@ -115,7 +116,7 @@ func faultsOf(t *testing.T, x *effects, log []codecs.Event) []string {
 // that would change a live count must not, however old that is within the reach.
 func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 	base, lifecycles, found := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).UnixNano(), processorstest.Lifecycles(), 0
-	for seed := range uint64(1000) {
+	for seed := range testtier.Seeds(t, 1000) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		s := processors.DefaultSettings()
 		s.Lifecycle, s.Dimensions = lifecycles[random.IntN(len(lifecycles))], []codecs.Attribute{codecs.Region}
@@ -165,7 +166,9 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 			require.Equal(t, []string{want}, faultsOf(t, x, []codecs.Event{skipped}), "seed %d", seed)
 		}
 	}
-	require.Greater(t, found, 50)
+	if testtier.Thorough(t) {
+		require.Greater(t, found, 50)
+	}
 }
 
 func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {

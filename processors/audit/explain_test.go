@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/processorstest"
@@ -59,7 +60,7 @@ func stateOf(steps []audit.Step) string {
 // those of the reference model after every record, and the steps alone show
 // whether the row is live, closed, ended or none.
 func TestPropertyExplanationsAgreeWithTheModel(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		d := decoder(t).Under(rules.Version)
 		records := processorstest.Records(50).Draw(t, "records")

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
@@ -31,7 +32,7 @@ func newDecoder(t require.TestingT) *codecs.Decoder {
 func TestFastModelAgreesWithTheModel(t *testing.T) {
 	t.Parallel()
 	decoder := newDecoder(t)
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		records := processorstest.Records(60).Draw(t, "records")
 		described := processorstest.Describe(records)
@@ -62,7 +63,7 @@ func TestFastModelAgreesWithTheModel(t *testing.T) {
 func TestHistoryHasTheCountsOfEveryPosition(t *testing.T) {
 	t.Parallel()
 	decoder := newDecoder(t)
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		entries := processorstest.Entries(decoder, processorstest.Records(40).Draw(t, "records"))
 		w := referencemodel.NewHistory(rules, 2)

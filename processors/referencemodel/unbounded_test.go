@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
@@ -74,7 +75,7 @@ func parseEvent(t *testing.T, l *codecs.Lifecycle, text string) *codecs.Event {
 func TestUnboundedDependsOnlyOnTheSetOfEvents(t *testing.T) {
 	t.Parallel()
 	decoder := newDecoder(t)
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		entries := processorstest.Entries(decoder, processorstest.Records(40).Draw(t, "records"))
 		want, got := referencemodel.NewUnbounded(rules), referencemodel.NewUnbounded(rules)
@@ -92,7 +93,7 @@ func TestUnboundedDependsOnlyOnTheSetOfEvents(t *testing.T) {
 func TestModelCountsAsIfItNeverEvicted(t *testing.T) {
 	t.Parallel()
 	decoder := newDecoder(t)
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		rules := processorstest.Rules().Draw(t, "rules")
 		rules.Version, rules.RememberEndings = codecs.Rules4, 24*time.Hour
 		records := processorstest.Records(60).Draw(t, "records")

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
 )
 
 // newTestCopy returns a state store without Kafka, and its sink.
@@ -340,7 +342,7 @@ func (l *tableLog) catchUp(c *Copy, writer any, random *rand.Rand, interrupted, 
 
 // Readers see complete epochs and never an older one, across changes of the writer, interruptions and resets.
 func TestReadersSeeCompleteEpochsOnly(t *testing.T) {
-	for seed := range uint64(20) {
+	for seed := range testtier.Seeds(t, 20) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(seed, 0))

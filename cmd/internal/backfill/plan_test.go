@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -49,7 +50,7 @@ func importRows(table *processors.Replay, s *processors.Settings, rows []correct
 
 // The file has complete histories, of which the topic may have had any part, and then fell silent.
 func TestAnImportRevivesNothingAndCanBeRepeated(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := processors.DefaultSettings().Under(rapid.SampledFrom([]codecs.Rules{codecs.Rules3, codecs.Rules4}).Draw(t, "semantics"))
 		s.RememberEndings = time.Duration(rapid.IntRange(0, 400).Draw(t, "hours of endings")) * time.Hour
 		var events []codecs.Event

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/deadletters"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -26,7 +27,7 @@ func anyBytes() *rapid.Generator[deadletters.Bytes] {
 
 // What list prints is one line, and replay reads it back to the byte.
 func TestPropertyDeadLettersSurviveJSON(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		at := time.UnixMilli(rapid.Int64Range(0, 4e12).Draw(t, "at")).UTC()
 		want := &deadletters.Letter{
 			Time: at, Reason: codecs.Unreadable, Detail: rapid.String().Draw(t, "detail"),

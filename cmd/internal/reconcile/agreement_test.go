@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -156,7 +157,7 @@ func (p *shop) reconcile(t *rapid.T, x *export) (before, after *Report) {
 }
 
 func TestWithoutDifferencesTheCountsEqualThoseOfTheDatabase(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := drawShop(t)
 		x := p.export(true)
 		if report := p.comparer(x).report(codecs.Position{}); len(report.Differences)+len(report.NotProved) == 0 {
@@ -175,7 +176,7 @@ func TestWithoutDifferencesTheCountsEqualThoseOfTheDatabase(t *testing.T) {
 }
 
 func TestAnExportWithoutClosingTimesMakesNoClosingTooRecent(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := drawShop(t)
 		earlier := p.board()
 

@@ -10,13 +10,14 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
 // A row has moved between the partitions of its table several times. Without commit times, each move leaves a delete
 // that is later than the row. Only the first one counts, and the others yield for as long as the delivery has ended.
 func TestOneRunRestoresADeliveryWithSeveralDeletes(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := processors.DefaultSettings()
 		s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
 		s.TerminalSkew = rapid.SampledFrom([]time.Duration{0, time.Minute}).Draw(t, "skew")

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
 )
@@ -18,7 +19,7 @@ const day = int64(24 * time.Hour)
 
 // A delivery in Seoul ended days ago, and the export has it in any status, since any time.
 func TestAnEndedDeliveryGetsItsExportedStatus(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		s := processors.DefaultSettings()
 		s.Lifecycle, s.Dimensions = rapid.SampledFrom(processorstest.Lifecycles()).Draw(t, "lifecycle"), []codecs.Attribute{codecs.Region}
 		s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")

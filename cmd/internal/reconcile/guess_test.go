@@ -8,11 +8,12 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // A parcel was picked up 30 hours ago and delivered 2 hours ago, and the connector is behind.
 func TestTheRealClosingReplacesTheGuessOfACorrection(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+30*hour)
 		pickedUp, _ := p.settings.Lifecycle.Lookup("PICKED_UP")
 		delivered, _ := p.settings.Lifecycle.Lookup("DELIVERED")
@@ -41,7 +42,7 @@ func TestTheRealClosingReplacesTheGuessOfACorrection(t *testing.T) {
 }
 
 func TestAnExportNeedNotHaveAClosedRowThatACleanupHasDeleted(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+10*hour)
 		delivered, _ := p.settings.Lifecycle.Lookup("DELIVERED")
 		x := &export{at: p.now}

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -84,7 +85,7 @@ func (p *partitionedTable) repair(t *rapid.T, x *export) {
 }
 
 func TestThePrintedRepairRestoresMovedRows(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := newPartitionedTable(t)
 		ids := strings.Split("abcdefghijkl", "")[:rapid.SampledFrom([]int{1, few + 2}).Draw(t, "rows")]
 		change := func(status string, moves bool) {
@@ -127,7 +128,7 @@ func TestThePrintedRepairRestoresMovedRows(t *testing.T) {
 
 // The export still has the row, and was saved after its delete. No later event shows that the database was busy.
 func TestARowThatIsDeletedWhileTheQueryRunsStaysDeleted(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := newPartitionedTable(t)
 		p.write(t, "a", "CREATED")
 		p.now += int64(time.Hour)
@@ -147,7 +148,7 @@ func TestARowThatIsDeletedWhileTheQueryRunsStaysDeleted(t *testing.T) {
 // A row that is newer than a delete shows that the query began after it. Otherwise every run would defer the
 // difference for as long as no row changes.
 func TestALostInsertAfterADeleteIsFoundOnAQuietSystem(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := newPartitionedTable(t)
 		p.write(t, "a", "CREATED")
 		inserted := *p.rows["a"]
@@ -166,7 +167,7 @@ func TestALostInsertAfterADeleteIsFoundOnAQuietSystem(t *testing.T) {
 // The newest row of a quiet system says little about when the query began. If it decided, the repair
 // would leave moved rows deleted for a quarter of an hour, and their warning would be acknowledged meanwhile.
 func TestAMoveIsRepairedSoonAfterTheNewestRowOfASavedFile(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := newPartitionedTable(t)
 		p.write(t, "a", "CREATED")
 		moved := p.rows["a"]

@@ -9,12 +9,13 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
 	// The value is how long after a run the next one may be.
 	for abandonAfter, next := range map[int64]int64{7 * day: 30 * hour, 2 * day: 30 * hour, 36 * hour: 30 * hour, 27 * hour: 26 * hour, day: 23 * hour, 12 * hour: 11 * hour} {
-		rapid.Check(t, func(t *rapid.T) {
+		testtier.Check(t, func(t *rapid.T) {
 			p := emptyShop(t, epoch+7*day)
 			p.settings.AbandonAfter = time.Duration(abandonAfter)
 			var rows []codecs.Event

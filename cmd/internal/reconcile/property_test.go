@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -149,7 +150,7 @@ func (w *world) comparer(x *export) *comparer {
 }
 
 func TestAHealthyBusySystemHasNoDifferences(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		w := drawWorld(t, false)
 		x := w.drawExport(t, true)
 		until := x.at + int64(rapid.SampledFrom([]time.Duration{inFlight, time.Hour, 20 * time.Hour}).Draw(t, "age of the export"))
@@ -169,7 +170,7 @@ func TestAHealthyBusySystemHasNoDifferences(t *testing.T) {
 
 func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 	cancelled, _ := codecs.BuiltinLifecycle().Parse("CANCELLED")
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		w := drawWorld(t, true)
 		x := w.drawExport(t, false)
 		compared := x.at + int64(rapid.SampledFrom([]time.Duration{0, time.Minute, 10 * time.Hour}).Draw(t, "age of the export"))

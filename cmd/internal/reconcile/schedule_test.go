@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -27,7 +28,7 @@ func (x *export) add(e codecs.Event) {
 
 // The table has seen any of the events of a live delivery, which may have revised its times.
 func TestALiveDeliveryGetsItsExportedSchedule(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+12*day)
 		created := p.now - rapid.SampledFrom([]int64{hour, day, 9 * day}).Draw(t, "age")
 		row, lost := codecs.Event{DeliveryID: "a", Status: 1}, false
@@ -112,7 +113,7 @@ func TestWhatAnExportSaysAboutPromises(t *testing.T) {
 }
 
 func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+3*hour)
 		l, dated := p.settings.Lifecycle, rapid.Bool().Draw(t, "closed_at")
 		e := codecs.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
@@ -134,7 +135,7 @@ func TestALostClosingIsJudgedOnlyByAnExportedClosingTime(t *testing.T) {
 }
 
 func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+hour)
 		exported := codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch}
 		p.publish(t, new(exported))
@@ -153,7 +154,7 @@ func TestKeepingADeliveryLiveDoesNotEndItsSilence(t *testing.T) {
 }
 
 func TestACorrectionOfAPromiseDoesNotEndASilence(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+hour)
 		exported := codecs.Event{DeliveryID: "lost", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}
 		p.publish(t, new(exported))
@@ -178,7 +179,7 @@ func TestACorrectionOfAPromiseDoesNotEndASilence(t *testing.T) {
 }
 
 func TestAClosingThatAnEventHasDatedIsStillJudgedAfterACorrection(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		p := emptyShop(t, epoch+3*hour)
 		l := p.settings.Lifecycle
 		e := codecs.Event{DeliveryID: "a", Status: 1, OccurredAt: epoch, PromisedBy: epoch + hour}

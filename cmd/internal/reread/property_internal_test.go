@@ -18,6 +18,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -25,7 +26,7 @@ import (
 // The oracle is a table that has had the last settings from the start, and has never seen a replacement. The table
 // under test is the real first stage, and the run is the real one between its requests to Kafka.
 func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	testtier.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, rt, rapid.Uint64().Draw(rt, "seed"))
 		w.arrive(len(w.pending) * 7 / 10)
 		w.expire()

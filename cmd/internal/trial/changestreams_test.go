@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/cmd/internal/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -196,7 +197,7 @@ func trialOf(events []codecs.Event) *trial.Trial {
 
 func TestAChangeStreamCountsLikeItsTableInAnyOrder(t *testing.T) {
 	for name, tool := range tools() {
-		for seed := range uint64(24) {
+		for seed := range testtier.Seeds(t, 24) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			log, statuses := history(random, tool.commits)
 			var records []codecs.Record

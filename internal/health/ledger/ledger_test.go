@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
+	"deliverystat/internal/testtier"
 )
 
 func total(b ledger.Book) (n int64) {
@@ -20,7 +21,7 @@ func total(b ledger.Book) (n int64) {
 }
 
 func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	testtier.Check(t, func(t *rapid.T) {
 		var book ledger.Book
 		var tickets []ledger.Ticket
 		open := map[ledger.Ticket]bool{}

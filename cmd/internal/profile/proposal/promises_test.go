@@ -16,6 +16,7 @@ import (
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/cmd/internal/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/simulator"
 )
@@ -158,7 +159,7 @@ func TestTheOnTimeRateIsRightOrOneEditAway(t *testing.T) {
 	for name, form := range promiseForms {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			for seed := range uint64(12) {
+			for seed := range testtier.Seeds(t, 12) {
 				events, want := randomFeed(rand.New(rand.NewPCG(seed, 69)), form)
 				profile := propose(t, events)
 				got := countWith(t, profile, events)

@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -243,8 +244,9 @@ func (s shape) mistakes(t *testing.T, profile string, steps []step, records []sa
 
 // An unedited proposal gives each delivery its true status, or asks about what it got wrong.
 func TestProposalsForRandomShapes(t *testing.T) {
-	asked := 0
-	for seed := range uint64(shapes) {
+	asked, all := 0, 0
+	for seed := range testtier.Seeds(t, shapes) {
+		all++
 		r := rand.New(rand.NewPCG(seed, 36))
 		s, steps := anyShape(r), simulate(r, 16+r.IntN(16))
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -271,7 +273,7 @@ func TestProposalsForRandomShapes(t *testing.T) {
 			}
 		})
 	}
-	t.Logf("%d of %d proposals were wrong, and asked about it", asked, shapes)
+	t.Logf("%d of %d proposals were wrong, and asked about it", asked, all)
 }
 
 const shapes = 160

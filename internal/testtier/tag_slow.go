@@ -1,0 +1,5 @@
+//go:build slow
+
+package testtier
+
+const slowTier = true
