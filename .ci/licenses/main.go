@@ -27,8 +27,8 @@ type module struct{ Path, Version, Dir string }
 
 func main() {
 	log.SetFlags(0)
-	if len(os.Args) != 2 {
-		log.Fatal("usage: licenses FOLDER\nwrites licenses.txt into the folder of a main package")
+	if len(os.Args) != 3 {
+		log.Fatal("usage: licenses FOLDER FILE\nwrites the licenses of the main package in FOLDER to FILE")
 	}
 	modules, err := linked(os.Args[1])
 	if err != nil {
@@ -46,7 +46,7 @@ func main() {
 	for _, text := range texts {
 		fmt.Fprintf(&out, "\n%s\n%s\n\n%s\n", strings.Repeat("=", 80), strings.Join(covered[text], "\n"), text)
 	}
-	if err := os.WriteFile(filepath.Join(os.Args[1], "licenses.txt"), []byte(out.String()), 0o644); err != nil {
+	if err := os.WriteFile(os.Args[2], []byte(out.String()), 0o644); err != nil {
 		log.Fatal(err)
 	}
 }

@@ -13,6 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/cmd/internal/clitest"
 )
 
 const (
@@ -41,7 +43,7 @@ func newAcme(t *testing.T, page string) *acme {
 	t.Helper()
 	a := &acme{reader: newReader(t, page), now: time.Now().UTC().Truncate(time.Second), table: map[int]*acmeRow{}}
 	a.edit = func(_ int, event string) string { return event }
-	makeTopic(t, a.broker, "my-events", 1, nil)
+	clitest.MakeTopic(t, a.broker, "my-events", 1, nil)
 	a.write("acme.yaml", acmeProfile)
 	// In place of PostgreSQL, on which the e2e tests run the query.
 	a.write("psql", "#!/bin/sh\ncat table.csv\n")

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
@@ -25,7 +26,7 @@ func TestBehaviour(t *testing.T) {
 	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
 		t.Parallel()
 		return harness.Start(t, harness.Config{
-			Binary: replica.Binary(self), Env: []string{asProgram + "=1"}, Brokers: startBroker(t), Partitions: 4, Replicas: 2,
+			Binary: replica.Binary(self), Env: []string{asProgram + "=1"}, Brokers: clitest.StartBroker(t), Partitions: 4, Replicas: 2,
 		}, rules)
 	})
 }

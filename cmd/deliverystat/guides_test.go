@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 )
 
@@ -99,7 +100,7 @@ func TestGuideAddASource(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/add-a-source.md")
 	a.open()
-	makeTopic(t, a.broker, "partner-events", 1, nil)
+	clitest.MakeTopic(t, a.broker, "partner-events", 1, nil)
 	partner := strings.NewReplacer(`"parcel"`, `"tracking_no"`, `"state":"PICKED_UP"`, `"scan":"ON_BOARD"`, `"state":"DELIVERED"`, `"scan":"HANDED_OVER"`)
 	a.edit = func(_ int, event string) string { return partner.Replace(event) }
 	for number := 1; number <= 20; number++ { // old scans of deliveries that have ended, and stay so
@@ -250,7 +251,7 @@ func TestRunbookNotificationsBehind(t *testing.T) {
 	a.do(acmeServe + " --notify")
 	a.do("export BROKERS=$DELIVERYSTAT_KAFKA_BROKERS SOURCE=my-events")
 	requireDiagnosis := func(want string) {
-		eventually(t, "the check says "+want, func() (string, bool) {
+		clitest.Eventually(t, "the check says "+want, func() (string, bool) {
 			check := a.do(strings.ReplaceAll(a.example("diagnose"), "$REPLICA", "127.0.0.1"))
 			return check, strings.Contains(check, want)
 		})
@@ -261,7 +262,7 @@ func TestRunbookNotificationsBehind(t *testing.T) {
 	requireDiagnosis("wait for topic my-events")
 	a.follow("acknowledge")
 	requireDiagnosis(`"ok": true`)
-	eventually(t, "all live deliveries are raised", func() (string, bool) {
+	clitest.Eventually(t, "all live deliveries are raised", func() (string, bool) {
 		_, metrics := a.get("8081", "/metrics")
 		return metrics, strings.Contains(metrics, "\n"+`deliverystat_notifications_open{kind="stuck"} 200`+"\n")
 	})

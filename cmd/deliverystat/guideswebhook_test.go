@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 )
 
@@ -31,7 +32,7 @@ func buildWebhook(t *testing.T, command string) string {
 // webhookRun is the example while it runs in a terminal.
 type webhookRun struct {
 	t        *testing.T
-	out, log buffer
+	out, log clitest.Buffer
 	printed  string // what the page has shown of out
 }
 
@@ -51,14 +52,14 @@ func startWebhook(t *testing.T, shell *exec.Cmd) *webhookRun {
 func (w *webhookRun) await(more string) {
 	w.t.Helper()
 	w.printed += more
-	eventually(w.t, "the webhook prints\n"+w.printed, func() (string, bool) {
+	clitest.Eventually(w.t, "the webhook prints\n"+w.printed, func() (string, bool) {
 		return w.out.String() + w.log.String(), elidedOutput(w.printed).MatchString(w.out.String())
 	})
 }
 
 func (w *webhookRun) awaitLines(n int) {
 	w.t.Helper()
-	eventually(w.t, "the webhook prints "+strconv.Itoa(n)+" lines", func() (string, bool) {
+	clitest.Eventually(w.t, "the webhook prints "+strconv.Itoa(n)+" lines", func() (string, bool) {
 		return w.out.String() + w.log.String(), strings.Count(w.out.String(), "\n") == n
 	})
 }

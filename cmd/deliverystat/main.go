@@ -12,6 +12,9 @@ import (
 	// The image has no files but the binary: the roots of TLS are in it, and used
 	// where the system has none.
 	_ "golang.org/x/crypto/x509roots/fallback"
+
+	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/command"
 )
 
 func main() {
@@ -19,8 +22,8 @@ func main() {
 	// After one second, restore the default handler, so that a second signal ends the process at once.
 	// Not sooner: one Ctrl-C may arrive twice, for the process and for its group.
 	context.AfterFunc(ctx, func() { time.AfterFunc(time.Second, stop) })
-	os.Exit(run(ctx, process{
-		args: os.Args[1:], env: os.Environ(),
-		stdin: os.Stdin, stdout: os.Stdout, stderr: os.Stderr, owned: true,
+	os.Exit(cli.Run(ctx, command.Process{
+		Args: os.Args[1:], Env: os.Environ(),
+		Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, Owned: true,
 	}))
 }

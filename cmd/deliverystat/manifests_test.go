@@ -20,7 +20,11 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
+	"deliverystat/cmd/internal/archive"
+	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/serve"
 	"deliverystat/cmd/internal/service"
 	"deliverystat/processors/access"
 	"deliverystat/processors/topics"
@@ -210,19 +214,19 @@ func selects(selector, of map[string]string) bool {
 
 // podCommand parses the command line of a workload as the binary would, with the
 // config file and something for each secret that is mounted.
-func podCommand(t *testing.T, m manifest, w object) *serveCommand {
+func podCommand(t *testing.T, m manifest, w object) *serve.Command {
 	t.Helper()
 	return &podCommands(t, m, w).Serve
 }
 
-func podCommands(t *testing.T, m manifest, w object) *commands {
+func podCommands(t *testing.T, m manifest, w object) *cli.Grammar {
 	t.Helper()
 	dir := t.TempDir()
 	here := strings.NewReplacer("/etc/deliverystat", dir, "$(POD_NAME)", w.Metadata.Name+"-0")
 	pod := w.Spec.Template.Spec
 	example := httptest.NewTLSServer(http.NotFoundHandler())
 	example.Close()
-	_, pair := certificate(t, example)
+	_, pair := clitest.Certificate(t, example)
 	for _, mount := range pod.Containers[0].VolumeMounts {
 		for _, volume := range pod.Volumes {
 			if volume.Name != mount.Name || volume.ConfigMap.Name == "" {
@@ -238,7 +242,7 @@ func podCommands(t *testing.T, m manifest, w object) *commands {
 						content = "token"
 					}
 					require.NoError(t, os.MkdirAll(filepath.Dir(secret[1]), 0o700))
-					write(t, secret[1], content)
+					clitest.WriteFile(t, secret[1], content)
 				}
 			}
 		}
@@ -247,7 +251,7 @@ func podCommands(t *testing.T, m manifest, w object) *commands {
 	for _, arg := range pod.Containers[0].Args {
 		args = append(args, here.Replace(arg))
 	}
-	var grammar commands
+	var grammar cli.Grammar
 	_, err := config.Parse(&grammar, config.Invocation{Args: args, Stdout: t.Output(), Stderr: t.Output()})
 	require.NoError(t, err, w.Metadata.Name)
 	return &grammar
@@ -390,7 +394,7 @@ func TestHelmTestGetsAResponse(t *testing.T) {
 	})
 	require.Positive(t, limited)
 
-	help := invoke(t, "verify", "--help").stdout
+	help := clitest.Invoke(t, "verify", "--help").Stdout
 	flags := regexp.MustCompile(`- (--[a-z-]+)=`).FindAllStringSubmatch(deployed(t, "helm/deliverystat/templates/tests/*.yaml")["verify.yaml"], -1)
 	require.Len(t, flags, 4)
 	for _, flag := range flags {
@@ -485,7 +489,7 @@ func chartSchema(t *testing.T) schema {
 
 // The chart takes each flag of serve, but those that it gives itself.
 func TestTheChartKnowsTheFlagsOfServe(t *testing.T) {
-	var grammar commands
+	var grammar cli.Grammar
 	parsed, err := config.Parse(&grammar, config.Invocation{Args: []string{"serve", "--kafka-brokers=a:1"}, Stdout: t.Output(), Stderr: t.Output()})
 	require.NoError(t, err)
 	flags := parsed.Effective()
@@ -591,4 +595,32 @@ func TestMonitoringIsThatOfThisFolder(t *testing.T) {
 			require.JSONEq(t, text, m.named(t, "ConfigMap", "deliverystat-dashboard").Data[file])
 		}
 	})
+}
+
+// The binary accepts the arguments of the chart's CronJob, and no Service, budget or
+// policy of the replicas is for its pods.
+func TestTheArchivesJobFitsTheBinary(t *testing.T) {
+	targets := map[string]bool{}
+	forEachManifest(t, func(t *testing.T, m manifest) {
+		for _, job := range m.kind("CronJob") {
+			job.Spec.Template = job.Spec.JobTemplate.Spec.Template
+			c := podCommands(t, m, job).Archive
+			targets[c.To] = true
+			_, err := archive.ParseTarget(c.To)
+			require.NoError(t, err)
+			require.Equal(t, podCommand(t, m, m.workloads()[0]).KafkaBrokers, c.KafkaBrokers)
+			require.LessOrEqual(t, len(job.Metadata.Name), 52, "Kubernetes takes no longer one")
+			require.Regexp(t, "^.+-summaries-archive$", job.Metadata.Name, "by which the alert finds it")
+			m.named(t, "ServiceAccount", job.Metadata.Name)
+			for _, o := range m.kind("Service", "PodDisruptionBudget") {
+				require.False(t, selects(labels(t, o.Spec.Selector), job.Spec.Template.Metadata.Labels), o.Metadata.Name)
+			}
+			pod := job.Spec.Template.Spec
+			require.True(t, pod.SecurityContext.RunAsNonRoot)
+			require.True(t, pod.Containers[0].SecurityContext.ReadOnlyRootFilesystem)
+			require.True(t, slices.ContainsFunc(pod.Containers[0].VolumeMounts, func(v named) bool { return v.MountPath == "/tmp" }), "where objects for S3 are written first")
+			require.Equal(t, c.To[0] == '/', slices.ContainsFunc(pod.Containers[0].VolumeMounts, func(v named) bool { return v.MountPath == "/archive" }))
+		}
+	})
+	require.Equal(t, map[string]bool{"s3://acme-books/deliveries": true, "/archive/deliveries": true}, targets)
 }

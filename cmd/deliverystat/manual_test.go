@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
 	"deliverystat/processors"
 	"deliverystat/schemas"
@@ -36,21 +37,21 @@ func manual(t *testing.T) string {
 // A demo responds to every URL in the manual as the manual says.
 func TestRequestsOfTheManualSucceed(t *testing.T) {
 	t.Parallel()
-	httpAddress, admin := freeAddress(t), freeAddress(t)
-	_, stop := background(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
-	eventually(t, "a delivery with the number of the manual", func() (string, bool) {
-		code, body := get(t, "http://"+httpAddress+"/v1/deliveries/D-"+time.Now().UTC().Format("20060102")+"-000042")
+	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
+	_, stop := clitest.Background(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
+	clitest.Eventually(t, "a delivery with the number of the manual", func() (string, bool) {
+		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries/D-"+time.Now().UTC().Format("20060102")+"-000042")
 		return body, code == http.StatusOK
 	})
-	eventually(t, "lists", func() (string, bool) { // they come last
-		code, body := get(t, "http://"+httpAddress+"/v1/deliveries?limit=1")
+	clitest.Eventually(t, "lists", func() (string, bool) { // they come last
+		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries?limit=1")
 		return body, code == http.StatusOK
 	})
-	eventually(t, "the history is read", func() (string, bool) {
-		code, body := get(t, "http://"+httpAddress+"/v1/counts/history")
+	clitest.Eventually(t, "the history is read", func() (string, bool) {
+		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/counts/history")
 		return body, code == http.StatusOK
 	})
-	awaitReady(t, admin)
+	clitest.AwaitReady(t, admin)
 	asked := 0
 	for _, line := range regexp.MustCompile(`(?m)^ *curl .*$`).FindAllString(manual(t), -1) {
 		if strings.Contains(line, "$CONNECT") {
@@ -65,8 +66,8 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 				Next *string `json:"next_cursor"`
 			}
 			question := strings.NewReplacer("&cursor=", "", "older_than=30m", "older_than=0s").Replace(target)
-			eventually(t, "a second page", func() (string, bool) {
-				_, body := get(t, question)
+			clitest.Eventually(t, "a second page", func() (string, bool) {
+				_, body := clitest.Get(t, question)
 				require.NoError(t, json.Unmarshal([]byte(body), &page))
 				return body, page.Next != nil
 			})
@@ -91,8 +92,8 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 		require.NoError(t, response.Body.Close())
 	}
 	require.NotZero(t, asked)
-	eventually(t, "an audit and a round of notifications have ended", func() (string, bool) {
-		_, metrics := get(t, "http://"+admin+"/metrics")
+	clitest.Eventually(t, "an audit and a round of notifications have ended", func() (string, bool) {
+		_, metrics := clitest.Get(t, "http://"+admin+"/metrics")
 		if !strings.Contains(metrics, "\ndeliverystat_audit_last_success_timestamp_seconds ") || !strings.Contains(metrics, "\ndeliverystat_notifications_open{") {
 			return metrics, false
 		}
@@ -100,7 +101,7 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 		return "", true
 	})
 	http.DefaultClient.CloseIdleConnections()
-	require.Equal(t, 0, stop().code)
+	require.Equal(t, 0, stop().Code)
 }
 
 // requireDocumented demands that docs/reference/metrics.md has the metrics that a demo exports, those

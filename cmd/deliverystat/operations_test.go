@@ -13,6 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
+	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -143,7 +145,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 					continue
 				}
 				seen++
-				var grammar commands
+				var grammar cli.Grammar
 				_, err := config.Parse(&grammar, config.Invocation{Args: args[1:], Env: env, Stdout: t.Output(), Stderr: t.Output()})
 				require.NoError(t, err, "%s: %s", name, line)
 			}
@@ -155,11 +157,11 @@ func TestRunbookCommandsExist(t *testing.T) {
 // A rule, a panel or a runbook with a metric that nothing exports is silent for
 // ever.
 func TestMetricsOfOperationsAreExported(t *testing.T) {
-	admin := freeAddress(t)
-	_, stop := background(t, "demo", "--rate=500", "--audit-interval=1s", "--http-address="+freeAddress(t), "--admin-address="+admin)
+	admin := clitest.FreeAddress(t)
+	_, stop := clitest.Background(t, "demo", "--rate=500", "--audit-interval=1s", "--http-address="+clitest.FreeAddress(t), "--admin-address="+admin)
 	var metrics string
-	eventually(t, "the counts are exported, and audited", func() (string, bool) {
-		code, body := get(t, "http://"+admin+"/metrics")
+	clitest.Eventually(t, "the counts are exported, and audited", func() (string, bool) {
+		code, body := clitest.Get(t, "http://"+admin+"/metrics")
 		metrics = body
 		return body, code == http.StatusOK && strings.Contains(body, "\ndeliverystat_newest_event_timestamp_seconds ") &&
 			strings.Contains(body, "\ndeliverystat_audit_last_success_timestamp_seconds ") &&
@@ -167,7 +169,7 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 			strings.Contains(body, "\ndeliverystat_stuck_deliveries{") && strings.Contains(body, "\ndeliverystat_ready 1")
 	})
 	http.DefaultClient.CloseIdleConnections()
-	require.Zero(t, stop().code)
+	require.Zero(t, stop().Code)
 
 	known := map[string]bool{"deliverystat_source_lag_records": true, "deliverystat_source_newest_event_timestamp_seconds": true} // the chaos suite sees them
 	// It needs two days of past. TestTheBoardSaysThatAFeedHasStopped in e2e sees it.

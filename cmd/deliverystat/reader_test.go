@@ -17,6 +17,7 @@ import (
 	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
 )
 
@@ -50,7 +51,7 @@ func newReader(t *testing.T, page string) *reader {
 		addresses: map[string]string{}, replicas: map[string]func(){}, followed: map[string]bool{},
 	}
 	for _, port := range []string{"8080", "8081", "8090", "8091"} {
-		r.addresses[port] = freeAddress(t)
+		r.addresses[port] = clitest.FreeAddress(t)
 	}
 	self, err := os.Executable()
 	require.NoError(t, err)
@@ -65,7 +66,9 @@ func newReader(t *testing.T, page string) *reader {
 	return r
 }
 
-func (r *reader) write(name, content string) { write(r.t, filepath.Join(r.dir, name), content) }
+func (r *reader) write(name, content string) {
+	clitest.WriteFile(r.t, filepath.Join(r.dir, name), content)
+}
 
 // namedFile matches an example whose first line is the name of the file that it shows.
 var namedFile = regexp.MustCompile(`\A# (\S+\.\w+)\n`)
@@ -118,20 +121,20 @@ func (r *reader) typeSession(name, block string, session []guide.Step) {
 			return got, want.MatchString(collapseSpaces(maskVolatile(got)))
 		}
 		// A replica learns of a command's effects a moment later, so a query is repeated.
-		if !*update && strings.HasPrefix(step.Command, "curl ") && !strings.Contains(step.Command, " -X ") {
-			eventually(r.t, step.Command+" prints\n"+step.Output, attempt)
+		if !*clitest.Update && strings.HasPrefix(step.Command, "curl ") && !strings.Contains(step.Command, " -X ") {
+			clitest.Eventually(r.t, step.Command+" prints\n"+step.Output, attempt)
 		} else if _, ok := attempt(); !ok {
-			require.True(r.t, *update, "%s\nprints\n%s\nbut the page has\n%s", step.Command, got, step.Output)
+			require.True(r.t, *clitest.Update, "%s\nprints\n%s\nbut the page has\n%s", step.Command, got, step.Output)
 			step.Output = got
 		}
 		require.True(r.t, r.exitCode == 0 || showsExitCode, "%s exits with code %d\n%s", step.Command, r.exitCode, got)
 		pasted.WriteString("$ " + step.Command + "\n" + step.Output)
 	}
-	if *update && pasted.String() != block {
+	if *clitest.Update && pasted.String() != block {
 		page, err := os.ReadFile(r.page)
 		require.NoError(r.t, err)
 		marker := "<!-- example: " + name + " -->\n```console\n"
-		write(r.t, r.page, strings.Replace(string(page), marker+block, marker+pasted.String(), 1))
+		clitest.WriteFile(r.t, r.page, strings.Replace(string(page), marker+block, marker+pasted.String(), 1))
 	}
 }
 
@@ -180,7 +183,7 @@ func (r *reader) serve(command string) {
 	id := regexp.MustCompile(`--instance-id[= ](\S+)`).FindStringSubmatch(command)
 	require.NotNil(r.t, id, command)
 	r.stop(id[1])
-	var log buffer
+	var log clitest.Buffer
 	replica := r.shell("exec " + command)
 	replica.Stdout, replica.Stderr = &log, &log
 	require.NoError(r.t, replica.Start())
@@ -197,7 +200,7 @@ func (r *reader) serve(command string) {
 	if strings.Contains(command, "--http-address=:8090") {
 		port, adminPort = "8090", "8091"
 	}
-	eventually(r.t, command+" is ready", func() (string, bool) {
+	clitest.Eventually(r.t, command+" is ready", func() (string, bool) {
 		select {
 		case <-exited:
 			r.t.Fatalf("%s exited:\n%s", command, log.String())
@@ -224,14 +227,14 @@ func (r *reader) get(port, path string) (code int, body string) {
 	if r.token != "" {
 		request.Header.Set("Authorization", "Bearer "+r.token)
 	}
-	return respond(r.t, request)
+	return clitest.Respond(r.t, request)
 }
 
 // current returns a response of /v1/counts that reflects all that was in Kafka at the call.
 func (r *reader) current(port, query string) (counts gjson.Result) {
 	r.t.Helper()
 	called := time.Now()
-	eventually(r.t, "current counts", func() (string, bool) {
+	clitest.Eventually(r.t, "current counts", func() (string, bool) {
 		elapsed := time.Since(called)
 		_, body := r.get(port, "/v1/counts?"+query)
 		counts = gjson.Parse(body)

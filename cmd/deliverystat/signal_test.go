@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/clitest"
 )
 
 // The first signal stops a service in good order, which may take long. Another
@@ -18,15 +20,15 @@ func TestASecondSignalEndsTheProcess(t *testing.T) {
 	for name, signal := range map[string]syscall.Signal{"SIGINT": syscall.SIGINT, "SIGTERM": syscall.SIGTERM} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			broker := "--kafka-brokers=" + startBroker(t)
-			require.Equal(t, 0, invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").code)
+			broker := "--kafka-brokers=" + clitest.StartBroker(t)
+			require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
 			self, err := os.Executable()
 			require.NoError(t, err)
-			admin := freeAddress(t)
+			admin := clitest.FreeAddress(t)
 			command := exec.CommandContext(t.Context(), self, "serve", broker, "--allow-unsafe", "--state-dir="+t.TempDir(),
 				"--http-address=127.0.0.1:0", "--admin-address="+admin, "--drain-delay=30s")
 			command.Env = append(os.Environ(), asProgram+"=1")
-			var log buffer
+			var log clitest.Buffer
 			command.Stderr = &log
 			require.NoError(t, command.Start())
 			exited := make(chan struct{})
@@ -38,11 +40,11 @@ func TestASecondSignalEndsTheProcess(t *testing.T) {
 				_ = command.Process.Kill()
 				<-exited
 			})
-			awaitReady(t, admin)
+			clitest.AwaitReady(t, admin)
 
 			require.NoError(t, command.Process.Signal(signal))
-			eventually(t, "it stops", func() (string, bool) { return log.String(), strings.Contains(log.String(), `"msg":"stopping"`) })
-			_, metrics := get(t, "http://"+admin+"/metrics")
+			clitest.Eventually(t, "it stops", func() (string, bool) { return log.String(), strings.Contains(log.String(), `"msg":"stopping"`) })
+			_, metrics := clitest.Get(t, "http://"+admin+"/metrics")
 			require.Contains(t, metrics, "\ndeliverystat_ready 0\n", "the gauge says what /readyz does")
 			again := time.NewTicker(100 * time.Millisecond)
 			defer again.Stop()

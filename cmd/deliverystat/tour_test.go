@@ -11,6 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/cli"
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/command"
 	"deliverystat/e2e/guide"
 )
 
@@ -29,7 +32,7 @@ func TestTourRunsAsPrinted(t *testing.T) {
 	}
 	self, err := os.Executable()
 	require.NoError(t, err)
-	httpAddress, admin := freeAddress(t), freeAddress(t)
+	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	localize := strings.NewReplacer(tourProgram, `"$PROGRAM"`, "127.0.0.1:8080", httpAddress, "127.0.0.1:8081", admin)
 	steps, err := guide.Examples(tourPage, "step")
 	require.NoError(t, err)
@@ -56,7 +59,7 @@ func TestTourRunsAsPrinted(t *testing.T) {
 			continue
 		}
 		want := elidedOutput(printed)
-		eventually(t, command+" prints\n"+printed, func() (string, bool) {
+		clitest.Eventually(t, command+" prints\n"+printed, func() (string, bool) {
 			shell := exec.CommandContext(t.Context(), "sh", "-c", export+"\n"+localize.Replace(command))
 			shell.Env = []string{"PATH=" + os.Getenv("PATH"), "PROGRAM=" + self, asProgram + "=1"}
 			got, err := shell.CombinedOutput()
@@ -77,10 +80,10 @@ func startTourDemo(t *testing.T, flags ...string) (events io.Writer, export stri
 	stdin, keyboard, err := os.Pipe()
 	require.NoError(t, err)
 	ctx, interrupt := context.WithCancel(t.Context())
-	var out buffer
+	var out clitest.Buffer
 	code := make(chan int, 1)
 	go func() {
-		code <- run(ctx, process{args: append(strings.Fields(args), flags...), stdin: stdin, stdout: &out, stderr: &out})
+		code <- cli.Run(ctx, command.Process{Args: append(strings.Fields(args), flags...), Stdin: stdin, Stdout: &out, Stderr: &out})
 	}()
 	t.Cleanup(func() {
 		interrupt() // Ctrl-C, while the demo waits for input
@@ -89,7 +92,7 @@ func startTourDemo(t *testing.T, flags ...string) (events io.Writer, export stri
 		require.NoError(t, stdin.Close())
 	})
 	exportCommand := regexp.MustCompile(`export DELIVERYSTAT_KAFKA_BROKERS=\S+ `)
-	eventually(t, "the demo is ready", func() (string, bool) {
+	clitest.Eventually(t, "the demo is ready", func() (string, bool) {
 		export = exportCommand.FindString(out.String())
 		return out.String(), export != ""
 	})

@@ -78,7 +78,7 @@ func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) 
 // withoutUnknownFlag returns args without the unknown flag in err and its value, so that the other
 // arguments can be validated too. It has to match the error text: kong v1.17 does not export its
 // unknownFlagError, which has the flag's name only in its message. TestWrongUsageIsOneLineEach in
-// cmd/deliverystat fails if that text changes.
+// cmd/internal/cli fails if that text changes.
 func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
 	name, found := strings.CutPrefix(err.Error(), "unknown flag ")
 	if !found {

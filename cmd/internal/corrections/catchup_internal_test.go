@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"deliverystat/cmd/internal/terminal"
 	"deliverystat/processors/kafka"
 )
 
@@ -38,7 +39,7 @@ func TestCatchingUpWaitsForAProcessorAfterAnOffsetReset(t *testing.T) {
 	awaitAfterCommit := func(metadata string) error {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		table := &Table{Deployment: Deployment{Client: cluster, Progress: &Progress{Terminal: cancelOnWrite(cancel)}}}
+		table := &Table{Deployment: Deployment{Client: cluster, Progress: &terminal.Progress{Terminal: cancelOnWrite(cancel)}}}
 		offsets := kadm.Offsets{topic: {0: {Topic: topic, At: 2, Metadata: metadata}}}
 		require.NoError(t, kadm.NewClient(client).CommitAllOffsets(ctx, table.Topics.NormalizeGroup(topic), offsets))
 		return table.AwaitSource(ctx, topic)

@@ -15,10 +15,10 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// closing returns the event that closes a delivery in a partition whose stream time is at. It is
+// Closing returns the event that closes a delivery in a partition whose stream time is at. It is
 // dated at that time, and only the mark has the wall clock: while the feed is behind, a later event
 // would abandon and evict other deliveries, and make the feed's backlog late.
-func closing(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
+func Closing(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
 	e := codecs.Event{
 		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
 		Sequenced: s.OrderBy == processors.BySequence,
@@ -62,7 +62,7 @@ func (c *Closer) Close(ctx context.Context, id string, partition int32, at proce
 	if in.partitionOf(id) != partition {
 		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
 	}
-	return in.publish(ctx, slices.Values([]*Record{closing(c.Settings, at, id, latest, status, mark)}), nil)
+	return in.publish(ctx, slices.Values([]*Record{Closing(c.Settings, at, id, latest, status, mark)}), nil)
 }
 
 // UpgradeStep says how a table gets the semantics version in which corrections can remove deliveries and state closing times.
@@ -87,5 +87,5 @@ func Removal(s *processors.Settings, at processors.StreamTime, id string, latest
 	if s.Lifecycle.Terminal(latest.Status) {
 		mark.ClosedAt = time.Unix(0, closedAt)
 	}
-	return closing(s, at, id, latest, latest.Status, &mark)
+	return Closing(s, at, id, latest, latest.Status, &mark)
 }

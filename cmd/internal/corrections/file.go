@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/memory"
 	"deliverystat/cmd/internal/samples"
+	"deliverystat/cmd/internal/terminal"
 	"deliverystat/codecs"
 	"deliverystat/processors"
 )
@@ -89,7 +90,7 @@ func CheckZone(zone string) error {
 }
 
 // ReadFile reads and validates all rows. progress and budget may be nil.
-func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *processors.Settings, progress *Progress, budget *memory.Budget) (*File, error) {
+func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *processors.Settings, progress *terminal.Progress, budget *memory.Budget) (*File, error) {
 	reader, err := newRowReader(format, s)
 	if err != nil {
 		return nil, err
@@ -119,7 +120,7 @@ type batch struct {
 	aliased bool // occurred_at is a copy of the column updated_at
 }
 
-func readBatches(ctx context.Context, from *samples.Reader, to chan<- batch, progress *Progress, budget *memory.Budget) error {
+func readBatches(ctx context.Context, from *samples.Reader, to chan<- batch, progress *terminal.Progress, budget *memory.Budget) error {
 	const maxRecords, maxBytes = 1024, 1 << 20
 	for rows := 0; ctx.Err() == nil; {
 		progress.Show("reading the file: %d rows", rows)
@@ -151,17 +152,4 @@ func Instant(t int64) string {
 		return ""
 	}
 	return time.Unix(0, t).UTC().Format(time.RFC3339Nano)
-}
-
-// Interruptible returns a reader of from that fails when ctx ends. A read of standard input cannot
-// be cancelled, so a query that hangs would outlast the timeout. Its goroutine ends with that read.
-func Interruptible(ctx context.Context, from io.Reader) io.Reader {
-	r, w := io.Pipe()
-	go func() {
-		stop := context.AfterFunc(ctx, func() { w.CloseWithError(ctx.Err()) })
-		defer stop()
-		_, err := io.Copy(w, from)
-		w.CloseWithError(err)
-	}()
-	return r
 }

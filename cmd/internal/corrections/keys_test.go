@@ -1,12 +1,9 @@
 package corrections
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"deliverystat/codecs"
 )
 
 func TestKeysAreEncodedLikeThoseOfTheProducers(t *testing.T) {
@@ -30,17 +27,5 @@ func FuzzKeyFormat(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, key string) {
 		require.Contains(t, string(keyFormatOf(key).key("4711")), "4711")
-	})
-}
-
-func FuzzReadIDs(f *testing.F) {
-	for _, text := range []string{"a\r\nb", "\xff\xfea\x00\n\x00", "\"a\"\"b\"\n\n", "1.2E+12"} {
-		f.Add(text)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		ids, _ := ReadIDs(strings.NewReader(text))
-		for _, id := range ids {
-			require.True(t, codecs.ValidID(id), "%q", id)
-		}
 	})
 }

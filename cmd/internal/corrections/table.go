@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/memory"
+	"deliverystat/cmd/internal/terminal"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/internal/kafkaio/tablelog"
@@ -31,10 +32,10 @@ type Deployment struct {
 	Client   sarama.Client
 	Config   kafka.ClientConfig // for the producer
 	Topics   processors.Topics
-	Profiles audit.Profiles // with one of which the table was written
-	Sources  []string       // in addition to those that the table names
-	Progress *Progress      // may be nil
-	Memory   *memory.Budget // may be nil
+	Profiles audit.Profiles     // with one of which the table was written
+	Sources  []string           // in addition to those that the table names
+	Progress *terminal.Progress // may be nil
+	Memory   *memory.Budget     // may be nil
 
 	AnyProfile bool // if none of Profiles is the table's, the one that it has recorded is used
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/terminal"
 	"deliverystat/codecs"
 	"deliverystat/internal/duration"
 	"deliverystat/processors/kafka"
@@ -42,7 +43,7 @@ type Options struct {
 	Deleted []codecs.Status
 	// Decoders find the delivery IDs in dead letters.
 	Decoders []*codecs.Decoder
-	Progress *corrections.Progress
+	Progress *terminal.Progress
 }
 
 // run is one reconciliation.

@@ -1,3 +1,2 @@
-// Package verify fetches counts from a running replica for package audit to check, reads what their warnings need,
-// and prints the reports of the verify and explain commands.
+// Package verify is the commands verify and explain. Package audit does their recounts.
 package verify

@@ -1,0 +1,6 @@
+package cli
+
+var (
+	Examples = examples
+	Report   = report
+)

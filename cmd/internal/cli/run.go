@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"reflect"
+	"strings"
+
+	"github.com/IBM/sarama"
+	"github.com/alecthomas/kong"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/desk"
+	"deliverystat/processors/audit"
+)
+
+// Run executes one invocation and returns its exit code. Each error is one line
+// on stderr; several usage errors are one line each.
+func Run(ctx context.Context, p command.Process) int {
+	var grammar Grammar
+	parsed, err := config.Parse(&grammar, config.Invocation{Args: p.Args, Env: p.Env, Stdout: p.Stdout, Stderr: p.Stderr},
+		kong.Description("Exact live counts of deliveries per status, from Kafka."), kong.PostBuild(addExamples))
+	if errors.Is(err, config.ErrHelp) {
+		return exit.OK
+	}
+	if err != nil {
+		return report(p.Stderr, err)
+	}
+	p.Parsed, p.Common = parsed, &grammar.Common
+	p.Logger = command.NewLogger(p.Stderr, p.Common)
+	if p.Owned {
+		sarama.Logger = slog.NewLogLogger(p.Logger.Handler(), slog.LevelDebug)
+	}
+	logUnusedSettings(p.Logger, parsed)
+	selected, ok := reflect.TypeAssert[command.Command](parsed.Context.Selected().Target.Addr())
+	if !ok {
+		return report(p.Stderr, fmt.Errorf("command %s cannot be run", parsed.Context.Command()))
+	}
+	return report(p.Stderr, p.Execute(ctx, selected))
+}
+
+func logUnusedSettings(logger *slog.Logger, parsed *config.Parsed) {
+	for _, name := range parsed.UnknownVariables {
+		logger.Warn("unknown environment variable has no effect", "variable", name)
+	}
+	if ignored := parsed.IgnoredProperties; len(ignored) > 0 {
+		logger.Info("ignoring Kafka client properties; deliverystat tunes its own clients", "properties", strings.Join(ignored, ","))
+	}
+	for _, warning := range parsed.PropertyWarnings {
+		logger.Warn("security properties of the Kafka client have no effect", "finding", warning)
+	}
+}
+
+// report prints err and returns its exit code.
+func report(w io.Writer, err error) int {
+	if err == nil {
+		return exit.OK
+	}
+	if usage, ok := errors.AsType[*config.UsageError](err); ok {
+		for _, problem := range usage.Problems {
+			_, _ = fmt.Fprintln(w, "deliverystat: "+problem) // there is no other place to report to
+		}
+		return exit.Usage
+	}
+	_, _ = fmt.Fprintln(w, "deliverystat: "+oneLine(err)) // as above
+	switch {
+	case errors.As(err, new(*audit.UnusableError)):
+		err = exit.With(exit.Usage, err)
+	case errors.As(err, new(*desk.UnconfirmedError)):
+		err = exit.With(exit.Unreachable, err)
+	}
+	return exit.Code(err)
+}
+
+// oneLine returns the text of err on one line, with semicolons between joined errors.
+func oneLine(err error) string {
+	text := strings.ReplaceAll(strings.TrimSpace(config.WithoutKeytab(err.Error())), "\n", "; ")
+	return strings.Join(strings.Fields(text), " ")
+}

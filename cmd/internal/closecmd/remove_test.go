@@ -1,0 +1,60 @@
+package closecmd_test
+
+import (
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/codecs"
+)
+
+func TestRemoveByCommand(t *testing.T) {
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	events := []clitest.Record{clitest.OldEvent("evicted", "DELIVERED", 3*clitest.Day), clitest.Event("live", "CREATED", time.Hour), clitest.Event("done", "DELIVERED", time.Hour), clitest.Event("kept", "CREATED", time.Minute)}
+	clitest.Send(t, s.Address, events...)
+	remove := []string{"remove", s.Broker, "--reason=test orders", "--by=night desk"}
+
+	require.Equal(t, clitest.Outcome{0, "live: would be removed; it is CREATED\n", ""}, clitest.Invoke(t, append(remove, "live", "--dry-run")...))
+	require.Equal(t, clitest.Outcome{0, "live: removed\ndone: removed\nevicted: removed\n", ""}, clitest.InvokeWithInput(t, "live\ndone\nevicted\n", remove...))
+
+	s.AwaitCounts(t, map[string]int{"CREATED": 1})
+	got := clitest.Invoke(t, append(remove, "live", "nobody")...)
+	require.Equal(t, 1, got.Code)
+	require.Equal(t, "live: already removed\nnobody: not found; it was never seen, or ended before the reach of the endings\n", got.Stdout)
+	require.Equal(t, "live: not changed; it was removed\n", clitest.Invoke(t, "close", "live", "--status=FAILED", "--reason=lost", s.Broker).Stdout)
+	require.Contains(t, clitest.Invoke(t, "explain", "done", s.Broker).Stdout, "row: removed by night desk (test orders)\n")
+	code, _ := clitest.Get(t, "http://"+s.HTTP+"/v1/deliveries/done")
+	require.Equal(t, http.StatusNotFound, code)
+
+	clitest.Send(t, s.Address, append(events, clitest.Event("next", "ASSIGNED", time.Second))...)
+	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 1})
+	s.RequireVerified(t)
+
+	clitest.Send(t, s.Address, clitest.Event("live", "PICKED_UP", 0))
+	got = s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("done", "DELIVERED", time.Hour), "--apply", "--partial", "--as-of=now", "--output=json")
+	require.Equal(t, map[string]string{"done": "missing removed"}, clitest.Causes(t, got))
+	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 1, "PICKED_UP": 1, "DELIVERED": 1})
+	s.RequireVerified(t)
+}
+
+func TestOlderTablesNameTheUpgradeForRemovalsAndClosingTimes(t *testing.T) {
+	t.Parallel()
+	s := clitest.ServeAt(t, clitest.TableOfVersion(t, codecs.Rules3, 1), "1")
+	clitest.Send(t, s.Address, clitest.Event("a", "DELIVERED", time.Minute))
+	export := clitest.ExportHeader + clitest.ExportRow("a", "DELIVERED", 5*time.Hour)
+
+	for code, results := range map[int][]clitest.Outcome{
+		2: {clitest.Invoke(t, "remove", "a", "--reason=test", s.Broker), s.Reconcile(t, export, "--apply", "--remove-missing")},
+		1: {s.Reconcile(t, export, "--apply", "--as-of=now")},
+	} {
+		for _, got := range results {
+			require.Equal(t, code, got.Code, got.Stdout+got.Stderr)
+			require.Contains(t, got.Stdout+got.Stderr, "restart the replicas one at a time with --accept-new-meaning")
+		}
+	}
+	s.AwaitCounts(t, map[string]int{"DELIVERED": 1})
+}

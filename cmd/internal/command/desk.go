@@ -1,0 +1,27 @@
+package command
+
+import (
+	"context"
+	"fmt"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/desk/store"
+)
+
+// DeskFlags are the flags of the commands that use the desk topic.
+type DeskFlags struct{ config.Deployment }
+
+// OpenDesk connects to Kafka and finds the topic of the desk.
+func (o *DeskFlags) OpenDesk(ctx context.Context, p *Process) (*store.Topic, *brokers.Cluster, error) {
+	cluster, err := p.Connect(ctx, "rules", &o.Kafka, o.Hasher())
+	if err != nil {
+		return nil, nil, err
+	}
+	topics := o.Topics()
+	if err := cluster.Require(topics.Desk); err != nil {
+		return nil, nil, exit.With(exit.Code(err), fmt.Errorf("%w; create it with: %s", err, p.Parsed.CommandLine("topics create")))
+	}
+	return &store.Topic{Client: cluster.Config, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
+}

@@ -1,0 +1,77 @@
+package corrections
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/memory"
+	"deliverystat/cmd/internal/samples"
+	"deliverystat/cmd/internal/terminal"
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// FileFlags are the argument and the flags that describe a file of rows.
+type FileFlags struct {
+	File        string `arg:"" help:"File in a format that demo --events reads, or - for standard input." name:"file"`
+	FileProfile string `help:"Profile that maps the file's columns, if it differs from the deployment's --profile." placeholder:"FILE|NAME"`
+	Zone        string `help:"Time zone of times without one, such as UTC or Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
+
+	Override []string `help:"Guards to switch off, comma-separated, if one rejects a correct file: ids, question-marks, and for reconcile age, zone, mass-change, mass-close, missing-region." placeholder:"GUARD"`
+}
+
+func (o *FileFlags) CheckFile(problems *config.Problems) {
+	_, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
+	problems.AddError("file-profile", err)
+	problems.AddError("zone", CheckZone(o.Zone))
+	for _, guard := range o.Overrides() {
+		if !slices.Contains(Guards(), guard) {
+			problems.Add("override", "want one of %v, got %q", Guards(), guard)
+		}
+	}
+}
+
+func (o *FileFlags) Overrides() (all Overrides) {
+	for _, name := range o.Override {
+		all = append(all, Guard(name))
+	}
+	return all
+}
+
+// ReadFile returns all rows of the file, and prints the invalid ones. imports is corrections.Format.Import.
+func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, profile string, imports bool, s *processors.Settings, d *Deployment) (*File, error) {
+	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	stdin := p.Stdin
+	if o.File == "-" {
+		stdin = terminal.Interruptible(ctx, stdin)
+	}
+	from, err := samples.Open(o.File, stdin)
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	p.KeepHeapCompact()
+	defer from.Close() //nolint:errcheck // only read
+	file, err := ReadFile(ctx, from, Format{Profile: columns, Zone: o.Zone, Import: imports}, s, d.Progress, d.Memory)
+	if d.Progress.Clear(); errors.As(err, new(*memory.ExceededError)) {
+		return nil, fmt.Errorf("reading %s: %w", o.File, err)
+	} else if err != nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("reading %s: %v", o.File, err)) //nolint:errorlint // an unexpected end of the file must not look like an unreachable broker
+	}
+	if len(file.Rows) == 0 && file.Invalid.Count == 0 && file.Ignored > 0 {
+		return nil, exit.With(exit.Usage, fmt.Errorf("the profile ignores all %d rows of %s: check its only and except, or set --file-profile", file.Ignored, o.File))
+	}
+	if err := o.Overrides().Check(file.TwoIDs); err != nil && o.FileProfile == "" { // which says how to read it
+		return nil, err
+	}
+	_, err = fmt.Fprint(p.Stderr, &file.Invalid)
+	return file, err
+}

@@ -1,0 +1,233 @@
+package deadletters
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"iter"
+	"os"
+	"slices"
+	"strings"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/codecs"
+	"deliverystat/processors/audit"
+)
+
+// Command is deliverystat dead-letters.
+type Command struct {
+	List   listCommand   `cmd:"" help:"List rejected records with their reasons." example:"dead-letters list --kafka-brokers=localhost:9092 --since=2h"`
+	Replay replayCommand `cmd:"" help:"Send rejected records back to the topic that they came from, which may be a source with other consumers. Use it for edited records; otherwise prefer reread." example:"dead-letters replay --kafka-brokers=localhost:9092 --from=fixed.jsonl --dry-run"`
+}
+
+// filterFlags are the flags of list and replay.
+type filterFlags struct {
+	config.Deployment
+
+	Reason     []string `help:"Only these rejection reasons." placeholder:"REASON" group:"Dead-letter filters"`
+	Key        string   `help:"Only records with this key." placeholder:"KEY" group:"Dead-letter filters"`
+	DeliveryID string   `help:"Only records with this delivery ID as key or in the value." placeholder:"ID" group:"Dead-letter filters"`
+	Since      string   `help:"Only records rejected since this RFC 3339 time, or this long ago." placeholder:"TIME|DURATION" group:"Dead-letter filters"`
+	Partition  int32    `help:"Only this input partition; -1 for all." default:"-1" group:"Dead-letter filters"`
+	Limit      int      `help:"Maximum number of records, oldest first; 0 for all." default:"0" group:"Dead-letter filters"`
+
+	filter Filter // set by Check
+}
+
+// Check implements config.Checker.
+func (o *filterFlags) Check(problems *config.Problems) {
+	o.Deployment.Check(problems)
+	o.filter = Filter{Key: o.Key, DeliveryID: o.DeliveryID, Partition: o.Partition}
+	for _, reason := range o.Reason {
+		o.filter.Reasons = append(o.filter.Reasons, codecs.Reason(reason))
+		if !slices.Contains(codecs.Reasons(), codecs.Reason(reason)) {
+			problems.Add("reason", "%q is not one of %v", reason, codecs.Reasons())
+		}
+	}
+	o.filter.Decoder, _ = o.Decoder() // Deployment.Check has reported the error
+	o.filter.Since = command.ParseSince(o.Since, problems)
+	if o.Partition < -1 {
+		problems.Add("partition", "want 0 or more, or -1, got %d", o.Partition)
+	}
+	command.CheckNotNegative("limit", o.Limit, problems)
+}
+
+// forEach calls visit with each dead letter that the flags select. It stops after visit has returned true
+// --limit times.
+func (o *filterFlags) forEach(deadLetters iter.Seq2[*Letter, error], visit func(*Letter) (bool, error)) error {
+	visited := 0
+	for l, err := range deadLetters {
+		if err != nil {
+			return err
+		}
+		if !o.filter.Match(l) {
+			continue
+		}
+		counts, err := visit(l)
+		if err != nil {
+			return err
+		}
+		if counts {
+			visited++
+		}
+		if o.Limit > 0 && visited == o.Limit {
+			return nil
+		}
+	}
+	return nil
+}
+
+type listCommand struct {
+	filterFlags
+
+	Output string `help:"Output format: table, or json (complete records, one per line, as replay --from reads them)." default:"table" oneof:"table,json"`
+}
+
+// Run implements command.Command.
+func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
+	topic := c.Topics().DeadLetters
+	cluster, err := p.Connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), topic)
+	if err != nil {
+		return err
+	}
+	printer := NewTable(p.Stdout)
+	err = c.forEach(Read(ctx, cluster.Client, topic, c.filter.Since), func(l *Letter) (bool, error) {
+		if c.Output == "json" {
+			return true, PrintJSON(p.Stdout, l)
+		}
+		return true, printer.Print(l)
+	})
+	if err != nil {
+		return err
+	}
+	return printer.Close()
+}
+
+type replayCommand struct {
+	filterFlags
+
+	From       string `help:"Replay corrected records from this output of list --output=json instead; - for stdin." placeholder:"FILE|-"`
+	AcceptLate bool   `help:"Replay late events too, with a header that makes them count. This can revive deliveries that have ended: use reconcile --apply instead."`
+	DryRun     bool   `help:"Print the records without sending them."`
+}
+
+// Run implements command.Command.
+func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
+	deadLetters, err := c.corrected(p.Stdin)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	names := c.Topics()
+	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
+	decoder, err := serve.Decoder()
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	replay := &Replay{
+		Topics: append([]string{names.Events}, c.Names()...), AcceptLate: c.AcceptLate, Decoder: decoder, Lifecycle: c.Lifecycle(),
+	}
+	if replay.Sources, err = serve.SourceDecoders(); err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	cluster, err := p.Connect(ctx, "dead-letters", &c.Kafka, c.Hasher(), append(replay.Topics, names.DeadLetters)...)
+	if err != nil {
+		return err
+	}
+	if replay.Client = cluster.Client; c.AcceptLate {
+		if err := c.readAsTable(ctx, cluster, replay); err != nil {
+			return err
+		}
+	}
+	if deadLetters == nil {
+		if !c.AcceptLate {
+			rows, _ := brokers.CheckpointRows(ctx, cluster, names.DeliveryTable) // a replay needs no access to the table
+			for _, row := range rows {
+				replay.Books = append(replay.Books, row.Rejected)
+			}
+		}
+		deadLetters = Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
+	}
+	printer := NewTable(p.Stdout)
+	if !c.DryRun {
+		if err := replay.Connect(ctx, cluster.Config); err != nil {
+			return exit.With(exit.Unreachable, err)
+		}
+	}
+	err = c.forEach(deadLetters, func(l *Letter) (bool, error) {
+		chosen, err := replay.Offer(ctx, l)
+		if chosen && c.DryRun {
+			err = printer.Print(l)
+		}
+		return chosen, err
+	})
+	if err = replay.Close(ctx, err); err != nil {
+		return fmt.Errorf("stopped after %d dead letters were sent: %w", replay.Sent, err)
+	}
+	if err := printer.Close(); err != nil {
+		return err
+	}
+	return c.conclude(p, replay)
+}
+
+// readAsTable makes replay decode events like the processors, with the settings stored in the table.
+func (c *replayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *Replay) error {
+	rows, err := brokers.CheckpointRows(ctx, cluster, c.Topics().DeliveryTable)
+	if err != nil || len(rows) == 0 {
+		return err
+	}
+	all := audit.Profiles(c.KnownProfiles())
+	settings, err := all.ParseSettings(rows[0].Settings)
+	if err == nil {
+		replay.Lifecycle = settings.Lifecycle
+		replay.Decoder, err = all.NewDecoder(settings)
+	}
+	return err
+}
+
+// corrected reads --from; nil without that flag.
+func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*Letter, error], error) {
+	if c.From == "" {
+		return nil, nil //nolint:nilnil // the topic is read instead
+	}
+	if c.From != "-" {
+		file, err := os.Open(c.From)
+		if err != nil {
+			return nil, fmt.Errorf("--from: %w", err)
+		}
+		defer func() { _ = file.Close() }() // only read from
+		in = file
+	}
+	deadLetters, err := Parse(in)
+	if err != nil {
+		return nil, fmt.Errorf("--from=%s: %w", c.From, err)
+	}
+	return func(yield func(*Letter, error) bool) {
+		for _, l := range deadLetters {
+			if !yield(l, nil) {
+				return
+			}
+		}
+	}, nil
+}
+
+func (c *replayCommand) conclude(p *command.Process, replay *Replay) error {
+	did := "sent"
+	if c.DryRun {
+		did = "would be sent"
+	}
+	text := fmt.Sprintf("%d %s", replay.Sent, did)
+	if topics := replay.Destinations(); len(topics) > 0 {
+		text += " to " + strings.Join(topics, ", ")
+	}
+	if left := replay.LeftOut(); left != "" {
+		text += "; skipped: " + left
+	}
+	p.Printf("%s\n", text)
+	if n := replay.Incomplete + replay.Elsewhere + replay.Dated; n > 0 {
+		return fmt.Errorf("%d dead letters cannot be replayed", n)
+	}
+	return nil
+}

@@ -1,0 +1,2 @@
+// Package leave is the command that removes a stopped replica from its consumer groups.
+package leave

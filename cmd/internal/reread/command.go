@@ -1,0 +1,100 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/terminal"
+	"deliverystat/codecs"
+	"deliverystat/processors/audit"
+)
+
+// Command is deliverystat reread.
+type Command struct {
+	config.Deployment
+	config.SchemaRegistry
+
+	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: all of them."`
+	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly). The warning profile_changed then stays." placeholder:"TIME|DURATION"`
+	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
+	Timeout time.Duration `help:"Timeout of the command." default:"24h"`
+
+	since time.Time // set by Check
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.SchemaRegistry.Check(problems)
+	if c.since = command.ParseSince(c.Since, problems); c.since.After(time.Now()) {
+		problems.Add("since", "%q is in the future, so nothing would be read: want a past time, or a positive duration such as 2h", c.Since)
+	}
+	command.CheckTimeout(c.Timeout, problems)
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	o, err := c.options(p)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	connection := corrections.Flags{Deployment: c.Deployment, Timeout: c.Timeout, AnyProfile: c.DryRun}
+	err = connection.WithTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
+		o.Progress = progressOf(p, table.Progress)
+		report, err := Run(ctx, table, o)
+		if table.Progress.Clear(); err != nil {
+			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				return fmt.Errorf("%w; it is safe to run the command again with a longer --timeout", err)
+			}
+			return err
+		}
+		return cmp.Or(report.Write(p.Stdout), report.Err())
+	})
+	if errors.Is(err, audit.ErrProfile) {
+		return fmt.Errorf("%w; a new one applies once all processors have restarted with it", err)
+	}
+	return err
+}
+
+// options reads the profiles as serve does.
+func (c *Command) options(p *command.Process) (o Options, err error) {
+	o = Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, DefaultProfile: c.Profile == codecs.BuiltinProfileName}
+	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
+	if o.Input, err = serve.Decoder(); err != nil {
+		return o, err
+	}
+	if o.Decoders, err = serve.SourceDecoders(); err != nil {
+		return o, err
+	}
+	if o.SourcesHash, err = serve.SourcesHash(); err != nil {
+		return o, err
+	}
+	var sources audit.Source
+	err = command.WithSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
+	o.Schemas = sources.Schemas
+	return o, err
+}
+
+// progressLogInterval is how often a command without a terminal logs its progress.
+const progressLogInterval = 10 * time.Second
+
+// progressOf shows progress on a terminal, and logs it if line is nil: a run can take hours.
+func progressOf(p *command.Process, line *terminal.Progress) func(format string, args ...any) {
+	if line != nil {
+		return line.Show
+	}
+	logged := time.Now()
+	return func(format string, args ...any) {
+		if time.Since(logged) >= progressLogInterval {
+			logged = time.Now()
+			p.Logger.Info("reread in progress", "progress", fmt.Sprintf(format, args...))
+		}
+	}
+}

@@ -1,0 +1,2 @@
+// Package rules is the commands that show and change thresholds and working days.
+package rules

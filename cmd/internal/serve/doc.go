@@ -1,0 +1,2 @@
+// Package serve is the command that runs package service against a Kafka cluster.
+package serve

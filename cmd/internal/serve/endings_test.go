@@ -1,0 +1,270 @@
+package serve_test
+
+import (
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+const endingsTopic = "delivery-endings"
+
+// endingsRig is a deployment of one partition, whose endings topic a test may change.
+type endingsRig struct {
+	t       *testing.T
+	cluster *kfake.Cluster
+	client  sarama.Client
+	broker  string // the flag
+	state   string
+	events  int
+}
+
+func newEndingsRig(t *testing.T) *endingsRig {
+	t.Helper()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	r := &endingsRig{t: t, cluster: cluster, broker: "--kafka-brokers=" + cluster.ListenAddrs()[0], state: t.TempDir()}
+	require.Zero(t, clitest.Invoke(t, "topics", "create", r.broker, "--partitions=1", "--replication-factor=1").Code)
+	config := sarama.NewConfig()
+	config.Producer.Return.Successes, config.Consumer.IsolationLevel = true, sarama.ReadCommitted
+	r.client, err = sarama.NewClient(cluster.ListenAddrs(), config)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, r.client.Close()) })
+	return r
+}
+
+func (r *endingsRig) deleteEndings() {
+	admin, err := sarama.NewClusterAdminFromClient(r.client)
+	require.NoError(r.t, err)
+	require.NoError(r.t, admin.DeleteTopic(endingsTopic))
+}
+
+func (r *endingsRig) serveLine(flags ...string) []string {
+	return slices.Concat([]string{
+		"serve", r.broker, "--allow-unsafe", "--state-dir=" + r.state, "--instance-id=one", "--session-timeout=6s", "--log-format=text",
+		"--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0",
+	}, flags)
+}
+
+// serve counts one more event, and returns the log and the semantics version of the table.
+func (r *endingsRig) serve(flags ...string) (log string, version codecs.Rules) {
+	r.t.Helper()
+	producer, err := sarama.NewSyncProducerFromClient(r.client)
+	require.NoError(r.t, err)
+	r.events++
+	id := fmt.Sprint("D-", r.events)
+	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
+		Topic: "delivery-events", Key: sarama.StringEncoder(id),
+		Value: sarama.StringEncoder(fmt.Sprintf(`{"delivery_id":%q,"status":"CREATED","occurred_at":%d}`, id, time.Now().UnixMilli())),
+	})
+	require.NoError(r.t, err)
+	require.NoError(r.t, producer.Close())
+	address := clitest.FreeAddress(r.t)
+	_, stop := clitest.Background(r.t, r.serveLine(append(flags, "--http-address="+address)...)...)
+	clitest.Eventually(r.t, "the event is counted", func() (string, bool) {
+		_, body := clitest.Get(r.t, "http://"+address+"/v1/counts")
+		return body, strings.Contains(body, fmt.Sprintf(`"CREATED":%d`, r.events))
+	})
+	got := stop()
+	require.Zero(r.t, got.Code, got.Stderr)
+	version, _ = processors.RulesOf(clitest.LastCheckpointRow(r.t, r.client, 0).Settings)
+	return got.Stderr, version
+}
+
+var printedCreate = regexp.MustCompile(`deliverystat (topics create [^"\n]*)`)
+
+// repair runs the only topics create command of a log.
+func (r *endingsRig) repair(log string) clitest.Outcome {
+	r.t.Helper()
+	found := printedCreate.FindAllStringSubmatch(log, -1)
+	require.Len(r.t, found, 1, log)
+	got := clitest.Invoke(r.t, strings.Fields(found[0][1])...)
+	require.Contains(r.t, got.Stdout, endingsTopic, got.Stderr)
+	return got
+}
+
+func TestATableGetsEndingsWithTheTopicAndANewMeaning(t *testing.T) {
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.deleteEndings()
+	const warning = `level=WARN msg="the table cannot get the latest semantics version without the endings topic`
+
+	log, version := r.serve()
+	require.Equal(t, codecs.Rules3, version, "a new table")
+	require.Contains(t, log, warning)
+
+	log, version = r.serve("--accept-new-meaning")
+	require.Equal(t, codecs.Rules3, version)
+	require.Contains(t, log, warning)
+
+	log, _ = r.serve()
+	require.NotContains(t, log, warning, "nobody has asked for endings")
+	require.Contains(t, log, "restart every replica with --accept-new-meaning")
+	require.Zero(t, r.repair(log).Code)
+
+	log, version = r.serve()
+	require.Equal(t, codecs.Rules3, version, "the topic alone changes nothing")
+	require.Contains(t, log, "restart every replica with --accept-new-meaning")
+
+	log, version = r.serve("--accept-new-meaning")
+	require.Equal(t, codecs.Rules4, version)
+	require.NotContains(t, log, "a newer semantics version is available")
+}
+
+func TestATableWithEndingsNeedsTheirTopic(t *testing.T) {
+	t.Parallel()
+	r := newEndingsRig(t)
+	_, version := r.serve()
+	require.Equal(t, codecs.Rules4, version)
+	r.deleteEndings()
+
+	refused := clitest.Invoke(t, r.serveLine("--log-level=error", "--accept-new-meaning")...)
+
+	require.Equal(t, 2, refused.Code)
+	require.Contains(t, refused.Stderr, "the table latest-delivery-table keeps its endings in topic delivery-endings, which cannot be used: "+
+		"topic delivery-endings does not exist; run: deliverystat topics create")
+	require.Zero(t, r.repair(refused.Stderr).Code)
+	_, version = r.serve()
+	require.Equal(t, codecs.Rules4, version)
+}
+
+func TestAMisconfiguredEndingsTopicIsNotUsed(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		partitions       int32
+		policy, want, do string
+	}{
+		"partitions": {2, "compact", "has 2 partitions, want 1", "delete the topic, and run: "},
+		"policy":     {1, "delete", "has cleanup.policy=delete, want compact", "run the commands printed by: "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newEndingsRig(t)
+			r.deleteEndings()
+			clitest.MakeTopic(t, r.cluster.ListenAddrs()[0], endingsTopic, tt.partitions, map[string]string{"cleanup.policy": tt.policy})
+
+			log, version := r.serve()
+
+			require.Equal(t, codecs.Rules3, version)
+			require.Contains(t, log, `finding="topic delivery-endings `+tt.want+`" repair="`+tt.do)
+			if name == "policy" {
+				require.Contains(t, r.repair(log).Stdout, "--entity-name delivery-endings --add-config cleanup.policy=compact")
+				return
+			}
+			r.deleteEndings()
+			require.Zero(t, r.repair(log).Code)
+			_, version = r.serve("--accept-new-meaning")
+			require.Equal(t, codecs.Rules4, version)
+		})
+	}
+}
+
+func TestEndingsAreNotUsedWithoutTheirACLs(t *testing.T) {
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.cluster.ControlKey(int16(kmsg.Metadata), func(asked kmsg.Request) (kmsg.Response, error, bool) {
+		r.cluster.KeepControl()
+		request := asked.(*kmsg.MetadataRequest)
+		if !request.IncludeTopicAuthorizedOperations || len(request.Topics) != 1 || *request.Topics[0].Topic != endingsTopic {
+			return nil, nil, false
+		}
+		response, topic := request.ResponseKind().(*kmsg.MetadataResponse), kmsg.NewMetadataResponseTopic()
+		topic.Topic, topic.AuthorizedOperations = request.Topics[0].Topic, 1<<sarama.AclOperationRead|1<<sarama.AclOperationDescribeConfigs
+		response.Topics = append(response.Topics, topic)
+		return response, nil, true
+	})
+
+	log, version := r.serve()
+
+	require.Equal(t, codecs.Rules3, version)
+	require.Contains(t, log, `finding="missing ACLs: Write on topic delivery-endings" repair="grant the ACLs printed by deliverystat topics acls`)
+}
+
+func TestAShorterRememberEndingsNeedsTheFlag(t *testing.T) {
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.serve("--remember-endings=1000h")
+
+	refused := clitest.Invoke(t, r.serveLine("--log-level=error")...)
+
+	require.Equal(t, 2, refused.Code)
+	require.Contains(t, refused.Stderr, `remember-endings is "1000h0m0s" in the table but "720h0m0s" in the configuration`)
+}
+
+// Only a replica that could take over a partition needs its endings.
+func TestWhichReplicasStoreTheEndingsOfOthers(t *testing.T) {
+	t.Parallel()
+	for flags, stores := range map[string]bool{
+		"--roles=processors,api": true, "--roles=processors --standby": true, "--roles=processors": false, "--roles=api --standby": false,
+	} {
+		t.Run(flags, func(t *testing.T) {
+			t.Parallel()
+			r := newEndingsRig(t)
+			owner, admin, state := clitest.FreeAddress(t), clitest.FreeAddress(t), t.TempDir()
+			_, stopOwner := clitest.Background(t, r.serveLine("--admin-address="+owner)...)
+			clitest.AwaitReady(t, owner)
+			var joining atomic.Bool
+			r.cluster.ControlKey(int16(kmsg.JoinGroup), func(request kmsg.Request) (kmsg.Response, error, bool) { // so it never owns the partition
+				r.cluster.KeepControl()
+				joining.Store(true)
+				response := request.ResponseKind().(*kmsg.JoinGroupResponse)
+				response.ErrorCode = int16(sarama.ErrOffsetsLoadInProgress)
+				return response, nil, true
+			})
+			stored := func() bool {
+				found, err := filepath.Glob(filepath.Join(state, "tables", endingsTopic+".0"))
+				return err == nil && len(found) == 1
+			}
+
+			_, stop := clitest.Background(t, r.serveLine(append(strings.Fields(flags), "--instance-id=two", "--state-dir="+state, "--admin-address="+admin)...)...)
+
+			clitest.Eventually(t, "it has started", func() (string, bool) {
+				code, body := clitest.Get(t, "http://"+admin+"/readyz")
+				return body, (code == http.StatusOK || joining.Load()) && (stored() || !stores)
+			})
+			stop()
+			stopOwner()
+			require.Equal(t, stores, stored())
+		})
+	}
+}
+
+func TestNoFlagOpensATableOfAnUnknownSemanticsVersion(t *testing.T) {
+	t.Parallel()
+	r := newEndingsRig(t)
+	r.serve()
+	row := clitest.LastCheckpointRow(t, r.client, 0)
+	row.Settings[len(row.Settings)-1], row.SettingsLog = codecs.Setting{Name: "rules", Value: "5"}, ""
+	producer, err := sarama.NewSyncProducerFromClient(r.client)
+	require.NoError(t, err)
+	_, _, err = producer.SendMessage(&sarama.ProducerMessage{
+		Topic: "latest-delivery-table", Key: sarama.StringEncoder(codecs.ProgressKey), Value: sarama.ByteEncoder(codecs.AppendProgress(nil, row)),
+	})
+	require.NoError(t, err)
+	require.NoError(t, producer.Close())
+
+	for _, flags := range [][]string{nil, {"--accept-new-meaning"}, {"--accept-new-meaning", "--roles=api"}} {
+		got := clitest.Invoke(t, r.serveLine(flags...)...)
+		require.Equal(t, 2, got.Code, "%v: %s", flags, got.Stderr)
+		require.Contains(t, got.Stderr, "the table has semantics version 5, which this release does not know and no flag opens")
+	}
+	for _, command := range [][]string{{"verify"}, {"explain", "D-1"}, {"remove", "D-1", "--reason=test"}} {
+		require.Contains(t, clitest.Invoke(t, append(command, r.broker)...).Stderr, `rules is "5" in the table`, command)
+	}
+	require.Equal(t, row.Settings, clitest.LastCheckpointRow(t, r.client, 0).Settings)
+}

@@ -1,0 +1,28 @@
+package serve
+
+import (
+	"runtime"
+	"runtime/debug"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestHeapGrowsByLessTheLargerItIs(t *testing.T) {
+	t.Parallel()
+	for live, want := range map[uint64]int{0: 200, 10 << 20: 200, 150 << 20: 200, 200 << 20: 150, 300 << 20: 100, 400 << 20: 80, 8 << 30: 80} {
+		require.Equal(t, want, growthOf(live), "%d MiB", live>>20)
+	}
+}
+
+func TestACollectionIsNoticed(t *testing.T) { //nolint:paralleltest // switches the collector off
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	done := nextCollection()
+	select {
+	case <-done:
+		t.Fatal("no collection has run")
+	default:
+	}
+	runtime.GC()
+	<-done
+}

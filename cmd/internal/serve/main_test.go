@@ -1,0 +1,9 @@
+package serve_test
+
+import (
+	"testing"
+
+	"deliverystat/cmd/internal/clitest"
+)
+
+func TestMain(m *testing.M) { clitest.Main(m) }

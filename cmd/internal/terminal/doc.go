@@ -1,0 +1,2 @@
+// Package terminal handles the standard streams of a command.
+package terminal

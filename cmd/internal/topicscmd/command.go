@@ -1,0 +1,301 @@
+package topicscmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/topics"
+)
+
+// Command is deliverystat topics.
+type Command struct {
+	Create createCommand `cmd:"" help:"Create missing topics. Tables get the partition count of an existing input." example:"topics create --kafka-brokers=localhost:9092 --sources=my-events"`
+	Check  checkCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics, and what the given settings would change in the tables." example:"topics check --kafka-brokers=localhost:9092"`
+	ACLs   aclsCommand   `cmd:"" name:"acls" help:"Print the required ACLs as kafka-acls.sh commands. Runs offline." example:"topics acls --principal=User:deliverystat --sources=my-events"`
+}
+
+// commonFlags are the flags of create and check.
+type commonFlags struct {
+	config.Deployment
+	config.Window
+	config.Notifications
+
+	Partitions        int32 `help:"Partition count of a new input (default: that of its table, or 8)." placeholder:"N" group:"New topics"`
+	ReplicationFactor int16 `help:"Replication factor of new topics." default:"3" group:"New topics"`
+}
+
+// Check implements config.Checker.
+func (o *commonFlags) Check(problems *config.Problems) {
+	o.Deployment.Check(problems)
+	o.Window.Check(problems)
+	o.CheckNotify(o.Topics(), o.Names(), problems)
+	if o.Partitions < 0 || o.Partitions > 10_000 {
+		problems.Add("partitions", "want 1 to 10000, got %d", o.Partitions)
+	}
+	if o.ReplicationFactor < 1 {
+		problems.Add("replication-factor", "want at least 1, got %d", o.ReplicationFactor)
+	}
+}
+
+// clusterTopics is the actual and the desired state of a deployment's topics.
+type clusterTopics struct {
+	*brokers.Cluster
+
+	specs    []topics.Spec
+	existing map[string]topics.Topic
+	missing  []string // sources
+}
+
+// describe connects and describes the topics that exist.
+func (o *commonFlags) describe(ctx context.Context, p *command.Process) (*clusterTopics, error) {
+	cluster, err := p.Connect(ctx, "topics", &o.Kafka, o.Hasher())
+	if err != nil {
+		return nil, err
+	}
+	c := &clusterTopics{Cluster: cluster, specs: topics.WithSources(topics.Specs(o.Topics(), o.window(), o.ReplicationFactor), o.Names())}
+	if o.Notify {
+		c.specs = topics.WithNotifications(c.specs, o.Topics())
+	}
+	if c.existing, err = topics.Describe(cluster.Admin, c.specs); err != nil {
+		return nil, err
+	}
+	c.missing, err = topics.Missing(cluster.Admin, o.Names())
+	return c, err
+}
+
+// inspect returns the findings, and whether partitions were added to the input. If the table was
+// extended or deleted since, only the content of the tables shows that.
+func (o *commonFlags) inspect(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
+	names := o.Topics()
+	findings = topics.Inspect(c.specs, c.existing, o.window())
+	table, exists := c.existing[names.DeliveryTable]
+	if added = exists && table.Partitions < c.existing[names.Events].Partitions; !added { // else it is among the findings
+		ctx, cancel := context.WithTimeout(ctx, appearTimeout)
+		defer cancel()
+		err := (&audit.Source{Client: c.Client, Topics: names}).CheckPartitions(ctx)
+		switch _, added = errors.AsType[*processors.PartitionsError](err); {
+		case added:
+			findings = append(findings, topics.Finding{Topic: names.Events, Weight: topics.Broken, Text: err.Error()})
+		case err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed): // administrators need no Read permission, and serve checks it too
+			findings = append(findings, topics.Finding{
+				Topic: names.Events, Weight: topics.Warning, Text: fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err),
+			})
+		}
+	}
+	return slices.DeleteFunc(findings, func(f topics.Finding) bool { // extending the endings would not help either
+		return added && f.Topic == names.Endings && f.Weight == topics.Broken && f.Setting == "" && !f.Missing
+	}), added
+}
+
+func (o *commonFlags) window() topics.Window {
+	return topics.Window{Lateness: o.AllowedLateness, AbandonAfter: o.AbandonAfter}
+}
+
+// How long to wait until all brokers know new topics.
+const (
+	appearTimeout   = 30 * time.Second
+	optionalTimeout = 3 * time.Second // for optional topics
+)
+
+type createCommand struct {
+	commonFlags
+
+	DryRun bool `help:"Change nothing; print the kafka-topics.sh and kafka-configs.sh commands that create or fix the topics."`
+}
+
+// Run implements command.Command.
+func (c *createCommand) Run(ctx context.Context, p *command.Process) error {
+	cluster, err := c.describe(ctx, p)
+	if err != nil {
+		return err
+	}
+	plan, err := topics.Plan(cluster.specs, cluster.existing, c.Partitions, c.ReplicationFactor)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	findings, added := c.inspect(ctx, cluster)
+	findings = slices.DeleteFunc(findings, func(f topics.Finding) bool { return f.Missing })
+	switch {
+	case added: // no topic under this prefix repairs that
+	case c.DryRun:
+		for _, words := range topics.Commands(plan, cluster.specs, findings, strings.Join(c.KafkaBrokers, ",")) {
+			_, _ = fmt.Fprintln(p.Stdout, config.Quoted(append(words, c.ToolFlags()...)...)) // best effort
+		}
+	default:
+		if err := c.create(ctx, p, cluster, plan); err != nil {
+			return err
+		}
+	}
+	for _, name := range cluster.missing {
+		c.warn(p, "source %s does not exist: its owner must create it", name)
+	}
+	var wrong []string
+	for _, f := range findings {
+		if f.Weight == topics.Broken {
+			wrong = append(wrong, f.Text)
+		} else {
+			c.warn(p, "existing %s", f.Text)
+		}
+	}
+	if len(wrong) > 0 {
+		return exit.With(exit.Usage, fmt.Errorf("existing topics are misconfigured: %s", strings.Join(wrong, "; ")))
+	}
+	return nil
+}
+
+// warn prints a warning; with --dry-run as a shell comment.
+func (c *createCommand) warn(p *command.Process, format string, args ...any) {
+	prefix := "warning: "
+	if c.DryRun {
+		prefix = "# "
+	}
+	_, _ = fmt.Fprintf(p.Stdout, prefix+format+"\n", args...) // a failed print must not stop the creation
+}
+
+// create creates the topics, and warns of settings that the cluster did not apply. Failing to create an
+// optional topic is only a warning, so that the ACLs of an older release suffice.
+func (c *createCommand) create(ctx context.Context, p *command.Process, cluster *clusterTopics, plan []topics.New) error {
+	created := make([]topics.New, 0, len(plan))
+	for _, topic := range plan {
+		err := topics.Create(cluster.Admin, topic)
+		switch {
+		case err == nil:
+			created = append(created, topic)
+			_, _ = fmt.Fprintf(p.Stdout, "created %s\n", topic.Name) // as in warn
+		case topic.Without != "":
+			c.warn(p, "%v; until it exists, %s", err, topic.Without)
+		default:
+			return exit.With(exit.Usage, err)
+		}
+	}
+	required := slices.DeleteFunc(slices.Clone(cluster.specs), func(spec topics.Spec) bool { return spec.Without != "" })
+	now, err := appear(ctx, cluster, required, appearTimeout)
+	if err != nil {
+		return exit.With(exit.Unreachable, err)
+	}
+	if all, err := appear(ctx, cluster, cluster.specs, optionalTimeout); err == nil {
+		now = all
+	} else { // the ACLs may not allow creating or describing one
+		created = slices.DeleteFunc(created, func(topic topics.New) bool { return topic.Without != "" })
+	}
+	for _, f := range topics.Unforced(created, now) {
+		c.warn(p, "%s", f.Text)
+	}
+	return nil
+}
+
+func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, timeout time.Duration) (map[string]topics.Topic, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	return topics.Appear(ctx, cluster.Admin, specs)
+}
+
+type checkCommand struct {
+	commonFlags
+	config.Counting
+
+	AcceptNewMeaning bool `help:"Include an upgrade of the semantics version in the comparison, as serve does with this flag." group:"Counting"`
+}
+
+// Check implements config.Checker.
+func (c *checkCommand) Check(problems *config.Problems) {
+	c.commonFlags.Check(problems)
+	c.CheckDimensions(problems)
+}
+
+// describeChange returns what serve would say about the settings, if they differ from those of the table.
+func (c *checkCommand) describeChange(ctx context.Context, cluster *clusterTopics) ([]string, error) {
+	names := c.Topics()
+	table, ok := cluster.existing[names.DeliveryTable]
+	if !ok {
+		return nil, nil
+	}
+	settings, err := config.TableSettings(&c.Naming, &c.Format, &config.Semantics{Window: c.Window, Counting: c.Counting}, &c.Sourcing)
+	if err != nil {
+		return nil, err
+	}
+	if _, ok := cluster.existing[names.Endings]; !ok {
+		settings = settings.Under(codecs.Rules3)
+	}
+	ctx, cancel := context.WithTimeout(ctx, appearTimeout)
+	defer cancel()
+	rows, err := audit.Progress(ctx, cluster.Client, names.DeliveryTable, table.Partitions)
+	if err != nil {
+		return nil, err
+	}
+	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, false)
+	if err != nil {
+		return nil, err
+	}
+	notes, err := config.DescribeSourceChanges(&config.Serve{Format: c.Format, Sourcing: c.Sourcing}, rows)
+	if change != nil {
+		notes = append(config.DescribeChange(change), notes...)
+	}
+	return notes, err
+}
+
+// notes returns what does not affect the exit code.
+func (c *checkCommand) notes(ctx context.Context, cluster *clusterTopics) (notes []string) {
+	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
+		notes = append(notes, f.Text)
+	}
+	change, err := c.describeChange(ctx, cluster)
+	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspect
+		return append(notes, "the settings were not compared with those of the table: "+err.Error())
+	}
+	return append(notes, change...)
+}
+
+// Run implements command.Command.
+func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
+	cluster, err := c.describe(ctx, p)
+	if err != nil {
+		return err
+	}
+	findings, added := c.inspect(ctx, cluster)
+	for _, name := range cluster.missing {
+		findings = append(findings, topics.Finding{Topic: name, Weight: topics.Broken, Text: "source " + name + " does not exist"})
+	}
+	failures, missing, settings := 0, false, false
+	for _, f := range findings {
+		accepted := f.Weight == topics.Warning || f.Weight == topics.Unsafe && c.AllowUnsafe
+		label := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}[f.Weight]
+		if !accepted {
+			failures++
+			settings = settings || f.Setting != ""
+		}
+		missing = missing || f.Missing
+		p.Printf("%s: %s\n", label, f.Text)
+	}
+	for _, note := range c.notes(ctx, cluster) {
+		p.Printf("note: %s\n", note)
+	}
+	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
+	switch {
+	case failures == 0:
+		if missing {
+			p.Printf("create the missing topics with: %s\n", create)
+		}
+		p.Printf("%d topics are configured correctly\n", len(cluster.existing)+len(c.Names()))
+		return nil
+	case missing && !added:
+		return fmt.Errorf("topic check failed with %d errors; create the missing topics with: %s", failures, create)
+	case settings:
+		return fmt.Errorf("topic check failed with %d errors; to print the commands that fix the settings, run: %s --dry-run", failures, create)
+	default:
+		return fmt.Errorf("topic check failed with %d errors", failures)
+	}
+}

@@ -1,0 +1,107 @@
+package verify
+
+import (
+	"context"
+	"net/url"
+	"time"
+
+	"deliverystat/api"
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/processors/audit"
+)
+
+// Command is deliverystat verify.
+type Command struct {
+	config.Deployment
+	config.SchemaRegistry
+
+	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
+	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
+	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
+	From         string        `help:"What to recount: table (its rows) or events (all that the input and sources retain)." default:"table" oneof:"table,events"`
+	Timeout      time.Duration `help:"Timeout of the command." default:"10m"`
+
+	replica API // at --url; set by Check
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	if c.From == "events" {
+		c.SchemaRegistry.Check(problems)
+	}
+	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme == "" || u.Host == "") {
+		problems.Add("url", "want http://host:port, got %q", c.URL)
+	}
+	c.replica.URL = c.URL
+	if c.APITokenFile != "" {
+		tokens, err := api.ReadTokens(c.APITokenFile)
+		if problems.AddError("api-token-file", err); err == nil {
+			c.replica.Token = config.NewSecret(tokens[0].Secret)
+		}
+	}
+	var err error
+	c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile)
+	problems.AddEach(err)
+	command.CheckTimeout(c.Timeout, problems)
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	var registry *config.SchemaRegistry
+	if c.From == "events" {
+		registry = &c.SchemaRegistry
+	}
+	source, cluster, err := openAudit(ctx, p, "verify", &c.Deployment, registry, c.Topics().DeliveryTable, c.Topics().CountsTable)
+	if err != nil {
+		return err
+	}
+	var report *audit.Report
+	if c.URL == "" {
+		report, err = source.Tables(ctx, c.From == "events")
+	} else {
+		defer c.replica.Client.CloseIdleConnections()
+		report, err = source.Replica(ctx, &c.replica, c.From == "events")
+	}
+	if err != nil {
+		return err
+	}
+	active, err := warningscmd.Active(ctx, cluster, &c.Deployment)
+	if err != nil {
+		return err
+	}
+	// A warning is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
+	var losses []string
+	for _, w := range active {
+		if c.From == "events" && warnings.Describing(&w).Unread {
+			losses = append(losses, warningscmd.Line(&w))
+		} else {
+			report.Notes = append(report.Notes, warningscmd.Line(&w))
+		}
+	}
+	return Conclude(p.Stdout, report, losses)
+}
+
+// openAudit connects, and returns the audit of a deployment whose tables exist and match its input.
+// With a nil registry, the audit does not read the sources.
+func openAudit(ctx context.Context, p *command.Process, name string, d *config.Deployment, registry *config.SchemaRegistry, tables ...string) (*audit.Source, *brokers.Cluster, error) {
+	source := &audit.Source{Topics: d.Topics(), Profiles: d.KnownProfiles()}
+	if registry != nil {
+		if err := command.WithSources(source, d, registry, p); err != nil {
+			return nil, nil, exit.With(exit.Usage, err)
+		}
+	}
+	cluster, err := p.Connect(ctx, name, &d.Kafka, d.Hasher(), tables...)
+	if err != nil {
+		return nil, nil, err
+	}
+	source.Client = cluster.Client
+	return source, cluster, source.CheckPartitions(ctx)
+}

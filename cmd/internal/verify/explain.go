@@ -1,0 +1,62 @@
+package verify
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/internal/health/warnings"
+)
+
+// ExplainCommand is deliverystat explain.
+type ExplainCommand struct {
+	config.Deployment
+	config.SchemaRegistry
+
+	ID        string        `arg:"" help:"Delivery ID." name:"id"`
+	Partition int32         `help:"Input partition to read; -1 finds it from the row or the ID." default:"-1"`
+	Timeout   time.Duration `help:"Timeout of the command." default:"10m"`
+}
+
+// Check implements config.Checker.
+func (c *ExplainCommand) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.SchemaRegistry.Check(problems)
+	if c.Partition < -1 {
+		problems.Add("partition", "want 0 or more, or -1, got %d", c.Partition)
+	}
+	command.CheckTimeout(c.Timeout, problems)
+}
+
+// Run implements command.Command.
+func (c *ExplainCommand) Run(ctx context.Context, p *command.Process) error {
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	source, cluster, err := openAudit(ctx, p, "explain", &c.Deployment, &c.SchemaRegistry, c.Topics().DeliveryTable)
+	if err != nil {
+		return err
+	}
+	x, err := source.Explain(ctx, c.ID, c.Partition)
+	if err != nil {
+		return err
+	}
+	if err := Print(p.Stdout, x); err != nil {
+		return err
+	}
+	active, err := warningscmd.Active(ctx, cluster, &c.Deployment)
+	if err != nil {
+		return err
+	}
+	for _, w := range active {
+		if w.Type == warnings.EventsSkipped || w.Type == warnings.EventsLost { // the others show in the delivery's own events
+			p.Printf("note: events of this delivery may be missing: %s\n", warningscmd.Line(&w))
+		}
+	}
+	if x.Difference != "" {
+		return fmt.Errorf("the table differs from the events of %s at position %d", c.ID, x.Position)
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+package warningscmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/internal/health/warnings"
+)
+
+// Command shows and acknowledges the incidents that the processors have recorded.
+type Command struct {
+	List        listCommand        `cmd:"" help:"List recorded warnings, including acknowledged ones. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
+	Acknowledge acknowledgeCommand `cmd:"" help:"Remove a recorded warning from responses until its cause recurs." example:"warnings acknowledge events_lost --note=republished --kafka-brokers=localhost:9092"`
+}
+
+// warningsTimeout bounds each of these commands.
+const warningsTimeout = time.Minute
+
+type listCommand struct{ command.DeskFlags }
+
+// Run implements command.Command.
+func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
+	ctx, cancel := context.WithTimeout(ctx, warningsTimeout)
+	defer cancel()
+	topic, cluster, err := c.OpenDesk(ctx, p)
+	if err != nil {
+		return err
+	}
+	facts, err := recordedFacts(ctx, cluster, c.Topics())
+	if err != nil {
+		return err
+	}
+	state, err := topic.Read(ctx, cluster.Client)
+	if err != nil {
+		return err
+	}
+	facts.Calendar = calendarOf(state)
+	incidents := warnings.Incidents(facts)
+	if len(incidents) == 0 {
+		p.Printf("no recorded warnings\n")
+	}
+	printIncidents(p, facts, incidents, state)
+	printRewind(p, incidents, c.Topics().Events)
+	return nil
+}
+
+// printRewind prints the first skipped offset of every partition, since a warning names only a few.
+func printRewind(p *command.Process, incidents []codecs.Incident, input string) {
+	var lines []string
+	for _, in := range incidents {
+		if in.Cause == codecs.CauseOffsetReset {
+			lines = append(lines, fmt.Sprintf("%s,%d,%d\n", cmp.Or(in.Source, input), in.Partition, in.From))
+		}
+	}
+	if slices.Sort(lines); lines != nil {
+		p.Printf("\nFirst skipped offsets, for kafka-consumer-groups.sh --reset-offsets --from-file:\n%s", strings.Join(lines, ""))
+	}
+}
+
+type acknowledgeCommand struct {
+	command.DeskFlags
+
+	Type  string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
+	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
+	Note  string `help:"What was done about it." placeholder:"TEXT"`
+	By    string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
+}
+
+// Check implements config.Checker.
+func (c *acknowledgeCommand) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	if types := warnings.IncidentTypes(); !slices.Contains(types, c.Type) {
+		problems.AddLine("cannot acknowledge %q: want one of %s; other warnings end when their cause does", c.Type, strings.Join(types, ", "))
+	}
+	var err error
+	c.By, err = command.Author(c.By)
+	problems.AddError("by", err)
+	c.Note, err = desk.Note(c.Note)
+	problems.AddError("note", command.WithoutField(err))
+}
+
+// Run implements command.Command.
+func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error {
+	ctx, cancel := context.WithTimeout(ctx, warningsTimeout)
+	defer cancel()
+	topic, cluster, err := c.OpenDesk(ctx, p)
+	if err != nil {
+		return err
+	}
+	facts, err := recordedFacts(ctx, cluster, c.Topics())
+	if err != nil {
+		return err
+	}
+	var chosen []codecs.Incident
+	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
+		facts.Calendar = calendarOf(state)
+		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
+			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
+		})
+		if len(chosen) == 0 {
+			return nil, nil
+		}
+		return state.Acknowledge(desk.Acknowledgment{By: c.By, Note: c.Note, At: time.Now()}, chosen, warnings.Incidents(facts)), nil
+	})
+	if err != nil {
+		return err
+	}
+	if len(chosen) == 0 {
+		p.Printf("no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
+	}
+	printIncidents(p, facts, chosen, state)
+	return nil
+}
+
+// printIncidents prints one line for each warning about some of the incidents of facts.
+func printIncidents(p *command.Process, facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) {
+	grouped := map[*desk.Acknowledgment][]codecs.Incident{}
+	for _, in := range incidents {
+		a := state.Acknowledgment(&in)
+		grouped[a] = append(grouped[a], in)
+	}
+	var lines []string
+	for a, group := range grouped {
+		status := "active"
+		if a != nil {
+			status = fmt.Sprintf("acknowledged by %s at %s", codecs.Printable(a.By), a.At.Format(time.RFC3339))
+			if a.Note != "" {
+				status += fmt.Sprintf(", %q", a.Note)
+			}
+		}
+		for _, warning := range warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) }) {
+			lines = append(lines, fmt.Sprintf("warning %s (%s): %s\n", warning.Type, status, codecs.Printable(warning.Detail)))
+		}
+	}
+	slices.Sort(lines)
+	p.Printf("%s", strings.Join(lines, ""))
+}

@@ -1,0 +1,66 @@
+package warningscmd
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/desk/store"
+	"deliverystat/internal/health/ledger"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/processors"
+	"deliverystat/processors/audit"
+	"deliverystat/views"
+)
+
+// recordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
+func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
+	rows, err := brokers.CheckpointRows(ctx, cluster, topics.DeliveryTable)
+	if err == nil {
+		err = cluster.Require(topics.CountsTable)
+	}
+	if err != nil {
+		return nil, err
+	}
+	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now()}
+	for _, row := range rows {
+		facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
+	}
+	counted, err := audit.CountsProgress(ctx, cluster.Client, topics.CountsTable)
+	if err != nil || counted == nil {
+		return facts, err
+	}
+	if err := attachPasts(ctx, cluster.Client, topics.CountsTable, counted, facts.Now); err != nil {
+		return nil, fmt.Errorf("reading %s: %w", topics.CountsTable, err)
+	}
+	ledger.Summarize(counted, facts.Counts)
+	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)
+	return facts, nil
+}
+
+// calendarOf returns the working days, which do not depend on the lifecycle.
+func calendarOf(state *desk.State) *codecs.Calendar {
+	return warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
+}
+
+// Active returns the recorded warnings that are not acknowledged.
+func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment) ([]codecs.Warning, error) {
+	facts, err := recordedFacts(ctx, cluster, d.Topics())
+	if err != nil || len(warnings.Incidents(facts)) == 0 {
+		return nil, err
+	}
+	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
+	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
+		facts.Calendar = calendarOf(state)
+		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
+	}
+	return warnings.Of(facts), nil
+}
+
+func Line(w *codecs.Warning) string {
+	return "warning " + w.Type + ": " + codecs.Printable(w.Detail)
+}
