@@ -33,14 +33,14 @@ func (c *Command) Run(_ context.Context, p *command.Process) error {
 	}
 	b := Read()
 	p.Printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
-		b.Version, b.Revision, b.GoVersion, b.goka, b.sarama, codecs.ZoneDatabase)
+		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, codecs.ZoneDatabase)
 	return nil
 }
 
 // Build describes the binary. Missing values are "unknown".
 type Build struct {
 	service.Build
-	goka, sarama string
+	Goka, Sarama string // their versions
 }
 
 // Read returns what the linker has recorded about the binary.
