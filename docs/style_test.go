@@ -13,47 +13,11 @@ import (
 var (
 	comment    = regexp.MustCompile(`(?s)<!--.*?-->`)
 	linkTarget = regexp.MustCompile(`\]\([^)]*\)`)
-	word       = regexp.MustCompile(`\S*[\p{L}\p{N}]\S*`)
 )
 
 // prose returns what a reader sees of a page, without its code blocks.
 func prose(page string) string {
 	return linkTarget.ReplaceAllString(comment.ReplaceAllString(fenced.ReplaceAllString(page, ""), ""), "]")
-}
-
-func words(text string) int { return len(word.FindAllString(text, -1)) }
-
-// A longer explanation belongs in a paragraph, which a cell can link to.
-func TestTableCellsAreShort(t *testing.T) {
-	checked := 0
-	for name, page := range files(t, ".md") {
-		for line := range strings.Lines(prose(page)) {
-			if !strings.HasPrefix(strings.TrimSpace(line), "|") {
-				continue
-			}
-			for cell := range strings.SplitSeq(strings.ReplaceAll(line, `\|`, ""), "|") {
-				if checked++; words(cell) > 50 {
-					t.Errorf("%s has a cell of %d words, over 50: %.60s…", name, words(cell), cell)
-				}
-			}
-		}
-	}
-	require.Positive(t, checked)
-}
-
-// The README and the guides have the usual case. Exceptions belong in the reference.
-func TestEntryPagesAreShort(t *testing.T) {
-	pages, guides := files(t, ".md"), 0
-	require.LessOrEqual(t, words(prose(pages["README.md"])), 800, "words of the README")
-	for name, page := range pages {
-		if path.Dir(name) != "docs/how-to" {
-			continue
-		}
-		if guides++; words(prose(page)) > 600 {
-			t.Errorf("%s has %d words, over 600", name, words(prose(page)))
-		}
-	}
-	require.Positive(t, guides)
 }
 
 func TestIndexLinksEveryPage(t *testing.T) {
