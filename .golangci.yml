@@ -12,7 +12,7 @@ linters:
     - bodyclose        # a leaked body is a leaked connection
     - containedctx     # a context in a struct outlives its call
     - copyloopvar
-    - depguard         # the import table of DESIGN.md
+    - depguard         # the layers of DESIGN.md
     - durationcheck    # seconds times seconds
     - errcheck
     - errorlint        # wrapped errors are compared with Is and As
@@ -47,8 +47,8 @@ linters:
 
   settings:
     depguard:
-      # Who may import whom. A list that names none of the project's packages
-      # is a leaf. "$gostd" and tests of a package are free.
+      # The compiler enforces the rest of DESIGN.md's layers: nothing outside cmd can import cmd/internal, and no
+      # package can import a package that imports it.
       rules:
         everywhere:
           list-mode: lax
@@ -66,287 +66,99 @@ linters:
               desc: use os and io
         tests-only:
           list-mode: lax
-          files: ["!$test", "!**/processors/processorstest/**", "!**/e2e/harness/**", "!**/e2e/behavior/**"]
+          files: ["!$test", "!**/*test/*.go", "!**/testtier/*.go", "!**/e2e/harness/**", "!**/e2e/behavior/**"]
           deny:
-            - pkg: github.com/stretchr/testify
-              desc: for tests only
-            - pkg: pgregory.net/rapid
-              desc: for tests only
-            - pkg: go.uber.org/goleak
-              desc: for tests only
-            - pkg: github.com/cloudevents
-              desc: for tests only
-            - pkg: github.com/google/go-cmp
-              desc: for tests only
-            - pkg: github.com/johannesboyne/gofakes3
-              desc: for tests only
-        codecs:
+            - {pkg: github.com/stretchr/testify, desc: for tests only}
+            - {pkg: pgregory.net/rapid, desc: for tests only}
+            - {pkg: go.uber.org/goleak, desc: for tests only}
+            - {pkg: github.com/cloudevents, desc: for tests only}
+            - {pkg: github.com/google/go-cmp, desc: for tests only}
+            - {pkg: github.com/johannesboyne/gofakes3, desc: for tests only}
+            - {pkg: deliverystat/internal/testtier, desc: for tests only}
+            - {pkg: deliverystat/cmd/internal/clitest, desc: for tests only}
+        below-serving:
           list-mode: lax
-          files: ["**/codecs/*.go", "**/codecs/internal/**/*.go", "**/codecstest/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/changeevent, deliverystat/internal/logposition]
-          deny: &leaf
-            - pkg: deliverystat
-              desc: most packages import this one
-        base:
-          list-mode: lax
-          files: ["**/internal/base/**/*.go", "!$test"]
-          allow: [deliverystat/internal/base]
-          deny: *leaf
-        kafkaio:
-          list-mode: lax
-          files: ["**/internal/kafkaio/**/*.go", "!**/endingslog/*.go", "!$test"]
-          allow:
-            - deliverystat/internal/base
-            - deliverystat/processors/exactlyonce$
-            - deliverystat/processors/kafka
+          files: ["${base-path}/internal/**", "${base-path}/processors/**", "${base-path}/schemas/**", "!$test"]
           deny:
-            - pkg: deliverystat
-              desc: readers and producers know nothing of deliveries
-        endingslog:
+            - {pkg: deliverystat/api, desc: it is in a higher layer}
+            - {pkg: deliverystat/desk, desc: it is in a higher layer}
+            - {pkg: deliverystat/gokaclient, desc: it is in a higher layer}
+            - {pkg: deliverystat/history, desc: it is in a higher layer}
+            - {pkg: deliverystat/views, desc: it is in a higher layer}
+        without-kafka:
           list-mode: lax
-          files: ["**/internal/kafkaio/endingslog/*.go", "!$test"]
-          allow: [deliverystat/codecs$, deliverystat/internal/kafkaio/tablelog, deliverystat/processors/kafka]
+          files:
+            - ${base-path}/api/**
+            - ${base-path}/codecs/**
+            - ${base-path}/desk/*.go
+            - ${base-path}/internal/**
+            - "!**/internal/kafkaio/**"
+            - "!**/internal/table/**"
+            - "!$test"
           deny:
-            - pkg: deliverystat
-              desc: it finds the endings of a checkpoint row, and does not interpret them
-        commands:
+            - {pkg: deliverystat/desk/store, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/gokaclient, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/history, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/internal/kafkaio, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/internal/table, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/processors, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/schemas, desc: this package does not depend on Kafka}
+            - {pkg: deliverystat/views, desc: this package does not depend on Kafka}
+            - {pkg: github.com/IBM/sarama, desc: this package does not depend on Kafka}
+            - {pkg: github.com/lovoo/goka, desc: this package does not depend on Kafka}
+        without-deliveries:
           list-mode: lax
-          files: ["**/internal/commands/**/*.go", "!$test"]
-          deny:
-            - pkg: deliverystat/internal/app
-              desc: the service and the demo are the top layer
-            - pkg: deliverystat/gokaclient
-              desc: it is in the top layer
-        examples:
-          list-mode: lax
-          files: ["**/examples/**/*.go"]
-          allow: [deliverystat/codecs$, deliverystat/gokaclient]
-          deny:
-            - pkg: deliverystat
-              desc: examples must build in another module
-        config:
-          list-mode: lax
-          files: ["**/cmd/internal/config/*.go", "!$test"]
-          deny:
-            - pkg: deliverystat/api
-              desc: flags are validated with internal/apiaccess
-        archive:
-          list-mode: lax
-          files: ["**/cmd/internal/archive/*.go", "!$test"]
-          deny:
-            - pkg: deliverystat/cmd/internal/config
-              desc: the command passes the settings
-        counting:
-          list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
-          files: ["**/internal/counting/*.go", "!$test"]
-          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, github.com/cespare/xxhash]
-        processors:
-          list-mode: lax
-          files: ["**/processors/*.go", "**/processors/internal/**/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/internal/intern
-            - deliverystat/internal/closings
-            - deliverystat/internal/counting
-            - deliverystat/internal/health/feed
-            - deliverystat/internal/health/ledger
-            - deliverystat/internal/packed
-            - deliverystat/internal/replacement
-            - deliverystat/internal/health/warnings
-            - deliverystat/processors/exactlyonce$
-            - deliverystat/processors/internal
-            - deliverystat/processors/kafka
-            - deliverystat/processors/tablestore$
-            - github.com/lovoo/goka
-          deny:
-            - pkg: deliverystat
-              desc: what happens to an event depends on codecs and the runtime only
-            - pkg: github.com/IBM/sarama
-              desc: Kafka is behind exactlyonce
-        exactlyonce:
-          list-mode: lax
-          files: ["**/processors/exactlyonce/*.go", "!$test"]
-          allow:
-            - deliverystat/processors/exactlyonce$
-            - deliverystat/internal/backoff
-            - deliverystat/internal/kafkaio/kafkaapi
-            - deliverystat/processors/kafka
-            - deliverystat/processors/tablestore$
-          deny:
-            - pkg: deliverystat
-              desc: the runtime knows nothing of deliveries
-            - pkg: github.com/prometheus
-              desc: the runtime calls an Observer, which may be Prometheus
-        tablestore:
-          list-mode: lax
-          files: ["**/processors/tablestore/*.go", "!$test"]
+          files:
+            - ${base-path}/internal/kafkaio/**
+            - ${base-path}/processors/exactlyonce/**
+            - ${base-path}/processors/kafka/**
+            - ${base-path}/processors/tablestore/**
+            - "!$test"
           allow:
             - deliverystat/internal/backoff
-            - deliverystat/internal/kafkaio/kafkaapi
-            - deliverystat/processors/kafka
-          deny:
-            - pkg: deliverystat
-              desc: a store holds rows, whoever writes or reads them
-            - pkg: github.com/lovoo/goka
-              desc: Goka is behind exactlyonce
-        history:
-          list-mode: lax
-          files: ["**/history/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/internal/backoff
-            - deliverystat/internal/topk
             - deliverystat/internal/kafkaio
-            - deliverystat/processors/kafka
-          deny:
-            - pkg: deliverystat
-              desc: the past does not depend on how it was counted
-        kafka:
-          list-mode: lax
-          files: ["**/processors/kafka/*.go", "!$test"]
-          allow: [deliverystat/internal/backoff, deliverystat/internal/kafkaio/kafkaapi]
-          deny: *leaf
-        referencemodel:
-          list-mode: lax
-          files: ["**/processors/referencemodel/*.go", "!$test"]
-          allow: [deliverystat/codecs]
-          deny: &onlycodecs
-            - pkg: deliverystat
-              desc: only codecs
-            - pkg: github.com/lovoo/goka
-              desc: Kafka is behind processors/exactlyonce
-            - pkg: github.com/IBM/sarama
-              desc: Kafka is behind processors/exactlyonce
-        simulator:
-          list-mode: lax
-          files: ["**/processors/simulator/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/processors/referencemodel
-          deny: *onlycodecs
-        schemas:
-          list-mode: lax
-          files: ["**/schemas/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/internal/backoff
-            - deliverystat/processors/kafka
-          deny:
-            - pkg: deliverystat
-              desc: records are opened before anybody knows what they mean
-        audit:
-          list-mode: lax
-          files: ["**/processors/audit/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/internal/kafkaio/kafkaapi
-            - deliverystat/internal/plural
-            - deliverystat/internal/closings
-            - deliverystat/internal/counting
-            - deliverystat/internal/replacement
-            - deliverystat/internal/kafkaio
-            - deliverystat/processors$
-            - deliverystat/processors/kafka
-          deny:
-            - pkg: deliverystat
-              desc: an audit reads tables and the input
-        topics:
-          list-mode: lax
-          files: ["**/processors/topics/*.go", "**/processors/access/*.go", "!$test"]
-          allow:
-            - deliverystat/internal/kafkaio/kafkaapi
-            - deliverystat/internal/plural
-            - deliverystat/processors$
             - deliverystat/processors/exactlyonce
             - deliverystat/processors/kafka
+            - deliverystat/processors/tablestore
           deny:
-            - pkg: deliverystat
-              desc: what a deployment needs of a cluster follows from its groups
-        processorstest:
+            - {pkg: deliverystat, desc: the Kafka layer knows nothing of deliveries}
+        without-sarama:
           list-mode: lax
-          files: ["**/processors/processorstest/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/processors/referencemodel
-            - deliverystat/processors/simulator
-          deny: *onlycodecs
-        views:
-          list-mode: lax
-          files: ["**/views/*.go", "**/views/internal/**/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/internal/backoff
-            - deliverystat/internal/attention
-            - deliverystat/internal/closings
-            - deliverystat/internal/counting
-            - deliverystat/internal/intern
-            - deliverystat/internal/kafkaio/kafkaapi
-            - deliverystat/internal/topk
-            - deliverystat/internal/health/feed
-            - deliverystat/internal/health/ledger
-            - deliverystat/internal/packed
-            - deliverystat/internal/kafkaio/sourceprogress
-            - deliverystat/processors$
-            - deliverystat/processors/kafka
-            - deliverystat/processors/tablestore$
-            - deliverystat/views/internal
+          files: ["${base-path}/processors/*.go", "${base-path}/processors/internal/**", "${base-path}/views/**", "!$test"]
           deny:
-            - pkg: deliverystat
-              desc: a view reads tables, it knows no API
-            - pkg: github.com/IBM/sarama
-              desc: Kafka is behind processors/kafka
-        api:
+            - {pkg: github.com/IBM/sarama, desc: Kafka is behind processors/exactlyonce and processors/kafka}
+        counting:
+          list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
+          files: ["${base-path}/internal/counting/*.go", "!$test"]
+          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, github.com/cespare/xxhash]
+        model:
           list-mode: lax
-          files: ["**/api/**/*.go", "!$test"]
-          allow:
-            - deliverystat/api
-            - deliverystat/codecs
-            - deliverystat/desk$
-            - deliverystat/internal/apiaccess
-            - deliverystat/internal/attention
-            - deliverystat/internal/deliveryjson
-            - deliverystat/internal/reload
-            - deliverystat/internal/tlsconfig
-            - deliverystat/internal/topk
-            - deliverystat/internal/health/warnings
-          deny: *onlycodecs
-        domain:
-          list-mode: lax
-          files: ["**/internal/domain/**/*.go", "!$test"]
-          allow: [deliverystat/codecs, deliverystat/internal/plural, deliverystat/internal/domain]
-          deny: *onlycodecs
-        desk:
-          list-mode: lax
-          files: ["**/desk/*.go", "!$test"]
-          allow: [deliverystat/codecs]
-          deny: *onlycodecs
-        desk-store:
-          list-mode: lax
-          files: ["**/desk/store/*.go", "!$test"]
-          allow:
-            - deliverystat/codecs
-            - deliverystat/desk$
-            - deliverystat/internal/backoff
-            - deliverystat/internal/kafkaio/kafkaapi
-            - deliverystat/internal/kafkaio
-            - deliverystat/processors/kafka
+          files: ["**/processors/referencemodel/**", "**/processors/simulator/**", "**/processors/processorstest/**", "!$test"]
+          allow: [deliverystat/codecs, deliverystat/processors/referencemodel, deliverystat/processors/simulator]
           deny:
-            - pkg: deliverystat
-              desc: the desk knows nothing of counts
+            - {pkg: deliverystat, desc: expected results must not come from the code that they check}
+        examples:
+          list-mode: lax
+          files: ["${base-path}/examples/**"]
+          allow: [deliverystat/codecs$, deliverystat/gokaclient]
+          deny:
+            - {pkg: deliverystat, desc: examples must build in another module}
         e2e:
           list-mode: lax
-          files: ["**/e2e/**/*.go", "!**/e2e/peers/goka/*.go"] # a peer is made of goka
+          files: ["${base-path}/e2e/**", "!**/e2e/peers/goka/*.go"] # a peer is made of goka
           allow:
             - deliverystat/codecs
+            - deliverystat/e2e
+            - deliverystat/internal/health/warnings$ # the board must have a text for each warning
+            - deliverystat/internal/signin/signintest
+            - deliverystat/internal/testtier
+            - deliverystat/processors$ # to decode the settings of a checkpoint row
+            - deliverystat/processors/processorstest
             - deliverystat/processors/referencemodel
             - deliverystat/processors/simulator
-            - deliverystat/processors/processorstest
-            - deliverystat/e2e
           deny:
-            - pkg: deliverystat
-              desc: the binary is a black box
-            - pkg: github.com/lovoo/goka
-              desc: the binary is a black box
+            - {pkg: deliverystat, desc: the binary is a black box}
+            - {pkg: github.com/lovoo/goka, desc: the binary is a black box}
     errcheck:
       check-type-assertions: false # goka hands over any: a wrong type is a bug, and may panic
     exhaustive:
@@ -358,7 +170,7 @@ linters:
         - pattern: ^fmt\.Print(|f|ln)$
           msg: write to the writer that the caller gave
         - pattern: ^os\.(Getenv|LookupEnv|Environ)$
-          msg: settings are read in cmd/deliverystat
+          msg: settings are read in cmd/internal/config
         - pattern: ^time\.Sleep$
           msg: wait on a condition, a timer or a context
         - pattern: ^time\.(Now|Since|Until|Local)$
@@ -368,6 +180,8 @@ linters:
           msg: the wall clock decides nothing here, and neither does a timer
         - pattern: ^slog\.(Default|Info|Warn|Error|Debug)
           msg: use the injected logger
+        - pattern: ^rapid\.(Check|MakeCheck)$
+          msg: use testtier.Check, which sets the seed and the number of cases
         - pattern: ^prometheus\.MustRegister$
           msg: use promauto.With(registry)
     gosec:
@@ -432,9 +246,9 @@ linters:
       - linters: [depguard]
         path: ^views/kafka(log|source)\.go$
         text: sarama
-      # Commands print, and read the environment.
+      # Programs print, and read the environment. The AWS and Go runtime variables are not flags.
       - linters: [forbidigo]
-        path: ^(cmd|e2e|examples|cmd/internal/archive)/
+        path: ^(cmd/(deliverystat|internal/(archive|command|serve))|e2e|examples)/
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]
@@ -455,7 +269,7 @@ linters:
         text: G705
       # kong tells several variables by several tags of one name.
       - linters: [staticcheck]
-        path: ^(cmd|cmd/internal/config)/
+        path: ^cmd/
         text: SA5008.*"set"
       # Their subtests share a broker that ends with the test.
       - linters: [tparallel]
