@@ -19,8 +19,8 @@ NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other.
-CONCURRENT := ./desk/store ./gokaclient ./history ./views/... ./e2e/process \
-	$(addprefix ./internal/,app/notifier app/service base/oauth base/reload commands/corrections commands/simulation) \
+CONCURRENT := ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./views/... ./e2e/process \
+	$(addprefix ./cmd/internal/,config/oauth corrections notifier service simulate) \
 	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
 
 # Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.
@@ -29,13 +29,8 @@ SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/.
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
-# Files with slow tests, and the names of those tests. The tag changes every test of api, so that
-# package runs whole.
-SLOW       = $(filter-out api/%,$(shell git grep -l --untracked '^//go:build slow$$' -- '*_test.go'))
-SLOW_TESTS = $(shell grep -hoE '^func (Test|Fuzz)\w+' $(SLOW) | cut -c6- | paste -sd'|' -)
-
 # Packages with property tests.
-PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l 'rapid\.Check' -- '*_test.go'))))
+PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l -E 'testtier\.(Check|Seeds)' -- '*_test.go'))))
 
 # Tests with a broker in memory mostly wait, so more of them run at once than there are cores.
 WAITING := -p 3 -parallel 4
@@ -52,7 +47,7 @@ TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
 BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
-NIGHTLY        := fuzz test-property vuln
+NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
 help: ## List the targets
@@ -68,14 +63,17 @@ run: ## Run the demo: broker, simulator and service in one process
 	go run ./cmd/deliverystat demo
 
 .PHONY: test
-test: ## Unit, property and in-memory broker tests
+test: ## The default tier: the quick tests, and 10 cases of each property
 	go test ./...
 
 .PHONY: test-slow
-test-slow: ## The tests that are slow to compile or run; checks that the mutations still apply
-	go test -tags slow $(TESTFLAGS) ./api
-	go test -tags slow -run '^($(SLOW_TESTS))$$' $(TESTFLAGS) $(addprefix ./,$(sort $(dir $(SLOW))))
+test-slow: ## The slow tier: all tests that need only Go, and 100 cases of each property; checks that the mutations still apply
+	go test -tags slow $(WAITING) -timeout 30m $(TESTFLAGS) ./...
 	go test -tags controls -run '^TestControlsFollowTheSource$$' $(TESTFLAGS) ./e2e/controls
+
+.PHONY: test-anytime
+test-anytime: ## The default tier beside four busy loops, around midnight and in other time zones (compiles everything anew)
+	.ci/anytime ./...
 
 .PHONY: test-ci
 test-ci: ## The tests of the scripts in .ci, which ./... leaves out
@@ -84,8 +82,7 @@ test-ci: ## The tests of the scripts in .ci, which ./... leaves out
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
 	go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
-	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/... # a whole service in each role
-	go test -race -short -shuffle=on $(TESTFLAGS) ./api/... # without the OpenAPI validator, which would be compiled again
+	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serve # a whole service in each role
 
 .PHONY: test-race-sequential
 test-race-sequential: ## The tests of cmd and of the mostly sequential packages, with the race detector
@@ -94,12 +91,15 @@ test-race-sequential: ## The tests of cmd and of the mostly sequential packages,
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
 compile-race:
-	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/... >/dev/null
-	go list -race -test -deps -export ./api/... >/dev/null
+	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/internal/serve >/dev/null
 
 .PHONY: test-property
-test-property: ## The packages with property tests, with random seeds and more cases (CHECKS=2000)
-	RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 -timeout 60m $(PROPERTIES)
+test-property: ## The packages with property tests, with a random seed and more cases (CHECKS=2000)
+	RAPID_SEED=0 RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 $(WAITING) -timeout 150m $(PROPERTIES)
+
+.PHONY: test-fresh-seeds
+test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow tier
+	$(MAKE) test-property CHECKS=100
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
@@ -213,7 +213,7 @@ release: ## What a release publishes, into bin/release (TAG=vX.Y.Z)
 
 .PHONY: cover
 cover: ## Coverage of the tests, as coverage.html
-	go test -coverpkg=./... -coverprofile=coverage.out ./...
+	go test -tags slow -timeout 30m -coverpkg=./... -coverprofile=coverage.out ./...
 	go tool cover -html=coverage.out -o coverage.html
 	go tool cover -func=coverage.out | tail -1
 

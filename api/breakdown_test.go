@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/history"
+	"deliverystat/internal/testtier"
 )
 
 // statsIn returns the status statistics of deliveries in CREATED and in ASSIGNED.
@@ -161,6 +162,7 @@ func TestAFilterValueWithoutDeliveriesHasAWarning(t *testing.T) {
 }
 
 func TestADimensionWithTooManyValuesWarnsOnlyWhereItIsGroupedBy(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	w := worldWithGroups(t)
 	a := w.api(t)

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
 )
 
 const snapshotPosition = "0:1042,1:998,2:17"
@@ -75,6 +77,7 @@ func (c slowClient) Write(b []byte) (int, error) {
 }
 
 func TestSlowClientsRetainAtMost128MiBAndOneBody(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const request, stream = "/v1/counts?by=region", "/v1/counts/stream?by=region"
 	counts := withRegions(33)

@@ -1,4 +1,4 @@
-//go:build !slow
+//go:build !slow || race
 
 package api_test
 
@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// The OpenAPI validator takes five CPU-minutes to compile, so only `make test-slow` links it. It
-// runs the same tests, and also validates every response against openapi.yaml.
+// The OpenAPI validator takes five CPU-minutes to compile, so only the slow tier links it, and only
+// without the race detector. That tier also validates every response against openapi.yaml.
 
 func loadValidator()                                        {}
 func requireDescribed(testing.TB, *http.Request, *response) {}

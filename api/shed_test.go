@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/history"
+	"deliverystat/internal/testtier"
 )
 
 // slowReader is the connection of a client that reads nothing until open is closed.
@@ -31,6 +32,7 @@ func slowly(h http.Handler, open chan struct{}) http.Handler {
 }
 
 func TestEachKindOfRequestIsShedAlone(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	kinds := [][]string{
 		{"/v1/counts", "/v1/counts?region=seoul", "/v1/counts?stuck=false&min_position=0:1", "/v1/counts/CREATED"},

@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/api"
+	"deliverystat/internal/testtier"
 )
 
 // writeCertificate writes a certificate of this number, and its key.
@@ -78,6 +79,7 @@ func TestCertificateIsReadAgainWhenItChanged(t *testing.T) {
 
 // A stream works through TLS and HTTP/2 as without, and ends in order.
 func TestStreamOverHTTP2(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	dir := t.TempDir()
 	certFile, keyFile := filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key")

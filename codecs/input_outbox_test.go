@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 const (
@@ -228,6 +229,7 @@ func TestKeyMustBeTheDeliveryID(t *testing.T) {
 
 // These values would be slow with a high cost per nesting level or byte.
 func TestHugeValues(t *testing.T) {
+	testtier.Slow(t)
 	deep := strings.Repeat("[", 100_000) + strings.Repeat("]", 100_000)
 	big := strings.Repeat(`{"a":["b"]},`, 5<<20/12)
 	event := func(extra string) string {

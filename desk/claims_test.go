@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/testtier"
 )
 
 // market has the state of each delivery.
@@ -114,6 +115,7 @@ func TestTheNextWriterCleansUp(t *testing.T) {
 }
 
 func TestClaimsAreBounded(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	m := market{}
 	s := &desk.State{}

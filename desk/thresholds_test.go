@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/testtier"
 )
 
 // set changes thresholds and applies the resulting records.
@@ -127,6 +128,7 @@ func TestEffectiveThresholds(t *testing.T) {
 }
 
 func TestTheThresholdsRecordIsBounded(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := &desk.State{}
 	for i := range 250 {

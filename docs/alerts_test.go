@@ -11,10 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/guide"
+	"deliverystat/internal/testtier"
 )
 
 // The rules of the guide fire as it says, both as printed and with its changes for regions.
 func TestAlertsOfTheGuide(t *testing.T) {
+	testtier.Slow(t)
 	if _, err := exec.LookPath("promtool"); err != nil {
 		t.Skipf("the rules need promtool: %v", err)
 	}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
 )
 
 // anchors returns the fragments that GitHub derives from the headings of a page.
@@ -25,6 +27,7 @@ func anchors(page string) map[string]bool {
 var markdownLink = regexp.MustCompile(`(?m)(?:\]\(|^\[[^\]]+\]: )([^)\s]+)`)
 
 func TestLinksLeadSomewhere(t *testing.T) {
+	testtier.Slow(t)
 	pages, checked := files(t, ".md"), 0
 	defer func() { require.Positive(t, checked) }()
 	for path, page := range pages {
@@ -54,6 +57,7 @@ var printedLink = regexp.MustCompile(`(?:\b((?:docs|deploy)/[\w/-]+\.md)|runbook
 
 // Messages, flags, alerts, dashboards, the API's specification, the board and the chart name pages.
 func TestPrintedLinksLeadSomewhere(t *testing.T) {
+	testtier.Slow(t)
 	pages, checked := files(t, ".md"), map[string]bool{}
 	for _, suffix := range []string{".go", ".yaml", ".json", ".js", ".html", ".tpl", ".gotmpl", "NOTES.txt"} {
 		for path, text := range files(t, suffix) {

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/gokaclient"
+	"deliverystat/internal/testtier"
 )
 
 // slowOpen pauses Broker.Open between marking a broker as opened and locking it, as a busy machine
@@ -42,6 +43,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestPartitionsRecoverWhileTheirBrokerConnectionIsOpening(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster := newCluster(t, kfake.SeedTopics(8, "table"))
 	transact(t, connect(t, cluster, kgo.TransactionalID("writer")), commit, numbered("table", 100, "row")...)

@@ -19,6 +19,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/gokaclient"
+	"deliverystat/internal/testtier"
 )
 
 var (
@@ -135,6 +136,7 @@ func TestAnEmitterPartitionsLikeJavaAndIsIdempotent(t *testing.T) {
 }
 
 func TestAViewRecoversOnAnIdleTransactionalTopic(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		transactions []ending
@@ -172,6 +174,7 @@ func TestAViewRecoversOnAnIdleTransactionalTopic(t *testing.T) {
 }
 
 func TestAProcessorLooksUpAndJoinsIdleTransactionalTopics(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster := newCluster(t, kfake.SeedTopics(3, "in", "joined"), kfake.SeedTopics(1, "count-per-status-table"))
 	writer := connect(t, cluster, kgo.TransactionalID("writer"))

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/history"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -33,6 +34,7 @@ func run(t *testing.T, f func(context.Context) error) {
 }
 
 func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(100, topic)) // of which only the first is read
 	require.NoError(t, err)
@@ -105,6 +107,7 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 }
 
 func TestNothingIsWrittenWhileASourceLags(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic, "orders", "empty"))
 	require.NoError(t, err)

@@ -345,6 +345,7 @@ func TestOmittedFieldsCountAgainstTheLimits(t *testing.T) {
 }
 
 func TestSkippedStringsAreValidatedAtEveryOffset(t *testing.T) {
+	testtier.Slow(t)
 	// The lengths cross that of a one-byte prefix. What follows a string decides whether it is read in words.
 	for _, next := range []string{"", strings.Repeat("\x00", 8), strings.Repeat("\xff", 8)} {
 		for length := range 67 {

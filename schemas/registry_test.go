@@ -27,6 +27,7 @@ import (
 	"google.golang.org/protobuf/types/dynamicpb"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 	"deliverystat/schemas"
 )
@@ -354,6 +355,7 @@ func TestCheck(t *testing.T) {
 
 // A small record may claim to be a large one.
 func TestASmallRecordStaysSmall(t *testing.T) {
+	testtier.Slow(t)
 	f := fake(t)
 	r := start(t, f.URL())
 	long := strings.Repeat("a_long_name_", 20)

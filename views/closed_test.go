@@ -110,6 +110,7 @@ func closedDelivery(i int) modelled {
 
 // Enough rows for many blocks, whose slots are reused.
 func TestClosedListsWithAndWithoutAWritableDirectory(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "missing")} {
 		m := newMarket(1)

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -102,6 +103,7 @@ func newLog(t *testing.T, config kafka.ClientConfig) *views.KafkaLog {
 }
 
 func TestKafkaLogReportsReadCommittedEndOffsets(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	k := newBroker(t, 3) // partitions with different leaders
 	id := k.create(t, "in", 4)
@@ -232,6 +234,7 @@ func TestKafkaLogNoticesARecreatedTopic(t *testing.T) {
 // A leader that is isolated from the other brokers knows neither that it was deposed nor what its
 // successor has written.
 func TestKafkaLogRejectsOffsetsFromADeposedLeader(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	k := newBroker(t, 2)
 	k.create(t, "in", 1)

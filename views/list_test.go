@@ -469,6 +469,7 @@ func TestTotalsAreTheStuckDeliveries(t *testing.T) {
 
 // Batches change both partitions while lists are read. Each list is of one position.
 func TestListsAreOfOnePositionWhileTheTableMoves(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	table := newFakeTable(2)
 	table.recovered.Store(true)
@@ -548,6 +549,7 @@ func TestAThresholdForOneRegionAppliesOnlyToIt(t *testing.T) {
 
 // The matching deliveries may be the last of many by ID.
 func TestListsByIDSkipManyNonMatchingRows(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	table := newFakeTable(2)
 	table.recovered.Store(true)

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/testtier"
 )
 
 // sourceWorld is a source, its group and an input of one partition. It is changed only while all
@@ -89,6 +90,7 @@ func watchSource(t *testing.T) *sourceWorld {
 }
 
 func TestSourceFreshness(t *testing.T) {
+	testtier.Slow(t)
 	const minute = time.Minute
 	for name, test := range map[string]struct {
 		change      func(*sourceWorld)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -10,6 +11,7 @@ import (
 	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -24,6 +26,9 @@ func TestBehaviour(t *testing.T) {
 	self, err := os.Executable()
 	require.NoError(t, err)
 	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
+		if !strings.HasSuffix(t.Name(), "/CrashOnTheSameDisk") { // the one crash of the default tier
+			testtier.Slow(t)
+		}
 		t.Parallel()
 		return harness.Start(t, harness.Config{
 			Binary: replica.Binary(self), Env: []string{asProgram + "=1"}, Brokers: clitest.StartBroker(t), Partitions: 4, Replicas: 2,

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
+	"deliverystat/internal/testtier"
 )
 
 // Each test follows one page of docs/how-to or docs/troubleshooting; see [reader].
@@ -48,6 +49,7 @@ func (a *acme) stopFeed() {
 }
 
 func TestGuideCompareWithTheDatabase(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/compare-with-the-database.md")
 	a.loseEvents()
@@ -57,6 +59,7 @@ func TestGuideCompareWithTheDatabase(t *testing.T) {
 }
 
 func TestGuideFixAMapping(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/fix-a-mapping.md")
 	a.write("acme.yaml", strings.Replace(acmeProfile, "destination", "depot", 1))
@@ -68,6 +71,7 @@ func TestGuideFixAMapping(t *testing.T) {
 
 // The page's steps also count the events that a renamed field has got rejected.
 func TestGuideFixAMappingOfARenamedField(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/fix-a-mapping.md")
 	a.open()
@@ -80,6 +84,7 @@ func TestGuideFixAMappingOfARenamedField(t *testing.T) {
 }
 
 func TestGuideAddAStatus(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/add-a-status.md")
 	a.open()
@@ -97,6 +102,7 @@ func TestGuideAddAStatus(t *testing.T) {
 }
 
 func TestGuideAddASource(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/add-a-source.md")
 	a.open()
@@ -121,6 +127,7 @@ func TestGuideAddASource(t *testing.T) {
 }
 
 func TestGuideAlertOnDeliveries(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/alert-on-deliveries.md")
 	a.write("acme.yaml", strings.Replace(acmeProfile, "}", ", promised_by: due}", 1))
@@ -130,6 +137,7 @@ func TestGuideAlertOnDeliveries(t *testing.T) {
 }
 
 func TestGuideNotifyYourServices(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/notify-your-services.md")
 	a.write("acme.yaml", strings.Replace(acmeProfile, "}", ", promised_by: due}", 1))
@@ -159,6 +167,7 @@ func TestGuideNotifyYourServices(t *testing.T) {
 }
 
 func TestGuideSizeADeployment(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/size-a-deployment.md")
 	a.open()
@@ -168,6 +177,7 @@ func TestGuideSizeADeployment(t *testing.T) {
 
 // The e2e tests upgrade from released binaries. Here, the new release is the same program.
 func TestGuideUpgrade(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/upgrade.md")
 	a.open()
@@ -177,6 +187,7 @@ func TestGuideUpgrade(t *testing.T) {
 }
 
 func TestGuideRebuild(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/rebuild.md")
 	a.edit = func(number int, event string) string {
@@ -196,6 +207,7 @@ func TestGuideRebuild(t *testing.T) {
 }
 
 func TestGuideWorkTheDesk(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/work-the-desk.md")
 	a.write("tokens", "c77a01be93 Kim write\n")
@@ -209,6 +221,7 @@ func TestGuideWorkTheDesk(t *testing.T) {
 }
 
 func TestGuideCountsDiffer(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/counts-differ.md")
 	a.loseEvents()
@@ -218,6 +231,7 @@ func TestGuideCountsDiffer(t *testing.T) {
 }
 
 func TestGuideEverythingIsStuck(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/everything-is-stuck.md")
 	a.now = a.now.Add(-6 * time.Hour) // when the producer stopped
@@ -228,6 +242,7 @@ func TestGuideEverythingIsStuck(t *testing.T) {
 }
 
 func TestGuideCountsStandStill(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/counts-stand-still.md")
 	a.open()
@@ -236,6 +251,7 @@ func TestGuideCountsStandStill(t *testing.T) {
 }
 
 func TestGuideAFeedHasStopped(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/a-feed-has-stopped.md")
 	a.stopFeed()
@@ -245,6 +261,7 @@ func TestGuideAFeedHasStopped(t *testing.T) {
 
 // Notifications are first off for lack of their topics, and then held back by a silent source.
 func TestRunbookNotificationsBehind(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "../deploy/runbooks/DeliverystatNotificationsBehind.md")
 	a.stopFeed()
@@ -270,6 +287,7 @@ func TestRunbookNotificationsBehind(t *testing.T) {
 }
 
 func TestGuideResponseHasAWarning(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/response-has-a-warning.md")
 	a.open()
@@ -279,6 +297,7 @@ func TestGuideResponseHasAWarning(t *testing.T) {
 }
 
 func TestGuideServeExits(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/serve-exits.md")
 	a.follow("missing-topics")

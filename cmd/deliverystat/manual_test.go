@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/schemas"
 )
@@ -36,12 +37,20 @@ func manual(t *testing.T) string {
 
 // A demo responds to every URL in the manual as the manual says.
 func TestRequestsOfTheManualSucceed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
+	started, day := time.Now(), ""
 	_, stop := clitest.Background(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
 	clitest.Eventually(t, "a delivery with the number of the manual", func() (string, bool) {
-		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries/D-"+time.Now().UTC().Format("20060102")+"-000042")
-		return body, code == http.StatusOK
+		// The ID has the day on which the delivery was created, and midnight may have passed since the start.
+		for _, created := range []time.Time{started, time.Now()} {
+			day = created.UTC().Format("20060102")
+			if code, _ := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries/D-"+day+"-000042"); code == http.StatusOK {
+				return day, true
+			}
+		}
+		return "no such delivery on " + day, false
 	})
 	clitest.Eventually(t, "lists", func() (string, bool) { // they come last
 		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries?limit=1")
@@ -57,7 +66,7 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 		if strings.Contains(line, "$CONNECT") {
 			continue // a request to Kafka Connect
 		}
-		line = strings.ReplaceAll(line, "$(date -u +%Y%m%d)", time.Now().UTC().Format("20060102"))
+		line = strings.ReplaceAll(line, "$(date -u +%Y%m%d)", day)
 		target := regexp.MustCompile(`http://127[^'" ]*`).FindString(line)
 		require.NotEmpty(t, target, line)
 		target = strings.NewReplacer("127.0.0.1:8080", httpAddress, "127.0.0.1:8081", admin, "CURSOR", "").Replace(target)

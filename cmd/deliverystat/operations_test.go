@@ -17,6 +17,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/schemas"
 )
@@ -130,6 +131,7 @@ var fenced = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
 
 // Every command in a runbook exists, flags included.
 func TestRunbookCommandsExist(t *testing.T) {
+	testtier.Slow(t)
 	settings := filepath.Join(t.TempDir(), "deliverystat.yaml")
 	require.NoError(t, os.WriteFile(settings, []byte("kafka-brokers: a:1\ndrain-delay: 5s\n"), 0o600))
 	seen := 0
@@ -157,6 +159,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 // A rule, a panel or a runbook with a metric that nothing exports is silent for
 // ever.
 func TestMetricsOfOperationsAreExported(t *testing.T) {
+	testtier.Slow(t)
 	admin := clitest.FreeAddress(t)
 	_, stop := clitest.Background(t, "demo", "--rate=500", "--audit-interval=1s", "--http-address="+clitest.FreeAddress(t), "--admin-address="+admin)
 	var metrics string

@@ -11,11 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // The first signal stops a service in good order, which may take long. Another
 // one, when a second has passed, ends the process at once.
 func TestASecondSignalEndsTheProcess(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, signal := range map[string]syscall.Signal{"SIGINT": syscall.SIGINT, "SIGTERM": syscall.SIGTERM} {
 		t.Run(name, func(t *testing.T) {

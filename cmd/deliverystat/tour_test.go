@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/e2e/guide"
+	"deliverystat/internal/testtier"
 )
 
 const (
@@ -26,6 +27,7 @@ const (
 // the ports are free ones. A step is events for the demo's standard input, a shell command with its
 // output, or further output of the example webhook, which keeps running.
 func TestTourRunsAsPrinted(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skipf("the tour needs curl: %v", err)

@@ -20,6 +20,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -126,6 +127,7 @@ func TestAChangeReachesEveryReplica(t *testing.T) {
 
 // No concurrent change is overwritten, whichever replica makes them.
 func TestNoConcurrentChangeIsLost(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	c := newCluster(t, "desk")
 	replicas := []*store.Store{c.replica(t), c.replica(t), c.replica(t)}
@@ -175,6 +177,7 @@ func TestOneOfTwoConcurrentClaimsWins(t *testing.T) {
 
 // The topic may come later, and another one of that name too. Nobody has to restart anything.
 func TestTheTopicMayBeCreatedLater(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	c := newCluster(t)
 	s := c.replica(t)
@@ -193,6 +196,7 @@ func TestTheTopicMayBeCreatedLater(t *testing.T) {
 
 // The response to a commit may get lost. The next attempt determines whether it took effect.
 func TestALostCommitResponseIsResolved(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, committed := range map[string]bool{"committed": true, "not committed": false} {
 		t.Run(name, func(t *testing.T) {
@@ -232,6 +236,7 @@ func TestALostCommitResponseIsResolved(t *testing.T) {
 
 // While Kafka is unavailable, a change fails in time as not saved, and the state is unchanged.
 func TestNothingIsShownAsSavedWhileKafkaIsUnavailable(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	c := newCluster(t, "desk")
 	s := c.replica(t)

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/e2e/behavior"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/referencemodel"
 )
@@ -72,6 +73,7 @@ func (i *ideal) Rebalance(testing.TB)        {}
 func (i *ideal) RestartBroker(testing.TB)    {}
 
 func TestSuiteAcceptsTheModel(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
 		d, err := codecs.NewDecoder(codecs.FormatAuto, rules.Lifecycle)

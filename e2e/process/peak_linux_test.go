@@ -9,9 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/process"
+	"deliverystat/internal/testtier"
 )
 
 func TestThePeakRSSIsThatOfTheChildAlone(t *testing.T) {
+	testtier.Slow(t)
 	ballast := bytes.Repeat([]byte{1}, 128<<20)
 	p, err := process.Start(filepath.Join(t.TempDir(), "log"), nil, "sleep", "1")
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/testtier"
 )
 
 func liveHeap() float64 {
@@ -22,6 +23,7 @@ func liveHeap() float64 {
 
 // The market of docs/how-it-works/scaling.md has 200 closings a day in each store, and 12 partitions.
 func TestAClosingOfAStoreNeedsLessThanEightBytes(t *testing.T) {
+	testtier.Slow(t)
 	const stores, closingsEach, partitions = 1000, 200, 12
 	l, random := layout(24*time.Hour), rand.New(rand.NewPCG(1, 2))
 	delivered, _ := codecs.BuiltinLifecycle().Lookup("DELIVERED")

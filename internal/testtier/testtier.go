@@ -7,12 +7,16 @@
 // RAPID_SEED and RAPID_CHECKS override the seed and the number of cases. The seed 0 stands for a random seed.
 package testtier
 
-import "testing"
+import (
+	"flag"
+	"testing"
+)
 
-// Slow skips a test in the default tier. It marks tests that take more than about half a second on an idle core.
+// Slow marks a test that takes more than about half a second. The default tier skips the test, unless -run
+// selects it: whoever asks for a test by name must not be told "ok" without a run.
 func Slow(t testing.TB) {
 	t.Helper()
-	if !slowTier {
+	if !slowTier && flag.Lookup("test.run").Value.String() == "" {
 		t.Skip("in the slow tier: go test -tags slow")
 	}
 }

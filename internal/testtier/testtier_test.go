@@ -51,10 +51,9 @@ func search(t *testing.T, settings ...string) (size, values string) {
 
 func TestEachTierHasItsNumberOfCases(t *testing.T) {
 	want := "cases=10 seeds=5 thorough=false"
-	t.Run("slow", func(t *testing.T) {
-		testtier.Slow(t)
+	if testtier.SlowTier {
 		want = "cases=100 seeds=50 thorough=true"
-	})
+	}
 
 	size, _ := search(t)
 
@@ -83,4 +82,22 @@ func TestTheSeedIsFixedUnlessItIsOverridden(t *testing.T) {
 	require.NotEqual(t, values(), values("RAPID_SEED=2"))
 	require.Equal(t, values("RAPID_SEED=2"), values("RAPID_SEED=3", "-rapid.seed=2"))
 	require.NotEqual(t, values("RAPID_SEED=0"), values("RAPID_SEED=0"), "0 stands for a random seed")
+}
+
+func TestASlowTestRunsInItsTierOrIfItIsNamed(t *testing.T) {
+	if os.Getenv(asChild) != "" {
+		testtier.Slow(t)
+		return
+	}
+	inThisTier := "SKIP"
+	if testtier.SlowTier {
+		inThisTier = "PASS"
+	}
+	for selection, want := range map[string]string{"-test.run=ASlowTest": "PASS", "-test.skip=Cases|Seed": inThisTier} {
+		child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", selection)
+		child.Env = []string{asChild + "=1"}
+		out, err := child.CombinedOutput()
+		require.NoError(t, err, string(out))
+		require.Contains(t, string(out), "--- "+want+": "+t.Name(), selection)
+	}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/internal/testtier"
 )
 
 // brokerAhead is a broker whose clock is ahead of ours.
@@ -30,5 +32,6 @@ func brokerAhead(t *testing.T, ahead time.Duration) []string {
 
 // The age of a transaction is measured by one clock, because the brokers' may be ahead of the local one.
 func TestHangingWriterIsFencedThoughClocksDiffer(t *testing.T) {
+	testtier.Slow(t)
 	hangingWriterIsFenced(t, brokerAhead(t, time.Hour))
 }

@@ -7,11 +7,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/internal/testtier"
 )
 
 // A metadata request for all topics waits for the leaders of unrelated ones too. So none is sent, not
 // even after a leader has moved.
 func TestOtherTopicsWithoutALeaderDelayNothing(t *testing.T) {
+	testtier.Slow(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "strangers"))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -46,6 +47,7 @@ func offloaded(t *testing.T, withhold func(wait time.Duration) bool) *world {
 }
 
 func TestWithheldRecordsAreNotSkipped(t *testing.T) {
+	testtier.Slow(t)
 	var available atomic.Bool
 	w := offloaded(t, func(time.Duration) bool { return !available.Load() })
 	r := w.replica(t, "a")
@@ -70,6 +72,7 @@ func TestWithheldRecordsAreNotSkipped(t *testing.T) {
 
 // Kafka 3.6 and 3.7 cancel a remote read when the wait of the fetch ends.
 func TestTheConsumerWaitsLongerAfterAStall(t *testing.T) {
+	testtier.Slow(t)
 	w := offloaded(t, func(wait time.Duration) bool { return wait < 700*time.Millisecond })
 	r := w.replica(t, "a")
 	var ended endings

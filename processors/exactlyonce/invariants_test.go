@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -30,6 +31,7 @@ func (w *world) cluster(t *testing.T) *kafka.Cluster {
 
 // Topics that differ from the graph are reported to Goka, and none is created.
 func TestMismatchedTopicsAreRejected(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	m := &topicManager{Cluster: w.cluster(t), ctx: t.Context()}
 	require.NoError(t, m.EnsureTableExists(w.table(), partitions))
@@ -312,6 +314,7 @@ func TestALoneEventIsCommittedAtOnce(t *testing.T) {
 // A process that is to stop does not wait for the members that it joins, one of
 // which is away.
 func TestStoppingDoesNotWaitForARebalance(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	patient := func(c *Config) {
 		c.SessionTimeout, c.RebalanceTimeout = 5*time.Minute, 5*time.Minute

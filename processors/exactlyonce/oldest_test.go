@@ -8,11 +8,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"deliverystat/internal/testtier"
 )
 
 // Kafka 3.0 is the oldest that does all. With 2.8 counts are exact too, and a replica can
 // be expelled; what holds back the others is not found there.
 func TestOldestKafka(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	all := []string{
 		"counts exactly", "another replica takes over", "an expelled replica holds up nobody",
@@ -41,6 +44,7 @@ func TestOldestKafka(t *testing.T) {
 
 // Without the requests of Kafka 3.0 an open transaction is waited for, and the log says so.
 func TestOldKafkaCannotListOpenTransactions(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	w := newWorld(t, fakeBroker(t, kfake.MaxVersions(kversion.V2_8_0())))
 	w.produce(t, 400)

@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/tablestore"
 )
 
@@ -149,6 +150,7 @@ func (c *lateConn) Write(b []byte) (int, error) {
 
 // Brokers that need longer than a commit may take get longer.
 func TestSlowBrokersGetALongerCommitTimeout(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	patient := r.config(slog.New(slog.DiscardHandler))

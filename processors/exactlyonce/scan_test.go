@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
 )
@@ -27,6 +28,7 @@ func (s *scanCounter) End(complete bool) {
 }
 
 func TestReadersShareTheScanOfARecoveryWithoutABacklog(t *testing.T) {
+	testtier.Slow(t)
 	require.EqualValues(t, partitions, sharedScans(t, 0))
 	require.Zero(t, sharedScans(t, 1000))
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/tablestore"
 )
 
@@ -99,6 +100,7 @@ func sideLogStartIsReported(t *testing.T, brokers []string) {
 }
 
 func TestAnUnsuitableSideTableIsReported(t *testing.T) {
+	testtier.Slow(t)
 	for _, tt := range []struct {
 		partitions   int32
 		policy, want string
@@ -127,6 +129,7 @@ func TestAnUnsuitableSideTableIsReported(t *testing.T) {
 
 // The state must learn that the side rows are gone, so the store must not keep them.
 func TestARecreatedSideTableIsEmptyAtTheNextAssignment(t *testing.T) {
+	testtier.Slow(t)
 	for name, stallTimeout := range map[string]time.Duration{"at an epoch": time.Hour, "while idle": stallAfter} {
 		t.Run(name, func(t *testing.T) {
 			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1), kfake.MaxVersions(kversion.V4_0_0()))
@@ -155,6 +158,7 @@ func TestARecreatedSideTableIsEmptyAtTheNextAssignment(t *testing.T) {
 }
 
 func TestASilentRestoreOfTheSideTableIsReportedAndEndsTheAttempt(t *testing.T) {
+	testtier.Slow(t)
 	cluster, w, r := withoutDisk(t)
 	var ended endings
 	var log lines
@@ -219,6 +223,7 @@ func (unread) Applied(int32, []tablestore.Change) {}
 
 // Views follow the table, but not the side table.
 func TestAStandbyWithReadersFollowsTheSideTable(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	a, b := w.replica(t, "a"), w.replica(t, "b")
 	a.inProcess(t, nil)

@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -70,6 +71,7 @@ func (w *world) recreateTable(t *testing.T) {
 // attempt ends, another does the record again, and what the first one does when
 // it wakes up counts for nothing.
 func TestAHangingCallbackEndsTheAttempt(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	var ended endings
@@ -132,6 +134,7 @@ func silence(t *testing.T, cluster *kfake.Cluster, topic string, waits time.Dura
 
 // A stuck Sarama consumer differs from an idle partition in that other clients can read the records.
 func TestASilentConsumerEndsTheAttempt(t *testing.T) {
+	testtier.Slow(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
@@ -173,6 +176,7 @@ func withoutDisk(t *testing.T) (*kfake.Cluster, *world, replica) {
 
 // A stuck fetch during a recovery is detected too.
 func TestASilentRecoveryEndsTheAttempt(t *testing.T) {
+	testtier.Slow(t)
 	cluster, w, r := withoutDisk(t)
 	var ended endings
 	silent, kept := silence(t, cluster, w.table(), recoveryWait, func() bool { return ended.stalls() > 0 })
@@ -214,6 +218,7 @@ func TestAFailedRecoveryDoesNotWaitForOthers(t *testing.T) {
 // These are not stalls: an input without records, one that ends in transaction markers, and an input or
 // table that is hidden behind another producer's open transaction.
 func TestIdlePartitionIsNotReportedAsStalled(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	var ended endings
@@ -308,6 +313,7 @@ func TestAnInputWithAddedPartitionsIsNotConsumed(t *testing.T) {
 // A recreated table would hold only the rows that change from then on. So it is rebuilt from the input: at
 // the next epoch, or when the watchdog detects it.
 func TestARecreatedTableIsRebuilt(t *testing.T) {
+	testtier.Slow(t)
 	for name, stallTimeout := range map[string]time.Duration{"at an epoch": time.Hour, "while idle": stallAfter} {
 		t.Run(name, func(t *testing.T) {
 			// Brokers before Kafka 4.5 take what a producer goes on with in a new log.
@@ -342,6 +348,7 @@ func TestARecreatedTableIsRebuilt(t *testing.T) {
 // With a missing output topic, commits time out, which explains nothing. So each attempt checks for the
 // topic first, until it is recreated.
 func TestAMissingOutputTopicIsReported(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	var log lines
@@ -363,6 +370,7 @@ func TestAMissingOutputTopicIsReported(t *testing.T) {
 // A record that cannot be read yet holds its partition, for however long, and neither the
 // commits of the others nor the attempt. Then it is consumed, once and in its order.
 func TestARecordThatCannotBeReadYetHoldsItsPartitionOnly(t *testing.T) {
+	testtier.Slow(t)
 	w := newWorld(t, fakeBroker(t))
 	r := w.replica(t, "a")
 	var ended endings

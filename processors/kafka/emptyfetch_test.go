@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/internal/testtier"
 )
 
 // remoteLog is a partition whose broker leaves some fetches without batches, as one with tiered
@@ -115,6 +117,7 @@ func TestTheWaitGrowsUntilARemoteReadFits(t *testing.T) {
 }
 
 func TestWithheldRecordsAreAnError(t *testing.T) {
+	testtier.Slow(t)
 	for name, c := range map[string]struct {
 		settings  map[string]string
 		throttled bool

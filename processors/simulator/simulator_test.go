@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/referencemodel"
 	"deliverystat/processors/simulator"
 )
@@ -51,6 +52,7 @@ func TestSharesAreExact(t *testing.T) {
 // TestEachRecordHasItsStatedKind checks each record against those before it: that what is
 // said to be in order is the newest event of its delivery, and so on.
 func TestEachRecordHasItsStatedKind(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, events := range []int{30_000, 6_200, 60_000} { // natural, ended early, repeating
 		o := busy(uint64(events))
@@ -107,6 +109,7 @@ func TestEqualSeedsGiveEqualBytes(t *testing.T) {
 // TestEventsDecodeToThemselves reads every record with the decoder of the service: events say what
 // the market meant, malformed records are rejected for the reason they were made for.
 func TestEventsDecodeToThemselves(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	decoder, err := codecs.NewDecoder("auto", codecs.BuiltinLifecycle())
 	require.NoError(t, err)
@@ -216,6 +219,7 @@ func TestInvalidOptionsAreReportedAtOnce(t *testing.T) {
 }
 
 func TestLiveMarketKeepsItsShapeAndNeverEnds(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	rules := referencemodel.DefaultRules()
 	decoder, err := codecs.NewDecoder("auto", rules.Lifecycle)

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
 )
 
 // fill writes batches of rows to a store, some of which change or delete others, and returns
@@ -38,6 +40,7 @@ func fill(t *testing.T, s *Store, random *rand.Rand, batches int) map[int64]map[
 
 // Whichever file is truncated, zeroed or changed, a store equals the changelog up to its offset or is wiped.
 func TestACorruptStoreReturnsNoWrongRow(t *testing.T) {
+	testtier.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	s := newTestStore(t)
 	require.NoError(t, s.start(always))

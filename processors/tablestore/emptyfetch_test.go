@@ -8,11 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
 // A broker throttles a fetch by responding without partitions, which does not mean that they are idle.
 func TestAFollowerReportsWithheldRows(t *testing.T) {
+	testtier.Slow(t)
 	l := newLedger(t)
 	var throttled atomic.Bool
 	l.ControlKey(int16(kmsg.Fetch), func(request kmsg.Request) (kmsg.Response, error, bool) {

@@ -22,6 +22,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -185,6 +186,7 @@ func (l *ledger) requirePublished(t *testing.T, f *Follower, a *auditor) {
 }
 
 func TestAFollowerPublishesCompleteEpochsOnly(t *testing.T) {
+	testtier.Slow(t)
 	l := newLedger(t)
 	f, a, _ := l.follow(t, t.TempDir(), io.Discard) // before anything is there
 	l.write(t, 20)
@@ -296,6 +298,7 @@ func (l *ledger) retainTombstones(t *testing.T, ms string) {
 // A follower whose consumer is stuck restarts, immediately if its table was recreated: the new log may
 // be longer than the follower's offset, and would be consumed without an error.
 func TestASilentFollowerStartsAgain(t *testing.T) {
+	testtier.Slow(t)
 	for message, recreated := range map[string]bool{"records are available": false, "was recreated": true} {
 		t.Run(message, func(t *testing.T) {
 			l := newLedger(t)

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
 )
 
 // largeCopy is an open store of a large table, which is its own writer.
@@ -58,6 +60,7 @@ func (c largeCopy) addTables(t *testing.T, n int) int {
 }
 
 func TestScanEqualsASortedMap(t *testing.T) {
+	testtier.Slow(t)
 	c, model, random := openLarge(t, newLargeStores(t)), map[string][]byte{}, rand.New(rand.NewPCG(1, 2))
 	key := func() string {
 		return string([]byte{0, 1, 'a', 'b', 255, 0, 'a', 255}[random.IntN(5):][:random.IntN(4)]) + fmt.Sprint(random.IntN(9))[:random.IntN(2)]

@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/cmd/internal/archive"
 	"deliverystat/cmd/internal/exit"
+	"deliverystat/internal/testtier"
 )
 
 // credentials sets those of the environment, and keeps away all others.
@@ -105,6 +106,7 @@ func TestAnUploadCarriesItsChecksum(t *testing.T) {
 
 // Each common mistake is reported with its fix.
 func TestBucketErrorsNameTheFix(t *testing.T) {
+	testtier.Slow(t)
 	l := newLog(t, 1)
 	l.produce(0, "02 10:00", "a", "DELIVERED")
 	for _, test := range []struct {
@@ -138,6 +140,7 @@ func TestBucketErrorsNameTheFix(t *testing.T) {
 }
 
 func TestEndpointErrorsNameTheFix(t *testing.T) {
+	testtier.Slow(t)
 	l := newLog(t, 1)
 	l.produce(0, "02 10:00", "a", "DELIVERED")
 	secure, plain := httptest.NewTLSServer(http.NotFoundHandler()), httptest.NewServer(http.NotFoundHandler())

@@ -12,9 +12,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 func TestArchiveWritesFinishedDays(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address

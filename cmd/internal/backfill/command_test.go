@@ -11,9 +11,11 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestImportIntoANewDeployment(t *testing.T) {
+	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=3", "--replication-factor=1").Code)
@@ -39,6 +41,7 @@ func TestImportIntoANewDeployment(t *testing.T) {
 }
 
 func TestImportIntoATableWithoutEndingsAccountsForLateAndAbandonedRows(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeAt(t, clitest.TableOfVersion(t, codecs.Rules3, 1), "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("ended", "DELIVERED", 2*clitest.Day), clitest.Event("now", "CREATED", time.Minute))
 	file := clitest.ExportHeader + clitest.ExportRow("ended", "PICKED_UP", 3*clitest.Day) + clitest.ExportRow("open", "ASSIGNED", 5*clitest.Day) + clitest.ExportRow("ancient", "ASSIGNED", 10*clitest.Day) +
@@ -67,6 +70,7 @@ func TestImportIntoATableWithoutEndingsAccountsForLateAndAbandonedRows(t *testin
 }
 
 func TestAnImportCanBeRepeatedAfterTheFirstDay(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	history := []struct {
@@ -96,7 +100,7 @@ func TestAnImportCanBeRepeatedAfterTheFirstDay(t *testing.T) {
 	require.Contains(t, got.Stdout, "6 rows\n  4 published and counted\n  0 late")
 	require.Contains(t, got.Stdout, "\n  2 of deliveries that ended before the reach of the endings, not published")
 	require.Contains(t, got.Stdout, "\n2 deliveries: 1 live, 1 closed, 0 abandoned\n")
-	require.Equal(t, clitest.Outcome{0, strings.Replace(got.Stdout, "published and counted", "would be published", 1), ""}, predicted)
+	require.Equal(t, clitest.Outcome{Stdout: strings.Replace(got.Stdout, "published and counted", "would be published", 1)}, predicted)
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "PICKED_UP": 1})
 
 	// Without the final event, the file revives nothing. Only a live delivery beyond the reach is late.
@@ -111,6 +115,7 @@ func TestAnImportCanBeRepeatedAfterTheFirstDay(t *testing.T) {
 }
 
 func TestImportLeavesOutADeliveryThatEndsAsRemoved(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	history := "delivery_id,status,occurred_at,removed\n" + clitest.WithFields(clitest.ExportRow("a", "CREATED", time.Hour), "f") + clitest.WithFields(clitest.ExportRow("a", "CREATED", time.Minute), "t") +

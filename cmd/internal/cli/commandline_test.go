@@ -15,9 +15,11 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/internal/testtier"
 )
 
 func TestWrongUsageIsOneLineEach(t *testing.T) {
+	testtier.Slow(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, "config.yaml")
 	clitest.WriteFile(t, path, "kafka:\n  brokers: [a:1]\n  borkers: b:2\nallowed-lateness: soon\ncommit-interval: 50ms\n")
@@ -142,6 +144,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 
 // One set of flags, as of a file or the environment, fits all commands that talk to Kafka.
 func TestCommandsShareTheFlagsOfADeployment(t *testing.T) {
+	testtier.Slow(t)
 	for _, command := range []string{
 		"serve", "serve --max-staleness=5s", "simulate", "topics create", "topics check", "verify", "explain D-1",
 		"dead-letters list", "dead-letters replay", "leave --instance-id=one", "archive --to=books",
@@ -164,6 +167,7 @@ func (l elsewhere) Addr() net.Addr { return l.named }
 
 // The first broker responds, but nobody does at the address that it names.
 func TestBrokersMayBeOutOfReachLater(t *testing.T) {
+	testtier.Slow(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	require.NoError(t, l.Close())
@@ -191,6 +195,7 @@ func TestBrokersMayBeOutOfReachLater(t *testing.T) {
 
 // Nobody listens on the address.
 func TestCommandsThatEndSayThatThereIsNoBroker(t *testing.T) {
+	testtier.Slow(t)
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	address := l.Addr().String()

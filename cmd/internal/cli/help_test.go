@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/internal/testtier"
 )
 
 func model(t *testing.T) *kong.Application {
@@ -23,6 +24,7 @@ func model(t *testing.T) *kong.Application {
 }
 
 func TestEachCommandHasAValidExampleInItsHelp(t *testing.T) {
+	testtier.Slow(t)
 	for _, node := range model(t).Leaves(true) {
 		t.Run(node.Path(), func(t *testing.T) {
 			help := clitest.Invoke(t, append(strings.Fields(node.Path()), "--help")...)

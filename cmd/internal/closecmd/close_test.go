@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func closeByAPI(t *testing.T, s *clitest.Served, id string) {
@@ -33,6 +34,7 @@ func closeByAPI(t *testing.T, s *clitest.Served, id string) {
 }
 
 func TestClosingChangesNoOtherDelivery(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
 		t.Run(fmt.Sprint("semantics version ", version), func(t *testing.T) {
@@ -60,6 +62,7 @@ func TestClosingChangesNoOtherDelivery(t *testing.T) {
 
 // The event that closes it has the same time as the last one, and that may have sequence 0.
 func TestTheNewestDeliveryCanBeClosedInSequenceOrder(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for version := codecs.Rules1; version <= codecs.LatestRules; version++ {
 		t.Run(fmt.Sprint("semantics version ", version), func(t *testing.T) {
@@ -83,6 +86,7 @@ func TestTheNewestDeliveryCanBeClosedInSequenceOrder(t *testing.T) {
 }
 
 func TestAnAbandonedDeliveryCanBeClosedWhileTheFeedIsBehind(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeVersion(t, codecs.LatestRules, 1)
 	clitest.Send(t, s.Address, clitest.OldEvent("a", "PICKED_UP", 17*clitest.Day+time.Hour), clitest.OldEvent("b", "PICKED_UP", 17*clitest.Day+time.Hour), clitest.OldEvent("c", "CREATED", 10*clitest.Day))
@@ -95,6 +99,7 @@ func TestAnAbandonedDeliveryCanBeClosedWhileTheFeedIsBehind(t *testing.T) {
 }
 
 func TestClosingDuringAnOutageDoesNotMakeTheBacklogLate(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeVersion(t, codecs.LatestRules, 1)
 	clitest.Send(t, s.Address, clitest.OldEvent("first", "DELIVERED", 5*clitest.Day), clitest.OldEvent("stuck", "PICKED_UP", 61*time.Hour), clitest.OldEvent("open", "PICKED_UP", 60*time.Hour))
@@ -109,6 +114,7 @@ func TestClosingDuringAnOutageDoesNotMakeTheBacklogLate(t *testing.T) {
 // While the timestamps of its records span less than the allowed lateness, a partition may be
 // receiving a snapshot in random order, and evicts nothing.
 func TestClosingDoesNotStartEviction(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, closeIt := range map[string]func(*testing.T, *clitest.Served){
 		"command": func(t *testing.T, s *clitest.Served) { s.CloseByCommand(t, "stuck") },
@@ -136,6 +142,7 @@ func TestClosingDoesNotStartEviction(t *testing.T) {
 }
 
 func TestClosingOnATopicThatRejectsOldTimestamps(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)
@@ -168,6 +175,7 @@ func TestClosingOnATopicThatRejectsOldTimestamps(t *testing.T) {
 
 // SECURITY.md promises that delivery IDs are not logged at the default level.
 func TestAClosingIsLoggedByItsPosition(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	clitest.WriteFile(t, tokens, "closer night desk write,close\n")
@@ -194,6 +202,7 @@ func TestAClosingIsLoggedByItsPosition(t *testing.T) {
 
 // A connector is down for 60 hours while another producer keeps sending, and somebody closes what looks stuck.
 func TestClosingDuringAnOutageKeepsTheBacklogExact(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("stuck", "PICKED_UP", 61*time.Hour), clitest.OldEvent("open", "PICKED_UP", 60*time.Hour), clitest.OldEvent("other", "DELIVERED", 30*time.Hour))
@@ -207,19 +216,20 @@ func TestClosingDuringAnOutageKeepsTheBacklogExact(t *testing.T) {
 	got := clitest.Invoke(t, "close", s.Broker, "other", "nobody", "--status=CANCELLED", "--reason=x")
 	require.Equal(t, 1, got.Code)
 	require.Equal(t, "other: not changed; it is already closed as DELIVERED\nnobody: not found; it was never seen, or ended before the reach of the endings\n", got.Stdout)
-	require.Equal(t, clitest.Outcome{0, "other: already DELIVERED\n", ""}, clitest.Invoke(t, "close", s.Broker, "other", "--status=DELIVERED", "--reason=x"))
+	require.Equal(t, clitest.Outcome{Stdout: "other: already DELIVERED\n"}, clitest.Invoke(t, "close", s.Broker, "other", "--status=DELIVERED", "--reason=x"))
 }
 
 func TestCloseByCommand(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "2")
 	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", time.Hour), clitest.Event("b,c", "PICKED_UP", time.Hour), clitest.Event("d", "ASSIGNED", time.Hour),
 		clitest.Event("done", "DELIVERED", time.Hour))
 	closing := []string{"close", s.Broker, "--status=cancelled", "--reason=duplicate order", "--by=night desk"}
 
 	got := clitest.Invoke(t, append(closing, "a", "--dry-run")...)
-	require.Equal(t, clitest.Outcome{0, "a: would be closed as CANCELLED; it is CREATED\n", ""}, got)
+	require.Equal(t, clitest.Outcome{Stdout: "a: would be closed as CANCELLED; it is CREATED\n"}, got)
 	got = clitest.InvokeWithInput(t, "\ufeffdelivery_id\r\n\"b,c\"\r\n\r\n a \r\n", closing...)
-	require.Equal(t, clitest.Outcome{0, "b,c: closed as CANCELLED\na: closed as CANCELLED\n", ""}, got)
+	require.Equal(t, clitest.Outcome{Stdout: "b,c: closed as CANCELLED\na: closed as CANCELLED\n"}, got)
 	s.AwaitCounts(t, map[string]int{"ASSIGNED": 1, "DELIVERED": 1, "CANCELLED": 2})
 
 	require.Equal(t, 0, clitest.InvokeWithInput(t, "", closing...).Code)
@@ -236,6 +246,7 @@ func TestCloseByCommand(t *testing.T) {
 }
 
 func TestCloseByAPINeedsItsOwnPermission(t *testing.T) {
+	testtier.Slow(t)
 	tokens := filepath.Join(t.TempDir(), "tokens")
 	clitest.WriteFile(t, tokens, "writer day desk write\ncloser night desk write,close\n")
 	s := clitest.ServeFor(t, "2", "--api-token-file="+tokens)

@@ -9,17 +9,19 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestRemoveByCommand(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	events := []clitest.Record{clitest.OldEvent("evicted", "DELIVERED", 3*clitest.Day), clitest.Event("live", "CREATED", time.Hour), clitest.Event("done", "DELIVERED", time.Hour), clitest.Event("kept", "CREATED", time.Minute)}
 	clitest.Send(t, s.Address, events...)
 	remove := []string{"remove", s.Broker, "--reason=test orders", "--by=night desk"}
 
-	require.Equal(t, clitest.Outcome{0, "live: would be removed; it is CREATED\n", ""}, clitest.Invoke(t, append(remove, "live", "--dry-run")...))
-	require.Equal(t, clitest.Outcome{0, "live: removed\ndone: removed\nevicted: removed\n", ""}, clitest.InvokeWithInput(t, "live\ndone\nevicted\n", remove...))
+	require.Equal(t, clitest.Outcome{Stdout: "live: would be removed; it is CREATED\n"}, clitest.Invoke(t, append(remove, "live", "--dry-run")...))
+	require.Equal(t, clitest.Outcome{Stdout: "live: removed\ndone: removed\nevicted: removed\n"}, clitest.InvokeWithInput(t, "live\ndone\nevicted\n", remove...))
 
 	s.AwaitCounts(t, map[string]int{"CREATED": 1})
 	got := clitest.Invoke(t, append(remove, "live", "nobody")...)
@@ -42,6 +44,7 @@ func TestRemoveByCommand(t *testing.T) {
 }
 
 func TestOlderTablesNameTheUpgradeForRemovalsAndClosingTimes(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeAt(t, clitest.TableOfVersion(t, codecs.Rules3, 1), "1")
 	clitest.Send(t, s.Address, clitest.Event("a", "DELIVERED", time.Minute))

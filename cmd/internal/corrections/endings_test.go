@@ -9,9 +9,11 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestCommandsReportAMissingEndingsTopic(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("a", "DELIVERED", 5*clitest.Day))
@@ -38,6 +40,7 @@ func TestCommandsReportAMissingEndingsTopic(t *testing.T) {
 }
 
 func TestCommandsOnAnOlderTableNeedNoEndingsTopic(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeVersion(t, codecs.Rules3, 1)
 	s.Administer(t, func(admin sarama.ClusterAdmin) error { return admin.DeleteTopic("delivery-endings") })

@@ -14,9 +14,11 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "4")
 	wrong := clitest.Event("D-2", "CREATED", time.Minute)
@@ -67,6 +69,7 @@ func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 // must span the lateness for that, so they are the event times here. All of delivery
 // over is late and its end comes first, which must not leave it live.
 func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeInstalled(t, clitest.InstallVersion(t, codecs.Rules3), "--allowed-lateness=10m", "--abandon-after=2h", "--max-future=1h")
 	old, end, other := clitest.Event("old", "CREATED", 50*time.Minute), clitest.Event("old", "DELIVERED", 40*time.Minute), clitest.Event("b", "CREATED", time.Minute)
@@ -99,6 +102,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 }
 
 func TestATruncatedDeadLetterIsNotReplayed(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Record{Key: "big", Value: strings.Repeat("x", 1_000_000)}, clitest.Event("a", "CREATED", time.Minute))
 	s.Await(t, `"CREATED":1`)
@@ -117,6 +121,7 @@ func TestATruncatedDeadLetterIsNotReplayed(t *testing.T) {
 
 // What was rejected in a source goes back to the source, if that is named.
 func TestADeadLetterOfASourceGoesBackThere(t *testing.T) {
+	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	clitest.MakeTopic(t, address, "orders", 1, nil)
 	s := clitest.ServeAt(t, address, "1", "--sources=orders")

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 var counted = regexp.MustCompile(`"CREATED":[1-9]`)
@@ -82,6 +83,7 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 // One's own events, some of them broken: what was rejected is said with the
 // first line, and the service goes on serving.
 func TestDemoReportsTheResultsOfYourEvents(t *testing.T) {
+	testtier.Slow(t)
 	path := filepath.Join(t.TempDir(), "events.jsonl")
 	clitest.WriteFile(t, path, strings.Join([]string{
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":"2026-11-30T10:00:00+09:00"}`,
@@ -148,6 +150,7 @@ func TestDemoNamesAFileThatIsNotThere(t *testing.T) {
 
 // The events of a vendor and the statuses of its profile, in the whole service.
 func TestDemoTakesAProfile(t *testing.T) {
+	testtier.Slow(t)
 	dir := t.TempDir()
 	events := filepath.Join(dir, "events.jsonl")
 	const easypost = `{"description":"KIND","id":"evt_N","result":{"id":"trk_ID","status":"STATUS","updated_at":"2024-04-26T19:2N:46Z","carrier":"UPS"}}`
@@ -195,6 +198,7 @@ func TestDemoTakesAProfile(t *testing.T) {
 
 // Simulated events fit a profile that only adds other names.
 func TestDemoSimulatesUnderAProfileWithTheSameStatuses(t *testing.T) {
+	testtier.Slow(t)
 	httpAddress := clitest.FreeAddress(t)
 
 	_, stop := clitest.Background(t, "demo", "--profile=korean", "--rate=500", "--http-address="+httpAddress, "--admin-address="+clitest.FreeAddress(t))

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // kcat returns a record as kcat -J prints it, some minutes after nine.
@@ -21,6 +22,7 @@ func kcat(topic, key, headers, fields string, minute int) string {
 }
 
 func TestDemoReadsWholeRecords(t *testing.T) {
+	testtier.Slow(t)
 	native := func(id, status, more string, minute int) string {
 		return fmt.Sprintf(`{"delivery_id":%q,"status":%q,%s"occurred_at":"2026-03-14T09:%02d:00Z"}`, id, status, more, minute) + "\n"
 	}
@@ -94,6 +96,7 @@ func TestDemoReadsWholeRecords(t *testing.T) {
 
 // Only the partition of the last event has passed --abandon-after.
 func TestTheProposalCountsAsTheDemoDoes(t *testing.T) {
+	testtier.Slow(t)
 	file, address := filepath.Join(t.TempDir(), "events.csv"), clitest.FreeAddress(t)
 	var events strings.Builder
 	events.WriteString("delivery_id,status,occurred_at\n")

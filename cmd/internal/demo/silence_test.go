@@ -11,9 +11,11 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 func TestTheEndOfAFileInTheDemoIsNoSilence(t *testing.T) {
+	testtier.Slow(t)
 	const deliveries = 3 * 24 * 12 // one every five minutes for three days, which is a known past
 	var file strings.Builder
 	for i := range deliveries {

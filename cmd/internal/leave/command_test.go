@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // members returns how many members a group has.
@@ -27,6 +28,7 @@ func members(t *testing.T, broker, group string) int {
 // A stopped replica stays a member, for it may come back; leave ends that, in
 // every group, also of the sources.
 func TestAReplicaThatLeftIsInNoGroup(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
@@ -71,6 +73,7 @@ func TestAReplicaThatLeftIsInNoGroup(t *testing.T) {
 // A replica that lives is back within seconds: nobody needs to be asked whether
 // it does.
 func TestALiveReplicaRejoinsAfterLeave(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 func TestAnExcelSerialDateIsNamed(t *testing.T) {
@@ -38,6 +39,7 @@ func TestANoBreakSpaceIsNamed(t *testing.T) {
 }
 
 func TestASampleWithoutAnyEventIsNotReadToItsEnd(t *testing.T) {
+	testtier.Slow(t)
 	sample := filepath.Join(t.TempDir(), "events.jsonl")
 	clitest.WriteFile(t, sample, strings.Repeat("{}\n", 100_500))
 	got := clitest.Invoke(t, "profile", "check", "built-in", "--sample="+sample)

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // fromSeoul is e with that region.
@@ -18,6 +19,7 @@ func fromSeoul(e clitest.Record) clitest.Record {
 }
 
 func TestReconcileComparesWithEndings(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--dimensions=region")
 	clitest.Send(t, s.Address, clitest.OldEvent("expired", "DELIVERED", 45*clitest.Day), fromSeoul(clitest.OldEvent("abandoned", "PICKED_UP", 20*clitest.Day)))
@@ -54,6 +56,7 @@ func TestReconcileComparesWithEndings(t *testing.T) {
 }
 
 func TestReconcileStartsANewDeliveryAfterAFinalStatus(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	profile := filepath.Join(t.TempDir(), "final.yaml")
 	clitest.WriteFile(t, profile, "name: final\nfinal: [DELIVERED]\n")
@@ -72,6 +75,7 @@ func TestReconcileStartsANewDeliveryAfterAFinalStatus(t *testing.T) {
 }
 
 func TestAnExportOfSomeDaysAgoRevivesNothing(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.OldEvent("a", "PICKED_UP", 4*clitest.Day), clitest.OldEvent("a", "DELIVERED", 3*clitest.Day))

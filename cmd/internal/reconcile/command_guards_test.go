@@ -11,11 +11,13 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 func timeAgo(d time.Duration) string { return time.Now().Add(-d).UTC().Format(time.RFC3339) }
 
 func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--dimensions=region")
 	clitest.Send(t, s.Address, clitest.OldEvent("slow", "PICKED_UP", 3*clitest.Day), fromSeoul(clitest.Event("settled", "DELIVERED", time.Hour)), fromSeoul(clitest.Event("early", "DELIVERED", 9*time.Hour)),
@@ -57,6 +59,7 @@ func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
 }
 
 func TestAWrongExportDoesNoHarm(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "2", "--dimensions=region")
 	const header, uuid = "delivery_id,status,updated_at,region\n", "0f8fad5b-d9cb-469f-a165-70867728950e"
@@ -128,6 +131,7 @@ func TestAWrongExportDoesNoHarm(t *testing.T) {
 }
 
 func TestIDsThatDifferInCaseAreAcceptedIfTheExportHasBoth(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Event("aB", "DELIVERED", time.Hour))
@@ -139,6 +143,7 @@ func TestIDsThatDifferInCaseAreAcceptedIfTheExportHasBoth(t *testing.T) {
 }
 
 func TestTheKeyOfAHistoryTableIsNoDeliveryID(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	profile := filepath.Join(t.TempDir(), "own.yaml")
 	clitest.WriteFile(t, profile, "name: own\nevent: {delivery_id: id, status: status, occurred_at: updated_at}\n")
@@ -156,6 +161,7 @@ func TestTheKeyOfAHistoryTableIsNoDeliveryID(t *testing.T) {
 }
 
 func TestWrongOptionalColumnsAreRefusedBesideManyOldRows(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--dimensions=region")
 	const header = "delivery_id,status,updated_at,region,closed_at,removed\n"

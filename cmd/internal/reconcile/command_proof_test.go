@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // profileFile returns the path of a profile with this text after its name.
@@ -23,6 +24,7 @@ func profileFile(t *testing.T, text string) string {
 
 // Six parcels ended before the topic begins, and were rated an hour ago.
 func TestMappingATimeColumnDoesNotMakeItTheTimeOfAClosing(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Event("live", "CREATED", time.Minute))
@@ -50,6 +52,7 @@ func TestMappingATimeColumnDoesNotMakeItTheTimeOfAClosing(t *testing.T) {
 }
 
 func TestReconcileRefusesAColumnOfWhichNoValueCanBeRead(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	promise, header := time.Now().Add(time.Hour).UTC().Truncate(time.Second), "delivery_id,status,occurred_at,"
@@ -95,6 +98,7 @@ func TestReconcileRefusesAColumnOfWhichNoValueCanBeRead(t *testing.T) {
 }
 
 func TestReconcileReadsTheRegionUnderAnyProfile(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--dimensions=region")
 	clitest.Send(t, s.Address, fromSeoul(clitest.Event("a", "CREATED", time.Hour)))
@@ -119,6 +123,7 @@ func TestReconcileReadsTheRegionUnderAnyProfile(t *testing.T) {
 }
 
 func TestReconcileAddsTheNewDeliveriesOfReusedIDs(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	profile := "--profile=" + profileFile(t, "final: [DELIVERED]")
 	s := clitest.ServeFor(t, "1", profile)

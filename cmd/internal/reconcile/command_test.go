@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
@@ -52,7 +54,7 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 	_, ghost := clitest.Get(t, "http://"+s.HTTP+"/v1/deliveries/ghost")
 	require.Contains(t, ghost, `"correction":{"kind":"reconcile","by":"night job","reason":"first day","as_of":"`)
 	_, ancient := clitest.Get(t, "http://"+s.HTTP+"/v1/deliveries/ancient")
-	require.Contains(t, ancient, `"since":"`+time.Now().Add(-10*clitest.Day).UTC().Format(time.DateOnly))
+	require.WithinDuration(t, time.Now().Add(-10*clitest.Day), gjson.Get(ancient, "since").Time(), 10*time.Minute)
 
 	_, before := clitest.Get(t, "http://"+s.HTTP+"/v1/counts")
 	got = s.Reconcile(t, export, "--apply", "--close-missing=CANCELLED")
@@ -69,6 +71,7 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 }
 
 func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "2")
 	var export string
 	for i := range 12 {
@@ -130,6 +133,7 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 
 // A rating or an invoice updates the row of a delivery that was counted and evicted days ago.
 func TestReconcileDoesNotCountAnUpdatedRowTwice(t *testing.T) {
+	testtier.Slow(t)
 	t.Run("without endings", func(t *testing.T) { reconcileAnUpdatedRow(t, codecs.Rules3, 3*clitest.Day, clitest.Day) })
 	t.Run("beyond their reach", func(t *testing.T) { reconcileAnUpdatedRow(t, codecs.Rules4, 40*clitest.Day, 30*clitest.Day) })
 }
@@ -152,6 +156,7 @@ func reconcileAnUpdatedRow(t *testing.T, version codecs.Rules, ended, period tim
 }
 
 func TestReconcileTimesOutOnAQueryThatHangs(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "1")
 	stdin, query := io.Pipe()
 	defer func() { require.NoError(t, query.Close()) }()
@@ -164,6 +169,7 @@ func TestReconcileTimesOutOnAQueryThatHangs(t *testing.T) {
 }
 
 func TestReconcileWaitsForAnEventInFlight(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", time.Hour))
 	file := filepath.Join(t.TempDir(), "export.csv")
@@ -180,6 +186,7 @@ func TestReconcileWaitsForAnEventInFlight(t *testing.T) {
 }
 
 func TestReconcileCSVKeepsFormulasAsText(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", time.Minute))
 	at := time.Now().UTC().Truncate(time.Second).Format(time.RFC3339)
@@ -193,6 +200,7 @@ func TestReconcileCSVKeepsFormulasAsText(t *testing.T) {
 
 // An input with a profile cannot read native events, and a converter's keys hash to other partitions.
 func TestCorrectionsReachAnInputWithItsOwnFormatAndKeys(t *testing.T) {
+	testtier.Slow(t)
 	profile := filepath.Join(t.TempDir(), "acme.yaml")
 	clitest.WriteFile(t, profile, "name: acme\nevent: {delivery_id: parcel.no, status: parcel.state, occurred_at: at}\n")
 	s := clitest.ServeFor(t, "7", "--profile="+profile)

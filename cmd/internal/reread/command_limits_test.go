@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // listOf returns one record with the events of several.
@@ -25,6 +26,7 @@ func listOf(records ...clitest.Record) clitest.Record {
 
 // Each event counts twice towards the limit: as it was read, and as it is read now.
 func TestRereadLeavesOutAnIDWithTooManyRecords(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	heartbeats := listOf(slices.Repeat([]clitest.Record{scan("ping", "CREATED", time.Hour)}, 8400)...)
 	s := correctedShop(t, byDestination, 2, append(slices.Repeat([]clitest.Record{heartbeats}, 6), scan("A", "CREATED", time.Minute))...)
@@ -52,6 +54,7 @@ func TestRereadLeavesOutAnIDWithTooManyRecords(t *testing.T) {
 }
 
 func TestRereadKeepsOnlyTheEventsOfAListThatHaveBecomeInvalid(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	invalid := scan("invalid", "CREATED", time.Minute)
 	invalid.Value = strings.Replace(invalid.Value, "}", `,"phase":{}}`, 1)
@@ -68,6 +71,7 @@ func TestRereadKeepsOnlyTheEventsOfAListThatHaveBecomeInvalid(t *testing.T) {
 
 // Times of Seoul were read as UTC. Stream time stays nine hours ahead, so the window has lost a closing of 20 hours ago.
 func TestRereadDoubtsWhatAStreamTimeInTheFutureHasExpired(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	inSeoul := func(id, status string, ago time.Duration) clitest.Record {
 		r := scan(id, status, ago-9*time.Hour)
@@ -94,6 +98,7 @@ func TestRereadDoubtsWhatAStreamTimeInTheFutureHasExpired(t *testing.T) {
 
 // The import is no old reading of the source's event, so it does not show that the event was replaced.
 func TestRereadDoubtsALostEventDespiteAnImportAtItsTime(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s, pickup := newShop(t, 1, byDepot, "--dimensions=region"), scan("A", "PICKED_UP", time.Minute)
 	clitest.SendTo(t, s.Address, "orders", pickup)
@@ -113,6 +118,7 @@ func TestRereadDoubtsALostEventDespiteAnImportAtItsTime(t *testing.T) {
 }
 
 func TestRereadOnlyAddsIfTheEndingsAreUnreadable(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newAgedShop(t, codecs.Rules4, 1, 1, aged("A", "phase", "CREATED", time.Hour), aged("B", "status", "CREATED", time.Minute))
 	s.client = clitest.ClientOf(t, s.Address)
@@ -131,6 +137,7 @@ func TestRereadOnlyAddsIfTheEndingsAreUnreadable(t *testing.T) {
 }
 
 func TestARejectedReplacementIsNotReplayed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Record{Key: "a", Value: `{"deliverystat_correction":{"kind":"replace"},"delivery_id":"a"}`})
@@ -142,6 +149,7 @@ func TestARejectedReplacementIsNotReplayed(t *testing.T) {
 }
 
 func TestRereadCountsTheEventsOfARejectedList(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s, list := newShop(t, 1, byDepot), scan("list", "CREATED", time.Minute)
 	list.Value = strings.Replace(list.Value, `"list"`, `["x"`+strings.Repeat(`,"x"`, 10_000)+`]`, 1)
@@ -156,6 +164,7 @@ func TestRereadCountsTheEventsOfARejectedList(t *testing.T) {
 }
 
 func TestRereadNotesOnlyTheMissingFieldsThatAreCounted(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for dimension, want := range map[string][]string{"region": {"promised_by", "region"}, "service": {"promised_by"}} {
 		t.Run(dimension, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -57,6 +58,7 @@ func correctedShop(t *testing.T, event string, live int64, records ...clitest.Re
 }
 
 func TestRereadReplacesOnceAndCanBeUndone(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := correctedShop(t, byDestination, 2, scan("A", "CREATED", time.Hour), scan("A", "PICKED_UP", time.Minute), scan("B", "CREATED", time.Minute))
 
@@ -83,6 +85,7 @@ func TestRereadReplacesOnceAndCanBeUndone(t *testing.T) {
 }
 
 func TestRereadSinceRetractsNothingEarlierAndLeavesTheWarning(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := correctedShop(t, byDestination, 2, scan("early", "CREATED", time.Hour), scan("late", "CREATED", time.Minute))
 
@@ -95,6 +98,7 @@ func TestRereadSinceRetractsNothingEarlierAndLeavesTheWarning(t *testing.T) {
 }
 
 func TestRereadKeepsWhatItCannotReadAgainAndSaysSo(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	unreadable := scan("unreadable", "CREATED", time.Minute)
 	unreadable.Value = unreadable.Value[:len(unreadable.Value)-1] + `,"phase":{}}`
@@ -120,6 +124,7 @@ func TestRereadKeepsWhatItCannotReadAgainAndSaysSo(t *testing.T) {
 
 // The correction is stamped just after the pickup as it was read, nine hours early.
 func TestRereadKeepsACorrectionAheadOfTheEventsThatItCorrected(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, "{delivery_id: parcel, status: state, occurred_at: at, zone: Asia/Seoul}")
 	clitest.SendTo(t, s.Address, "orders", scan("lost", "PICKED_UP", time.Hour), scan("live", "CREATED", time.Minute))
@@ -139,6 +144,7 @@ func TestRereadKeepsACorrectionAheadOfTheEventsThatItCorrected(t *testing.T) {
 }
 
 func TestRereadRefusesAPromiseThatTheProcessorsDoNotRead(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, byDepot)
 	s.setProfile(byDepot[:len(byDepot)-1] + ", promised_by: due}")
@@ -150,6 +156,7 @@ func TestRereadRefusesAPromiseThatTheProcessorsDoNotRead(t *testing.T) {
 }
 
 func TestADryRunTriesAnyProfileOnTheInput(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const lifecycle = "\nlifecycle: [{name: CREATED}, {name: AT_HUB%s}, {name: DELIVERED, terminal: true}]"
 	address := clitest.StartBroker(t)
@@ -200,6 +207,7 @@ func (s *shop) awaitInput(n int) {
 }
 
 func TestRereadOfOneSourceKeepsTheSameEventOfAnother(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s, both := newTwoSourceShop(t, byDepot), scan("both", "CREATED", time.Minute)
 	clitest.SendTo(t, s.Address, "orders", both, scan("one", "CREATED", time.Minute))
@@ -215,6 +223,7 @@ func TestRereadOfOneSourceKeepsTheSameEventOfAnother(t *testing.T) {
 }
 
 func TestRereadEndsTheWarningOfASourceThatWasRemovedSince(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newTwoSourceShop(t, byDepot)
 	clitest.SendTo(t, s.Address, "orders", scan("A", "CREATED", time.Minute))
@@ -231,6 +240,7 @@ func TestRereadEndsTheWarningOfASourceThatWasRemovedSince(t *testing.T) {
 
 // After a rebuild, the source other is the former input, and has what an earlier profile has read of orders.
 func TestRereadPrefersASourceToItsCopyInAFormerInput(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newTwoSourceShop(t, "{}")
 	for offset := range 20 {
@@ -253,6 +263,7 @@ func TestRereadPrefersASourceToItsCopyInAFormerInput(t *testing.T) {
 }
 
 func TestRereadRetractsNothingAtATimeThatTheInputHasLost(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s, pickup := newTwoSourceShop(t, byDepot), scan("A", "PICKED_UP", time.Minute)
 	clitest.SendTo(t, s.Address, "orders", pickup, scan("B", "CREATED", time.Minute))
@@ -272,6 +283,7 @@ func TestRereadRetractsNothingAtATimeThatTheInputHasLost(t *testing.T) {
 }
 
 func TestRereadDoubtsARemovalThatStaysWithTheWrongID(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, byDepot)
 	clitest.SendTo(t, s.Address, "orders", scan("A", "CREATED", time.Minute))
@@ -284,6 +296,7 @@ func TestRereadDoubtsARemovalThatStaysWithTheWrongID(t *testing.T) {
 
 // The reach of a table that has just got its endings is only a day ago.
 func TestRereadMovesALiveDeliveryThatIsOlderThanTheReach(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.InstallVersion(t, codecs.Rules3)
 	clitest.MakeTopic(t, address, "orders", 1, nil)
@@ -314,6 +327,7 @@ func TestRereadMovesALiveDeliveryThatIsOlderThanTheReach(t *testing.T) {
 }
 
 func TestRereadMovesDeliveriesToThePartitionsOfAnotherPartitioner(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, byDepot)
 	send := func(status string, ago time.Duration) {
@@ -339,6 +353,7 @@ func TestRereadMovesDeliveriesToThePartitionsOfAnotherPartitioner(t *testing.T) 
 
 // The ending has all three events, so the restart alone changes its outcome.
 func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const lifecycle = "\nlifecycle: [{name: DELIVERING}, {name: DELIVERED, terminal: true}, {name: FAILED, terminal: true%s}]"
 	address := clitest.StartBroker(t)
@@ -368,6 +383,7 @@ func TestRereadSummarizesAnEvictedDeliveryWhoseOutcomeTheRestartHasChanged(t *te
 
 // The deliveries arrived before the midnight that ends their promised day, and were reported after it.
 func TestRereadCorrectsTheOnTimeRate(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const paths = "{delivery_id: parcel, status: state, occurred_at: at, "
 	// In this zone, midnight was between two and three hours ago.

@@ -19,6 +19,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -152,6 +153,7 @@ const (
 )
 
 func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 3, oldField)
 	newest := aged("N", "phase", "CREATED", 0)
@@ -193,6 +195,7 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 }
 
 func TestRereadLeavesInvalidEventsOutstandingOnce(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, oldField)
 	list := clitest.Record{Value: "[" + created("L", "phase", 1)[0].Value + "," + created("M", "state", 1)[0].Value + "]"}
@@ -211,6 +214,7 @@ func TestRereadLeavesInvalidEventsOutstandingOnce(t *testing.T) {
 }
 
 func TestRereadNeedsEitherTheRecordOrItsDeadLetter(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for deleted, read := range map[string]string{"orders": "read 5 records and 20 dead letters", "delivery-events-dead-letter": "read 25 records and 0 dead letters"} {
 		t.Run(deleted, func(t *testing.T) {
@@ -233,6 +237,7 @@ func TestRereadNeedsEitherTheRecordOrItsDeadLetter(t *testing.T) {
 }
 
 func TestRereadSinceSettlesOnlyWhatItCovers(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, oldField)
 	earlier := created("A", "phase", 4)
@@ -251,6 +256,7 @@ func TestRereadSinceSettlesOnlyWhatItCovers(t *testing.T) {
 }
 
 func TestRereadRepairsAnOffsetReset(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, oldField)
 	clitest.SendTo(t, s.Address, "orders", created("A", "status", 5)...)
@@ -274,6 +280,7 @@ func TestRereadRepairsAnOffsetReset(t *testing.T) {
 
 // The skipped records of the input carry the rejections and checkpoints of the source.
 func TestRereadOfASkippedInputLosesNoBookkeeping(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, oldField)
 	clitest.SendTo(t, s.Address, "orders", created("A", "status", 6)...)
@@ -327,6 +334,7 @@ func TestRereadCountsIgnoredEvents(t *testing.T) {
 
 // The record of a dead letter is gone, and another one has its offset.
 func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, oldField)
 	clitest.SendTo(t, s.Address, "orders", slices.Concat(created("A", "phase", 4), created("B", "status", 1))...)
@@ -349,6 +357,7 @@ func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
 }
 
 func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newInputShop(t)
 	misplaced := map[string]string{}
@@ -388,6 +397,7 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 }
 
 func TestRereadUsesTheSchemaRegistry(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const row = `{"type":"record","name":"Row","fields":[{"name":"delivery_id","type":"string"},{"name":"phase","type":"string"},{"name":"occurred_at","type":"long"}]}`
 	registry := srfake.New()
@@ -422,6 +432,7 @@ func aged(id, field, status string, ago time.Duration) clitest.Record {
 
 // The first event of "ended" was rejected, and the delivery has been evicted since. "lost" has no other event.
 func TestRereadPublishesOnlyWhatTheTableCanCountExactly(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, version := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
 		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
@@ -455,6 +466,7 @@ func TestRereadPublishesOnlyWhatTheTableCanCountExactly(t *testing.T) {
 
 // The events of the run itself advance the eviction watermark beyond the last one.
 func TestRereadDoesNotSettleAnEventThatIsLateOnArrival(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newAgedShop(t, codecs.Rules3, 0, 3,
 		aged("ended", "phase", "DELIVERED", 50*time.Hour), aged("live", "phase", "CREATED", 0), aged("late", "phase", "CREATED", 60*time.Hour))
@@ -490,6 +502,7 @@ func newAgedShop(t *testing.T, version codecs.Rules, live, rejected int64, recor
 
 // The input has had one record, two days ago: the next current one ends the period of an initial snapshot.
 func TestRereadDoesNotEndTheFirstDay(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := &shop{t: t, Served: clitest.ServeFor(t, "1")}
 	s.client = clitest.ClientOf(t, s.Address)
@@ -506,6 +519,7 @@ func TestRereadDoesNotEndTheFirstDay(t *testing.T) {
 }
 
 func TestRereadRefusesWrongArguments(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newShop(t, 1, oldField)
 	for want, got := range map[string]clitest.Outcome{
@@ -522,6 +536,7 @@ func TestRereadRefusesWrongArguments(t *testing.T) {
 
 // A warning about skipped or lost records fails verify, but only its own comparison can tell whether events are missing.
 func TestVerifyClaimsOnlyTheLossThatItFinds(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	counted := created("A", "status", 5)
 	for name, test := range map[string]struct {

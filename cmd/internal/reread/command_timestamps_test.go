@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // newUndatedShop returns a deployment whose events take their time from the record. The first event of A has
@@ -39,6 +40,7 @@ func (s *shop) configureInput(name, value string) {
 }
 
 func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, version := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
 		s := newUndatedShop(t, version)
@@ -53,6 +55,7 @@ func TestRereadKeepsATimestampThatIsTheEventTime(t *testing.T) {
 }
 
 func TestReplayKeepsATimestampThatIsTheEventTime(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := newUndatedShop(t, codecs.Rules4)
 	fixed := filepath.Join(t.TempDir(), "fixed.jsonl")

@@ -15,10 +15,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // What one command sets is in force in a service that runs, and the next command shows it.
 func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
+	testtier.Slow(t)
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	zone := []string{"TZ=Asia/Seoul"}
 
@@ -85,6 +87,7 @@ $`, clitest.Columns(set.Stdout))
 }
 
 func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "own.yaml")
 	clitest.WriteFile(t, path, "name: own\nlifecycle:\n  - {name: WAITING}\n  - {name: DONE, terminal: true}\n")
@@ -102,6 +105,7 @@ func TestRulesNeedTheProfileOfTheInstall(t *testing.T) {
 }
 
 func TestGaugesFollowAThreshold(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--stuck-after=CREATED=10h")
 	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", time.Hour))
@@ -123,6 +127,7 @@ func TestGaugesFollowAThreshold(t *testing.T) {
 // A replica is not ready before it has read the rules. If it loses them later it says so, and
 // stays ready.
 func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)
@@ -166,6 +171,7 @@ func TestDeskReadReportsWhetherThresholdsAreFollowed(t *testing.T) {
 }
 
 func TestRulesSetSilenceMarginAndWorkingDays(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)

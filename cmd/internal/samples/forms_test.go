@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/samples"
+	"deliverystat/internal/testtier"
 )
 
 // clientForms holds the same two rows as database clients print them.
@@ -247,6 +248,7 @@ func TestAnEventWithAListIsNotUnwrapped(t *testing.T) {
 }
 
 func TestBackslashes(t *testing.T) {
+	testtier.Slow(t)
 	ids := func(cells ...string) []string {
 		return column(t, "id\tstate\tnote\n"+strings.Join(cells, "\tNEW\t\\N\n")+"\tNEW\t\\N\n", "id")
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/samples"
+	"deliverystat/internal/testtier"
 )
 
 // endless repeats a text, and fails the test if too much is read or kept. Bytes stand in for
@@ -51,6 +52,7 @@ func drain(r *samples.Reader) (records int, err error) {
 }
 
 func TestAnEndlessRunIsRejectedInBoundedMemory(t *testing.T) {
+	testtier.Slow(t)
 	const gap = "no record ends within 64 MB"
 	for name, c := range map[string]struct{ begin, run, want string }{
 		"zeros":                {"", "\x00", gap},
@@ -72,6 +74,7 @@ func TestAnEndlessRunIsRejectedInBoundedMemory(t *testing.T) {
 }
 
 func TestCompressedFilesHaveTheSameLimits(t *testing.T) {
+	testtier.Slow(t)
 	zeros := strings.Repeat(gzipped(t, strings.Repeat("\x00", 1<<20)), 4096) // 4 GiB
 	_, err := drain(samples.NewReader(strings.NewReader(zeros)))
 	require.ErrorContains(t, err, "no record ends within 64 MB")
@@ -81,6 +84,7 @@ func TestCompressedFilesHaveTheSameLimits(t *testing.T) {
 }
 
 func TestALongFileStreams(t *testing.T) {
+	testtier.Slow(t)
 	line := `{"note":"` + strings.Repeat("x", 1012) + `"}` + "\n" // 1 KiB
 	records, err := drain(samples.NewReader(io.LimitReader(repeated(t, line), 66_000*1024)))
 	require.Equal(t, io.EOF, err)

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // newVersion3Rig returns a deployment whose table has one delivery and no endings, and the topic "rows".
@@ -25,6 +26,7 @@ func newVersion3Rig(t *testing.T) *endingsRig {
 }
 
 func TestAnOlderTableRefusesAProfileThatNeedsEndings(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newVersion3Rig(t)
 	refusal := func(flags ...string) string {
@@ -55,6 +57,7 @@ func TestAnOlderTableRefusesAProfileThatNeedsEndings(t *testing.T) {
 
 // Version 4 removes the old ID of a changed key. An older table would count that removal as a live delivery.
 func TestAnOlderTableReadsItsSourcesAsBefore(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newVersion3Rig(t)
 	producer, err := sarama.NewSyncProducerFromClient(r.client)

@@ -19,6 +19,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -132,6 +133,7 @@ func TestServeCanBeStoppedWithoutABroker(t *testing.T) {
 
 // The broker has its topics and an event, and closes every connection until serve waits for it.
 func TestServeWaitsForABroker(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)
@@ -159,6 +161,7 @@ func TestServeWaitsForABroker(t *testing.T) {
 // A format that demands a wrapper is that of the sources: what is republished from
 // them has none. A recount with the same flags reads it too.
 func TestASourceOfChangeEventsIsCounted(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	clitest.MakeTopic(t, address, "orders.deliveries", 1, nil)
@@ -179,6 +182,7 @@ func TestASourceOfChangeEventsIsCounted(t *testing.T) {
 // replica is ready. So does it end in good order, which it could not while a
 // client looks for the topic.
 func TestAMissingSourceIsNamed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
@@ -210,6 +214,7 @@ func TestAMissingSourceIsNamed(t *testing.T) {
 // Another key partitioner could put such keys where they lie, and every event would be
 // rejected all the same.
 func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
@@ -238,6 +243,7 @@ func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 
 // All keys of the input lie where librdkafka puts them.
 func TestAFirstStartOnAnotherPartitionerIsRejected(t *testing.T) {
+	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=4", "--replication-factor=1").Code)
@@ -279,6 +285,7 @@ func startBrokerCountingJoins(t *testing.T) (address string, joins *atomic.Int64
 
 // A replica with other settings than the tables does not work on them.
 func TestOtherSettingsAreRejected(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address, joins := startBrokerCountingJoins(t)
 	broker := "--kafka-brokers=" + address
@@ -331,6 +338,7 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 
 // A replica that can not use its disk must not take partitions from one that can.
 func TestServeNeedsItsStateDirectory(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
@@ -387,6 +395,7 @@ func TestOtherSettingsAreSeenBehindARunningEpoch(t *testing.T) {
 // A table without a semantics version is from release 0.1.0. It keeps version 1, and all who read
 // its input go by them, until it is moved.
 func TestATableKeepsSemanticsVersion1(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
@@ -457,6 +466,7 @@ func TestATableKeepsSemanticsVersion1(t *testing.T) {
 
 // Processors that partition the input differently cannot work side by side.
 func TestAnotherPartitionerWaitsForTheOthers(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
@@ -487,6 +497,7 @@ func TestAnotherPartitionerWaitsForTheOthers(t *testing.T) {
 
 // One process has the processors role, another the api role.
 func TestRolesCanBeSplit(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=2", "--replication-factor=1").Code)
@@ -520,6 +531,7 @@ func TestRolesCanBeSplit(t *testing.T) {
 
 // What the brokers will never allow is not tried for ever.
 func TestASessionTimeoutThatTheBrokersRejectIsNamed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--partitions=1", "--replication-factor=1").Code)
@@ -534,6 +546,7 @@ func TestASessionTimeoutThatTheBrokersRejectIsNamed(t *testing.T) {
 // A replica whose broker has gone ends in good order all the same, whatever its
 // clients are looking for.
 func TestServeStopsWithoutABroker(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)

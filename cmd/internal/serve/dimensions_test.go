@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/guide"
+	"deliverystat/internal/testtier"
 )
 
 // sendWithOwnStores creates n deliveries in one region, each with its ID as its store.
@@ -34,6 +35,7 @@ func sendWithOwnStores(t *testing.T, broker string, n int) {
 }
 
 func TestADimensionThatHoldsAnIDIsReportedAndRemovedAsPrinted(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const deliveries = 100_001
 	address := clitest.StartBroker(t)
@@ -82,6 +84,7 @@ func TestADimensionThatHoldsAnIDIsReportedAndRemovedAsPrinted(t *testing.T) {
 
 // The warning prints an empty list if the dimension is the only one.
 func TestTheOnlyDimensionCanBeRemoved(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1", "--dimensions=store_id")
 	sendWithOwnStores(t, s.Address, 2)

@@ -18,6 +18,7 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -99,6 +100,7 @@ func (r *endingsRig) repair(log string) clitest.Outcome {
 }
 
 func TestATableGetsEndingsWithTheTopicAndANewMeaning(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
 	r.deleteEndings()
@@ -127,6 +129,7 @@ func TestATableGetsEndingsWithTheTopicAndANewMeaning(t *testing.T) {
 }
 
 func TestATableWithEndingsNeedsTheirTopic(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
 	_, version := r.serve()
@@ -144,6 +147,7 @@ func TestATableWithEndingsNeedsTheirTopic(t *testing.T) {
 }
 
 func TestAMisconfiguredEndingsTopicIsNotUsed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		partitions       int32
@@ -175,6 +179,7 @@ func TestAMisconfiguredEndingsTopicIsNotUsed(t *testing.T) {
 }
 
 func TestEndingsAreNotUsedWithoutTheirACLs(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
 	r.cluster.ControlKey(int16(kmsg.Metadata), func(asked kmsg.Request) (kmsg.Response, error, bool) {
@@ -196,6 +201,7 @@ func TestEndingsAreNotUsedWithoutTheirACLs(t *testing.T) {
 }
 
 func TestAShorterRememberEndingsNeedsTheFlag(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
 	r.serve("--remember-endings=1000h")
@@ -208,6 +214,7 @@ func TestAShorterRememberEndingsNeedsTheFlag(t *testing.T) {
 
 // Only a replica that could take over a partition needs its endings.
 func TestWhichReplicasStoreTheEndingsOfOthers(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for flags, stores := range map[string]bool{
 		"--roles=processors,api": true, "--roles=processors --standby": true, "--roles=processors": false, "--roles=api --standby": false,
@@ -245,6 +252,7 @@ func TestWhichReplicasStoreTheEndingsOfOthers(t *testing.T) {
 }
 
 func TestNoFlagOpensATableOfAnUnknownSemanticsVersion(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	r := newEndingsRig(t)
 	r.serve()

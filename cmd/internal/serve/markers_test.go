@@ -10,11 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // An input that is written by transactions ends in markers that nobody can read. All
 // groups come to the end all the same, as operators see it, and the counts verify there.
 func TestGroupsReachTheEndOfATransactionalInput(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address

@@ -11,10 +11,12 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 )
 
 // Zeros would look like a day without overdue deliveries.
 func TestAnOlderTableRefusesPromisesUntilItIsUpgraded(t *testing.T) {
+	testtier.Slow(t)
 	promised := func(id string) clitest.Record {
 		e := clitest.Event(id, "CREATED", time.Hour)
 		e.Value = strings.TrimSuffix(e.Value, "}") + `,"promised_by":"` + time.Now().Add(-time.Minute).Format(time.RFC3339) + `"}`

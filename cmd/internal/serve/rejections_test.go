@@ -10,11 +10,13 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // Every replica reports rejected events, whatever its role, and logs that once. Good events do not
 // end the warning, an acknowledgment does, and a replay of the edited dead letters settles the balance.
 func TestRejectedEventsAreOutstandingUntilTheyAreCounted(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address

@@ -16,12 +16,14 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // A source whose records are Avro is counted as any other. While its registry is down it
 // waits, which shows, and the other source goes on. A schema that nobody knows is a dead
 // letter.
 func TestASourceInAvroWaitsForItsRegistry(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const row = `{"type":"record","name":"Row","fields":[{"name":"delivery_id","type":"string"},{"name":"status","type":"string"},` +
 		`{"name":"occurred_at","type":{"type":"long","logicalType":"timestamp-micros"}}]}`

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // serveWithLiveFailed evicts the delivery "failed" while FAILED is terminal, and then makes that status live. It
@@ -32,6 +33,7 @@ aliases: {IN_TRANSIT: DELIVERING}`)
 }
 
 func TestThePrescribedRereadRestoresDeliveriesThatWereEvictedTooEarly(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s, profile, plan := serveWithLiveFailed(t)
 	require.Contains(t, plan, "note: effect: closed deliveries in FAILED reopen, unless they were evicted\n")
@@ -48,6 +50,7 @@ func TestThePrescribedRereadRestoresDeliveriesThatWereEvictedTooEarly(t *testing
 }
 
 func TestReconcileRestoresDeliveriesThatWereEvictedTooEarly(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s, profile, _ := serveWithLiveFailed(t)
 
@@ -58,6 +61,7 @@ func TestReconcileRestoresDeliveriesThatWereEvictedTooEarly(t *testing.T) {
 }
 
 func TestReconcileKnowsThatAbandonedDeliveriesStaySo(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	// Abandoned two days ago. One day ago is the edge of the closed counts, which moves in steps.

@@ -12,10 +12,12 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/e2e/broker"
+	"deliverystat/internal/testtier"
 )
 
 // With a certificate, the API is served over TLS, and the demo says so.
 func TestTheAPIIsServedOverTLS(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	example := httptest.NewTLSServer(http.NotFoundHandler()) // has a certificate, and a client that trusts it
 	t.Cleanup(example.Close)

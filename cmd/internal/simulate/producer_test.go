@@ -6,11 +6,13 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
 // Close waits for the records that are sent again while their partition has no leader.
 func TestCloseWaitsForRetries(t *testing.T) {
+	testtier.Slow(t)
 	const topic, retries = "events", 6
 	broker := sarama.NewMockBroker(t, 1)
 	defer broker.Close()

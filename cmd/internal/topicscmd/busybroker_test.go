@@ -11,10 +11,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // A busy broker misses the timeout of one request. It then says so, or says nothing.
 func TestTopicsCreateSurvivesARequestThatTimesOut(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	timedOut := func(r kmsg.Request) kmsg.Response {
 		response := r.ResponseKind().(*kmsg.CreateTopicsResponse)

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 func TestTopicsAreCreatedOnce(t *testing.T) {
@@ -79,6 +80,7 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 
 // Installs of a release that had fewer features upgrade without a new topic.
 func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
+	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	for _, name := range []string{"delivery-events", "delivery-events-dead-letter", "delivery-summaries"} {
@@ -110,6 +112,7 @@ func TestTopicsOfFeaturesMayBeMissing(t *testing.T) {
 
 // A pipeline whose user may only make the topics of a former release goes on working.
 func TestTopicsOfFeaturesMayBeForbidden(t *testing.T) {
+	testtier.Slow(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	require.NoError(t, err)
 	defer cluster.Close()
@@ -194,6 +197,7 @@ func TestServeNamesMissingTopicsAndTheCommandThatMakesThem(t *testing.T) {
 
 // Whatever settings a cluster asks for, the line that is printed has them.
 func TestThePrintedLineMakesTheTopics(t *testing.T) {
+	testtier.Slow(t)
 	example := httptest.NewTLSServer(http.NotFoundHandler())
 	example.Close()
 	pair, text := clitest.Certificate(t, example)
@@ -246,6 +250,7 @@ func TestMoreReplicasThanBrokers(t *testing.T) {
 }
 
 func TestACompactedSourceIsNoted(t *testing.T) {
+	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	flags := []string{"--kafka-brokers=" + address, "--sources=orders,parcels", "--allow-unsafe"}
 	clitest.MakeTopic(t, address, "orders", 2, map[string]string{"cleanup.policy": "compact,delete"})

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // managed is a cluster whose operator decides on the settings of topics.
@@ -68,6 +69,7 @@ func silent(cluster *kfake.Cluster, told ...string) {
 
 // Of the settings that MSK Serverless takes we ask for two.
 func TestTopicsAreCreatedWhereSomeSettingsAreRejected(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, broker := managed(t)
 	acceptOnly(cluster, "cleanup.policy", "retention.ms", "message.timestamp.type")
@@ -107,6 +109,7 @@ func TestNoTableIsCreatedThatCannotBeCompacted(t *testing.T) {
 
 // Redpanda accepts some settings and ignores them; Event Hubs reports none.
 func TestSettingsThatTheClusterHidesAreNamed(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	cluster, broker := managed(t)
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker).Code)

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // reporting makes a cluster respond to every DescribeConfigs request with an error code, or with the
@@ -44,6 +45,7 @@ func reporting(cluster *kfake.Cluster, code int16, settings string) {
 // However a cluster reports its topics, topics check and serve agree: serve counts, restarts on its
 // state stores and counts on, or both reject the topics.
 func TestServeRunsOnWhatTopicsCheckAccepts(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		code     int16

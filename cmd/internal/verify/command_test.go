@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 // What the tokens of a replica are read from gives verify the one to send.
@@ -34,6 +35,7 @@ func TestVerifyReadsTokensAsServeDoes(t *testing.T) {
 
 // Somebody wrote a row into the table by hand: verify finds it, and says where.
 func TestVerifyFindsARowThatWasNotCounted(t *testing.T) {
+	testtier.Slow(t)
 	address := clitest.StartBroker(t)
 	broker := "--kafka-brokers=" + address
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
@@ -68,6 +70,7 @@ func TestVerifyNamesAMissingTopic(t *testing.T) {
 // The input is counted again as it was read, or not at all: the table says how, and its
 // profile has to be given only if it is a file.
 func TestVerifyTakesWhatItNeedsFromTheTable(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	httpAddress, admin, profile := clitest.FreeAddress(t), clitest.FreeAddress(t), filepath.Join(t.TempDir(), "profile.yaml")

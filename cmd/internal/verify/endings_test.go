@@ -11,10 +11,12 @@ import (
 
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
 func TestExplainShowsTheEndingAfterTheEventsAreGone(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	delivered := clitest.OldEvent("a", "DELIVERED", 5*clitest.Day)
@@ -35,6 +37,7 @@ func TestExplainShowsTheEndingAfterTheEventsAreGone(t *testing.T) {
 
 // The table has skipped an old CANCELLED, which only the ending can show, and the end of a live delivery.
 func TestVerifyChecksOldEventsOfASource(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
 	s.Administer(t, func(admin sarama.ClusterAdmin) error {
@@ -53,6 +56,7 @@ func TestVerifyChecksOldEventsOfASource(t *testing.T) {
 
 // Before the upgrade, an event was late, a settlement closed a delivery again, and --accept-late revived one.
 func TestVerifyAndExplainOnAnUpgradedTable(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeVersion(t, codecs.Rules3, 1)
 	clitest.Send(t, s.Address, clitest.OldEvent("settled", "DELIVERED", 6*clitest.Day), clitest.OldEvent("revived", "DELIVERED", 5*clitest.Day), clitest.Event("today", "CREATED", time.Hour),

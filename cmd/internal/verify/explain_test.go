@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
 func TestExplainShowsEachEventAndTheRow(t *testing.T) {
@@ -41,6 +42,7 @@ func TestExplainShowsEachEventAndTheRow(t *testing.T) {
 
 // A row that somebody wrote into the table by hand is found out.
 func TestExplainFindsARowThatNoEventMade(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "2")
 	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", time.Minute), clitest.Event("b", "CREATED", time.Minute), clitest.Event("c", "CREATED", time.Minute))
 	s.Await(t, `"CREATED":3`)
@@ -57,6 +59,7 @@ func TestExplainFindsARowThatNoEventMade(t *testing.T) {
 
 // The beginning of the log is gone: no false alarm, but a note.
 func TestExplainReportsEventsRemovedByRetention(t *testing.T) {
+	testtier.Slow(t)
 	s := clitest.ServeFor(t, "1")
 	clitest.Send(t, s.Address, clitest.Event("a", "CREATED", 50*time.Minute), clitest.Event("a", "ASSIGNED", 30*time.Minute), clitest.Event("b", "CREATED", time.Minute))
 	s.Await(t, `"ASSIGNED":1`)

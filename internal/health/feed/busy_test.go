@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/testtier"
 )
 
 // awaited reports whether the clock of the notifications waits for a feed.
@@ -30,6 +31,7 @@ func awaitedThroughout(f *codecs.Feed, stop time.Time) bool {
 
 // The figures in docs/reference/notifications.md are those of -v -seeds=200.
 func TestAnOutageOfABusyFeedIsAwaitedAndAnOrdinaryGapIsNot(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, s := range []struct {
 		name    string

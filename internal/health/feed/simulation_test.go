@@ -13,6 +13,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
+	"deliverystat/internal/testtier"
 )
 
 var seeds = flag.Int("seeds", 8, "simulated runs of eight weeks for each feed")
@@ -244,6 +245,7 @@ func quantile(all []time.Duration, q float64) time.Duration {
 
 // The figures in docs/reference/warnings.md are those of -v -seeds=200.
 func TestADeadFeedIsNoticedInTimeAndAHealthyOneRaisesNothing(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, s := range simulatedFeeds() {
 		t.Run(s.name, func(t *testing.T) {

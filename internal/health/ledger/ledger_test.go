@@ -50,6 +50,7 @@ func TestPropertyABookEqualsTheSetOfUnsettledTickets(t *testing.T) {
 }
 
 func TestTooManySeriesKeepTheirBalance(t *testing.T) {
+	testtier.Slow(t)
 	var book ledger.Book
 	for day := range int64(2000) {
 		book.Reject(&codecs.Series{First: day, Reason: codecs.Reasons()[day%3], Day: day}, "log")
@@ -131,6 +132,7 @@ func FuzzReport(f *testing.F) {
 }
 
 func TestThePastsOfAllTopicsFitInOneRecord(t *testing.T) {
+	testtier.Slow(t)
 	const kafkaLimit, first, compared = 1_000_000, 499_000, 22 * 24 // bytes and hours
 	for name, test := range map[string]struct {
 		topics             int

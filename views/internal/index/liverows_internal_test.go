@@ -9,11 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
 // Of 100,000 deliveries, a few stay. Memory is proportional to those, and compaction loses no text.
 func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	settings := processors.DefaultSettings()
 	settings.Dimensions = []codecs.Attribute{codecs.StoreID}
@@ -82,6 +84,7 @@ func TestMemoryIsProportionalToTheLiveRows(t *testing.T) {
 
 // A search result stays correct after deliveries are added, removed, compacted or given other orders.
 func TestASearchStaysValidWhileTheIndexChanges(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	settings := processors.DefaultSettings()
 	p := &partitionIndex{rows: newLiveRows(settings)}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -86,6 +87,7 @@ func TestACoarseStatusCountsWhereTheFineOneIsAbsent(t *testing.T) {
 }
 
 func TestNoFilterListsDeliveries(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, n := range []int{4, 7, 12, 20, 40, 58, 90} {
 		for _, c := range []struct{ id, header, steps string }{

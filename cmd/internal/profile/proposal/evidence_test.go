@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
 )
 
 // journeys renders one delivery for each path, whose steps are separated by spaces. In the template, #D is the
@@ -44,6 +46,7 @@ func questionsOf(profile string) []string {
 }
 
 func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
+	testtier.Slow(t)
 	const event = `{"parcel_id":#D,"status":"#S","occurred_at":"#T"}`
 	const counts = "live: CREATED 1, PICKED_UP 1; closed: DELIVERED 2\n"
 	usual := []string{"CREATED", "CREATED PICKED_UP", "CREATED PICKED_UP DELIVERED", "CREATED PICKED_UP DELIVERED"}

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
+	"deliverystat/internal/testtier"
 )
 
 // story renders the steps of four deliveries, of which the first two end. In the template, #D is the
@@ -42,6 +43,7 @@ func proposeForFile(t *testing.T, file string) string {
 
 // Each kind of sample once gave wrong counts without a question, or no profile.
 func TestTheProposalCountsItsSample(t *testing.T) {
+	testtier.Slow(t)
 	const counts = "live: CREATED 1, PICKED_UP 1; closed: DELIVERED 2"
 	const event = `{"delivery_id":"D-#D","status":"#S","occurred_at":"#T"}`
 	const later = `{"delivery_id":"D-#D","occurred_at":"#U",`
@@ -114,6 +116,7 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 }
 
 func TestARareStatusIsFoundInALongFile(t *testing.T) {
+	testtier.Slow(t)
 	const event = `{"no":%d,"state":%q,"at":1773478800}` + "\n"
 	var file strings.Builder
 	for d := range 10_500 {

@@ -155,6 +155,7 @@ func editsOfPromise(profile string) (edited []string) {
 }
 
 func TestTheOnTimeRateIsRightOrOneEditAway(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, form := range promiseForms {
 		t.Run(name, func(t *testing.T) {
@@ -191,6 +192,7 @@ func promised(members string) (events []string) {
 }
 
 func TestAPromiseIsChosenWhereNameAndEvidenceAgree(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for members, wants := range map[string][]string{ // those with a ? are all of the questions
 		`"promised_by":+115`:                        {"no profile is needed", "on time: 6, late: 2"},
@@ -305,6 +307,7 @@ func TestAWaitAtAPickupPointIsAskedAbout(t *testing.T) {
 
 // The simulator writes its times in several forms.
 func TestSimulatedEventsRaiseNoQuestion(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, deliveries := range []int{60, 150, 500} {
 		market, err := simulator.New(simulator.Options{

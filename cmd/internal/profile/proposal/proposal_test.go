@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
 	"deliverystat/codecs/codecstest"
+	"deliverystat/internal/testtier"
 )
 
 // history returns the events of some deliveries that pass all but the last few statuses, and end in one of
@@ -196,6 +197,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 
 // Debezium's outbox records are recognized in every envelope.
 func TestCapturedRecords(t *testing.T) {
+	testtier.Slow(t)
 	for _, fixture := range codecstest.Fixtures() {
 		t.Run(fixture.Name, func(t *testing.T) {
 			var sample proposal.Sample

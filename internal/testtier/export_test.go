@@ -1,0 +1,3 @@
+package testtier
+
+const SlowTier = slowTier
