@@ -122,6 +122,7 @@ linters:
             - deliverystat/processors/tablestore
           deny:
             - {pkg: deliverystat, desc: the Kafka layer knows nothing of deliveries}
+            - {pkg: github.com/prometheus, desc: the caller turns observations into metrics}
         without-sarama:
           list-mode: lax
           files: ["${base-path}/processors/*.go", "${base-path}/processors/internal/**", "${base-path}/views/**", "!$test"]

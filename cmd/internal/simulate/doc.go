@@ -1,4 +1,5 @@
-// Package simulate produces records to Kafka, from simulated deliveries or from a file.
+// Package simulate is the command simulate, and the producer of the demo. It produces records to Kafka, from
+// simulated deliveries or from a file.
 //
 // Its producer is idempotent, waits for all in-sync replicas, and by default partitions by the
 // same key hash as the Java client. A record counts as sent once it is acknowledged, so expected
