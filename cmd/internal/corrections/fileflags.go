@@ -26,6 +26,7 @@ type FileFlags struct {
 	Override []string `help:"Guards to switch off, comma-separated, if one rejects a correct file: ids, question-marks, and for reconcile age, zone, mass-change, mass-close, missing-region." placeholder:"GUARD"`
 }
 
+// CheckFile validates the flags. Commands call it from their own Check.
 func (o *FileFlags) CheckFile(problems *config.Problems) {
 	_, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
 	problems.AddError("file-profile", err)
@@ -37,6 +38,7 @@ func (o *FileFlags) CheckFile(problems *config.Problems) {
 	}
 }
 
+// Overrides returns the guards that --override switches off.
 func (o *FileFlags) Overrides() (all Overrides) {
 	for _, name := range o.Override {
 		all = append(all, Guard(name))
@@ -44,7 +46,7 @@ func (o *FileFlags) Overrides() (all Overrides) {
 	return all
 }
 
-// ReadFile returns all rows of the file, and prints the invalid ones. imports is corrections.Format.Import.
+// ReadFile returns all rows of the file, and prints the invalid ones. imports is Format.Import.
 func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, profile string, imports bool, s *processors.Settings, d *Deployment) (*File, error) {
 	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
 	if err != nil {

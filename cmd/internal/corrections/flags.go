@@ -24,7 +24,7 @@ type Flags struct {
 	Reason  string        `help:"Why the events are published." placeholder:"TEXT"`
 	Timeout time.Duration `help:"Timeout of the command." default:"1h"`
 
-	AnyProfile bool // as in corrections.Deployment
+	AnyProfile bool `kong:"-"` // not a flag; as in Deployment
 }
 
 // Check implements config.Checker.

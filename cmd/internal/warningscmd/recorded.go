@@ -61,6 +61,7 @@ func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment)
 	return warnings.Of(facts), nil
 }
 
+// Line returns a warning as one printable line.
 func Line(w *codecs.Warning) string {
 	return "warning " + w.Type + ": " + codecs.Printable(w.Detail)
 }
