@@ -89,12 +89,24 @@ func (p *partition) load(id string) (key string, e *entry, row *codecs.Row, err 
 		return e.key, e, row, err
 	}
 	if evicted := p.deferred.tombstones[id]; evicted != nil {
-		err = p.summarize(evicted)             // before those of a new row
-		if evicted.needsEnding && err == nil { // the record may depend on it, or change it
-			err = p.writeTombstone(evicted)
-		}
+		err = p.completeEviction(evicted)
 	}
 	return strings.Clone(id), nil, nil, err // id shares the memory of the record
+}
+
+// completeEviction adds the deferred summary and ending of an evicted row to the running epoch, before a record of its
+// delivery is processed. The summary must precede those of a new row, and the record may depend on the ending, or change it.
+//
+// The tombstone commits with them, because an evicted row is never written again. A recovery that found the row could
+// not tell that its summary and its ending were written, and would repeat them.
+func (p *partition) completeEviction(evicted *entry) error {
+	if !evicted.needsSummary && !evicted.needsEnding {
+		return nil
+	}
+	if err := p.summarize(evicted); err != nil {
+		return err
+	}
+	return p.writeTombstone(evicted)
 }
 
 // applyEvent calls onEvent.

@@ -244,6 +244,11 @@ var controls = []control{
 		[]edit{{"internal/notify/clock.go", " && !s.observed[0].countsAt.After(f.ReadUntil)", ""}},
 		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
 	},
+	{
+		"the summary of an evicted row commits without its tombstone",
+		[]edit{{counts + "partition.go", "\treturn p.writeTombstone(evicted)\n", "\tif !evicted.needsEnding {\n\t\treturn nil\n\t}\n\treturn p.writeTombstone(evicted)\n"}},
+		"TestACrashRepeatsNoSummaryOfAnEvictedDelivery", "a recovery repeats the summary",
+	},
 }
 
 // silences make or hide a wrong result in the binary. The chaos suite must notice each.
