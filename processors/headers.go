@@ -3,6 +3,7 @@ package processors
 import (
 	"time"
 
+	"deliverystat/internal/counting"
 	"deliverystat/processors/internal/records"
 )
 
@@ -29,4 +30,4 @@ const (
 )
 
 // RecordTime converts the timestamp of a record to Unix nanoseconds, or to codecs.None if there is none.
-func RecordTime(t time.Time) int64 { return records.Time(t) }
+func RecordTime(t time.Time) int64 { return counting.RecordTime(t) }

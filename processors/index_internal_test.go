@@ -19,7 +19,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/testtier"
-	"deliverystat/processors/internal/records"
 )
 
 // The index gives what a search through all entries gives, in the same order,
@@ -253,11 +252,11 @@ func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 }
 
 func TestUnixNanoOfAnyTimestamp(t *testing.T) {
-	require.Equal(t, int64(codecs.None), records.Time(time.Time{}))
-	require.Equal(t, int64(codecs.None), records.Time(time.UnixMilli(-1)))
-	require.Equal(t, int64(0), records.Time(time.UnixMilli(0)))
-	require.Equal(t, int64(1_700_000_000_123_000_000), records.Time(time.UnixMilli(1_700_000_000_123)))
-	require.Equal(t, int64(math.MaxInt64), records.Time(time.UnixMilli(1_700_000_000_123_456)), "microseconds read as milliseconds")
+	require.Equal(t, int64(codecs.None), counting.RecordTime(time.Time{}))
+	require.Equal(t, int64(codecs.None), counting.RecordTime(time.UnixMilli(-1)))
+	require.Equal(t, int64(0), counting.RecordTime(time.UnixMilli(0)))
+	require.Equal(t, int64(1_700_000_000_123_000_000), counting.RecordTime(time.UnixMilli(1_700_000_000_123)))
+	require.Equal(t, int64(math.MaxInt64), counting.RecordTime(time.UnixMilli(1_700_000_000_123_456)), "microseconds read as milliseconds")
 }
 
 func TestAddDurationSaturates(t *testing.T) {

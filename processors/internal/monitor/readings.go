@@ -2,9 +2,9 @@ package monitor
 
 import (
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/replacement"
-	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
 
@@ -24,7 +24,7 @@ func (m *Monitor) compareReadings(r *kafka.Record) {
 	for _, h := range r.Headers {
 		if string(h.Key) == replacement.Header {
 			for _, source := range m.cfg.Readings.Changed(replacement.ParseReadings(string(h.Value))) {
-				m.ProfileChanged(source, r.Offset+1, records.Time(r.Timestamp))
+				m.ProfileChanged(source, r.Offset+1, counting.RecordTime(r.Timestamp))
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package records
 
 import (
 	"bytes"
-	"math"
 	"slices"
 	"time"
 
@@ -39,7 +38,7 @@ func (in *Decoded) Init(topic string) {
 
 // Reset copies the headers and the timestamp of the next record. The caller sets the key and the value.
 func (in *Decoded) Reset(r *kafka.Record) {
-	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, Time(r.Timestamp)
+	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, counting.RecordTime(r.Timestamp)
 }
 
 // ForLedger returns what the ledger needs to know about the decoded event, which has that verdict.
@@ -78,20 +77,6 @@ func (in *Decoded) Reject(book *ledger.Book, event *codecs.Series, log string, p
 	ticket := ledger.Last(series, partition)
 	ticket.More = event.Count - 1
 	return series, &ticket
-}
-
-// Time converts the timestamp of a record to Unix nanoseconds, for codecs.Record. It returns
-// codecs.None if there is no timestamp, and does not overflow, whatever a producer wrote.
-func Time(t time.Time) int64 {
-	const maxMillis = math.MaxInt64 / int64(time.Millisecond)
-	switch ms := t.UnixMilli(); {
-	case t.IsZero() || ms < 0:
-		return codecs.None
-	case ms > maxMillis:
-		return math.MaxInt64
-	default:
-		return t.UnixNano()
-	}
 }
 
 // Clock gives the ledger the times of records.
