@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/tablelog"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -46,14 +46,14 @@ const commitTime = 5 * time.Second
 // newestCheckpoint reads the last record of a partition, which is a checkpoint row. Only while an
 // epoch is being committed it can be another row, and then the checkpoint row follows. In a table
 // of another program there is none, which the recovery reports.
-func newestCheckpoint[P any](ctx context.Context, client sarama.Client, table string, partition int32, read func([]byte) (*P, error)) (*P, error) {
-	log := kafka.Log{Client: client, Topic: table, Partition: partition}
+func newestCheckpoint[P any](ctx context.Context, client sarama.Client, topic string, partition int32, read func([]byte) (*P, error)) (*P, error) {
+	log := kafka.Log{Client: client, Topic: topic, Partition: partition}
 	for began := time.Now(); ; {
 		oldest, end, err := log.VisibleBounds(ctx, 0)
 		if err != nil || end == oldest {
 			return nil, err
 		}
-		for r, err := range kafka.Records(ctx, client, table, partition, end-1, end) {
+		for r, err := range kafka.Records(ctx, client, topic, partition, end-1, end) {
 			if err != nil {
 				return nil, err
 			}
@@ -61,7 +61,7 @@ func newestCheckpoint[P any](ctx context.Context, client sarama.Client, table st
 				return read(r.Value)
 			}
 		}
-		if err := kafka.Pause(ctx, tablelog.PollInterval); err != nil || time.Since(began) > commitTime {
+		if err := kafka.Pause(ctx, table.PollInterval); err != nil || time.Since(began) > commitTime {
 			return nil, err
 		}
 	}

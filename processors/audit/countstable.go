@@ -5,19 +5,20 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/table"
 )
 
 // CountsTable has the rows of the table count-per-status at its last checkpoint row. It is built
 // by applying the log of the table. See [NewCountsTable].
 type CountsTable struct {
 	rows       map[string][]byte
-	pending    map[string][]byte
+	pending    table.Epoch
 	partitions []codecs.PartitionCounts
 }
 
 // NewCountsTable returns an empty table.
 func NewCountsTable() *CountsTable {
-	return &CountsTable{rows: map[string][]byte{}, pending: map[string][]byte{}}
+	return &CountsTable{rows: map[string][]byte{}, pending: table.Epoch{}}
 }
 
 // Apply applies the next row of the log; a nil value is a tombstone. The table keeps value.
@@ -30,7 +31,7 @@ func (t *CountsTable) Apply(key string, value []byte) error {
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
-	applyRows(t.rows, t.pending)
+	t.pending.MoveTo(t.rows)
 	t.partitions = checkpoint.Partitions
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -59,23 +60,23 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if err != nil {
 		return nil, err
 	}
-	phases, err := s.scheduleOf(checkpoint, settings)
+	recorded, err := s.phasesOf(checkpoint, settings)
 	if err != nil {
 		return nil, err
 	}
 	x := &DeliveryReport{
-		Explanation: NewExplanation(phases[0].settings, phases[0].decoder, id), Lifecycle: settings.Lifecycle,
+		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
 	if err := s.readDelivery(ctx, x, tables[partition], settings); err != nil {
 		return nil, err
 	}
-	if err := s.explain(ctx, x, n, checkpoint, phases); err != nil {
+	if err := s.explain(ctx, x, n, checkpoint, recorded); err != nil {
 		return x, err
 	}
-	from, how := phases.unknownBefore(checkpoint)
+	from, how := unknownBefore(recorded, checkpoint)
 	switch {
-	case x.Difference != "" && tables[partition].recreated():
+	case x.Difference != "" && tables[partition].snapshot.InputRecreated():
 		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
 	case x.Difference != "" && from > 0:
 		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed %s, so their results may differ: %s", from, how, x.Difference), ""
@@ -86,10 +87,10 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 }
 
 // readDelivery adds the table's row to x, or else its ending.
-func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *DeliveryTable, settings *processors.Settings) (err error) {
-	checkpoint := table.Progress()
+func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, rows *DeliveryTable, settings *processors.Settings) error {
+	checkpoint := rows.Progress()
 	var stored []byte
-	if table.Value(x.ID) == nil {
+	if rows.Value(x.ID) == nil {
 		if err := s.readEndings(ctx, x.Partition, checkpoint, func(id string, value []byte) {
 			if id == x.ID {
 				stored = bytes.Clone(value)
@@ -98,7 +99,11 @@ func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, table *Del
 			return err
 		}
 	}
-	x.tableRow, x.tableEnding, err = table.state(settings, x.ID, stored)
+	rules, err := table.Settings(checkpoint, settings.Lifecycle)
+	if err != nil {
+		return err
+	}
+	x.tableRow, x.tableEnding, err = rows.delivery(rules, x.ID, stored)
 	x.TableEnding = endingOf(settings, x.tableEnding, processors.StreamTimeOf(checkpoint))
 	return err
 }
@@ -124,7 +129,7 @@ func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) 
 
 // explain replays the partition of x, and compares the row when it is at the position of the
 // table.
-func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, phases schedule) (err error) {
+func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, remaining phases) (err error) {
 	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
 	}
@@ -140,7 +145,8 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 	}
 	compared := x.NotCompared != ""
 	compare := func() {
-		if phases.advance(math.MaxInt64, x.enter); !compared {
+		remaining = remaining.Advance(math.MaxInt64, x.enter)
+		if !compared {
 			x.Difference, compared = x.compareWithEnding(x.tableRow, x.tableEnding, checkpoint), true
 		}
 	}
@@ -151,8 +157,8 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 		if r.Offset >= x.Position {
 			compare()
 		}
-		phases.advance(r.Offset, x.enter)
-		x.Record(r.Offset, record(r), x.settings.Misplaced(r.Key, r.Partition, partitions))
+		remaining = remaining.Advance(r.Offset, x.enter)
+		x.Record(r.Offset, table.Record(r), x.settings.Misplaced(r.Key, r.Partition, partitions))
 	}
 	compare()
 	return nil
@@ -164,7 +170,7 @@ func (s *Source) rowsOf(ctx context.Context, id string, partitions int32) ([]*De
 	tables := make([]*DeliveryTable, partitions)
 	return tables, inParallel(ctx, len(tables), func(ctx context.Context, p int) error {
 		tables[p] = NewDeliveryTable(math.MaxInt64)
-		return s.readTable(ctx, s.Topics.DeliveryTable, int32(p), func(key string, value []byte) error {
+		return table.Load(ctx, s.log(s.Topics.DeliveryTable, int32(p)), func(key string, value []byte) error {
 			if key != id && key != codecs.ProgressKey {
 				return nil
 			}

@@ -67,7 +67,7 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	if found, ok := x.endings.find(e.DeliveryID); ok && found.partition == home {
 		stored = []byte(found.value)
 	}
-	row, ending, err := table.state(s, e.DeliveryID, stored)
+	row, ending, err := table.delivery(x.rows.rules[home], e.DeliveryID, stored)
 	if err != nil {
 		return false, err
 	}

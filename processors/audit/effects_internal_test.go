@@ -46,16 +46,16 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 			verdict := replay.Apply(&codecs.Record{Timestamp: base + int64(i)*int64(time.Second)}, &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}, false)
 			// Rows that expire stay, as if their tombstones were pending.
 			if row := replay.Row(e.DeliveryID); row != nil {
-				table.rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
+				table.snapshot.Rows[e.DeliveryID] = s.Lifecycle.AppendRow(nil, row)
 			} else if before != nil || verdict.Result != processors.Late {
-				delete(table.rows, e.DeliveryID)
+				delete(table.snapshot.Rows, e.DeliveryID)
 			}
 		}
 		now := replay.StreamTime()
-		table.checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
+		table.snapshot.Checkpoint = &codecs.Progress{Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord}
 		faults := func(start int, log []codecs.Event) []string {
 			x := &effects{
-				rows:     &Recounted{Settings: []*processors.Settings{s}, tables: []*DeliveryTable{table}},
+				rows:     recounted(t, s, table),
 				complete: []bool{start == 0}, rowless: map[string]rowless{}, spans: spans{},
 			}
 			for i := range log {
@@ -80,15 +80,16 @@ func TestLookingUpEventsFindsSkipsAndNothingElse(t *testing.T) {
 }
 
 // effectsOf returns the lookups in a table that equals replay.
-func effectsOf(s *processors.Settings, replay *processors.Replay, ids []string) *effects {
+func effectsOf(t *testing.T, s *processors.Settings, replay *processors.Replay, ids []string) *effects {
+	t.Helper()
 	now, table, endings := replay.StreamTime(), NewDeliveryTable(0), newEndingSet()
-	table.checkpoint = &codecs.Progress{
+	table.snapshot.Checkpoint = &codecs.Progress{
 		Clock: now.Clock, Horizon: now.Horizon, FirstRecord: now.FirstRecord, LastRecord: now.LastRecord,
 		Endings: codecs.Endings{Generation: 1, Reach: now.Reach, InputStart: codecs.None},
 	}
 	for _, id := range ids {
 		if row := replay.Row(id); row != nil {
-			table.rows[id] = s.Lifecycle.AppendRow(nil, row)
+			table.snapshot.Rows[id] = s.Lifecycle.AppendRow(nil, row)
 		}
 		if ending := replay.Ending(id); ending != nil {
 			endings.want(id)
@@ -96,7 +97,7 @@ func effectsOf(s *processors.Settings, replay *processors.Replay, ids []string) 
 		}
 	}
 	return &effects{
-		rows: &Recounted{Settings: []*processors.Settings{s}, tables: []*DeliveryTable{table}}, endings: endings,
+		rows: recounted(t, s, table), endings: endings,
 		complete: []bool{false}, rowless: map[string]rowless{}, spans: spans{},
 	}
 }
@@ -147,12 +148,12 @@ func TestLookingUpEventsInEndingsFindsSkipsAndNothingElse(t *testing.T) {
 			log = append(log, event(i-random.IntN(40)))
 			apply(log[i], i)
 		}
-		for _, fault := range faultsOf(t, effectsOf(s, replay, ids), log) {
+		for _, fault := range faultsOf(t, effectsOf(t, s, replay, ids), log) {
 			require.Regexp(t, "^revived: ", fault, "seed %d: only an expired ending may leave a wrong row", seed)
 			require.Less(t, s.RememberEndings, 60*time.Second, "seed %d", seed)
 		}
 
-		skipped, x := event(99-random.IntN(60)), effectsOf(s, replay, ids)
+		skipped, x := event(99-random.IntN(60)), effectsOf(t, s, replay, ids)
 		live := func() string {
 			if row := replay.Row(skipped.DeliveryID); row != nil && !s.RowState(row, replay.StreamTime()).Closed {
 				return s.Lifecycle.Name(row.Winner.Status)
@@ -176,8 +177,8 @@ func TestARebuiltTableNeedNotHaveWhatItsInputHadLost(t *testing.T) {
 	delivered, _ := s.Lifecycle.Parse("DELIVERED")
 	replay := processors.NewReplay(s)
 	replay.Apply(&codecs.Record{Timestamp: now.UnixNano()}, &codecs.Decoded{Event: codecs.Event{DeliveryID: "new", OccurredAt: now.UnixNano()}}, false)
-	x := effectsOf(s, replay, nil)
-	checkpointRow := x.rows.tables[0].checkpoint // rebuilt a week ago, and idle since
+	x := effectsOf(t, s, replay, nil)
+	checkpointRow := x.rows.tables[0].Progress() // rebuilt a week ago, and idle since
 	checkpointRow.Endings.InputStart = counting.NoRecordYet
 	checkpointRow.Described = []codecs.Setting{{Name: counting.BegunAt, Value: fmt.Sprint(now.AddDate(0, 0, -7).UnixNano())}}
 
@@ -205,7 +206,7 @@ func TestAHeldRowIsNoDifference(t *testing.T) {
 	}
 	first, created, ended, last := event("b", "CREATED", -6), event("a", "CREATED", -5), event("a", "DELIVERED", -4), event("b", "ASSIGNED", 0)
 	rewound := replayOf(first, created, last, ended)
-	table, counts := effectsOf(s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
+	table, counts := effectsOf(t, s, rewound, []string{"a", "b"}).rows.tables[0], countsOf(rewound.Tally())
 	require.Equal(t, Count{Live: 1, Closed: 1}, counts.Deliveries())
 
 	got, err := replayedCounts(s, replayOf(first, created, ended, last), table, counts)
@@ -215,4 +216,12 @@ func TestAHeldRowIsNoDifference(t *testing.T) {
 	got, err = replayedCounts(s, replayOf(first, created, last), table, counts)
 	require.NoError(t, err)
 	require.Equal(t, Count{Live: 2}, got.Deliveries(), "a delivery that the events leave live is a difference")
+}
+
+// recounted returns the rows of a table with one partition.
+func recounted(t *testing.T, s *processors.Settings, table *DeliveryTable) *Recounted {
+	t.Helper()
+	rules, err := counting.ParseSettings(s.Values(), s.Lifecycle)
+	require.NoError(t, err)
+	return &Recounted{Settings: []*processors.Settings{s}, rules: []*counting.Settings{rules}, tables: []*DeliveryTable{table}}
 }

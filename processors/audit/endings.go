@@ -3,13 +3,13 @@ package audit
 import (
 	"context"
 	"errors"
-	"fmt"
 	"hash/maphash"
 	"slices"
 	"sync"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/endingslog"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -31,11 +31,11 @@ func endingOf(s *processors.Settings, row *codecs.Row, at processors.StreamTime)
 
 // readEndings passes the records of a partition of the endings topic up to a checkpoint row to visit.
 func (s *Source) readEndings(ctx context.Context, partition int32, checkpoint *codecs.Progress, visit func(id string, value []byte)) error {
-	err := endingslog.NewReader(s.Client, s.Topics.Endings, partition).Advance(ctx, checkpoint, func(id string, value []byte) error {
+	err := table.NewEndingsReader(s.Client, s.Topics.Endings, partition).Advance(ctx, checkpoint, func(id string, value []byte) error {
 		visit(id, value)
 		return nil
 	})
-	if _, unavailable := errors.AsType[*endingslog.UnavailableError](err); unavailable {
+	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		return &UnusableError{err}
 	}
 	return err
@@ -109,24 +109,7 @@ func (s *Source) collectEndings(ctx context.Context, rows *Recounted, input []in
 	})
 }
 
-// state returns the row and the ending of a delivery as they will be once the tombstone of an evicted row is
-// written. Either may be nil. stored is the value of its ending, and may be empty.
-func (t *DeliveryTable) state(s *processors.Settings, id string, stored []byte) (row, ending *codecs.Row, err error) {
-	if value := t.Value(id); value != nil {
-		if row, err = s.ReadRow(&codecs.RowBuffer{}, value); err != nil {
-			return nil, nil, fmt.Errorf("reading the row of %q: %w", id, err)
-		}
-	}
-	if len(stored) > 0 {
-		if ending, err = s.Ending(stored, t.checkpoint); err != nil {
-			return nil, nil, fmt.Errorf("reading the ending of %q: %w", id, err)
-		}
-	}
-	switch at := processors.StreamTimeOf(t.checkpoint); {
-	case row == nil || !s.RowState(row, at).Forgotten:
-		return row, ending, nil
-	case endingOf(s, row, at) != nil:
-		return nil, row, nil
-	}
-	return nil, ending, nil
+// delivery returns the row and the ending of a delivery; see [table.Delivery]. ending is its stored value, or nil.
+func (t *DeliveryTable) delivery(s *counting.Settings, id string, ending []byte) (_, _ *codecs.Row, _ error) {
+	return table.Delivery(s, t.Progress(), table.Stored{ID: id, Row: t.Value(id), Ending: ending})
 }

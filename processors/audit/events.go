@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -36,7 +37,7 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 			if err != nil {
 				return fmt.Errorf("replaying %s/%d: %w", s.Topics.Events, p, err)
 			}
-			rec := record(m)
+			rec := table.Record(m)
 			decoders[p].Decode(rec, &decoded)
 			replay.Apply(rec, &decoded, settings[p].Misplaced(m.Key, m.Partition, int32(len(targets))))
 		}
@@ -46,20 +47,4 @@ func (s *Source) Events(ctx context.Context, targets []int64, settings []*proces
 		return nil, err
 	}
 	return r, nil
-}
-
-func record(m *kafka.Record) *codecs.Record {
-	return &codecs.Record{
-		Key:       string(m.Key),
-		Value:     m.Value,
-		Topic:     m.Topic,
-		Timestamp: processors.RecordTime(m.Timestamp),
-		Headers: func() []codecs.Header {
-			headers := make([]codecs.Header, 0, len(m.Headers))
-			for _, h := range m.Headers {
-				headers = append(headers, codecs.Header{Key: string(h.Key), Value: h.Value})
-			}
-			return headers
-		},
-	}
 }

@@ -106,33 +106,33 @@ func (x *Explanation) enter(p *phase) {
 	was, existed := x.Delivery()
 	for _, step := range x.Steps {
 		if step.Event != nil {
-			translate(step.Event, former, p.settings.Lifecycle)
+			translate(step.Event, former, p.Settings.Lifecycle)
 		}
 	}
-	x.replay.Switch(p.settings)
-	x.settings, x.decoder, x.ending = p.settings, p.decoder, x.replay.Ending(x.ID)
-	why := fmt.Sprintf("settings number %d apply from this offset", p.number)
+	x.replay.Switch(p.Settings)
+	x.settings, x.decoder, x.ending = p.Settings, p.Decoder, x.replay.Ending(x.ID)
+	why := fmt.Sprintf("settings number %d apply from this offset", p.Number)
 	if !existed {
 		if x.ending != nil && x.Ending() == nil {
-			x.addStep(p.from, Changed, why+", under which its outcome is not terminal; it was evicted, so it is not counted until an event is read again")
+			x.addStep(p.From, Changed, why+", under which its outcome is not terminal; it was evicted, so it is not counted until an event is read again")
 		}
 		return
 	}
 	is, exists := x.Delivery()
-	name := p.settings.Lifecycle.Name(is.Status)
+	name := p.Settings.Lifecycle.Name(is.Status)
 	switch {
 	case !exists && x.ending != nil:
-		x.addStep(p.from, Evicted, why+", under which only its ending is kept")
+		x.addStep(p.From, Evicted, why+", under which only its ending is kept")
 	case !exists:
-		x.addStep(p.from, Forgotten, why+", under which it is evicted")
+		x.addStep(p.From, Forgotten, why+", under which it is evicted")
 	case is.Closed && !was.Closed:
-		x.addStep(p.from, Closed, fmt.Sprintf("%s, under which it closed as %s at %s", why, name, counting.FormatTime(is.ClosedAt)))
+		x.addStep(p.From, Closed, fmt.Sprintf("%s, under which it closed as %s at %s", why, name, counting.FormatTime(is.ClosedAt)))
 	case was.Closed && !is.Closed:
-		x.addStep(p.from, Reopened, why+", under which it is live as "+name)
+		x.addStep(p.From, Reopened, why+", under which it is live as "+name)
 	case name != former.Name(was.Status):
-		x.addStep(p.from, Changed, fmt.Sprintf("%s, under which it is %s, no longer %s", why, name, former.Name(was.Status)))
+		x.addStep(p.From, Changed, fmt.Sprintf("%s, under which it is %s, no longer %s", why, name, former.Name(was.Status)))
 	default:
-		x.addStep(p.from, Changed, why)
+		x.addStep(p.From, Changed, why)
 	}
 }
 

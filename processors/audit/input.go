@@ -12,6 +12,7 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/plural"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -19,7 +20,7 @@ import (
 // inputPartition is the comparable part of one input partition.
 type inputPartition struct {
 	id            int32
-	schedule      schedule
+	phases        phases
 	decoder       *codecs.Decoder // of its last phase
 	codec         replacement.Codec
 	start, target int64           // the retained offsets that the table reflects
@@ -83,11 +84,11 @@ func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) e
 
 // survey finds the comparable offsets of a partition, records their retractions, and the later events as pending.
 func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
-	table, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
-	if in.schedule, err = s.scheduleOf(table.Progress(), settings); err != nil {
+	rows, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
+	if in.phases, err = s.phasesOf(rows.Progress(), settings); err != nil {
 		return err
 	}
-	in.decoder, in.codec = in.schedule[len(in.schedule)-1].decoder, replacement.NewCodec(settings.Lifecycle)
+	in.decoder, in.codec = in.phases.Current().Decoder, replacement.NewCodec(settings.Lifecycle)
 	start, end, err := s.log(s.Topics.Events, in.id).VisibleBounds(ctx, 0)
 	if err != nil {
 		return err
@@ -98,16 +99,16 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 			return err
 		}
 	}
-	in.start, in.target = start, max(start, min(table.target, end))
+	in.start, in.target = start, max(start, min(rows.snapshot.Target, end))
 	switch {
-	case table.Progress().TopicID != topicID:
+	case rows.Progress().TopicID != topicID:
 		in.target, in.incomplete = start, "was recreated and not read since"
-	case table.recreated():
+	case rows.snapshot.InputRecreated():
 		in.incomplete = "was recreated"
 	case start > 0:
 		in.incomplete = fmt.Sprintf("starts at offset %d", start)
 	default:
-		if before, why := in.schedule.unknownBefore(table.Progress()); why != "" {
+		if before, why := unknownBefore(in.phases, rows.Progress()); why != "" {
 			in.incomplete = fmt.Sprintf("was processed %s before offset %d", why, before)
 		}
 	}
@@ -123,7 +124,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		case replaced != nil:
 			x.addPending(replaced.Add...)
 		case r.Offset >= in.target:
-			if in.decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
+			if in.decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
 				x.addPending(d.Event)
 			}
 		}
@@ -142,9 +143,9 @@ func (x *effects) addPending(events ...codecs.Event) {
 // compareInput looks up each event of a partition in the table, and replays a complete partition.
 func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartition) (Counts, error) {
 	settings, anyKey := x.rows.Settings[in.id], in.decoder.AnyKey()
-	phases := in.schedule
-	replay := processors.NewReplay(phases[0].settings)
-	enter := func(p *phase) { replay.Switch(p.settings) }
+	remaining := in.phases
+	replay := processors.NewReplay(remaining[0].Settings)
+	enter := func(p *phase) { replay.Switch(p.Settings) }
 	confirmed := map[uint64]bool{} // hashes of the latest events of rows
 	lookUp := func(e *codecs.Event, r *kafka.Record) error {
 		latest, err := x.lookUp(e, placeOf(r, ""), in.id, true)
@@ -158,14 +159,14 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if err != nil {
 			return nil, err
 		}
-		if topic := headerOf(r, processors.HeaderSourceTopic); topic != "" {
+		if topic := string(table.Header(r, processors.HeaderSourceTopic)); topic != "" {
 			in.sources[topic] = true
 		}
-		phases.advance(r.Offset, enter)
-		then := &phases[0]
-		rec, misplaced := record(r), then.settings.Misplaced(r.Key, in.id, int32(len(x.complete)))
-		then.decoder.Decode(rec, &d)
-		verdict := then.settings.ValidateEvent(&d, rec.Timestamp, misplaced)
+		remaining = remaining.Advance(r.Offset, enter)
+		then := &remaining[0]
+		rec, misplaced := table.Record(r), then.Settings.Misplaced(r.Key, in.id, int32(len(x.complete)))
+		then.Decoder.Decode(rec, &d)
+		verdict := then.Settings.ValidateEvent(&d, rec.Timestamp, misplaced)
 		valid := verdict.Result == processors.Applied
 		if in.incomplete == "" {
 			verdict = replay.Apply(rec, &d, misplaced)
@@ -173,12 +174,12 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 		if verdict.Reason != "" {
 			x.count(rejected, placeOf(r, verdict.Reason))
 		}
-		if valid && len(phases) > 1 { // the rows are read with the current settings
-			valid = resolveAgain(&d.Event, then.settings.Lifecycle, settings)
+		if valid && len(remaining) > 1 { // the rows are read with the current settings
+			valid = resolveAgain(&d.Event, then.Settings.Lifecycle, settings)
 		}
 		switch replaced := replacementIn(r, in.codec); {
 		case replaced != nil: // under earlier settings, its statuses may have been others
-			for i := 0; i < len(replaced.Add) && len(phases) == 1 && err == nil; i++ {
+			for i := 0; i < len(replaced.Add) && len(remaining) == 1 && err == nil; i++ {
 				err = lookUp(&replaced.Add[i], r)
 			}
 		case valid:
@@ -195,10 +196,10 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	}
 	if in.incomplete != "" {
 		x.note("partly compared: %s/%d %s, and has the latest event of %d of %s",
-			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural.Count(len(x.rows.tables[in.id].rows), "row"))
+			s.Topics.Events, in.id, in.incomplete, len(confirmed), plural.Count(len(x.rows.tables[in.id].snapshot.Rows), "row"))
 		return x.rows.Parts[in.id], nil
 	}
-	phases.advance(math.MaxInt64, enter)
+	remaining.Advance(math.MaxInt64, enter)
 	return replayedCounts(settings, replay, x.rows.tables[in.id], x.rows.Parts[in.id])
 }
 
@@ -211,7 +212,7 @@ func (s *Source) inputIDs(ctx context.Context, parts []inputPartition, visit fun
 			if err != nil {
 				return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, p, err)
 			}
-			if decoder.Decode(record(r), &d); d.Outcome == codecs.IsEvent {
+			if decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent {
 				visit(d.Event.DeliveryID)
 			} else if replacement.Is(r.Value) {
 				visit(replacement.DeliveryID(r.Value))
@@ -221,20 +222,10 @@ func (s *Source) inputIDs(ctx context.Context, parts []inputPartition, visit fun
 	})
 }
 
-// headerOf returns the last header of a name: the processors append theirs to the producer's.
-func headerOf(r *kafka.Record, name string) (value string) {
-	for _, h := range r.Headers {
-		if string(h.Key) == name {
-			value = string(h.Value)
-		}
-	}
-	return value
-}
-
 // replayedCounts returns the counts of a replay, with the table's held rows in place of its own. A row is held
 // past its eviction if it has just changed, and that depends on when its events were processed: after a
 // rewind, for example, later than the log says.
-func replayedCounts(s *processors.Settings, replay *processors.Replay, table *DeliveryTable, tableCounts Counts) (Counts, error) {
+func replayedCounts(s *processors.Settings, replay *processors.Replay, stored *DeliveryTable, tableCounts Counts) (Counts, error) {
 	counts := countsOf(replay.Tally())
 	if counting.Legacy(s.Rules) || len(Compare(tableCounts, counts)) == 0 {
 		return counts, nil
@@ -246,7 +237,7 @@ func replayedCounts(s *processors.Settings, replay *processors.Replay, table *De
 		}
 	}
 	var buffer codecs.RowBuffer
-	for id, value := range table.rows {
+	for id, value := range stored.snapshot.Rows {
 		if row, err := s.ReadRow(&buffer, value); err == nil && rows[id] == nil && held(s, row, at) { // Source.Rows has reported an error
 			rows[id] = value
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/tablelog"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -69,7 +69,7 @@ func (s *Source) scan(ctx context.Context, topic string, visit func(context.Cont
 		return err
 	}
 	return inParallel(ctx, identity.Partitions, func(ctx context.Context, p int) error {
-		_, err := tablelog.Read(ctx, s.log(topic, int32(p)), 0, func(r *kafka.Record) error { return visit(ctx, r) }, nil)
+		_, err := table.ReadLog(ctx, s.log(topic, int32(p)), 0, func(r *kafka.Record) error { return visit(ctx, r) }, nil)
 		return err
 	})
 }
@@ -77,14 +77,14 @@ func (s *Source) scan(ctx context.Context, topic string, visit func(context.Cont
 // deadLetter examines the record that a dead letter holds.
 func (f *rejectionSearch) deadLetter(ctx context.Context, letter *kafka.Record) error {
 	number := func(header string) int64 {
-		n, _ := strconv.ParseInt(headerOf(letter, header), 10, 64) // the processors wrote a number
+		n, _ := strconv.ParseInt(string(table.Header(letter, header)), 10, 64) // the processors wrote a number
 		return n
 	}
 	r := *letter
-	r.Topic, r.Partition, r.Offset = headerOf(letter, processors.HeaderTopic), int32(number(processors.HeaderPartition)), number(processors.HeaderOffset)
+	r.Topic, r.Partition, r.Offset = string(table.Header(letter, processors.HeaderTopic)), int32(number(processors.HeaderPartition)), number(processors.HeaderOffset)
 	r.Timestamp = time.UnixMilli(number(processors.HeaderTimestamp))
 	return f.record(ctx, &r, processors.Verdict{
-		Reason: codecs.Reason(headerOf(letter, processors.HeaderReason)), Detail: headerOf(letter, processors.HeaderMessage),
+		Reason: codecs.Reason(table.Header(letter, processors.HeaderReason)), Detail: string(table.Header(letter, processors.HeaderMessage)),
 	})
 }
 
@@ -93,7 +93,7 @@ func (f *rejectionSearch) record(ctx context.Context, r *kafka.Record, known pro
 	x, recorded := f.x, processors.RecordTime(r.Timestamp)
 	if r.Topic == x.Topic && known.Reason == "" {
 		var d codecs.Decoded
-		x.decoder.Decode(record(r), &d)
+		x.decoder.Decode(table.Record(r), &d)
 		if known = x.settings.ValidateEvent(&d, recorded, x.settings.Misplaced(r.Key, r.Partition, f.partitions)); known.Reason == "" {
 			return nil
 		}

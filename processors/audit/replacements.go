@@ -8,6 +8,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -31,8 +32,8 @@ func replacementIn(r *kafka.Record, codec replacement.Codec) *replacement.Record
 
 // addRetraction records a replacement that the table has processed.
 func (x *effects) addRetraction(r *kafka.Record, record *replacement.Record) {
-	added := retraction{times: record.Retract, input: placeOf(r, ""), source: place{topic: headerOf(r, processors.HeaderSourceTopic)}}
-	_, _ = fmt.Sscan(headerOf(r, processors.HeaderSourceOffset), &added.source.offset) // 0 retracts nothing
+	added := retraction{times: record.Retract, input: placeOf(r, ""), source: place{topic: string(table.Header(r, processors.HeaderSourceTopic))}}
+	_, _ = fmt.Sscan(string(table.Header(r, processors.HeaderSourceOffset)), &added.source.offset) // 0 retracts nothing
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	id := strings.Clone(record.DeliveryID)

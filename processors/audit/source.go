@@ -1,7 +1,6 @@
 package audit
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -12,7 +11,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
-	"deliverystat/internal/kafkaio/tablelog"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -44,16 +44,6 @@ func unusable(format string, args ...any) error { return &UnusableError{fmt.Erro
 // parallel is how many partitions are read at the same time. The rows of each are in memory.
 const parallel = 8
 
-// readTable applies the changelog of a table partition from its start; see [tablelog.Read].
-func (s *Source) readTable(ctx context.Context, table string, partition int32, apply func(key string, value []byte) error, done func() bool) error {
-	// Without a clone, each row would keep all records of its batch in memory.
-	_, err := tablelog.Read(ctx, s.log(table, partition), 0, func(r *kafka.Record) error { return apply(string(r.Key), bytes.Clone(r.Value)) }, done)
-	if err != nil {
-		return fmt.Errorf("reading %s/%d: %w", table, partition, err)
-	}
-	return nil
-}
-
 func (s *Source) log(topic string, partition int32) *kafka.Log {
 	return &kafka.Log{Client: s.Client, Topic: topic, Partition: partition}
 }
@@ -61,15 +51,15 @@ func (s *Source) log(topic string, partition int32) *kafka.Log {
 // Published returns the counts in the table count-per-status. It waits until the table has all
 // counts of all partitions.
 func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
-	table := NewCountsTable()
-	err := s.readTable(ctx, s.Topics.CountsTable, 0, table.Apply, func() bool { return table.Complete() == nil })
+	counts := NewCountsTable()
+	err := table.Load(ctx, s.log(s.Topics.CountsTable, 0), counts.Apply, func() bool { return counts.Complete() == nil })
 	if errors.Is(err, context.DeadlineExceeded) {
-		return nil, fmt.Errorf("waiting for the counts: %w", cmp.Or(table.Complete(), err))
+		return nil, fmt.Errorf("waiting for the counts: %w", cmp.Or(counts.Complete(), err))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return table.Counts()
+	return counts.Counts()
 }
 
 // errMissed means that a table partition cannot be read at a position any more.
@@ -80,7 +70,9 @@ type Recounted struct {
 	Parts    []Counts               // by partition of the input
 	Settings []*processors.Settings // of each partition; only their semantics versions may differ
 
-	tables []*DeliveryTable // if rows were counted
+	// If rows were counted:
+	tables []*DeliveryTable
+	rules  []*counting.Settings // the same as Settings
 }
 
 // Total returns the sum over all partitions.
@@ -106,14 +98,14 @@ func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) 
 	if err := inParallel(ctx, len(targets), func(ctx context.Context, p int) error {
 		t := NewDeliveryTable(targets[p])
 		tables[p] = t
-		err := s.readTable(ctx, s.Topics.DeliveryTable, int32(p), t.Apply, func() bool { return t.Reached() || t.Missed() })
+		err := table.Load(ctx, s.log(s.Topics.DeliveryTable, int32(p)), t.Apply, func() bool { return t.Reached() || t.Missed() })
 		switch {
 		case errors.Is(err, context.DeadlineExceeded):
 			at := int64(-1)
 			if checkpoint := t.Progress(); checkpoint != nil {
 				at = checkpoint.Position
 			}
-			return fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d", p, at, t.target)
+			return fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d", p, at, targets[p])
 		case err == nil && t.Missed():
 			return fmt.Errorf("partition %d: %w", p, errMissed)
 		}
@@ -131,7 +123,11 @@ func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.Settings = append(r.Settings, settings)
+		rules, err := table.Settings(t.Progress(), settings.Lifecycle)
+		if err != nil {
+			return nil, err
+		}
+		r.Settings, r.rules = append(r.Settings, settings), append(r.rules, rules)
 		if !countsLike(settings, r.Settings[0]) {
 			if t.Progress().SettingsLog != "" && numberOf(t.Progress()) != numberOf(tables[0].Progress()) {
 				return nil, errMissed // the settings are changing
@@ -211,6 +207,6 @@ func (c Counts) row(scope string) codecs.ScopeCounts {
 
 // tally is Recount with the time buckets of closed deliveries.
 func (t *DeliveryTable) tally(s *processors.Settings) (Counts, error) {
-	scopes, err := processors.RecountTally(s, processors.StreamTimeOf(t.checkpoint), maps.All(t.rows))
+	scopes, err := processors.RecountTally(s, processors.StreamTimeOf(t.Progress()), maps.All(t.snapshot.Rows))
 	return countsOf(scopes), err
 }

@@ -13,7 +13,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
-	"deliverystat/internal/kafkaio/tablelog"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -68,7 +68,7 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 	for p, began := 0, time.Now(); err == nil && p < len(ranges) && time.Since(began) < wait; {
 		if !stalled(p) {
 			p++
-		} else if err = kafka.Pause(ctx, tablelog.PollInterval); err == nil {
+		} else if err = kafka.Pause(ctx, table.PollInterval); err == nil {
 			now, err = committed(s.progress(topic), identity)
 		}
 	}
@@ -163,7 +163,7 @@ func (s *Source) sourceDecoders(settings *processors.Settings) (map[string]*code
 // decodeSource decodes a record of a source as the processors do, and calls each for its events.
 // alone returns a record with only that event.
 func (s *Source) decodeSource(ctx context.Context, decoder *codecs.Decoder, r *kafka.Record, each func(d *codecs.Decoded, alone func() *codecs.Record) error) (err error) {
-	rec := record(r)
+	rec := table.Record(r)
 	if s.Schemas != nil {
 		if err := s.awaitSchemas(ctx, r); err != nil {
 			return err

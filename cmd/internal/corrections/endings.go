@@ -11,7 +11,7 @@ import (
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/kafkaio/endingslog"
+	"deliverystat/internal/table"
 )
 
 // ReadEndings passes the endings of the wanted deliveries to visit, from where its last call ended up to
@@ -29,7 +29,7 @@ func (t *Table) ReadEndings(ctx context.Context, wanted func(id string) bool, vi
 		}
 	}
 	err := group.Wait()
-	if _, unavailable := errors.AsType[*endingslog.UnavailableError](err); unavailable {
+	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		return exit.With(exit.Usage, err)
 	}
 	return err

@@ -17,8 +17,8 @@ import (
 	"deliverystat/cmd/internal/memory"
 	"deliverystat/cmd/internal/terminal"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/endingslog"
-	"deliverystat/internal/kafkaio/tablelog"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
@@ -49,6 +49,8 @@ type Table struct {
 	Deployment
 	// Settings are those that the table was written with, in the oldest semantics version of its partitions.
 	Settings *processors.Settings
+	// Counting are the same settings for package counting. They are nil if the service has never run.
+	Counting *counting.Settings
 	// New is true if the service has never run.
 	New bool
 	// Notes describe what could not be checked.
@@ -57,8 +59,8 @@ type Table struct {
 	input       input
 	topicID     string             // of the input
 	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
-	next        []int64            // offsets in the table
-	endings     []*endingslog.Reader
+	rows        []*table.RowsReader
+	endings     []*table.EndingsReader
 
 	mu      sync.Mutex
 	visited int
@@ -81,12 +83,14 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{Deployment: d, Settings: initial, New: true, next: make([]int64, identity.Partitions), strays: map[stray]bool{}}
+	t := &Table{Deployment: d, Settings: initial, New: true, strays: map[stray]bool{}}
 	if t.checkpoints, err = audit.Progress(ctx, d.Client, d.Topics.DeliveryTable, int32(identity.Partitions)); err != nil {
 		return nil, err
 	}
 	for p, c := range t.checkpoints {
-		if t.endings = append(t.endings, endingslog.NewReader(d.Client, d.Topics.Endings, int32(p))); c == nil {
+		t.rows = append(t.rows, table.NewRowsReader(d.Client, d.Topics.DeliveryTable, int32(p)))
+		t.endings = append(t.endings, table.NewEndingsReader(d.Client, d.Topics.Endings, int32(p)))
+		if c == nil {
 			continue
 		}
 		settings, err := d.Profiles.ParseSettings(c.Settings)
@@ -98,6 +102,9 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 		}
 		if t.New || settings.Rules < t.Settings.Rules {
 			t.Settings, t.New = settings, false
+			if t.Counting, err = table.Settings(c, settings.Lifecycle); err != nil {
+				return nil, exit.With(exit.Usage, err)
+			}
 		}
 	}
 	if t.Settings == nil {
@@ -122,30 +129,17 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
-	for p := range int32(len(t.next)) {
-		group.Go(func() (err error) {
+	for p := range t.rows {
+		group.Go(func() error {
 			var buffer codecs.RowBuffer
-			t.next[p], err = t.ReadPartition(ctx, p, t.next[p], &t.checkpoints[p], func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
-			if err != nil {
-				return fmt.Errorf("reading %s/%d: %w", t.Topics.DeliveryTable, p, err)
+			checkpoint, err := t.rows[p].Advance(ctx, func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
+			if checkpoint != nil {
+				t.checkpoints[p] = checkpoint
 			}
-			return nil
+			return err
 		})
 	}
 	return group.Wait()
-}
-
-// ReadPartition passes the records of a partition of the table to visit, from offset next up to a checkpoint row, which it
-// stores in checkpoint. It returns the offset to continue at.
-func (t *Table) ReadPartition(ctx context.Context, p int32, next int64, checkpoint **codecs.Progress, visit func(*kafka.Record) error) (int64, error) {
-	log, atCheckpoint := &kafka.Log{Client: t.Client, Topic: t.Topics.DeliveryTable, Partition: p}, true
-	return tablelog.Read(ctx, log, next, func(r *kafka.Record) (err error) {
-		if atCheckpoint = string(r.Key) == codecs.ProgressKey; !atCheckpoint {
-			return visit(r)
-		}
-		*checkpoint, err = codecs.ReadProgress(r.Value)
-		return err
-	}, func() bool { return atCheckpoint })
 }
 
 func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {
@@ -253,17 +247,4 @@ func (t *Table) Publish(ctx context.Context, records iter.Seq[*Record], progress
 		return codecs.Position{}, err
 	}
 	return t.input.publish(ctx, records, progress)
-}
-
-// InputRecord returns a record of the input for a decoder.
-func InputRecord(r *kafka.Record) *codecs.Record {
-	return &codecs.Record{
-		Key: string(r.Key), Value: r.Value, Topic: r.Topic, Timestamp: processors.RecordTime(r.Timestamp),
-		Headers: func() (all []codecs.Header) {
-			for _, h := range r.Headers {
-				all = append(all, codecs.Header{Key: string(h.Key), Value: h.Value})
-			}
-			return all
-		},
-	}
 }

@@ -9,11 +9,11 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/corrections"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 )
 
@@ -81,7 +81,7 @@ func (c *proposeCommand) readTopic(ctx context.Context, p *command.Process, to *
 	records, schemas, err := c.read(ctx, p, "propose")
 	for _, m := range records {
 		r := &samples.Record{Place: samples.PlaceInTopic(m.Partition, m.Offset), Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
-		r.Headers = corrections.InputRecord(m).Headers()
+		r.Headers = table.Record(m).Headers()
 		var opened codecs.Record
 		if reason, _ := processors.OpenRecord(schemas, m, &opened); reason == "" { // a rejected record is not JSON, so the proposal skips it
 			r.Key, r.Value = []byte(opened.Key), opened.Value

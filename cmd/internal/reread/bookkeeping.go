@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -27,12 +28,12 @@ func (b bookkeeping) keep(r *kafka.Record) {
 		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
 	}
 	s := b[r.Partition]
-	if report, err := codecs.ReadReport(header(r, processors.HeaderSourceReport)); err == nil { // without the header, it has no series
+	if report, err := codecs.ReadReport(table.Header(r, processors.HeaderSourceReport)); err == nil { // without the header, it has no series
 		for i := range report.Series {
 			s.series.Merge(&report.Series[i])
 		}
 	}
-	if value := header(r, processors.HeaderSourceCheckpoint); value != nil {
+	if value := table.Header(r, processors.HeaderSourceCheckpoint); value != nil {
 		if c, err := codecs.ReadCheckpoint(value); err == nil {
 			at := topicPartition{c.Source, c.Partition}
 			if last := s.checkpoints[at]; last != nil && len(last.Incidents) > 0 {

@@ -4,10 +4,10 @@ import (
 	"encoding/binary"
 	"slices"
 
-	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
 )
 
@@ -17,20 +17,13 @@ type collection struct {
 	*spill
 	settings *counting.Settings // the new ones
 	codec    replacement.Codec
-	rows     []*codecs.Progress // the checkpoint rows up to which the table and the input are read
-	phases   [][]phase          // by partition
-	trial    bool               // the table does not have the new settings
+	rows     []*codecs.Progress                 // the checkpoint rows up to which the table and the input are read
+	phases   []table.Phases[*counting.Settings] // by partition
+	trial    bool                               // the table does not have the new settings
 
 	topics  []string // of origins; entries have their index
 	encoded []byte
 	event   []byte
-}
-
-// phase is the offsets of a partition from which the input was read with the same settings.
-type phase struct {
-	from     int64
-	settings *counting.Settings
-	decoder  *codecs.Decoder
 }
 
 type entryKind int64
@@ -61,40 +54,29 @@ func newCollection(s *counting.Settings, trial bool) *collection {
 
 // setRows must be called before a record of the input is added.
 func (c *collection) setRows(rows []*codecs.Progress) error {
-	c.rows, c.phases = rows, make([][]phase, len(rows))
-	for p, row := range rows {
-		entries, err := row.NumberedSettings()
+	recordedSettings := func(recorded *codecs.NumberedSettings, _ bool) (*counting.Settings, *codecs.Decoder, error) {
+		return counting.SettingsOf(recorded) // also for the current phase, because a dry run may have other settings
+	}
+	c.rows, c.phases = rows, nil
+	for _, row := range rows {
+		phases, err := table.PhasesOf(row, recordedSettings)
 		if err != nil {
-			return err //nolint:wrapcheck // names the checkpoint row
+			return err
 		}
-		for i := range entries {
-			if entries[i].Profile != nil { // else an older release has recorded only hashes
-				settings, decoder, err := counting.SettingsOf(&entries[i])
-				if err != nil {
-					return err
-				}
-				c.phases[p] = append(c.phases[p], phase{entries[i].From, settings, decoder})
-			}
-		}
+		c.phases = append(c.phases, phases)
 	}
 	return nil
 }
 
 // dropPhasesBefore forgets the settings that have ended before the first offset that is read of a partition.
 func (c *collection) dropPhasesBefore(partition int32, offset int64) {
-	for len(c.phases[partition]) > 1 && c.phases[partition][1].from < offset {
-		c.phases[partition] = c.phases[partition][1:]
-	}
+	c.phases[partition] = c.phases[partition].Since(offset - 1)
 }
 
 // phaseOf returns the settings with which a record of the input was read, or the oldest that are known.
-func (c *collection) phaseOf(r *kafka.Record) (_ *phase, earlier bool) {
+func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase[*counting.Settings], earlier bool) {
 	phases := c.phases[r.Partition]
-	i := len(phases) - 1
-	for i > 0 && phases[i].from > r.Offset {
-		i--
-	}
-	return &phases[i], c.trial || r.Offset < phases[len(phases)-1].from
+	return &phases.Since(r.Offset)[0], c.trial || r.Offset < phases.Current().From
 }
 
 // addOld adds a record of the input as it was read at its time, and returns the outcome then.
@@ -106,14 +88,14 @@ func (c *collection) addOld(r *kafka.Record, first origin) codecs.Outcome {
 		return codecs.IsIgnored
 	}
 	var d codecs.Decoded
-	in := corrections.InputRecord(r)
-	then.decoder.Decode(in, &d)
-	misplaced := kafka.Hasher(then.settings.KeyPartitioner).Partition(r.Key, int32(len(c.rows))) != r.Partition
-	if then.settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
+	in := table.Record(r)
+	then.Decoder.Decode(in, &d)
+	misplaced := kafka.Hasher(then.Settings.KeyPartitioner).Partition(r.Key, int32(len(c.rows))) != r.Partition
+	if then.Settings.ValidateEvent(&d, in.Timestamp, misplaced).Reason != "" {
 		return codecs.IsRefused
 	}
 	if d.Outcome == codecs.IsEvent {
-		c.addEvent(r.Partition, &e, &d.Event, then.settings.Lifecycle)
+		c.addEvent(r.Partition, &e, &d.Event, then.Settings.Lifecycle)
 	}
 	return d.Outcome
 }

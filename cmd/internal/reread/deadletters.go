@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -60,8 +61,8 @@ func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *dea
 		}
 		source, index := record.Topic, wholeRecord
 		if record.Topic == r.accounts.input {
-			source = string(header(record, processors.HeaderSourceTopic))
-		} else if i, err := strconv.Atoi(string(header(record, processors.HeaderSourceIndex))); err == nil {
+			source = string(table.Header(record, processors.HeaderSourceTopic))
+		} else if i, err := strconv.Atoi(string(table.Header(record, processors.HeaderSourceIndex))); err == nil {
 			index = i
 		}
 		covered := record.Topic == r.accounts.input && r.covers("") || source != "" && r.covers(source)

@@ -2,6 +2,7 @@ package reread
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -11,6 +12,7 @@ import (
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 )
 
@@ -148,9 +150,9 @@ type decision struct {
 	former        *counting.Settings // under which users have last seen the delivery
 }
 
-// decide applies the replacement of d to its row and ending as the processor will. table are the settings with which the
+// decide applies the replacement of d to its row and ending as the processor will. correcting are the settings with which the
 // commands make corrections.
-func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (x decision, err error) {
+func (c *collection) decide(d *delivery, s *scope, correcting *processors.Settings) (x decision, err error) {
 	at := counting.StreamTimeOf(c.rows[d.partition])
 	row, ending, err := c.stored(d, c.settings)
 	if err != nil {
@@ -158,18 +160,18 @@ func (c *collection) decide(d *delivery, s *scope, table *processors.Settings) (
 	}
 	x.before = cmp.Or(row, ending)
 	x.Record = d.record(s, s.whole || x.before == nil && len(d.fresh) > 0) // what the table has forgotten may have closed it
-	x.former = c.phases[d.partition][len(c.phases[d.partition])-1].settings
+	x.former = c.phases[d.partition].Current().Settings
 	if row == nil && ending != nil && s.changed() {
 		for _, then := range c.phases[d.partition] { // its last summary may be from any of them
-			_, was, err := c.stored(d, then.settings)
-			if err == nil && was != nil && outcome(then.settings, was) != outcome(c.settings, ending) {
-				x.former, x.Summarize = then.settings, true
+			_, was, err := c.stored(d, then.Settings)
+			if err == nil && was != nil && outcome(then.Settings, was) != outcome(c.settings, ending) {
+				x.former, x.Summarize = then.Settings, true
 			}
 		}
 	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	if x.changed && x.before != nil && x.after != nil {
-		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(table, &e, &x.after.Winner) {
+		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(correcting, &e, &x.after.Winner) {
 			e.Hash = c.settings.Lifecycle.HashEvent(&e)
 			i := sort.Search(len(x.Add), func(i int) bool { return x.Add[i].OccurredAt > e.OccurredAt })
 			x.Add, x.Origins = slices.Insert(x.Add, i, e), slices.Insert(x.Origins, i, "")
@@ -184,24 +186,19 @@ func outcome(s *counting.Settings, ending *codecs.Row) string {
 	return fmt.Sprint(s.Lifecycle.Name(ending.Winner.Status), s.ClosedAt(ending))
 }
 
-// stored returns the row and the ending of d under some settings, as they will be once a pending tombstone is written.
+// stored returns the row and the ending of d under some settings; see [table.Delivery].
 func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *codecs.Row, err error) {
-	checkpoint := c.rows[d.partition]
+	stored := table.Stored{ID: d.id}
+	// The spill returns an empty value for a tombstone.
 	if len(d.row) > 0 {
-		row, err = s.ReadRow(&codecs.RowBuffer{}, d.row)
+		stored.Row = d.row
 	}
-	if len(d.ending) > 0 && err == nil {
-		ending, err = s.NewEndingCodec().Decode(d.ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+	if len(d.ending) > 0 {
+		stored.Ending = d.ending
 	}
+	row, ending, err = table.Delivery(s, c.rows[d.partition], stored)
 	if err != nil {
-		return nil, nil, fmt.Errorf("reading delivery %q in the table: %w", d.id, err)
-	}
-	if row != nil {
-		if st := s.RowState(row, counting.StreamTimeOf(checkpoint)); st.Forgotten && s.LeavesEnding(st) {
-			return nil, row, nil
-		} else if st.Forgotten {
-			return nil, ending, nil
-		}
+		return nil, nil, fmt.Errorf("reading delivery %q in the table: %w", d.id, errors.Unwrap(err))
 	}
 	return row, ending, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -42,15 +43,15 @@ func originOf(r *kafka.Record, index int) origin {
 // firstOrigin returns where the event in a record of the input was first read: in that record, unless it is a copy.
 // It is zero for a replacement that was written there, whose events have their own.
 func firstOrigin(r *kafka.Record) origin {
-	source := header(r, processors.HeaderSourceTopic)
+	source := table.Header(r, processors.HeaderSourceTopic)
 	if source == nil {
-		if o, isCopy := parseOrigin(string(header(r, processors.HeaderReread))); isCopy || replacement.Is(r.Value) {
+		if o, isCopy := parseOrigin(string(table.Header(r, processors.HeaderReread))); isCopy || replacement.Is(r.Value) {
 			return o
 		}
 		return originOf(r, wholeRecord)
 	}
 	number := func(name string) int {
-		if n, err := strconv.Atoi(string(header(r, name))); err == nil {
+		if n, err := strconv.Atoi(string(table.Header(r, name))); err == nil {
 			return n
 		}
 		return wholeRecord // no partition or offset has that number

@@ -67,6 +67,8 @@ func (r *run) chooseProfile() (err error) {
 		tried := *table
 		tried.Lifecycle = own.Lifecycle()
 		tried.SetDecoder(own)
+		r.table.Counting.Lifecycle = own.Lifecycle()
+		r.table.Counting.SetDecoder(own)
 		r.table.Settings, r.input, r.trial, err = &tried, own, true, nil
 		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
 	case differs && err == nil:

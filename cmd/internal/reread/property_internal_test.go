@@ -18,6 +18,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -244,7 +245,7 @@ func (w *world) republished(r *sourceRecord, source *codecs.Decoder) *kafka.Reco
 		return &kafka.Record{Key: r.Key, Value: r.Value, Timestamp: r.Timestamp}
 	}
 	var d codecs.Decoded
-	if source.Decode(corrections.InputRecord(&r.Record), &d); d.Outcome != codecs.IsEvent {
+	if source.Decode(table.Record(&r.Record), &d); d.Outcome != codecs.IsEvent {
 		return nil
 	}
 	return &kafka.Record{Key: []byte(d.Event.DeliveryID), Value: codecs.EncodeNative(&d.Event, source.Lifecycle()), Timestamp: r.Timestamp, Headers: []*kafka.Header{
@@ -274,10 +275,10 @@ func (w *world) produce(r *kafka.Record, accepted bool) {
 	}
 }
 
-func (w *world) process(table *processors.Replay, r *kafka.Record) {
+func (w *world) process(replay *processors.Replay, r *kafka.Record) {
 	var d codecs.Decoded
-	w.decoder.Decode(corrections.InputRecord(r), &d)
-	require.Empty(w.rt, table.Apply(corrections.InputRecord(r), &d, false).Reason, "%s", r.Value)
+	w.decoder.Decode(table.Record(r), &d)
+	require.Empty(w.rt, replay.Apply(table.Record(r), &d, false).Reason, "%s", r.Value)
 }
 
 // begin returns a run that has read everything, and has its replacements in its batch.

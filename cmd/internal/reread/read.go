@@ -8,10 +8,10 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -54,7 +54,7 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 // rereads reports whether a record of the input is read again. covered means that the run may do so, and missed that
 // the record was rejected or skipped.
 func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
-	isCopy := header(in.Record, processors.HeaderReread) != nil
+	isCopy := table.Header(in.Record, processors.HeaderReread) != nil
 	if r.collection == nil {
 		return missed || !isCopy // or each run would double the last one
 	}
@@ -123,7 +123,7 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 
 // readInput reads a record of the input. It corrects the key and the partition.
 func (r *run) readInput(in *rereadRecord) {
-	record := corrections.InputRecord(in.Record)
+	record := table.Record(in.Record)
 	var d codecs.Decoded
 	if r.input.Decode(record, &d); d.Reason == codecs.KeyMismatch {
 		if r.input.AnyKey().Decode(record, &d); d.Outcome == codecs.IsEvent {
@@ -210,14 +210,4 @@ func (r *run) publish(o origin, e *entry, event codecs.Event) {
 	r.add(&sarama.ProducerMessage{
 		Partition: r.partitionOf(e.key), Key: sarama.ByteEncoder(e.key), Value: sarama.ByteEncoder(codecs.EncodeNative(&event, r.table.Settings.Lifecycle)), Headers: headers,
 	}, event.OccurredAt)
-}
-
-// header returns the value of the first header with a name, or nil.
-func header(r *kafka.Record, name string) []byte {
-	for _, h := range r.Headers {
-		if string(h.Key) == name {
-			return h.Value
-		}
-	}
-	return nil
 }

@@ -15,8 +15,8 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/kafkaio/endingslog"
 	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
 )
 
@@ -50,13 +50,9 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	} else if err := r.catchUp(ctx); err != nil {
 		return err
 	}
-	settings, err := counting.ParseSettings(r.table.Settings.Values(), r.table.Settings.Lifecycle)
-	if err != nil {
-		return err
-	}
-	r.collection = newCollection(settings, r.trial)
+	r.collection = newCollection(r.table.Counting, r.trial)
 	rows, err := r.readTable(ctx, r.collection)
-	if _, unavailable := errors.AsType[*endingslog.UnavailableError](err); unavailable {
+	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		r.collection.close()
 		r.collection, r.report.OnlyAdded = nil, err.Error()
 		return nil
@@ -208,13 +204,15 @@ func (r *run) readTable(ctx context.Context, c *collection) ([]*codecs.Progress,
 	rows := make([]*codecs.Progress, len(r.sent))
 	for p := range int32(len(rows)) {
 		r.Progress("reading the table: partition %d of %d", p+1, len(rows))
-		if _, err := r.table.ReadPartition(ctx, p, 0, &rows[p], func(record *kafka.Record) error {
+		var err error
+		rows[p], err = table.NewRowsReader(r.table.Client, r.table.Topics.DeliveryTable, p).Advance(ctx, func(record *kafka.Record) error {
 			c.add(unit{p, string(record.Key)}, &entry{kind: rowEntry, value: record.Value})
 			return c.err
-		}); err != nil {
-			return nil, fmt.Errorf("reading %s/%d: %w", r.table.Topics.DeliveryTable, p, err)
+		})
+		if err != nil {
+			return nil, err
 		}
-		if err := endingslog.NewReader(r.table.Client, r.table.Topics.Endings, p).Advance(ctx, rows[p], func(id string, value []byte) error {
+		if err := table.NewEndingsReader(r.table.Client, r.table.Topics.Endings, p).Advance(ctx, rows[p], func(id string, value []byte) error {
 			c.add(unit{p, id}, &entry{kind: endingEntry, value: value})
 			return c.err
 		}); err != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -43,7 +44,7 @@ func (s *scope) add(o origin, valid bool) {
 
 // addCheckpoint notes if a record of the input says that the offsets of a source have begun again.
 func (s *scope) addCheckpoint(r *kafka.Record) {
-	if value := header(r, processors.HeaderSourceCheckpoint); value != nil && r.Value == nil {
+	if value := table.Header(r, processors.HeaderSourceCheckpoint); value != nil && r.Value == nil {
 		c, err := codecs.ReadCheckpoint(value)
 		if err == nil && slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced }) {
 			l := s.log(topicPartition{c.Source, c.Partition})

@@ -10,9 +10,9 @@ import (
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/corrections"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
 	"deliverystat/processors/audit"
@@ -184,7 +184,7 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 // hasForeignKey reports whether the key of a record differs from its delivery ID.
 func (s *Service) hasForeignKey(m *kafka.Record) bool {
 	var decoded codecs.Decoded
-	s.decoder.Decode(corrections.InputRecord(m), &decoded)
+	s.decoder.Decode(table.Record(m), &decoded)
 	return decoded.Reason == codecs.KeyMismatch
 }
 

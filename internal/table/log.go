@@ -1,5 +1,4 @@
-// Package tablelog reads a partition, usually the changelog of a table, while it is being written.
-package tablelog
+package table
 
 import (
 	"context"
@@ -11,11 +10,11 @@ import (
 // PollInterval is the delay between two reads of a table that is not far enough yet.
 const PollInterval = 50 * time.Millisecond
 
-// Read passes the committed records of log to apply, from offset next to the end, and returns the
+// ReadLog passes the committed records of log to apply, from offset next to the end, and returns the
 // offset to continue at. It then polls for more until done reports true, typically at a checkpoint
 // row; a nil done reads once. 0 means the log start offset. If any other next offset was deleted,
-// Read fails, because the caller would miss rows.
-func Read(ctx context.Context, log *kafka.Log, next int64, apply func(*kafka.Record) error, done func() bool) (int64, error) {
+// ReadLog fails, because the caller would miss rows.
+func ReadLog(ctx context.Context, log *kafka.Log, next int64, apply func(*kafka.Record) error, done func() bool) (int64, error) {
 	for {
 		start, end, err := log.VisibleBounds(ctx, next)
 		if err != nil {

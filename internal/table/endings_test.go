@@ -1,4 +1,4 @@
-package endingslog_test
+package table_test
 
 import (
 	"fmt"
@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/endingslog"
+	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
 )
 
@@ -50,7 +50,7 @@ func newBroker(t *testing.T) *broker {
 	return &broker{fake, producer, cluster}
 }
 
-func advance(t *testing.T, r *endingslog.Reader, to codecs.Endings) (visited []string, err error) {
+func advance(t *testing.T, r *table.EndingsReader, to codecs.Endings) (visited []string, err error) {
 	t.Helper()
 	err = r.Advance(t.Context(), &codecs.Progress{Endings: to}, func(id string, value []byte) error {
 		visited = append(visited, fmt.Sprintf("%s=%s", id, value))
@@ -61,7 +61,7 @@ func advance(t *testing.T, r *endingslog.Reader, to codecs.Endings) (visited []s
 
 func TestAReaderStopsAtTheMarkerOfTheCheckpointRowAndResumes(t *testing.T) {
 	t.Parallel()
-	r := endingslog.NewReader(newBroker(t).client, topic, 0)
+	r := table.NewEndingsReader(newBroker(t).client, topic, 0)
 	for _, step := range []struct {
 		epochs int64
 		want   []string
@@ -76,14 +76,14 @@ func TestAReaderStopsAtTheMarkerOfTheCheckpointRowAndResumes(t *testing.T) {
 
 func TestATableWithoutEndingsNeedsNoTopic(t *testing.T) {
 	t.Parallel()
-	visited, err := advance(t, endingslog.NewReader(nil, topic, 0), codecs.Endings{})
+	visited, err := advance(t, table.NewEndingsReader(nil, topic, 0), codecs.Endings{})
 	require.NoError(t, err)
 	require.Empty(t, visited)
 }
 
 func requireUnavailable(t *testing.T, err error, cause, fix string) {
 	t.Helper()
-	var unavailable *endingslog.UnavailableError
+	var unavailable *table.UnavailableError
 	require.ErrorAs(t, err, &unavailable)
 	require.Equal(t, cause, unavailable.Cause)
 	require.Contains(t, unavailable.Fix, fix)
@@ -93,19 +93,19 @@ func TestIncompleteEndingsAreAnError(t *testing.T) {
 	t.Parallel()
 	b, last := newBroker(t), codecs.Endings{Generation: 2, Epochs: 2}
 
-	_, err := advance(t, endingslog.NewReader(b.client, "other", 0), last)
+	_, err := advance(t, table.NewEndingsReader(b.client, "other", 0), last)
 	requireUnavailable(t, err, "topic other does not exist", "deliverystat topics create")
-	_, err = advance(t, endingslog.NewReader(b.client, topic, 1), last)
+	_, err = advance(t, table.NewEndingsReader(b.client, topic, 1), last)
 	requireUnavailable(t, err, "endings/1 does not exist", "deliverystat topics check")
-	_, err = advance(t, endingslog.NewReader(b.client, topic, 0), codecs.Endings{Generation: 2, Epochs: 3})
+	_, err = advance(t, table.NewEndingsReader(b.client, topic, 0), codecs.Endings{Generation: 2, Epochs: 3})
 	requireUnavailable(t, err, "endings/0 lacks the last endings that the table has recorded", "restart deliverystat serve")
 
 	_, err = kadm.NewClient(b.producer).DeleteRecords(t.Context(), kadm.Offsets{topic: {0: {Topic: topic, At: 2}}})
 	require.NoError(t, err)
-	_, err = advance(t, endingslog.NewReader(b.client, topic, 0), last)
+	_, err = advance(t, table.NewEndingsReader(b.client, topic, 0), last)
 	requireUnavailable(t, err, "endings/0 has lost its records before offset 2", "restart deliverystat serve")
 	last.LogStart = 2
-	visited, err := advance(t, endingslog.NewReader(b.client, topic, 0), last)
+	visited, err := advance(t, table.NewEndingsReader(b.client, topic, 0), last)
 	require.NoError(t, err)
 	require.Len(t, visited, 2)
 }
@@ -122,7 +122,7 @@ func TestAMissingACLIsNamed(t *testing.T) {
 		return response, nil, true
 	})
 
-	_, err := advance(t, endingslog.NewReader(b.client, topic, 0), codecs.Endings{Generation: 2, Epochs: 2})
+	_, err := advance(t, table.NewEndingsReader(b.client, topic, 0), codecs.Endings{Generation: 2, Epochs: 2})
 
 	requireUnavailable(t, err, "the ACL Read on topic endings is missing", "deliverystat topics acls --roles=corrections")
 }

@@ -1,6 +1,4 @@
-// Package endingslog reads the endings that belong to a checkpoint row of the table latest-delivery.
-// A topic can hold tens of millions, so they are streamed, and the caller keeps those that it needs.
-package endingslog
+package table
 
 import (
 	"context"
@@ -10,7 +8,6 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/tablelog"
 	"deliverystat/processors/kafka"
 )
 
@@ -24,18 +21,19 @@ func (e *UnavailableError) Error() string {
 
 const restartFix = "restart deliverystat serve, which then begins new endings, and run the command again"
 
-// Reader follows one partition of the endings topic.
-type Reader struct {
+// EndingsReader follows one partition of the endings topic. A topic can hold tens of millions of endings,
+// so the reader streams them, and the caller keeps those that it needs.
+type EndingsReader struct {
 	log                kafka.Log
 	next               int64
 	generation, epochs int64 // of the marker before next
 }
 
-// NewReader returns a reader at the start of a partition. It sends no request until there are endings to
+// NewEndingsReader returns a reader at the start of a partition. It sends no request until there are endings to
 // read, so a table of an older semantics version needs neither the topic nor its ACL.
-func NewReader(client sarama.Client, topic string, partition int32) *Reader {
+func NewEndingsReader(client sarama.Client, topic string, partition int32) *EndingsReader {
 	// The checkpoint row can become visible before the endings of its transaction do.
-	return &Reader{log: kafka.Log{Client: client, Topic: topic, Partition: partition, AwaitOpen: true}}
+	return &EndingsReader{log: kafka.Log{Client: client, Topic: topic, Partition: partition, AwaitOpen: true}}
 }
 
 // errReached ends a read at the marker of the checkpoint row.
@@ -43,8 +41,8 @@ var errReached = errors.New("reached the marker")
 
 // Advance passes the records up to a checkpoint row to visit, in log order. value is nil if the ending was
 // deleted, and is valid only during the call. It may have expired or be of another generation, which
-// processors.Settings.Ending detects. After an error, what was visited is incomplete.
-func (r *Reader) Advance(ctx context.Context, checkpointRow *codecs.Progress, visit func(id string, value []byte) error) error {
+// [Delivery] detects. After an error, what was visited is incomplete.
+func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *codecs.Progress, visit func(id string, value []byte) error) error {
 	if checkpointRow == nil {
 		return nil
 	}
@@ -68,13 +66,13 @@ func (r *Reader) Advance(ctx context.Context, checkpointRow *codecs.Progress, vi
 	return fmt.Errorf("reading %s/%d: %w", r.log.Topic, r.log.Partition, err)
 }
 
-func (r *Reader) read(ctx context.Context, target *codecs.Endings, visit func(id string, value []byte) error) error {
+func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit func(id string, value []byte) error) error {
 	if r.next == 0 {
 		if err := r.checkStart(target); err != nil {
 			return err
 		}
 	}
-	_, err := tablelog.Read(ctx, &r.log, r.next, func(record *kafka.Record) error {
+	_, err := ReadLog(ctx, &r.log, r.next, func(record *kafka.Record) error {
 		if string(record.Key) != codecs.ProgressKey {
 			return visit(codecs.EndingID(string(record.Key)), record.Value)
 		}
@@ -95,7 +93,7 @@ func (r *Reader) read(ctx context.Context, target *codecs.Endings, visit func(id
 }
 
 // checkStart returns an error if the partition does not exist, or has lost its oldest endings.
-func (r *Reader) checkStart(target *codecs.Endings) error {
+func (r *EndingsReader) checkStart(target *codecs.Endings) error {
 	topic, err := kafka.DescribeTopic(r.log.Client, r.log.Topic)
 	if err != nil {
 		return err
@@ -110,6 +108,6 @@ func (r *Reader) checkStart(target *codecs.Endings) error {
 	return err
 }
 
-func (r *Reader) unavailable(what string) error {
+func (r *EndingsReader) unavailable(what string) error {
 	return &UnavailableError{fmt.Sprintf("%s/%d %s", r.log.Topic, r.log.Partition, what), "run deliverystat topics check, " + restartFix}
 }

@@ -1,0 +1,42 @@
+package table
+
+import (
+	"fmt"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+)
+
+// Stored is what the table and the endings topic hold for one delivery.
+type Stored struct {
+	ID          string
+	Row, Ending []byte // nil if there is no record, or a tombstone
+}
+
+// Delivery returns the row and the ending that the processor would find at a checkpoint row. Either may be nil,
+// and both may point into the stored values. An ending is nil if it has expired, or is of another generation.
+// The error names the delivery, and wraps that of the decoding.
+//
+// A processor can write the tombstone of an evicted row several epochs after the eviction. Delivery returns the same
+// before and after that epoch, so no result of a command depends on when the command reads the table.
+func Delivery(s *counting.Settings, checkpoint *codecs.Progress, stored Stored) (row, ending *codecs.Row, err error) {
+	if stored.Row != nil {
+		row, err = s.ReadRow(&codecs.RowBuffer{}, stored.Row)
+		if err != nil {
+			return nil, nil, fmt.Errorf("reading the row of %q: %w", stored.ID, err)
+		}
+		if state := s.RowState(row, counting.StreamTimeOf(checkpoint)); state.Forgotten {
+			if s.LeavesEnding(state) { // the new ending overwrites the stored one, even if the new one has expired
+				stored.Ending = codecs.AppendEnding(nil, checkpoint.Endings.Generation, s.NewEndingCodec().Append(nil, row))
+			}
+			row = nil
+		}
+	}
+	if stored.Ending != nil { // most deliveries have no ending, and need no codec
+		ending, err = s.NewEndingCodec().Decode(stored.Ending, checkpoint.Endings.Generation, checkpoint.Endings.Reach)
+		if err != nil {
+			return nil, nil, fmt.Errorf("reading the ending of %q: %w", stored.ID, err)
+		}
+	}
+	return row, ending, nil
+}

@@ -1,0 +1,13 @@
+// Package table reads the table latest-delivery and its endings for the commands. verify, explain, reread and
+// the corrections all use this package, so that a check cannot disagree with a repair about what the table holds.
+// The package decides as the processors do, and writes nothing.
+//
+// The rows of a partition are consistent only at a checkpoint row, which ends each epoch.
+//
+//   - log.go reads a partition while a processor writes to it.
+//   - rows.go streams the rows up to the newest checkpoint row, and snapshot.go keeps the rows of a given position in memory.
+//   - endings.go streams the endings that belong to a checkpoint row.
+//   - delivery.go derives the row and the ending of one delivery from the stored values.
+//   - settings.go finds the settings with which an offset of the input was processed.
+//   - record.go reads a record of the input, of a source or of the dead letter topic.
+package table
