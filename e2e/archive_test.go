@@ -24,8 +24,23 @@ import (
 	"deliverystat/e2e/s3"
 )
 
-// finished is how many days the summaries of a test are spread over, up to yesterday.
+// finished is how many days the summaries of a test are spread over, up to completeUntil.
 const finished = 5
+
+// archiveMargin is how long after its end archive counts a day as complete; see docs/reference/archive.md.
+const archiveMargin = 15 * time.Minute
+
+// completeUntil is the end of the last day that archive counts as complete. The clock is read once, because the days
+// of a test must stay the same when midnight passes. A day that becomes complete later has no summaries of the test.
+var completeUntil = time.Now().UTC().Add(-archiveMargin).Truncate(24 * time.Hour)
+
+// finishedDays returns the folders of the days that the summaries of a test are spread over, the oldest first.
+func finishedDays() (folders []string) {
+	for n := range finished {
+		folders = append(folders, completeUntil.AddDate(0, 0, n-finished).Format("dt="+time.DateOnly))
+	}
+	return folders
+}
 
 // archived is one row of an archive, as far as the tests look at it.
 type archived struct {
@@ -44,7 +59,6 @@ func republish(t *testing.T, summaries [][]kafka.Record) *deployment {
 	d := newDeployment(t)
 	topic := d.topic("delivery-summaries")
 	require.NoError(t, d.client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: int32(len(summaries))}))
-	today := time.Now().UTC().Truncate(24 * time.Hour)
 	for p, records := range summaries {
 		days := finished
 		if p == 0 {
@@ -52,7 +66,7 @@ func republish(t *testing.T, summaries [][]kafka.Record) *deployment {
 		}
 		for i := range records {
 			since := time.Duration(float64(days)*24*float64(time.Hour)*float64(i)/float64(len(records))) - finished*24*time.Hour
-			records[i].Topic, records[i].Timestamp = topic, today.Add(since)
+			records[i].Topic, records[i].Timestamp = topic, completeUntil.Add(since)
 		}
 		parts := slices.Collect(slices.Chunk(records, 1+len(records)/4))
 		require.Len(t, parts, 4)
@@ -76,8 +90,7 @@ func republish(t *testing.T, summaries [][]kafka.Record) *deployment {
 func objects(t *testing.T, folder string) map[string]string {
 	t.Helper()
 	found := map[string]string{}
-	for n := range finished {
-		day := time.Now().UTC().AddDate(0, 0, n-finished).Format("dt=" + time.DateOnly)
+	for _, day := range finishedDays() {
 		content, err := os.ReadFile(filepath.Join(folder, day, "delivery-summaries.parquet"))
 		require.NoError(t, err)
 		found[day] = string(content)
@@ -117,8 +130,7 @@ func TestTheArchiveIsExactThroughKills(t *testing.T) {
 	}
 	require.Greater(t, len(left), 1000)
 	last := map[string]string{}
-	for n := range finished {
-		day := time.Now().UTC().AddDate(0, 0, n-finished).Format("dt=" + time.DateOnly)
+	for _, day := range finishedDays() {
 		rows, err := parquet.ReadFile[archived](filepath.Join(undisturbed, day, "delivery-summaries.parquet"))
 		require.NoError(t, err)
 		require.NotEmpty(t, rows, day)

@@ -189,8 +189,9 @@ func dropRows(t *testing.T, path string, n int64) {
 	require.NoError(t, os.WriteFile(path, out.Bytes(), 0o600))
 }
 
+// noon returns the middle of a day that archive counts as complete. noon(1) is in the last such day.
 func noon(daysAgo int) time.Time {
-	return time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -daysAgo).Add(12 * time.Hour)
+	return completeUntil.AddDate(0, 0, -daysAgo).Add(12 * time.Hour)
 }
 
 func dayFile(folder string, day time.Time) string {
