@@ -157,27 +157,45 @@ func (f fleet) usage() (total process.Usage, err error) {
 }
 
 // largestShares returns the largest share of one replica in the rows, and in the bytes of the state
-// directories. A row is created by the first transition of its delivery.
+// directories.
 func (f fleet) largestShares(ctx context.Context, want map[string]int64) (ofRows, ofDisk float64, err error) {
-	rows, disks := make([]int64, len(f)), make([]int64, len(f))
+	deliveries := sum(slices.Collect(maps.Values(want)))
+	var rows []int64
+	// A replica updates the metric after the write to its state store. On a busy disk, the counts are exact before that.
+	err = f.await(ctx, "the transitions of all deliveries", func() (complete bool, err error) {
+		rows, err = f.createdRows(ctx)
+		return sum(rows) >= deliveries, err
+	})
+	if err != nil {
+		return 0, 0, fmt.Errorf("the replicas have created %v of %d rows: %w", rows, deliveries, err)
+	}
+	if sum(rows) != deliveries {
+		return 0, 0, fmt.Errorf("the replicas have created %v rows, want %d in all", rows, deliveries)
+	}
+	disks := make([]int64, len(f))
+	for i, r := range f {
+		if disks[i], err = r.DiskBytes(); err != nil {
+			return 0, 0, err
+		}
+	}
+	return float64(slices.Max(rows)) / float64(sum(rows)), float64(slices.Max(disks)) / float64(sum(disks)), nil
+}
+
+// createdRows returns how many rows each replica has created. A row is created by the first transition of its delivery.
+func (f fleet) createdRows(ctx context.Context) ([]int64, error) {
+	rows := make([]int64, len(f))
 	for i, r := range f {
 		metrics, err := r.Metrics(ctx)
 		if err != nil {
-			return 0, 0, err
+			return nil, err
 		}
 		for name, n := range metrics {
 			if strings.HasPrefix(name, `deliverystat_transitions_total{from="none"`) {
 				rows[i] += int64(n)
 			}
 		}
-		if disks[i], err = r.DiskBytes(); err != nil {
-			return 0, 0, err
-		}
 	}
-	if deliveries := sum(slices.Collect(maps.Values(want))); sum(rows) != deliveries {
-		return 0, 0, fmt.Errorf("the replicas have created %v rows, want %d in all", rows, deliveries)
-	}
-	return float64(slices.Max(rows)) / float64(sum(rows)), float64(slices.Max(disks)) / float64(sum(disks)), nil
+	return rows, nil
 }
 
 func (r *results) writeScaling(b *strings.Builder) {
