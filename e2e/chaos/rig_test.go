@@ -379,14 +379,17 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 	r.eventually("every evicted delivery has its tombstone", func() (string, bool) {
 		table, err := r.client.ReadAll(r.t.Context(), prefix+"latest-delivery-table")
 		require.NoError(r.t, err)
-		pending := 0
+		pending, causes := 0, ""
 		for p, changes := range table {
 			rows := map[string][]byte{}
 			for _, c := range changes {
-				if rows[string(c.Key)] = c.Value; c.Value == nil || string(c.Key) == codecs.ProgressKey {
+				if rows[string(c.Key)] = c.Value; c.Value == nil {
 					delete(rows, string(c.Key))
 				}
 			}
+			checkpointRow := rows[codecs.ProgressKey]
+			delete(rows, codecs.ProgressKey)
+			stored := len(rows)
 			want := models[p].Rows()
 			// A repeated event may hold a recalled row longer than the model does.
 			maps.DeleteFunc(rows, func(id string, _ []byte) bool { return want[id].ID == "" && models[p].Recalled(id) })
@@ -399,11 +402,32 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 					require.Equal(r.t, delivery.Timeline, row.Timeline, "row of %s", id)
 				}
 			}
-			pending += len(rows) - len(want)
+			if surplus := len(rows) - len(want); surplus > 0 {
+				pending += surplus
+				causes += fmt.Sprintf("; %d in partition %d, %s", surplus, p, r.causeOfSurplus(checkpointRow, stored))
+			}
 		}
-		return fmt.Sprintf("%d evicted rows have no tombstone", pending), pending == 0
+		return fmt.Sprintf("%d evicted rows have no tombstone%s", pending, causes), pending == 0
 	})
 	r.requireEndings(models)
+}
+
+// causeOfSurplus says why a partition of the table, which has so many rows, has more than the model. The checkpoint row
+// tells a fault of the processor from one of Kafka, because it has the number of rows that the processor has left.
+//
+// Kafka loses tombstones if a broker is out of sync for longer than delete.retention.ms, and then becomes the leader.
+// That is only a minute here; see compaction.
+func (r *rig) causeOfSurplus(checkpointRow []byte, rows int) string {
+	progress, err := codecs.ReadProgress(checkpointRow)
+	require.NoError(r.t, err)
+	switch {
+	case progress.Rows < int64(rows):
+		return fmt.Sprintf("whose log lacks %d tombstones that the processor has committed", int64(rows)-progress.Rows)
+	case progress.Deferred:
+		return fmt.Sprintf("whose processor still has deferred writes at offset %d", progress.Next)
+	default:
+		return fmt.Sprintf("whose processor has not evicted them at offset %d", progress.Next)
+	}
 }
 
 // requireEndings requires an ending for each delivery that the reference model remembers. They are written
