@@ -21,6 +21,13 @@ func (r Rules) ClosedSince(eventTime int64) int64 {
 	return time.Unix(0, eventTime).Add(-r.Lateness).Add(step - 1).Truncate(step).UnixNano()
 }
 
+// ClosedFrom returns the retained deliveries of a scope that have closed at or after since, by
+// status name. The result has all terminal statuses.
+func (m *Model) ClosedFrom(scope string, since int64) map[string]int {
+	_, closed := m.Rules.count(m.Rows(), scope, since)
+	return closed
+}
+
 // Closed returns the deliveries that have closed within the window, by status name. The result
 // has all terminal statuses.
 func (m *Fast) Closed() map[string]int {
