@@ -5,14 +5,18 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/processors"
 )
 
-// epochStart is second 0 of the tests.
-var epochStart = time.Date(2026, time.November, 30, 10, 0, 0, 0, time.UTC)
-
-// sec is a time in seconds since epochStart, as decisions use it.
-func sec(n float64) int64 { return epochStart.UnixNano() + int64(n*float64(time.Second)) }
+// Short names, because the tables of the tests use them on each line.
+var (
+	epochStart = countingtest.Start()
+	sec        = countingtest.Sec
+	status     = countingtest.Status
+	event      = countingtest.Event
+	region     = countingtest.Region
+)
 
 // shortSettings live and evict within seconds.
 func shortSettings() *processors.Settings {
@@ -31,38 +35,6 @@ func eternalSettings() *processors.Settings {
 	s := shortSettings()
 	s.Lateness, s.AbandonAfter = 24*time.Hour, 0
 	return s
-}
-
-func status(name string) codecs.Status {
-	s, ok := codecs.BuiltinLifecycle().Lookup(name)
-	if !ok {
-		panic("no status " + name)
-	}
-	return s
-}
-
-// change alters an event of a test.
-type change func(*codecs.Event)
-
-func region(v string) change  { return func(e *codecs.Event) { e.Attributes[codecs.Region] = v } }
-func service(v string) change { return func(e *codecs.Event) { e.Attributes[codecs.Service] = v } }
-func eventID(v string) change { return func(e *codecs.Event) { e.EventID = v } }
-func hash(v uint64) change    { return func(e *codecs.Event) { e.Hash = v } }
-func rawStatus(v string) change {
-	return func(e *codecs.Event) { e.RawStatus = v }
-}
-
-func sequence(v int64) change {
-	return func(e *codecs.Event) { e.Sequence, e.Sequenced = v, true }
-}
-
-// event is an event of delivery D in status at a second.
-func event(name string, at float64, changes ...change) *codecs.Event {
-	e := &codecs.Event{DeliveryID: "D", Status: status(name), OccurredAt: sec(at)}
-	for _, c := range changes {
-		c(e)
-	}
-	return e
 }
 
 // fold observes events one after the other in an unchanging stream.

@@ -251,20 +251,6 @@ func TestReplayRemovesEvictedDeliveries(t *testing.T) {
 	require.NotNil(t, r.Row("b"))
 }
 
-func TestUnixNanoOfAnyTimestamp(t *testing.T) {
-	require.Equal(t, int64(codecs.None), counting.RecordTime(time.Time{}))
-	require.Equal(t, int64(codecs.None), counting.RecordTime(time.UnixMilli(-1)))
-	require.Equal(t, int64(0), counting.RecordTime(time.UnixMilli(0)))
-	require.Equal(t, int64(1_700_000_000_123_000_000), counting.RecordTime(time.UnixMilli(1_700_000_000_123)))
-	require.Equal(t, int64(math.MaxInt64), counting.RecordTime(time.UnixMilli(1_700_000_000_123_456)), "microseconds read as milliseconds")
-}
-
-func TestAddDurationSaturates(t *testing.T) {
-	require.Equal(t, int64(3), counting.AddDuration(1, 2))
-	require.Equal(t, int64(codecs.None), counting.AddDuration(codecs.None, 5))
-	require.Equal(t, int64(math.MaxInt64), counting.AddDuration(math.MaxInt64-1, 5))
-}
-
 // The row in memory is overwritten by the next event.
 func TestARowOfAReplayStaysAsItWas(t *testing.T) {
 	r := NewReplay(DefaultSettings())

@@ -3,17 +3,16 @@ package processors_test
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
-	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
@@ -73,7 +72,7 @@ func (r *reader) read(records ...processorstest.Record) []processors.Verdict {
 
 // readCovered reads and returns the records of which the reference model says that nothing is lost.
 func (r *reader) readCovered(rules referencemodel.Rules, records []processorstest.Record) (read []processorstest.Record) {
-	model, coverage := referencemodel.New(rules), modelCoverage{}
+	model, coverage := referencemodel.New(rules), countingtest.ModelCoverage{}
 	for i, e := range processorstest.Entries(r.decoder, records) {
 		if coverage.Admit(model, e) {
 			model.Apply(e)
@@ -118,28 +117,6 @@ func (s *partitionState) contributions(settings *processors.Settings) map[string
 	return all
 }
 
-// byArrival ignores what a row of semantics version 4 may have or lack, depending on the order of arrival:
-// the time of its last change, and what its history does not keep of an event. Equal times whose sequences
-// contradict the ranks give it a history only if both arrive before a later event.
-var byArrival = cmp.Options{
-	cmpopts.IgnoreFields(codecs.Row{}, "Changed", "History"),
-	cmp.FilterValues(func(a, b codecs.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r codecs.Row) codecs.Row {
-		r.Since, r.History = r.StatusSince(), ""
-		return r
-	})),
-	cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
-		return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
-			a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
-			slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
-	})),
-}
-
-// unambiguous returns the events that a history orders as the events themselves are ordered.
-func unambiguous(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
-	model, coverage := referencemodel.New(versionOf(s)), modelCoverage{}
-	return slices.DeleteFunc(events, func(e *codecs.Event) bool { return !coverage.Admit(model, referencemodel.Entry{Event: e}) })
-}
-
 func requireEqualStates(t *rapid.T, want, got partitionState, records []processorstest.Record, ignored ...cmp.Option) {
 	t.Helper()
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmp.Options(ignored)); diff != "" {
@@ -162,7 +139,7 @@ func TestLawIdempotence(t *testing.T) {
 				t.Fatalf("an event was applied again, from record %d on\n%s", from, processorstest.Describe(records))
 			}
 		}
-		requireEqualStates(t, want, r.state(), records, byArrival)
+		requireEqualStates(t, want, r.state(), records, countingtest.ByArrival())
 	})
 }
 
@@ -180,7 +157,7 @@ func TestLawLatestWinsInAnyOrder(t *testing.T) {
 		want, got := newReader(settings), newReader(settings)
 		records = want.readCovered(versionOf(settings), records)
 		got.read(rapid.Permutation(records).Draw(t, "permuted")...)
-		requireEqualStates(t, want.state(), got.state(), records, byArrival)
+		requireEqualStates(t, want.state(), got.state(), records, countingtest.ByArrival())
 	})
 }
 
@@ -311,57 +288,4 @@ func TestLawPartitionsDoNotMatter(t *testing.T) {
 		}
 		requireEqualStates(t, want, got, records)
 	})
-}
-
-// FuzzApply: for any multiset of events of one delivery of which none is late,
-// the row is the same in whatever order they are observed, as is where it stands
-// at any clock.
-func FuzzApply(f *testing.F) { f.Fuzz(rapid.MakeFuzz(applyCommutes)) }
-
-// TestLawApplyCommutes is what FuzzApply fuzzes, on random inputs.
-func TestLawApplyCommutes(t *testing.T) { testtier.Check(t, applyCommutes) }
-
-func applyCommutes(t *rapid.T) {
-	settings := settingsOf(processorstest.Rules().Draw(t, "rules"))
-	at := processors.NewStreamTime()
-	at.Horizon = rapid.OneOf(rapid.Just(int64(codecs.None)), rapid.Int64Range(sec(-20), sec(-5))).Draw(t, "horizon")
-	text := rapid.SampledFrom([]string{"", "a", "b"})
-	statuses := rapid.SampledFrom([]codecs.Status{codecs.Unknown, status("CREATED"), status("ASSIGNED"), status("DELIVERED"), status("FAILED")})
-	events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
-		e := &codecs.Event{
-			DeliveryID: "D",
-			Status:     statuses.Draw(t, "status"),
-			OccurredAt: sec(float64(rapid.IntRange(0, 2).Draw(t, "at"))),
-			Sequence:   rapid.Int64Range(0, 1).Draw(t, "sequence"),
-			EventID:    rapid.SampledFrom([]string{"", "", "a"}).Draw(t, "event"),
-		}
-		e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
-		for _, a := range []codecs.Attribute{codecs.Region, codecs.OrderID} {
-			e.Attributes[a] = text.Draw(t, "attribute")
-		}
-		e.Hash = settings.Lifecycle.HashEvent(e)
-		return e
-	}), rapid.SampledFrom([]int{1, 2, 6, 10}).Draw(t, "least events"), 12).Draw(t, "events")
-
-	events = unambiguous(settings, events)
-
-	observe := func(events []*codecs.Event) *codecs.Row {
-		var row *codecs.Row
-		for _, e := range events {
-			tr := settings.Apply(row, e, at)
-			require.NotEqual(t, processors.Late, tr.Result)
-			row = tr.Row
-		}
-		return row
-	}
-	want := observe(events)
-	got := observe(rapid.Permutation(append(events, events[:len(events)/2]...)).Draw(t, "permuted"))
-	if diff := cmp.Diff(want, got, byArrival); diff != "" {
-		t.Fatalf("(-in one order +in another):\n%s", diff)
-	}
-	at.FirstRecord, at.LastRecord = 0, math.MaxInt64
-	for at.Clock = sec(0); at.Clock < sec(70); at.Clock += int64(3 * time.Second) {
-		require.Equal(t, settings.RowState(want, at), settings.RowState(got, at))
-	}
-	require.Equal(t, processors.Since(want), processors.Since(got))
 }

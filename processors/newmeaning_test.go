@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
@@ -21,7 +22,7 @@ func TestPropertyAnotherAbandonAfterGivesWhatARebuildGives(t *testing.T) {
 		before := anySettings(t)
 		before.Lateness, before.MaxFuture = 24*time.Hour, 24*time.Hour
 		after := *before
-		after.AbandonAfter = anyDuration(0, 15).Draw(t, "other")
+		after.AbandonAfter = countingtest.AnyDuration(0, 15).Draw(t, "other")
 		records := anyInput(t, rapid.IntRange(1, 30).Draw(t, "n"))
 		f := newFirstStage(t, before, records...)
 		f.assign()

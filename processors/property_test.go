@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -22,35 +23,7 @@ import (
 // The properties below are checked on random inputs. A failure prints how to
 // run it again: go test ./processors -run NAME -rapid.seed=N.
 
-// anyDuration draws tenths of seconds.
-func anyDuration(from, to int) *rapid.Generator[time.Duration] {
-	return rapid.Map(rapid.IntRange(from*10, to*10), func(n int) time.Duration { return time.Duration(n) * 100 * time.Millisecond })
-}
-
-// anySettings draws settings under which deliveries close, are abandoned and
-// are evicted within seconds.
-func anySettings(t *rapid.T) *processors.Settings {
-	s := &processors.Settings{
-		Lifecycle:    codecs.BuiltinLifecycle(),
-		OrderBy:      rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order"),
-		Lateness:     anyDuration(1, 6).Draw(t, "lateness"),
-		AbandonAfter: anyDuration(0, 15).Draw(t, "abandon"),
-		MaxFuture:    anyDuration(0, 5).Draw(t, "maxFuture"),
-		TerminalSkew: anyDuration(0, 2).Draw(t, "skew"),
-	}
-	if final := rapid.SampledFrom([]string{"", "DELIVERED", "DELIVERED, CANCELLED"}).Draw(t, "final"); final != "" {
-		p, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + final + "]"))
-		require.NoError(t, err)
-		s.Lifecycle = p.Lifecycle()
-	}
-	s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules4, codecs.Rules3, codecs.Rules1, codecs.Rules2}).Draw(t, "rules")
-	s.RememberEndings = rapid.OneOf(rapid.Just(time.Hour), anyDuration(0, 30)).Draw(t, "remember")
-	if rapid.Bool().Draw(t, "abandonNever") {
-		s.AbandonAfter = 0
-	}
-	s.Dimensions = rapid.SampledFrom([][]codecs.Attribute{nil, {codecs.Region}, {codecs.Service, codecs.Region}}).Draw(t, "dimensions")
-	return s
-}
+func anySettings(t *rapid.T) *processors.Settings { return settingsOf(countingtest.AnyRules(t)) }
 
 // versionOf are s as the reference model knows them.
 func versionOf(s *processors.Settings) referencemodel.Rules {
@@ -210,7 +183,7 @@ func entryOf(_ failer, f *firstStage, rec fakeRecord) referencemodel.Entry {
 
 // keepCovered removes the records from the input after which the model would know more than a table with endings.
 func (f *firstStage) keepCovered() {
-	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), modelCoverage{}
+	m, coverage := referencemodel.New(versionOf(f.cfg.Settings)), countingtest.ModelCoverage{}
 	f.input.records = slices.DeleteFunc(f.input.records, func(rec fakeRecord) bool {
 		entry := entryOf(f.t, f, rec)
 		if !coverage.Admit(m, entry) {
@@ -356,31 +329,3 @@ func TestPropertyVerdicts(t *testing.T) {
 		require.Empty(t, cmp.Diff(want, got), "%s", &log)
 	})
 }
-
-// Events of one delivery give the same row in whatever order they arrive, and
-// however often.
-func TestPropertyApplyCommutes(t *testing.T) {
-	testtier.Check(t, func(t *rapid.T) {
-		s := anySettings(t)
-		events := rapid.SliceOfN(rapid.Custom(func(t *rapid.T) *codecs.Event {
-			e := event(rapid.SampledFrom([]string{"UNKNOWN", "CREATED", "ASSIGNED", "DELIVERED", "FAILED"}).Draw(t, "status"),
-				float64(rapid.IntRange(0, 3).Draw(t, "at")))
-			e.Sequence = rapid.Int64Range(0, 2).Draw(t, "sequence")
-			e.Sequenced = e.Sequence > 0 || rapid.Bool().Draw(t, "sequenced")
-			e.EventID = rapid.SampledFrom([]string{"", "a", "b"}).Draw(t, "eventID")
-			e.RawStatus = rapid.SampledFrom([]string{"", "x"}).Draw(t, "raw")
-			for a := range e.Attributes {
-				e.Attributes[a] = rapid.SampledFrom([]string{"", "p", "q"}).Draw(t, "attribute")
-			}
-			e.Hash = contentHash(e)
-			return e
-		}), 1, 8).Draw(t, "events")
-		events = unambiguous(s, events)
-		want := fold(s, events...)
-		require.Empty(t, cmp.Diff(want, fold(s, rapid.Permutation(events).Draw(t, "permuted")...), byArrival))
-		require.Empty(t, cmp.Diff(want, fold(s, append(events, events...)...), byArrival))
-	})
-}
-
-// contentHash tells events of different content apart, as the decoder's does.
-func contentHash(e *codecs.Event) uint64 { return codecs.BuiltinLifecycle().HashEvent(e) }

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/counting/countingtest"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/processorstest"
@@ -250,7 +251,7 @@ func anyAddition(t *rapid.T, s *processors.Settings) *processors.Settings {
 		next.Dimensions = []codecs.Attribute{codecs.Region, codecs.Service}
 	}
 	if next.AbandonAfter != 0 {
-		next.AbandonAfter += anyDuration(0, 20).Draw(t, "longer")
+		next.AbandonAfter += countingtest.AnyDuration(0, 20).Draw(t, "longer")
 	}
 	return &next
 }
@@ -321,7 +322,7 @@ func TestPropertyAdditionsAgreeWithTheModel(t *testing.T) {
 		for _, r := range anyInput(t, 60) {
 			if rapid.IntRange(0, 14).Draw(t, "change") == 14 {
 				s = anyAddition(t, s)
-				s.Lateness += anyDuration(0, 3).Draw(t, "lateness")
+				s.Lateness += countingtest.AnyDuration(0, 3).Draw(t, "lateness")
 				replay.Switch(s)
 				model.Switch(versionOf(s))
 			}

@@ -3,9 +3,11 @@
 package controls
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,10 +15,9 @@ import (
 )
 
 func TestEachBrokenRuleIsCaught(t *testing.T) {
-	testedIn := strings.NewReplacer(rules, counts, awaited, "internal/health/feed/")
 	for _, c := range controls {
 		t.Run(c.name, func(t *testing.T) {
-			binary, folder := filepath.Join(t.TempDir(), "broken.test"), filepath.Dir(testedIn.Replace(c.edits[0].file))
+			binary, folder := filepath.Join(t.TempDir(), "broken.test"), c.testedIn(t)
 			requireBuilt(t, c.edits, "test", "-c", "-tags", "e2e,slow", "-o", binary, "./"+folder)
 			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", c.pattern())
 			test.Dir = filepath.Join("../..", folder)
@@ -36,6 +37,33 @@ func TestEachSilenceIsCaught(t *testing.T) {
 			c.requireCaught(t, test)
 		})
 	}
+}
+
+// testedIn returns the folder of the package that has the test of c.
+func (c *control) testedIn(t *testing.T) string {
+	t.Helper()
+	file := c.edits[0].file
+	if file == awaited {
+		return "internal/health/feed"
+	}
+	folder := filepath.Dir(file)
+	test, _, _ := strings.Cut(c.caughtBy, "/")
+	if strings.HasPrefix(file, rules) && !hasTest(t, folder, test) {
+		return counts
+	}
+	return folder
+}
+
+// hasTest reports whether a package declares a test.
+func hasTest(t *testing.T, folder, test string) bool {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("../..", folder, "*_test.go"))
+	require.NoError(t, err)
+	return slices.ContainsFunc(files, func(file string) bool {
+		source, err := os.ReadFile(file)
+		require.NoError(t, err)
+		return strings.Contains(string(source), "\nfunc "+test+"(")
+	})
 }
 
 func (c *control) pattern() string { return "^" + strings.ReplaceAll(c.caughtBy, "/", "$/^") + "$" }

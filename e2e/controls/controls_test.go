@@ -19,8 +19,8 @@ type control struct {
 	name  string
 	edits []edit
 	// caughtBy is the cheapest test that must fail, and says is what it must say.
-	// It is in the package of the first edit; the tests of the rules are in processors, which runs them,
-	// and those of the awaited sources in feed, which simulates them.
+	// It is in the package of the first edit; a test of a rule that needs the callbacks is in processors,
+	// and those of the awaited sources are in feed, which simulates them.
 	caughtBy, says string
 }
 

@@ -1,6 +1,7 @@
 // Package counting has the rules of docs/how-it-works/counting.md as pure functions: what an event does to the row of
 // its delivery, and in which state a row is at a given stream time. It uses no Kafka client, no metrics and no
-// clock, which the linters enforce. Package processors calls it from its Goka callbacks.
+// clock, which the linters enforce. Package processors calls it from its Goka callbacks. The tests of a single rule are
+// beside its file, and the tests that need the callbacks are in package processors.
 //
 //	validate.go     which records are events
 //	order.go        which of two events is the later one

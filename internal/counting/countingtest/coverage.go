@@ -1,4 +1,4 @@
-package processors_test
+package countingtest
 
 import (
 	"slices"
@@ -7,17 +7,17 @@ import (
 	"deliverystat/processors/referencemodel"
 )
 
-// modelCoverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
+// ModelCoverage selects the records of an arbitrary input for which a [referencemodel.Model] gives every result
 // and row exactly. Without endings, those are all. The model keeps the events that an ending reduces to
 // times and dimensions, so with endings it is exact about more than counts only for these. The zero value is
 // ready to use.
-type modelCoverage struct {
+type ModelCoverage struct {
 	admitted map[string][]codecs.Event
 	recalled map[string]bool
 }
 
 // Admit reports whether e may be the next record of m.
-func (c *modelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bool {
+func (c *ModelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entry) bool {
 	e := entry.Event
 	if e == nil || m.Rules.Version < codecs.Rules4 {
 		return true
@@ -35,6 +35,12 @@ func (c *modelCoverage) Admit(m *referencemodel.Model, entry referencemodel.Entr
 	}
 	c.admitted[e.DeliveryID] = append(c.admitted[e.DeliveryID], *e)
 	return true
+}
+
+// Unambiguous returns the events that a history orders as the events themselves are ordered.
+func Unambiguous(rules referencemodel.Rules, events []*codecs.Event) []*codecs.Event {
+	model, coverage := referencemodel.New(rules), ModelCoverage{}
+	return slices.DeleteFunc(events, func(e *codecs.Event) bool { return !coverage.Admit(model, referencemodel.Entry{Event: e}) })
 }
 
 // disagree reports whether the sequences put a before b, but the event times or the order times after it.

@@ -1,4 +1,4 @@
-package processors_test
+package counting_test
 
 import (
 	"testing"
@@ -6,11 +6,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/processors"
+	"deliverystat/internal/counting"
 )
 
 // inEveryOrder calls check with the row that each permutation of events gives.
-func inEveryOrder(s *processors.Settings, events []*codecs.Event, check func(*codecs.Row)) {
+func inEveryOrder(s *counting.Settings, events []*codecs.Event, check func(*codecs.Row)) {
 	var permute func(n int)
 	permute = func(n int) {
 		if n == len(events) {
@@ -45,7 +45,7 @@ func TestWhichEventsBelongToTheCurrentDeliveryOfAnID(t *testing.T) {
 		inEveryOrder(s, c.events, func(row *codecs.Row) {
 			require.Equal(t, c.status, s.Lifecycle.Name(row.Winner.Status), name)
 			require.Equal(t, c.region, row.Attributes[codecs.Region].Value, name)
-			require.Equal(t, sec(c.since), processors.Since(row), name)
+			require.Equal(t, sec(c.since), row.StatusSince(), name)
 			opened := row.Timeline[0].First
 			for _, times := range row.Timeline {
 				opened = min(opened, times.First)
@@ -53,19 +53,4 @@ func TestWhichEventsBelongToTheCurrentDeliveryOfAnID(t *testing.T) {
 			require.Equal(t, sec(c.opened), opened, name)
 		})
 	}
-}
-
-func TestAHistoryIsBoundedAndKeepsWhatTheRowShows(t *testing.T) {
-	s := rememberingSettings()
-	events := []*codecs.Event{event("CREATED", 0, region("seoul")), event("FAILED", 1)}
-	for i := range 3000 {
-		events = append(events, event([]string{"ASSIGNED", "PICKED_UP", "DELIVERING"}[i/1000], float64(2+i)))
-	}
-
-	row := fold(s, events...)
-
-	require.Less(t, len(row.History), 400)
-	require.Equal(t, "seoul", row.Attributes[codecs.Region].Value)
-	require.Equal(t, sec(2002), processors.Since(row))
-	require.Contains(t, row.Timeline, codecs.StatusTimes{Status: status("PICKED_UP"), First: sec(1002), Last: sec(2001)})
 }

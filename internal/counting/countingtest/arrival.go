@@ -1,0 +1,28 @@
+package countingtest
+
+import (
+	"slices"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"deliverystat/codecs"
+)
+
+// ByArrival ignores what a row of semantics version 4 may have or lack, depending on the order of arrival:
+// the time of its last change, and what its history does not keep of an event. Equal times whose sequences
+// contradict the ranks give it a history only if both arrive before a later event.
+func ByArrival() cmp.Options {
+	return cmp.Options{
+		cmpopts.IgnoreFields(codecs.Row{}, "Changed", "History"),
+		cmp.FilterValues(func(a, b codecs.Row) bool { return (a.History == "") != (b.History == "") }, cmp.Transformer("withoutHistory", func(r codecs.Row) codecs.Row {
+			r.Since, r.History = r.StatusSince(), ""
+			return r
+		})),
+		cmp.FilterValues(func(a, b codecs.Row) bool { return a.History != "" && b.History != "" }, cmp.Comparer(func(a, b codecs.Row) bool {
+			return a.Winner.Status == b.Winner.Status && a.Winner.OccurredAt == b.Winner.OccurredAt && a.Since == b.Since &&
+				a.Summarized == b.Summarized && slices.Equal(a.Timeline, b.Timeline) &&
+				slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
+		})),
+	}
+}

@@ -1,0 +1,25 @@
+package counting_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestAClosingByHandHasNoDelayUnlessItStatesItsTime(t *testing.T) {
+	s := eternalSettings().Under(codecs.Rules4)
+	promised, closing := event("CREATED", 0), event("DELIVERED", 5000)
+	promised.PromisedBy, closing.Correction = sec(1800), &codecs.Correction{Kind: codecs.CorrectionClose}
+	punctuality := func(events ...*codecs.Event) codecs.Punctuality {
+		row := fold(s, events...)
+		return s.Lifecycle.PunctualityOf(row, codecs.Closing{Status: row.Winner.Status, ClosedAt: s.ClosedAt(row)})
+	}
+	require.Equal(t, codecs.NotJudged, punctuality(promised, closing))
+	require.Equal(t, codecs.OnTime, punctuality(promised, closing, event("DELIVERED", 1800)), "the real event arrives after all")
+	require.Equal(t, codecs.NotJudged, punctuality(promised, event("CANCELLED", 10)))
+	closing.Correction.ClosedAt = time.Unix(0, sec(1801))
+	require.Equal(t, codecs.Late, punctuality(promised, closing))
+}
