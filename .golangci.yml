@@ -92,6 +92,7 @@ linters:
             - ${base-path}/codecs/**
             - ${base-path}/desk/*.go
             - ${base-path}/internal/**
+            - "!**/countingtest/**"
             - "!**/internal/kafkaio/**"
             - "!**/internal/table/**"
             - "!$test"

@@ -251,6 +251,7 @@ func TestAFutureRecordTimestampCountsAsThePresent(t *testing.T) {
 }
 
 func TestTheCheckpointRowOfTheCountsStaysSmall(t *testing.T) {
+	testtier.Slow(t)
 	p := newDeployment(t, 1, 1)
 	p.inputs[0].cfg.Settings.AbandonAfter = 0
 	p.inputs[0].cfg.AcceptNewMeaning = true

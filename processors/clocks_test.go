@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
@@ -23,6 +24,7 @@ import (
 // An event from a source is counted whatever the wall clock of the replica says, and a
 // source whose own clock is hours ahead holds up nobody: its events are dead letters.
 func TestClocksOfReplicasDecideNothing(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		wrong   time.Duration // the wall clock of the replica

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/exactlyonce"
 )
@@ -272,6 +273,7 @@ func (c countedReads) Get(key string) ([]byte, error) {
 
 // A delivery ends every millisecond, and another begins with an event that is half a second behind.
 func TestSlightlyDelayedFirstEventsNeedHardlyAnyLookups(t *testing.T) {
+	testtier.Slow(t)
 	const deliveries = 50_000
 	f, lookups := newFirstStage(t, rememberingSettings()), 0
 	f.adjust = func(a *exactlyonce.Assignment) { a.Side = countedReads{a.Side, &lookups} }
@@ -346,6 +348,7 @@ func TestAnEventThatChangesNothingVisibleEmitsNoSummary(t *testing.T) {
 }
 
 func TestTheHistoryOfASourceHoldsALimitedNumberOfRows(t *testing.T) {
+	testtier.Slow(t)
 	const limit = 200_000
 	s := rememberingSettings()
 	replay := processors.NewReplay(s)

@@ -13,6 +13,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -143,6 +144,7 @@ func TestIgnoredRecordsAreJudgedByThePastOrElseByWorkingTime(t *testing.T) {
 }
 
 func TestThePastIsRarelyWrittenAndARestartForgetsNothing(t *testing.T) {
+	testtier.Slow(t)
 	p := newDeployment(t, 0, 1, currentRules)
 	p.count(parcels(0, 21*day)...)
 	writes := func() (n int) {

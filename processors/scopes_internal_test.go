@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
 )
 
 func liveHeap() int64 {
@@ -22,6 +23,7 @@ func liveHeap() int64 {
 // A value may take 1 kB in a replica, of which the views need a third. A store is in several partitions, and has
 // live and closed deliveries. The test is not parallel, because it measures the heap.
 func TestBothStagesHoldAValueInLittleMemory(t *testing.T) {
+	testtier.Slow(t)
 	const stores, partitions = 20_000, 4
 	s := DefaultSettings().rules()
 	s.Dimensions = []codecs.Attribute{codecs.Region, codecs.StoreID}

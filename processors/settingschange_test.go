@@ -132,6 +132,7 @@ func TestARewindMovesTheStartOfEarlierSettings(t *testing.T) {
 }
 
 func TestWhatAChangeNeeds(t *testing.T) {
+	testtier.Slow(t)
 	const (
 		base  = "name: p\nlifecycle: [{name: NEW}, {name: OUT}, {name: DONE, terminal: true}]\naliases: {sent: OUT}\n"
 		paths = "event: {delivery_id: id, status: state, occurred_at: at"

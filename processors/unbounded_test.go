@@ -30,6 +30,7 @@ const scenarios = 150
 // Within --remember-endings, the live counts of all scopes and the window of closed deliveries equal
 // those of the unbounded model after every commit, for any order, delay and repetition of events.
 func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	reached := paths{}
 	for seed := range testtier.Seeds(t, scenarios) {
@@ -51,6 +52,7 @@ func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 
 // The comparison is sharp enough to notice a table without endings, whichever rules the model follows.
 func TestTablesWithoutEndingsDifferFromTheUnboundedModel(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	for _, model := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
 		wrong := 0

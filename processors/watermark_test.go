@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
 
@@ -202,7 +203,10 @@ func TestWatermarkWithOneEventInTheFuture(t *testing.T) {
 		map[string]int64{"live ASSIGNED": 1, "live CREATED": 1, "closed RETURNED": 1})
 }
 
-func TestWatermarkOfAStreamTimeJump(t *testing.T) { testStreamTimeJump(t, 20_000) }
+func TestWatermarkOfAStreamTimeJump(t *testing.T) {
+	testtier.Slow(t)
+	testStreamTimeJump(t, 20_000)
+}
 
 // A jump of the stream time makes n rows due for eviction at once. The writes of each epoch are
 // bounded and the counts stay exact meanwhile, also across a crash.

@@ -59,6 +59,7 @@ func permutations(records []fakeRecord) (all [][]fakeRecord) {
 
 // The allowed lateness is 5 seconds.
 func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
+	testtier.Slow(t)
 	t.Parallel()
 	const key, complete = codecs.DeletedKey, codecs.DeletedComplete
 	created, delivered := wire("a", "CREATED", 1, "region", "seoul"), wire("a", "DELIVERED", 2)

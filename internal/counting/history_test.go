@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -42,6 +43,7 @@ func TestSequencesOrderAReassignmentWithinOneSecond(t *testing.T) {
 
 // However many events there are, and in whatever order, the stays are right or say that they may not be.
 func TestStaysBeyondTheLimitAreRightOrPartial(t *testing.T) {
+	testtier.Slow(t)
 	random, s := rand.New(rand.NewPCG(2, 2)), eternalSettings().Under(codecs.Rules4)
 	var partial, rightBeyondLimit int
 	for round := range 300 {

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/referencemodel"
 )
 
@@ -34,6 +35,7 @@ func TestSince(t *testing.T) {
 }
 
 func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
+	testtier.Slow(t)
 	random := rand.New(rand.NewPCG(6, 6))
 	names := []string{"ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "CREATED", "DELIVERED"}
 	for round := range 1000 {

@@ -6,10 +6,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
 func TestThePlacementOfRowsRevealsAFormerPartitionCount(t *testing.T) {
+	testtier.Slow(t)
 	for _, hasher := range []kafka.Hasher{"murmur2", "crc32", "fnv1a"} {
 		for n := int32(2); n <= 24; n++ {
 			place := func(keyFormat string, rows int, counts ...int32) int {
