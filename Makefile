@@ -37,7 +37,7 @@ WAITING := -p 3 -parallel 4
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= 5e38299
+PREVIOUS ?= 63e04dbb
 
 # The last release that stores no endings.
 WITHOUT_ENDINGS := 3375c1c
@@ -46,7 +46,7 @@ WITHOUT_ENDINGS := 3375c1c
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-5e38299 upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help

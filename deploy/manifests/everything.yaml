@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -53,9 +53,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -74,9 +74,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -96,9 +96,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books
 automountServiceAccountToken: false
@@ -111,9 +111,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/config.yaml
@@ -124,9 +124,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -172,9 +172,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 data:
   acme.yaml: |
     name: acme
@@ -191,9 +191,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     grafana_dashboard: "1"
 data:
   deliverystat.json: |
@@ -4219,9 +4219,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -4240,9 +4240,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -4262,9 +4262,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   replicas: 2
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
@@ -4278,9 +4278,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.5.0-dev"
+        app.kubernetes.io/version: "0.6.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.5.0-dev
+        helm.sh/chart: deliverystat-0.6.0-dev
         app.kubernetes.io/component: api
         deliverystat/api: "true"
         team: delivery
@@ -4424,9 +4424,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   replicas: 3
   serviceName: deliverystat-pods
@@ -4443,9 +4443,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.5.0-dev"
+        app.kubernetes.io/version: "0.6.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.5.0-dev
+        helm.sh/chart: deliverystat-0.6.0-dev
         app.kubernetes.io/component: processors
         team: delivery
       annotations:
@@ -4596,9 +4596,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
 spec:
   schedule: "30 0 * * *"
   timeZone: Etc/UTC # as its days are
@@ -4716,9 +4716,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4746,9 +4746,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4777,9 +4777,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4808,9 +4808,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4837,9 +4837,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4868,9 +4868,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4897,9 +4897,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4926,9 +4926,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4957,9 +4957,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -4987,9 +4987,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5016,9 +5016,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5047,9 +5047,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     strimzi.io/cluster: main
 spec:
   authentication: {type: scram-sha-512}
@@ -5111,9 +5111,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     release: prometheus
 spec:
   groups:
@@ -5558,9 +5558,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.5.0-dev"
+    app.kubernetes.io/version: "0.6.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.5.0-dev
+    helm.sh/chart: deliverystat-0.6.0-dev
     release: prometheus
 spec:
   jobLabel: app.kubernetes.io/instance # two releases in one namespace stay apart
