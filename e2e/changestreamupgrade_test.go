@@ -24,7 +24,7 @@ func TestARollingUpgradeRepairsTheDeletesOfAChangeStream(t *testing.T) {
 	beforeRelease(t, "TestDeletesAndGuessesAfterAnEviction in processors")
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
 	if filepath.Base(string(previous)) != "5e38299" {
-		t.Skip("make upgrade PREVIOUS=5e38299 runs it, with the binary of release 0.4.0")
+		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	for topic, withSource := range map[string]bool{"source": true, "input": false} {
 		for _, deleted := range []string{"remove", "CANCELLED"} {

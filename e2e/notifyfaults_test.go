@@ -45,10 +45,16 @@ type rush struct {
 
 func newRush(f *feed, deliveries int) *rush {
 	f.t.Helper()
+	return newRushOf(f, deliveries, f.serve)
+}
+
+// newRushOf is newRush with the function that starts a replica.
+func newRushOf(f *feed, deliveries int, serve func(name string, flags ...string) *replica.Replica) *rush {
+	f.t.Helper()
 	r := &rush{notifying: newNotifying(f), deliveries: deliveries, due: map[string]time.Time{}, rescued: map[string]bool{}}
 	r.stuckAfter(rushThreshold.String())
 	r.steadily()
-	r.replicas = []*replica.Replica{r.serve("a", r.serving...), r.serve("b", r.serving...)}
+	r.replicas = []*replica.Replica{serve("a", r.serving...), serve("b", r.serving...)}
 	r.check = r.requireTrue
 	r.awaitShared()
 	r.awaitRound() // or the first ones would be backdated
@@ -333,12 +339,12 @@ func TestALostRowClearsNoNotification(t *testing.T) {
 	n.expectNoMore()
 }
 
-// The previous release knows nothing of notifications. What happens while it runs is reported afterwards.
+// Release 0.4.0 knows nothing of notifications. What happens while it runs is reported afterwards.
 func TestARollingUpgradeAfterARollbackResumesNotifications(t *testing.T) {
 	beforeRelease(t, notifyInCI)
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
-	if previous == "" || slices.Contains([]string{"3375c1c", "02ee008", "0b679f4"}, filepath.Base(string(previous))) {
-		t.Skip("make upgrade runs it, with the binary of release 0.4.0 or later")
+	if filepath.Base(string(previous)) != "5e38299" {
+		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	n := newNotifying(newFeed(t, true))
 	n.stuckAfter("2s")
@@ -368,4 +374,32 @@ func TestARollingUpgradeAfterARollbackResumesNotifications(t *testing.T) {
 	upgrade()
 	n.expectNext("ends stuck cleared closed", "begins stuck raised time_in_status")
 	n.expectNoMore()
+}
+
+// Two replicas go from the previous release to this one and back, one at a time. Notifications are open at each step, so
+// each release clears some that the other one has raised.
+func TestARollingUpgradeAndRollbackNotifyExactlyOnce(t *testing.T) {
+	beforeRelease(t, notifyInCI)
+	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
+	withoutNotifications := []string{"5e38299", "3375c1c", "02ee008", "0b679f4"}
+	if previous == "" || slices.Contains(withoutNotifications, filepath.Base(string(previous))) {
+		t.Skip("make upgrade runs it, with the binary of release 0.5.0 or later")
+	}
+	f := newFeed(t, true)
+	r := newRushOf(f, math.MaxInt, func(name string, flags ...string) *replica.Replica {
+		one := f.replaceable(name, slices.Concat(f.flags, flags, []string{"--session-timeout=6s", "--allow-unsafe"}))
+		f.replace(one, previous)
+		return one
+	})
+	r.work()
+	for _, release := range []replica.Binary{binary, previous} {
+		for _, one := range r.replicas {
+			require.NotEmpty(t, r.log.Open)
+			r.replace(one, release)
+			r.awaitShared()
+			r.work()
+		}
+	}
+	r.endSoon()
+	r.finish()
 }

@@ -140,7 +140,7 @@ func TestARollingUpgradeRepairsARereadThatARollbackInterrupted(t *testing.T) {
 	beforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
 	if filepath.Base(string(previous)) != "5e38299" {
-		t.Skip("make upgrade runs it, with the binary of release 0.4.0")
+		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	c := newCorrecting(t, true)
 	c.replica = c.replaceable("one", nil)

@@ -348,13 +348,13 @@ func TestIgnoredRecordsAreNoSignOfLife(t *testing.T) {
 	})
 }
 
-// The previous release knows nothing of the record. The feed goes on while it runs, so the record is outdated afterwards.
+// Release 0.4.0 knows nothing of the record. The feed goes on while it runs, so the record is outdated afterwards.
 func TestARollingUpgradeAfterARollbackRaisesNoFalseSilence(t *testing.T) {
 	const instead = "TestAfterARollbackThePastIsLearnedAnew"
 	beforeRelease(t, instead)
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
-	if previous == "" || slices.Contains([]string{"3375c1c", "02ee008", "0b679f4"}, filepath.Base(string(previous))) {
-		t.Skip("make upgrade runs it, with the binary of release 0.4.0 or later")
+	if filepath.Base(string(previous)) != "5e38299" {
+		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	onSourceAndInput(t, "", instead, func(t *testing.T, f *feed) {
 		t.Helper()

@@ -21,7 +21,7 @@ func TestARollingUpgradeRepairsTimesThatOldZoneDataHasMisread(t *testing.T) {
 	beforeRelease(t, "TestLocalTimesFollowTheRulesOfLate2026")
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
 	if filepath.Base(string(previous)) != "5e38299" {
-		t.Skip("make upgrade runs it, with the binary of release 0.4.0")
+		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	for _, zone := range []string{"Africa/Casablanca", "America/Vancouver"} {
 		for _, withSource := range []bool{true, false} {
