@@ -48,6 +48,13 @@ type installation struct {
 	// Acknowledged are the types of the recorded warnings that were acknowledged.
 	Acknowledged []string `json:"acknowledged,omitempty"`
 
+	// Replaced is true if reread has written replacements to the input.
+	Replaced bool `json:"replaced,omitempty"`
+
+	// The notifications at the capture, and those that the next records add; see notificationLine.
+	Notified     []string `json:"notified,omitempty"`
+	NotifiedNext []string `json:"notified_next,omitempty"`
+
 	Stored responses `json:"stored"`
 	Next   []record  `json:"next"`
 	Then   responses `json:"then"`
@@ -130,11 +137,18 @@ func TestCapture(t *testing.T) {
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-80 * time.Hour), // remove reads the wall clock too
 		},
+		{
+			Prefix: "fleet-", Partitions: 2, Serve: []string{"--sources=fleet-orders"}, Sources: map[string]int32{"fleet-orders": 1},
+			Paths: []string{"counts", "deliveries?status=CREATED&order=id"},
+			IDs:   []string{"wrong-id", "wrong-status", "stays-stuck"},
+
+			start: day,
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
-	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections, leaveEndings} {
+	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)
 		d.createTopics("--partitions=" + strconv.Itoa(int(in.Partitions)))
@@ -145,6 +159,8 @@ func TestCapture(t *testing.T) {
 		waitReady(t, r)
 		work(d, in, r)
 		in.Stored = in.ask(d, r)
+		in.requireNotifications(d, in.Notified)
+		in.requireReplacementsApply(d, r)
 		in.keepHistory(d, r)
 		logs = append(logs, in.logs(d))
 		code, err := r.Stop()
@@ -162,7 +178,9 @@ func TestCapture(t *testing.T) {
 	for i, in := range all {
 		require.NoError(t, replicas[i].Start())
 		waitReady(t, replicas[i])
-		in.Then = in.goOn(in.deployment(t, cluster, dir), replicas[i])
+		d := in.deployment(t, cluster, dir)
+		in.Then = in.goOn(d, replicas[i])
+		in.requireNotifications(d, in.Notified, in.NotifiedNext)
 	}
 	keepJSON(t, filepath.Join(kept, "answers.json"), all)
 }

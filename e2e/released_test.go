@@ -55,7 +55,10 @@ func opens(t *testing.T, release string) {
 
 		// A record that is read again would be rejected again.
 		in.requireResponses(t, in.Stored, in.ask(d, upgraded))
+		in.requireNotifications(d, in.Notified)
+		in.requireReplacementsApply(d, upgraded)
 		in.requireResponses(t, in.Then, in.goOn(d, upgraded))
+		in.requireNotifications(d, in.Notified, in.NotifiedNext)
 
 		requireZeroMetrics(t, upgraded, "deliverystat_input_lost_total", "deliverystat_count_drift")
 		if len(in.Sources) > 0 {
@@ -162,6 +165,10 @@ func requireHolds(t *testing.T, at string, want, got any) {
 	case []any:
 		got, ok := got.([]any)
 		require.True(t, ok, "%s is %v", at, got)
+		// A captured feed never sends again, so the wall clock makes it silent sooner or later.
+		if !slices.ContainsFunc(want, isSilence) {
+			got = slices.DeleteFunc(got, isSilence)
+		}
 		require.Len(t, got, len(want), at)
 		for i := range want {
 			requireHolds(t, fmt.Sprintf("%s[%d]", at, i), want[i], got[i])
@@ -169,4 +176,10 @@ func requireHolds(t *testing.T, at string, want, got any) {
 	default:
 		require.Equal(t, want, got, at)
 	}
+}
+
+// isSilence reports whether a decoded JSON value is the warning source_silent.
+func isSilence(value any) bool {
+	warning, ok := value.(map[string]any)
+	return ok && warning["type"] == sourceSilent
 }
