@@ -30,7 +30,6 @@ const scenarios = 150
 // Within --remember-endings, the live counts of all scopes and the window of closed deliveries equal
 // those of the unbounded model after every commit, for any order, delay and repetition of events.
 func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
-	testtier.Slow(t)
 	t.Parallel()
 	reached := paths{}
 	for seed := range testtier.Seeds(t, scenarios) {
