@@ -46,7 +46,7 @@ WITHOUT_ENDINGS := 3375c1c
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-race-sequential e2e upgrade upgrade-5e38299 upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e upgrade upgrade-5e38299 upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help

@@ -1,4 +1,4 @@
-package version_test
+package main
 
 import (
 	"regexp"
@@ -9,6 +9,8 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/cmd/internal/version"
 )
+
+// The linker records the versions of the libraries only for a main package, so these tests are not in package version.
 
 func TestVersionNamesTheLibraries(t *testing.T) {
 	got := clitest.Invoke(t, "version")
