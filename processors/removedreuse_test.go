@@ -6,12 +6,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/processorstest"
 )
 
 // Until the first event of the second delivery arrives, its removal looks like a scan after the final status of the first
 // delivery. An ending that absorbed the removal as such a scan would leave the second delivery live.
 func TestTheRemovalOfAReusedIDHoldsAfterAFinalStatus(t *testing.T) {
+	testtier.Slow(t)
 	for name, removing := range map[string]fakeRecord{
 		"a removal with the first status": removal("CREATED", 22),
 		"a removal with a later status":   removal("ASSIGNED", 22),
