@@ -152,6 +152,7 @@ linters:
             - deliverystat/codecs
             - deliverystat/e2e
             - deliverystat/internal/health/warnings$ # the board must have a text for each warning
+            - deliverystat/internal/replacement$ # a capture must hold one
             - deliverystat/internal/signin/signintest
             - deliverystat/internal/testtier
             - deliverystat/processors$ # to decode the settings of a checkpoint row
@@ -254,14 +255,14 @@ linters:
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]
-        path: (_test\.go$|^e2e/|^processors/(simulator|referencemodel|processorstest)/|^api/problem\.go$)
+        path: (_test\.go$|^e2e/|^cmd/internal/clitest/|^processors/(simulator|referencemodel|processorstest)/|^api/problem\.go$)
       # Pools have to be shared to be of use.
       - linters: [gochecknoglobals]
         path: ^api/(respond|content)\.go$
         text: compressors|buffers
       # Tests start what they are told to, and write where they may.
       - linters: [gosec]
-        path: (_test\.go|^e2e/)
+        path: (_test\.go|^e2e/|^cmd/internal/clitest/)
         text: G101|G107|G204|G301|G304|G306|G70
       - linters: [noctx]
         path: _test\.go$

@@ -110,6 +110,9 @@ func (in *installation) requireResponses(t *testing.T, want, got responses) {
 	for _, acknowledged := range in.Acknowledged {
 		require.NotContains(t, warningTypesOf(t, got.HTTP["counts"]), acknowledged)
 	}
+	if in.Prefix != "fleet-" { // the one installation whose source has a past, without which no source is silent
+		require.NotContains(t, warningTypesOf(t, got.HTTP["counts"]), sourceSilent)
+	}
 	for path, response := range want.HTTP {
 		requireHolds(t, path, decoded(t, response), decoded(t, got.HTTP[path]))
 	}

@@ -1,7 +1,6 @@
 package testtier_test
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"regexp"
@@ -17,7 +16,7 @@ import (
 
 const asChild = "TESTTIER_CHILD"
 
-// TestTheCasesOfAProperty prints its cases if another test has started it, because the search is decided once per process.
+// TestTheCasesOfAProperty logs its cases. The other tests run it in a new process, because the search is decided once per process.
 func TestTheCasesOfAProperty(t *testing.T) {
 	var drawn []uint64
 	testtier.Check(t, func(t *rapid.T) { drawn = append(drawn, rapid.Uint64().Draw(t, "n")) })
@@ -25,9 +24,7 @@ func TestTheCasesOfAProperty(t *testing.T) {
 
 	require.NotEmpty(t, drawn)
 	require.NotEmpty(t, seeds)
-	if os.Getenv(asChild) != "" {
-		fmt.Fprintf(t.Output(), "cases=%d seeds=%d thorough=%t; %v %v\n", len(drawn), len(seeds), testtier.Thorough(t), seeds, drawn)
-	}
+	t.Logf("cases=%d seeds=%d thorough=%t; %v %v", len(drawn), len(seeds), testtier.Thorough(t), seeds, drawn)
 }
 
 // search returns the size and the values of the search in a new process. settings are variables and flags.
@@ -81,7 +78,8 @@ func TestTheSeedIsFixedUnlessItIsOverridden(t *testing.T) {
 	require.Equal(t, values("RAPID_SEED=1"), values())
 	require.NotEqual(t, values(), values("RAPID_SEED=2"))
 	require.Equal(t, values("RAPID_SEED=2"), values("RAPID_SEED=3", "-rapid.seed=2"))
-	require.NotEqual(t, values("RAPID_SEED=0"), values("RAPID_SEED=0"), "0 stands for a random seed")
+	random := values("RAPID_SEED=0")
+	require.NotEqual(t, random, values("RAPID_SEED=0"), "0 stands for a random seed")
 }
 
 func TestASlowTestRunsInItsTierOrIfItIsNamed(t *testing.T) {
