@@ -58,6 +58,11 @@ func TestARowWithAPendingTombstoneIsWhatTheProcessorLeavesOfIt(t *testing.T) {
 			require.Equal(t, c.row, replay.Row("a") != nil)
 			require.Equal(t, c.ending, ending != nil)
 			require.Equal(t, replay.Ending("a"), ending)
+			pending, err := rules.ReadRow(&codecs.RowBuffer{}, stored.Row)
+			require.NoError(t, err)
+			known, err := table.Known(rules, checkpoint, "a", pending)
+			require.NoError(t, err)
+			require.Equal(t, c.row || c.ending, known)
 		})
 	}
 }

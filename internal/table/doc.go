@@ -5,7 +5,8 @@
 // The rows of a partition are consistent only at a checkpoint row, which ends each epoch.
 //
 //   - log.go reads a partition while a processor writes to it.
-//   - rows.go streams the rows up to the newest checkpoint row, and snapshot.go keeps the rows of a given position in memory.
+//   - rows.go streams the rows up to the newest checkpoint row, for commands that cannot hold the table in memory.
+//   - snapshot.go keeps the rows of an earlier position, which verify needs. It must hold back each epoch until it knows the epoch's position.
 //   - endings.go streams the endings that belong to a checkpoint row.
 //   - delivery.go derives the row and the ending of one delivery from the stored values.
 //   - settings.go finds the settings with which an offset of the input was processed.

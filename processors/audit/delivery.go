@@ -89,21 +89,26 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 // readDelivery adds the table's row to x, or else its ending.
 func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, rows *DeliveryTable, settings *processors.Settings) error {
 	checkpoint := rows.Progress()
-	var stored []byte
-	if rows.Value(x.ID) == nil {
-		if err := s.readEndings(ctx, x.Partition, checkpoint, func(id string, value []byte) {
-			if id == x.ID {
-				stored = bytes.Clone(value)
-			}
-		}); err != nil {
-			return err
-		}
-	}
 	rules, err := table.Settings(checkpoint, settings.Lifecycle)
 	if err != nil {
 		return err
 	}
-	x.tableRow, x.tableEnding, err = rows.delivery(rules, x.ID, stored)
+	x.tableRow, x.tableEnding, err = rows.delivery(rules, x.ID, nil)
+	if err != nil {
+		return err
+	}
+	if x.tableRow == nil && x.tableEnding == nil { // only then is it worth reading all endings
+		var stored []byte
+		err = s.readEndings(ctx, x.Partition, checkpoint, func(id string, value []byte) {
+			if id == x.ID {
+				stored = bytes.Clone(value)
+			}
+		})
+		if err != nil {
+			return err
+		}
+		_, x.tableEnding, err = rows.delivery(rules, x.ID, stored)
+	}
 	x.TableEnding = endingOf(settings, x.tableEnding, processors.StreamTimeOf(checkpoint))
 	return err
 }

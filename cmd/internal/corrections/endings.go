@@ -3,7 +3,6 @@ package corrections
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"golang.org/x/sync/errgroup"
@@ -36,15 +35,13 @@ func (t *Table) ReadEndings(ctx context.Context, wanted func(id string) bool, vi
 }
 
 func (t *Table) readEndings(ctx context.Context, p int32, wanted func(id string) bool, visit Visitor) error {
-	return t.endings[p].Advance(ctx, t.checkpoints[p], func(id string, value []byte) (err error) {
+	return t.endings[p].Advance(ctx, t.checkpoints[p], func(id string, value []byte) error {
 		if !wanted(id) || t.PartitionOf(id) != p {
 			return nil
 		}
-		var ending *codecs.Row
-		if value != nil {
-			if ending, err = t.Settings.Ending(value, t.checkpoints[p]); err != nil {
-				return fmt.Errorf("reading the ending of %q: %w", id, err)
-			}
+		_, ending, err := table.Delivery(t.rules, t.checkpoints[p], table.Stored{ID: id, Ending: value})
+		if err != nil {
+			return err
 		}
 		if ending != nil && !t.Settings.Lifecycle.Terminal(ending.Winner.Status) {
 			ending = nil // it was evicted while its status was terminal, so the table lacks a live delivery

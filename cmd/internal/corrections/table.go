@@ -41,7 +41,8 @@ type Deployment struct {
 }
 
 // Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for
-// a tombstone. Both arguments are valid only during the call.
+// a tombstone, written or pending. An evicted row stands in for the ending that it leaves.
+// Both arguments are valid only during the call.
 type Visitor func(id string, partition int32, row *codecs.Row)
 
 // Table follows the table latest-delivery without keeping its rows, and publishes to its input.
@@ -49,13 +50,13 @@ type Table struct {
 	Deployment
 	// Settings are those that the table was written with, in the oldest semantics version of its partitions.
 	Settings *processors.Settings
-	// Counting are the same settings for package counting. They are nil if the service has never run.
-	Counting *counting.Settings
 	// New is true if the service has never run.
 	New bool
 	// Notes describe what could not be checked.
 	Notes []string
 
+	rules       *counting.Settings // the same as Settings; nil if the service has never run
+	recorded    []codecs.Setting   // as the checkpoint row of those settings has them
 	input       input
 	topicID     string             // of the input
 	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
@@ -101,8 +102,8 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 			return nil, exit.With(exit.Usage, err)
 		}
 		if t.New || settings.Rules < t.Settings.Rules {
-			t.Settings, t.New = settings, false
-			if t.Counting, err = table.Settings(c, settings.Lifecycle); err != nil {
+			t.Settings, t.recorded, t.New = settings, c.Settings, false
+			if t.rules, err = table.Settings(c, settings.Lifecycle); err != nil {
 				return nil, exit.With(exit.Usage, err)
 			}
 		}
@@ -124,6 +125,18 @@ func Open(ctx context.Context, d Deployment, initial *processors.Settings) (*Tab
 	return t, err
 }
 
+// Rules returns [Table.Settings] in the type of package counting, or nil if the service has never run.
+func (t *Table) Rules() *counting.Settings { return t.rules }
+
+// TryProfile makes the table be read with another decoder and its lifecycle, for a dry run.
+func (t *Table) TryProfile(d *codecs.Decoder) {
+	settings, rules := *t.Settings, *t.rules
+	settings.Lifecycle, rules.Lifecycle = d.Lifecycle(), d.Lifecycle()
+	settings.SetDecoder(d)
+	rules.SetDecoder(d)
+	t.Settings, t.rules = &settings, &rules
+}
+
 // Advance reads each partition up to its last checkpoint row, so that the visitor has seen the
 // table at [Table.Position].
 func (t *Table) Advance(ctx context.Context, visit Visitor) error {
@@ -132,7 +145,13 @@ func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 	for p := range t.rows {
 		group.Go(func() error {
 			var buffer codecs.RowBuffer
-			checkpoint, err := t.rows[p].Advance(ctx, func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
+			checkpoint, err := t.rows[p].Advance(ctx, func(r *kafka.Record) error {
+				row, err := t.readRow(r, &buffer)
+				if err != nil {
+					return err
+				}
+				return t.visit(string(r.Key), r.Partition, row, visit)
+			})
 			if checkpoint != nil {
 				t.checkpoints[p] = checkpoint
 			}
@@ -142,15 +161,8 @@ func (t *Table) Advance(ctx context.Context, visit Visitor) error {
 	return group.Wait()
 }
 
-func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) (err error) {
-	var row *codecs.Row
-	if r.Value != nil {
-		if row, err = t.Settings.ReadRow(buffer, r.Value); err != nil {
-			return err
-		}
-	}
-	id := string(r.Key)
-	home := t.input.partitionOf(id) == r.Partition
+func (t *Table) visit(id string, partition int32, row *codecs.Row, visit Visitor) error {
+	home := t.input.partitionOf(id) == partition
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.visited++; t.visited%4096 == 0 { // visitors keep a part of what they see
@@ -160,13 +172,34 @@ func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) 
 	}
 	switch {
 	case home:
-		visit(id, r.Partition, row)
+		visit(id, partition, row)
 	case row == nil:
-		delete(t.strays, stray{id, r.Partition})
+		delete(t.strays, stray{id, partition})
 	default:
-		t.strays[stray{id, r.Partition}] = true
+		t.strays[stray{id, partition}] = true
 	}
 	return nil
+}
+
+// readRow decodes a record of the table. It returns nil for a tombstone, and for a row of which the processor
+// has kept nothing, although the tombstone is not written yet. The latest checkpoint row that was read decides that.
+func (t *Table) readRow(r *kafka.Record, buffer *codecs.RowBuffer) (*codecs.Row, error) {
+	if r.Value == nil {
+		return nil, nil
+	}
+	row, err := t.Settings.ReadRow(buffer, r.Value)
+	if err != nil {
+		return nil, err
+	}
+	checkpoint := t.checkpoints[r.Partition]
+	if checkpoint == nil || !slices.Equal(checkpoint.Settings, t.recorded) { // other settings evict at other times
+		return row, nil
+	}
+	known, err := table.Known(t.rules, checkpoint, string(r.Key), row)
+	if !known {
+		return nil, err
+	}
+	return row, nil
 }
 
 // checkKeys returns an error if corrections would not reach the rows of some deliveries.

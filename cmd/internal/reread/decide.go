@@ -2,7 +2,6 @@ package reread
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -188,19 +187,7 @@ func outcome(s *counting.Settings, ending *codecs.Row) string {
 
 // stored returns the row and the ending of d under some settings; see [table.Delivery].
 func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *codecs.Row, err error) {
-	stored := table.Stored{ID: d.id}
-	// The spill returns an empty value for a tombstone.
-	if len(d.row) > 0 {
-		stored.Row = d.row
-	}
-	if len(d.ending) > 0 {
-		stored.Ending = d.ending
-	}
-	row, ending, err = table.Delivery(s, c.rows[d.partition], stored)
-	if err != nil {
-		return nil, nil, fmt.Errorf("reading delivery %q in the table: %w", d.id, errors.Unwrap(err))
-	}
-	return row, ending, nil
+	return table.Delivery(s, c.rows[d.partition], table.Stored{ID: d.id, Row: d.row, Ending: d.ending})
 }
 
 // outrankedCorrection returns the correction that has set the state of a delivery, if an event from before its as_of now

@@ -54,22 +54,18 @@ func (r *run) readsDifferently(row *codecs.Progress) bool {
 
 // chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.
 func (r *run) chooseProfile() (err error) {
-	table := r.table.Settings
-	if _, err = r.table.Profiles.ParseSettings(table.Values()); err == nil {
-		r.input, err = r.table.Profiles.NewDecoder(table)
+	settings := r.table.Settings
+	if _, err = r.table.Profiles.ParseSettings(settings.Values()); err == nil {
+		r.input, err = r.table.Profiles.NewDecoder(settings)
 	}
 	if r.DefaultProfile && err == nil { // a built-in profile need not be named
 		return nil
 	}
-	own := r.Input.Under(table.Rules)
-	switch differs := own.Mapping() != table.Mapping || own.Lifecycle().Version() != table.Lifecycle.Version(); {
+	own := r.Input.Under(settings.Rules)
+	switch differs := own.Mapping() != settings.Mapping || own.Lifecycle().Version() != settings.Lifecycle.Version(); {
 	case differs && r.DryRun:
-		tried := *table
-		tried.Lifecycle = own.Lifecycle()
-		tried.SetDecoder(own)
-		r.table.Counting.Lifecycle = own.Lifecycle()
-		r.table.Counting.SetDecoder(own)
-		r.table.Settings, r.input, r.trial, err = &tried, own, true, nil
+		r.table.TryProfile(own)
+		r.input, r.trial, err = own, true, nil
 		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
 	case differs && err == nil:
 		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")

@@ -50,7 +50,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	} else if err := r.catchUp(ctx); err != nil {
 		return err
 	}
-	r.collection = newCollection(r.table.Counting, r.trial)
+	r.collection = newCollection(r.table.Rules(), r.trial)
 	rows, err := r.readTable(ctx, r.collection)
 	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		r.collection.close()

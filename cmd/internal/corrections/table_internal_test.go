@@ -1,0 +1,56 @@
+package corrections
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/table"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// By default, a closed delivery is evicted after a day and remembered for 30 days. A live one is abandoned after 7 days,
+// and keeps its row for 30 more.
+func TestARowThatTheProcessorHasForgottenIsReadAsItsTombstone(t *testing.T) {
+	day := func(n int) int64 { return time.Date(2026, time.January, 1+n, 0, 0, 0, 0, time.UTC).UnixNano() }
+	for name, c := range map[string]struct {
+		status string
+		today  int
+		known  bool
+	}{
+		"live":                     {"PICKED_UP", 2, true},
+		"evicted with an ending":   {"DELIVERED", 5, true},
+		"evicted beyond the reach": {"DELIVERED", 40, false},
+		"abandoned":                {"PICKED_UP", 20, true},
+		"abandoned and evicted":    {"PICKED_UP", 40, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := processors.DefaultSettings()
+			replay := processors.NewReplay(s)
+			apply := func(id, status string, at int64) {
+				e := codecs.Event{DeliveryID: id, OccurredAt: at}
+				e.Status, _ = s.Lifecycle.Parse(status)
+				replay.Apply(&codecs.Record{Timestamp: at}, &codecs.Decoded{Event: e}, false)
+			}
+			apply("a", c.status, day(1))
+			stored := &kafka.Record{Key: []byte("a"), Value: s.Lifecycle.AppendRow(nil, replay.Row("a"))}
+			apply("b", "CREATED", day(c.today))
+			at := replay.StreamTime()
+			checkpoint := &codecs.Progress{
+				Settings: s.Values(), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
+				Endings: codecs.Endings{Generation: 1, Reach: at.Reach},
+			}
+			rules, err := table.Settings(checkpoint, s.Lifecycle)
+			require.NoError(t, err)
+			reader := &Table{Settings: s, rules: rules, recorded: checkpoint.Settings, checkpoints: []*codecs.Progress{checkpoint}}
+
+			row, err := reader.readRow(stored, &codecs.RowBuffer{})
+
+			require.NoError(t, err)
+			require.Equal(t, c.known, row != nil)
+		})
+	}
+}
