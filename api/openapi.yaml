@@ -1540,7 +1540,7 @@ components:
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
           reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
-          field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at` or the name of a counted dimension."}
+          field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
           event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}

@@ -15,6 +15,8 @@ type Arrivals struct {
 	Unreadable [NumAttributes + 2]int64
 	Deliveries int64                    // that were new to the table, by event time
 	Gained     [NumAttributes + 2]int64 // deliveries that got their first value of a field, by event time
+	// UnreadableClosings is Unreadable for closed_at, whose absence is not watched.
+	UnreadableClosings int64
 
 	// Only an Activity has the remaining fields. It may omit what it has itself; feed.Of restores that.
 
@@ -23,7 +25,9 @@ type Arrivals struct {
 	Published int64     // events of the Activity that are corrections or replays
 	Scheduled bool      // an event has a start time, or was rejected and may have had one
 	Problems  [2]string // why a promised_by and a starts_at were unreadable
-	Repaired  int64     // a bit for each field whose incident of this hour reread has repaired
+	Repaired  int64     // a bit for each field whose incident of this hour reread has repaired; closed_at follows starts_at
+	// ClosingProblem says why a closed_at was unreadable.
+	ClosingProblem string
 }
 
 // Feed is the past of a topic. Its hours are the sums of Past and Recent, which are both ordered.
@@ -62,6 +66,8 @@ func (a *Arrivals) fields(c *wire.Coder) {
 	c.Text(12, &a.Problems[0])
 	c.Text(13, &a.Problems[1])
 	c.Int(14, &a.Repaired)
+	c.Int(15, &a.UnreadableClosings)
+	c.Text(16, &a.ClosingProblem)
 }
 
 func (n *UnknownStatus) fields(c *wire.Coder) {

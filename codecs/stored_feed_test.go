@@ -16,7 +16,7 @@ func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 		a, hour := rapid.Make[codecs.Arrivals]().Draw(t, "arrivals"), object{}
 		for name, v := range map[string]int64{
 			"hour": a.Hour, "events": a.Events, "slots": a.Slots, "age": a.Age, "deliveries": a.Deliveries,
-			"last": a.Last, "newest": a.Newest, "published": a.Published, "repaired": a.Repaired,
+			"last": a.Last, "newest": a.Newest, "published": a.Published, "repaired": a.Repaired, "unreadable_closings": a.UnreadableClosings,
 		} {
 			put(hour, name, v)
 		}
@@ -30,6 +30,7 @@ func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 		put(hour, "scheduled", a.Scheduled)
 		put(hour, "promise_problem", a.Problems[0])
 		put(hour, "start_problem", a.Problems[1])
+		put(hour, "closing_problem", a.ClosingProblem)
 
 		counts, pasts := []codecs.StatusCount{{Status: "CREATED", Live: 2}}, []codecs.TopicLedger{{Source: "orders", Feed: codecs.Feed{Past: []codecs.Arrivals{a}}}}
 		row := codecs.AppendPasts(codecs.AppendCounts(nil, counts), pasts)

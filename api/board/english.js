@@ -111,6 +111,7 @@ export const english = {
   warning_field_missing: "“{field}” is missing in events{from}. Filters and the overview may be too low",
   warning_field_missing_promised_by: "Promised times{from} are missing. Overdue and at risk may be too low",
   warning_field_missing_starts_at: "Scheduled starts{from} are missing. Stuck may be too high",
+  warning_field_missing_closed_at: "Closing times{from} cannot be read. Late may be too high",
   warning_unknown_statuses: "Some deliveries have an unknown status. Live and stuck may be too high",
   warning_event_time_shifted: "Times{from} may be in the wrong time zone. Stuck and overdue may be wrong",
   warning_stream_time_ahead: "An event is dated in the future. Live and closed may be wrong",

@@ -110,6 +110,7 @@ export const korean = {
   warning_field_missing: "{from}이벤트에 “{field}” 값이 없습니다. 필터와 현황 비교의 숫자가 실제보다 적을 수 있습니다",
   warning_field_missing_promised_by: "{from}이벤트에 약속 시각이 없습니다. 지연과 지연 위험이 실제보다 적을 수 있습니다",
   warning_field_missing_starts_at: "{from}이벤트에 예약 시작 시각이 없습니다. 정체가 실제보다 많을 수 있습니다",
+  warning_field_missing_closed_at: "{from}이벤트의 완료 시각을 읽을 수 없습니다. 지연 완료가 실제보다 많을 수 있습니다",
   warning_unknown_statuses: "상태를 알 수 없는 배달이 있습니다. 진행 중과 정체가 실제보다 많을 수 있습니다",
   warning_event_time_shifted: "{from}이벤트 시간대가 잘못된 것 같습니다. 정체와 지연이 부정확할 수 있습니다",
   warning_stream_time_ahead: "미래 시각의 이벤트가 있습니다. 진행 중과 종료가 부정확할 수 있습니다",

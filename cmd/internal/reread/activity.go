@@ -54,7 +54,7 @@ func (r *run) readActivity(ctx context.Context) error {
 			t := r.report.topic(cmp.Or(known.Source, r.accounts.input))
 			t.known, t.dimensions = known, ledger.CommonDimensions(counted.Partitions)
 			for _, in := range known.Feed.Fields {
-				t.fields = append(t.fields, feed.Review{Incident: in})
+				t.fields = append(t.fields, feed.Review{Incident: in, Lifecycle: r.table.Settings.Lifecycle})
 			}
 		}
 	}

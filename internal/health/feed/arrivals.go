@@ -3,8 +3,6 @@ package feed
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"deliverystat/codecs"
 )
@@ -17,6 +15,10 @@ const (
 	startsAt
 	numFields
 
+	// closedAt can only be unreadable. A row does not show whether it had one, so it is not among the gains.
+	closedAt   = numFields
+	numChecked = closedAt + 1
+
 	// newDelivery is in the result of [Gained] if the table did not know the delivery.
 	newDelivery Fields = 1 << numFields
 )
@@ -25,12 +27,12 @@ func fieldName(field int) string {
 	if field < promisedBy {
 		return codecs.Attribute(field).String()
 	}
-	return [...]string{"promised_by", "starts_at"}[field-promisedBy]
+	return [...]string{"promised_by", "starts_at", "closed_at"}[field-promisedBy]
 }
 
 // fieldNumber returns the number of a field, or -1.
 func fieldNumber(name string) int {
-	for field := range numFields {
+	for field := range numChecked {
 		if fieldName(field) == name {
 			return field
 		}
@@ -95,36 +97,13 @@ func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
 
 func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) }
 
-func countUnreadable(a *codecs.Arrivals, d *codecs.Decoded) {
-	for name, action := range d.Repairs.All() {
-		if field := fieldNumber(name); field >= 0 && action == "dropped" {
-			if a.Unreadable[field]++; field >= promisedBy && a.Unreadable[field] == 1 {
-				a.Problems[field-promisedBy] = problemOf(name, d.Detail)
-			}
-		}
-	}
-}
-
-// problemOf returns what the detail of a decoded event says about a field, such as "has no time zone". It omits the
-// value, which may be anything if the wrong field is mapped, while warnings are logged.
-func problemOf(name, detail string) string {
-	detail, _, _ = strings.Cut(detail, "; closed_at ")
-	field, rest, _ := strings.Cut(detail, " ")
-	value, _ := strconv.QuotedPrefix(rest) // "" if there is none
-	problem, next, both := strings.Cut(rest[len(value):], "; "+fieldName(startsAt))
-	if field != name && both {
-		return problemOf(name, name+next)
-	}
-	return strings.TrimSpace(problem)
-}
-
 // Add adds other to a.
 func Add(a, other *codecs.Arrivals) {
 	addCounts(a, other)
 	a.Last, a.Newest, a.Published = max(a.Last, other.Last), max(a.Newest, other.Newest), a.Published+other.Published
 	a.Scheduled, a.Repaired = a.Scheduled || other.Scheduled, a.Repaired|other.Repaired
-	for i := range a.Problems {
-		a.Problems[i] = cmp.Or(other.Problems[i], a.Problems[i])
+	for field := promisedBy; field < numChecked; field++ {
+		*problemIn(a, field) = cmp.Or(*problemIn(other, field), *problemIn(a, field))
 	}
 }
 
@@ -134,6 +113,7 @@ func addCounts(a, other *codecs.Arrivals) {
 		a.Gained[field] += other.Gained[field]
 		a.Unreadable[field] += other.Unreadable[field]
 	}
+	a.UnreadableClosings += other.UnreadableClosings
 }
 
 // Shorten removes what [Of] can restore from the arrivals of an activity. At low traffic, each event has one of its own.

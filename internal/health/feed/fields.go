@@ -48,11 +48,12 @@ func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.I
 	for field := range numFields {
 		all = append(all, r.unreadable(field, reached)...)
 		for run, in := range r.absences(field, &total) {
-			if 2*sum(run).Unreadable[field] < in.Count { // or else the other incident names the cause
+			if 2*sumUnreadable(run, field) < in.Count { // or else the other incident names the cause
 				all = append(all, in)
 			}
 		}
 	}
+	all = append(all, r.unreadable(closedAt, reached)...)
 	for i := range all {
 		all[i].Source = source
 	}
@@ -96,7 +97,8 @@ func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incide
 			continue
 		}
 		in, _ := r.incident(Unreadable, field, past[from:i+1])
-		if in.Count = sum(past[from : i+1]).Unreadable[field]; severe {
+		in.Count = sumUnreadable(past[from:i+1], field)
+		if severe {
 			in.To = 1
 		}
 		if field >= promisedBy {
@@ -111,12 +113,13 @@ func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incide
 // threshold. Then it returns the first hour of that day which had any, and whether their share is severe.
 func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe bool) {
 	past := r.feed.Past
-	if past[i].Unreadable[field] == 0 {
+	ofHour := *unreadableIn(&past[i], field)
+	if ofHour == 0 {
 		return -1, false
 	}
 	var faulty, eventsOfDay, affected, clean int64 // the events of hours with unreadable values, and those before the first
 	for j := i; j >= 0 && past[j].Hour > past[i].Hour-24; j-- {
-		n, events := past[j].Unreadable[field], past[j].Events
+		n, events := *unreadableIn(&past[j], field), past[j].Events
 		if eventsOfDay += events; n == 0 {
 			clean += events
 		} else if faulty < MinEvents || clean*faulty < relapseAfter*affected {
@@ -129,9 +132,9 @@ func (r *Recorder) exceeds(field, i int, reached Threshold) (first int, severe b
 		events = max(events, past[i-1].Events)
 	}
 	// Good events that follow do not end an incident.
-	if _, known := r.incident(Unreadable, field, past[i:i+1]); known || reached(past[i].Unreadable[field], events) || reached(faulty, eventsOfDay) {
+	if _, known := r.incident(Unreadable, field, past[i:i+1]); known || reached(ofHour, events) || reached(faulty, eventsOfDay) {
 		large := func(faulty, events int64) bool { return faulty >= minSevere && severeOf*faulty >= events }
-		return first, large(past[i].Unreadable[field], events) || large(faulty, eventsOfDay)
+		return first, large(ofHour, events) || large(faulty, eventsOfDay)
 	}
 	return -1, false
 }

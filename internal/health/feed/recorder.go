@@ -28,8 +28,8 @@ type Recorder struct {
 	recent   []codecs.Arrivals
 	accepted int64 // the record timestamp of the last accepted event
 	others   func(hour int64) int64
-	problems [2]string // the latest, as in codecs.Arrivals
-	changed  bool      // since the fields were judged
+	problems [numChecked - promisedBy]string // the latest of each time
+	changed  bool                            // since the fields were judged
 
 	carried int  // how many hours checkpoint rows have repeated since the past was written
 	rewrite bool // the stored past is wrong
@@ -62,7 +62,8 @@ func (r *Recorder) Add(a *codecs.Arrivals) {
 	if a.Events+a.Deliveries > 0 || a.Gained != [numFields]int64{} {
 		f.Past, r.recent, r.changed = addHour(f.Past, a), addHour(r.recent, a), true
 	}
-	for i, problem := range a.Problems {
+	for i := range r.problems {
+		problem := *problemIn(a, promisedBy+i)
 		if problem != "" && len(problem) <= maxProblem {
 			r.problems[i] = problem
 		}

@@ -9,6 +9,7 @@ import (
 // Review finds out whether a corrected profile has repaired an incident of a field.
 type Review struct {
 	Incident       codecs.Incident
+	Lifecycle      *codecs.Lifecycle // of the events
 	before, during reading
 }
 
@@ -29,8 +30,20 @@ func (r *Review) Add(d *codecs.Decoded, at int64) {
 	if field >= 0 && nanos(at) < r.Incident.Clock {
 		var a codecs.Arrivals
 		Count(&a, at, d, true)
-		sum.events, sum.with, sum.unreadable = sum.events+1, sum.with+int64(Gained(nil, &d.Event)>>field&1), sum.unreadable+a.Unreadable[field]
+		sum.events++
+		sum.unreadable += *unreadableIn(&a, field)
+		if r.has(d, field) {
+			sum.with++
+		}
 	}
+}
+
+// has reports whether an event has a field. A closing needs no closed_at, so it is enough that none was dropped.
+func (r *Review) has(d *codecs.Decoded, field int) bool {
+	if field == closedAt {
+		return r.Lifecycle.Terminal(d.Event.Status) && d.Repairs&codecs.ClosingRepairs == 0
+	}
+	return Gained(nil, &d.Event)>>field&1 != 0
 }
 
 // Repair returns the activity that ends the incident, or false unless its events now have the field.
@@ -60,20 +73,27 @@ func (r *Recorder) repair(from, fields int64) {
 			continue
 		}
 		field, to := fieldNumber(in.Field), millis(in.Clock)/hour
-		// Deliveries count by their event times, which are before the timestamps of the unreadable values.
-		for run := range r.absences(field, new(sum(r.feed.Past))) {
-			if first, last := run[0].Hour, run[len(run)-1].Hour; first < to && last >= from-24 {
-				hours := between(r.feed.Past, first, last+1) // run may be a copy
-				for i := range hours {
-					hours[i].Gained[field] = run[i].Deliveries
-				}
-			}
+		if field != closedAt {
+			r.fillAbsences(field, from, to)
 		}
 		hours := between(r.feed.Past, from, to)
 		for i := range hours {
-			hours[i].Unreadable[field] = 0
+			*unreadableIn(&hours[i], field) = 0
 		}
 		r.changed, r.rewrite = true, true
 	}
 	r.feed.Fields = slices.DeleteFunc(r.feed.Fields, repaired)
+}
+
+// fillAbsences gives a field to the new deliveries that lacked it during an incident, from one hour to another.
+func (r *Recorder) fillAbsences(field int, from, to int64) {
+	// Deliveries count by their event times, which are before the timestamps of the unreadable values.
+	for run := range r.absences(field, new(sum(r.feed.Past))) {
+		if first, last := run[0].Hour, run[len(run)-1].Hour; first < to && last >= from-24 {
+			hours := between(r.feed.Past, first, last+1) // run may be a copy
+			for i := range hours {
+				hours[i].Gained[field] = run[i].Deliveries
+			}
+		}
+	}
 }

@@ -145,6 +145,8 @@ func effect(field string) string {
 		return "overdue, at-risk, on-time and late counts are too low"
 	case "starts_at":
 		return "scheduled deliveries count as stuck"
+	case "closed_at":
+		return "closings have the time of their report, and deliveries that were on time may count as late"
 	}
 	return "counts by " + field + " are too low"
 }
