@@ -25,6 +25,12 @@ func TestTimeFormsOfSemanticsVersion4(t *testing.T) {
 		"23JUL2026:10:15:00 UTC",
 		"23rd July, 2026 10:15 GMT",
 		"Jul. 23rd, 2026, 10:15 a.m. UTC",
+		"02:15 PM, July 23 2026 +04:00",
+		"2:15pm +0400 on Thu, Jul 23rd, 2026",
+		"10:15 AM · Jul 23, 2026 UTC",
+		"10:15:00.000 UTC 2026-07-23",
+		"19:15 - 23/07/2026 Asia/Seoul",
+		"06:15:00 EDT Thursday 23 July 2026",
 	} {
 		at, detail := timeBy(d, strconv.Quote(text))
 		require.Empty(t, detail)
@@ -35,4 +41,16 @@ func TestTimeFormsOfSemanticsVersion4(t *testing.T) {
 	}
 	_, detail := timeBy(d, `"03 07 2026 10:15:00 +0000"`)
 	require.Contains(t, detail, "may be 3 July 2026 or 7 March 2026")
+	for text, want := range map[string]string{
+		"02:30 PM, December 29 2026": "has no time zone",
+		"10:15 03/07/2026 UTC":       "may be 3 July 2026 or 7 March 2026",
+		"10:15 23/07/26 UTC":         "has a two-digit year",
+		"10:15 UTC July 23":          "has no year",
+		"10:15 AM":                   "is not a timestamp",
+		"09:00-10:00 23 July 2026":   "is not a timestamp",
+		"09:00 - 10:00 23 July 2026": "is not a timestamp",
+	} {
+		_, detail = timeBy(d, strconv.Quote(text))
+		require.Contains(t, detail, want, text)
+	}
 }

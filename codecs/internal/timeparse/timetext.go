@@ -18,7 +18,8 @@ type Parser struct {
 	// UsedZone, if not nil, is set to true when a time is read in Zone.
 	UsedZone *bool
 	// MoreForms also accepts the forms that semantics versions before 4 reject: zone names in any case
-	// or with an abbreviation, and dates such as "22 12 2026", "22. 12. 2026", "22DEC2026" and "Dec. 22nd, 2026".
+	// or with an abbreviation, dates such as "22 12 2026", "22. 12. 2026", "22DEC2026" and "Dec. 22nd, 2026",
+	// and a time of day before its date.
 	// It also rejects the offsets that no zone has, which those versions accept.
 	MoreForms bool
 	// Day, if not nil, makes a date without a time of day valid. It returns the instant that stands for
@@ -115,9 +116,12 @@ func parseDotNetDate(s string) (nanos int64, problem string) {
 }
 
 func (t *timeText) read() (problem string) {
+	if t.parser.MoreForms && t.atTimeOfDay() {
+		return t.readTimeFirst()
+	}
 	switch ok := t.readDate(); {
 	case t.shortYear:
-		return "has a two-digit year, which is ambiguous: use four digits"
+		return shortYear
 	case !ok:
 		return notTime
 	}
@@ -130,6 +134,11 @@ func (t *timeText) read() (problem string) {
 	if !t.readTimeOfDay() {
 		return notTime
 	}
+	return t.readRest()
+}
+
+// readRest reads what follows both the date and the time of day.
+func (t *timeText) readRest() (problem string) {
 	for t.skipSpace(); t.rest != ""; t.skipSpace() {
 		if !t.readMore() {
 			return notTime
@@ -435,6 +444,7 @@ const (
 
 	notTime    = "is not a timestamp"
 	noSuchTime = "is a time that does not exist"
+	shortYear  = "has a two-digit year, which is ambiguous: use four digits"
 	onlyDate   = "has a date but no time of day"
 
 	noSuchOffset = "has a UTC offset that no time zone has; if it is a promised slot, map it as in \"promised_by: {slot: PATH}\""
