@@ -33,7 +33,7 @@ func PhasesOf[S any](
 ) (Phases[S], error) {
 	entries, err := checkpoint.NumberedSettings()
 	if err != nil {
-		return nil, err //nolint:wrapcheck // names the checkpoint row
+		return nil, err
 	}
 	if len(entries) == 0 {
 		entries = []codecs.NumberedSettings{{Number: 1, Values: checkpoint.Settings}}

@@ -16,7 +16,7 @@ import (
 
 // CloseCommand is deliverystat close.
 type CloseCommand struct {
-	corrections.Flags
+	corrections.Flags `set:"required_reason= (required)"`
 
 	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or none, they are read from standard input, one per line."`
 	Status string      `help:"Terminal status (required)." placeholder:"STATUS"`
@@ -47,7 +47,7 @@ func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
 
 // RemoveCommand is deliverystat remove.
 type RemoveCommand struct {
-	corrections.Flags
+	corrections.Flags `set:"required_reason= (required)"`
 
 	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or none, they are read from standard input, one per line."`
 	DryRun bool        `help:"Report what would be removed, and write nothing."`

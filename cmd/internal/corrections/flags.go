@@ -21,7 +21,7 @@ type Flags struct {
 	config.Deployment
 
 	By      string        `help:"Author of the events (default: your user name)." placeholder:"NAME"`
-	Reason  string        `help:"Why the events are published." placeholder:"TEXT"`
+	Reason  string        `help:"Why the events are published${required_reason=}." placeholder:"TEXT"`
 	Timeout time.Duration `help:"Timeout of the command." default:"1h"`
 
 	AnyProfile bool `kong:"-"` // not a flag; as in Deployment

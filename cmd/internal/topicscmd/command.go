@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"
@@ -289,13 +290,17 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 		if missing {
 			p.Printf("create the missing topics with: %s\n", create)
 		}
-		p.Printf("%d topics are configured correctly\n", len(cluster.existing)+len(c.Names()))
+		checked := plural.Count(len(cluster.existing), "topic")
+		if len(c.Names()) > 0 {
+			checked += " and " + plural.Count(len(c.Names()), "source")
+		}
+		p.Printf("%s are configured correctly\n", checked)
 		return nil
 	case missing && !added:
-		return fmt.Errorf("topic check failed with %d errors; create the missing topics with: %s", failures, create)
+		return fmt.Errorf("topic check failed with %s; create the missing topics with: %s", plural.Count(failures, "error"), create)
 	case settings:
-		return fmt.Errorf("topic check failed with %d errors; to print the commands that fix the settings, run: %s --dry-run", failures, create)
+		return fmt.Errorf("topic check failed with %s; to print the commands that fix the settings, run: %s --dry-run", plural.Count(failures, "error"), create)
 	default:
-		return fmt.Errorf("topic check failed with %d errors", failures)
+		return fmt.Errorf("topic check failed with %s", plural.Count(failures, "error"))
 	}
 }

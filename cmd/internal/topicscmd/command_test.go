@@ -71,7 +71,7 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 	clitest.MakeTopic(t, address, "big", 2, nil)
 	again := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe", "--events-topic=big", "--sources=orders,parcels=easypost")
 	require.Equal(t, 0, again.Code, again.Stdout)
-	require.Contains(t, again.Stdout, "\n11 topics are configured correctly\n")
+	require.Contains(t, again.Stdout, "\n9 topics and 2 sources are configured correctly\n")
 
 	itself := clitest.Invoke(t, "topics", "check", broker, "--sources=status-tallies")
 	require.Equal(t, 2, itself.Code)
@@ -263,7 +263,7 @@ func TestACompactedSourceIsNoted(t *testing.T) {
 	require.Zero(t, checked.Code, checked.Stderr)
 	require.Contains(t, checked.Stdout, "note: "+finding)
 	require.Equal(t, 1, strings.Count(checked.Stdout, "note: "))
-	require.Contains(t, checked.Stdout, "11 topics are configured correctly\n")
+	require.Contains(t, checked.Stdout, "9 topics and 2 sources are configured correctly\n")
 
 	admin := clitest.FreeAddress(t)
 	_, log, _ := clitest.Logged(t, append([]string{
