@@ -124,17 +124,24 @@ func (d *Decoded) drop(field int, v jsonvalue.Value, problem string) {
 	d.Detail += fmt.Sprintf("%s %.64q %s", repairedField(field), v.Text, problem)
 }
 
-// parseOptional parses a time of this form. A day or a slot stands for its start or its end.
-func (f *fields) parseOptional(v jsonvalue.Value, form timeForm, isStart bool) (nanos int64, problem string) {
+// otherTime returns the parser of a time other than the event time, and v as that parser must get it.
+func (f *fields) otherTime(v jsonvalue.Value) (timeparse.Parser, jsonvalue.Value) {
 	parser := f.timeParser()
-	if parser.Day = endOfDay; isStart {
-		parser.Day = startOfDay
-	}
 	if f.mapping != nil && f.mapping.unixTimes == "local" && v.Kind == gjson.Number {
 		v.Note = jsonvalue.WallClock
 	}
 	if f.mapping != nil && f.mapping.eventZone {
 		parser.Zone = parser.ZoneIn(f.occurredAt)
+	}
+	return parser, v
+}
+
+// parseOptional parses a time of this form. A day or a slot stands for its start or its end.
+func (f *fields) parseOptional(v jsonvalue.Value, form timeForm, isStart bool) (nanos int64, problem string) {
+	parser, v := f.otherTime(v)
+	parser.Day = endOfDay
+	if isStart {
+		parser.Day = startOfDay
 	}
 	switch form {
 	case dayTime:

@@ -1,17 +1,41 @@
 package codecs
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
+)
 
 // A database export rarely has the layout of the topic, but its times and statuses come from the same system.
 
 // Native returns a profile for the native field names, with the lifecycle and the time formats of p.
 func (p *Profile) Native() *Profile {
 	native := &Profile{name: p.name, lifecycle: p.lifecycle}
-	if m := p.mapping; m != nil && (m.zone != "" || m.dates != "" || m.promiseForm != plainTime || m.startForm != plainTime) {
-		native.mapping = &mapping{zone: m.zone, dates: m.dates, timeParser: m.timeParser, promiseForm: m.promiseForm, startForm: m.startForm}
-		native.mapping.finish(nil)
+	m := p.mapping
+	if m == nil || m.zone+m.dates+m.unixTimes == "" && !m.eventZone && m.promiseForm == plainTime && m.startForm == plainTime {
+		return native
 	}
+	native.mapping = &mapping{
+		zone: m.zone, eventZone: m.eventZone, dates: m.dates, unixTimes: m.unixTimes, timeParser: m.timeParser,
+		promiseForm: m.promiseForm, startForm: m.startForm,
+	}
+	native.mapping.finish(nil)
 	return native
+}
+
+// ColumnTime returns the Unix nanoseconds in a column that is no field of an event, or 0 unless it has a valid date and time of day.
+// value and eventTime are JSON. eventTime is the event time of the same row, whose zone applies under "zone: $event"; it may be "".
+func (d *Decoder) ColumnTime(value, eventTime string) int64 {
+	f := fields{semantics: d.semantics, mapping: d.profile}
+	f.occurredAt = jsonvalue.Of(gjson.Parse(eventTime))
+	parser, v := f.otherTime(jsonvalue.Of(gjson.Parse(value)))
+	nanos, problem := parser.Parse(v)
+	if problem != "" || nanos < MinEventTime {
+		return 0
+	}
+	return nanos
 }
 
 // InZone returns p with another zone for times that have none: a name such as Asia/Seoul, or an offset.

@@ -10,6 +10,7 @@ import (
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/plural"
 )
 
 // Command is deliverystat import.
@@ -38,7 +39,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			return err
 		}
 		if file.Invalid.Count > 0 && !c.SkipInvalid {
-			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was written: fix them, or add --skip-invalid", file.Invalid.Count))
+			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", plural.Count(file.Invalid.Count, "invalid row")))
 		}
 		report, err := Run(ctx, table, file, Options{
 			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Overrides: c.Overrides(),

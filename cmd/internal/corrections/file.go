@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"sync"
 	"time"
 
@@ -18,42 +17,6 @@ import (
 
 // MaxRows is the maximum number of rows of a file, which is held in memory.
 const MaxRows = 50_000_000
-
-// How many invalid or skipped rows are reported individually: in all, and with the same text.
-const (
-	listedProblems = 1000
-	listedRepeats  = 10
-)
-
-// Problems lists the first rows of a kind with their causes, and counts all of them.
-type Problems struct {
-	Count int
-	first []string
-	texts map[string]int
-}
-
-// Add records the problem of a row.
-func (p *Problems) Add(line int64, format string, args ...any) {
-	if p.Count++; len(p.first) == listedProblems {
-		return
-	}
-	if p.texts == nil {
-		p.texts = map[string]int{}
-	}
-	if text := fmt.Sprintf(format, args...); p.texts[text] < listedRepeats {
-		p.texts[text]++
-		p.first = append(p.first, fmt.Sprintf("line %d: %s\n", line, codecs.Printable(text)))
-	}
-}
-
-// String returns one line per row.
-func (p *Problems) String() string {
-	text := strings.Join(p.first, "")
-	if more := p.Count - len(p.first); more > 0 {
-		text += fmt.Sprintf("and %d more\n", more)
-	}
-	return text
-}
 
 // File is the content of an export or of a file of events.
 type File struct {

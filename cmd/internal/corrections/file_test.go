@@ -179,7 +179,7 @@ func TestAFileBeyondTheMemoryLimitIsRefused(t *testing.T) {
 func TestASoftDeleteColumnUnderAnotherNameIsReported(t *testing.T) {
 	file := read(t, "delivery_id,status,updated_at,deleted_at\nD,CREATED,2025-11-30T10:05:00Z,2025-11-30T10:05:00Z\nE,CREATED,2025-11-30T10:05:00Z,\n", "")
 
-	require.Contains(t, file.Notes, "1 rows look soft-deleted, but are counted: to remove them, export that column AS removed")
+	require.Contains(t, file.Notes, "a column marks 1 row as deleted, which has no effect on the counts: to remove such rows, export that column AS removed")
 }
 
 func TestTheScheduleOfAnExport(t *testing.T) {
@@ -197,7 +197,7 @@ func TestTheScheduleOfAnExport(t *testing.T) {
 		e := file.Rows[0].Event()
 		require.Equal(t, "2025-12-01T14:59:59.999Z 2025-12-01T00:00:00Z", corrections.Instant(e.PromisedBy)+" "+corrections.Instant(e.StartsAt))
 		require.Zero(t, file.Rows[1].Event().PromisedBy)
-		require.Equal(t, []string{`promised_by or starts_at was ignored in 1 rows, such as line 4: promised_by "soon" is not a timestamp`}, file.Notes[1:])
+		require.Equal(t, []string{`promised_by or starts_at was ignored in 1 row, such as line 4: promised_by "soon" is not a timestamp`}, file.Notes[1:])
 	}
 
 	older := readWith(processors.DefaultSettings().Under(codecs.Rules3))

@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
 
@@ -88,16 +89,16 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 		f.Notes = append(f.Notes, "times without a zone were read in "+zone+", the zone of the profile; --zone names another")
 	}
 	if f.deleted > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("%d rows look soft-deleted, but are counted: to remove them, export that column AS removed", f.deleted))
+		f.Notes = append(f.Notes, fmt.Sprintf("a column marks %s as deleted, which has no effect on the counts: to remove such rows, export that column AS removed", plural.Count(f.deleted, "row")))
 	}
 	if f.unclear.Count > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %d rows, such as %s", f.unclear.Count, strings.TrimSpace(f.unclear.first[0])))
+		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %s, such as %s", plural.Count(f.unclear.Count, "row"), strings.TrimSpace(f.unclear.first[0])))
 	}
 	if f.dropped.Count > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("promised_by or starts_at was ignored in %d rows, such as %s", f.dropped.Count, strings.TrimSpace(f.dropped.first[0])))
+		f.Notes = append(f.Notes, fmt.Sprintf("promised_by or starts_at was ignored in %s, such as %s", plural.Count(f.dropped.Count, "row"), strings.TrimSpace(f.dropped.first[0])))
 	}
 	if f.unused > 0 {
-		f.Notes = append(f.Notes, fmt.Sprintf("promised_by and starts_at were ignored in %d rows, because they need semantics version 4: %s", f.unused, UpgradeStep))
+		f.Notes = append(f.Notes, fmt.Sprintf("promised_by and starts_at were ignored in %s, because they need semantics version 4: %s", plural.Count(f.unused, "row"), UpgradeStep))
 	}
 	return f.File, nil
 }
@@ -105,7 +106,7 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 // add decodes a record, which may hold several events. aliased is as in batch.
 func (f *rowReader) add(r *samples.Record, aliased bool) {
 	if r.TooLong {
-		f.Invalid.Add(r.Place.Line(), "the row exceeds %d bytes", samples.MaxRecord)
+		f.Invalid.addFault(r.Place.Line(), "the row exceeds %d bytes", samples.MaxRecord)
 		return
 	}
 	record := r.AsWritten()
@@ -155,7 +156,7 @@ func (f *rowReader) complete(d *codecs.Decoded) (completed uint8) {
 	if fields == nil || f.format.Import && !f.format.Profile.Maps() {
 		return 0
 	}
-	other := decode(f.native, codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%q%s}`, Instant(e.OccurredAt), fields)})
+	other := decode(f.native, codecs.Record{Value: fmt.Appendf(nil, `{"delivery_id":"-","status":"-","occurred_at":%s%s}`, f.eventTime(e), fields)})
 	e.PromisedBy, e.StartsAt, d.Detail = cmp.Or(e.PromisedBy, other.Event.PromisedBy), cmp.Or(e.StartsAt, other.Event.StartsAt), cmp.Or(d.Detail, other.Detail)
 	d.Repairs |= other.Repairs
 	for a, value := range other.Event.Attributes {
@@ -263,12 +264,12 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 	case verdict.Result == processors.Ignored:
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
-		f.Invalid.Add(line, "the time is in the future: check the time zone of the export (--zone)")
+		f.Invalid.addFault(line, "the time is in the future: check the time zone of the export (--zone)")
 	case verdict.Reason != "":
 		// The decoder's advice is for a topic. A file is no reason to change the profile of the deployment.
-		f.Invalid.Add(line, "%s", cmp.Or(r.Why(), strings.Replace(verdict.Detail, "map it in a profile (--profile)", "rename it (AS in SQL), or map it with --file-profile", 1)))
+		f.Invalid.addFault(line, "%s", cmp.Or(r.Why(), strings.Replace(verdict.Detail, "map it in a profile (--profile)", "rename it (AS in SQL), or map it with --file-profile", 1)))
 	case samples.IsShortened(d.Event.DeliveryID):
-		f.Invalid.Add(line, "a spreadsheet has shortened the delivery ID to %s. %s", d.Event.DeliveryID, samples.UnshortenAdvice)
+		f.Invalid.addFault(line, "a spreadsheet has shortened the delivery ID to %s. %s", d.Event.DeliveryID, samples.UnshortenAdvice)
 	default:
 		return true
 	}
@@ -279,12 +280,12 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed uint8) {
 	const blockRows, blockBytes, maxRowBytes = 1 << 14, 256 << 10, 2 << 10
 	e := &d.Event
-	removed, valid := f.flag(f.columns.values[columnRemoved])
+	removed, valid := f.flag(f.columns.values[columnRemoved], e)
 	if !valid {
-		f.Invalid.Add(line, "removed is %.64s: want true, false, 1, 0, a time, or nothing", f.columns.values[columnRemoved].Raw)
+		f.Invalid.addFault(line, "removed is %.64s: want true, false, 1, 0, a time, or nothing", f.columns.values[columnRemoved].Raw)
 		return
 	}
-	if !f.columns.has(columnRemoved) && slices.ContainsFunc(f.columns.values[columnDeletedAt:], f.isTrue) {
+	if !f.columns.has(columnRemoved) && f.looksDeleted(e) {
 		f.deleted++
 	}
 	if len(f.Rows) == blockRows {
@@ -297,7 +298,8 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 	row := NewRow(&f.texts, e, line)
 	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
 	if v := f.columns.values[columnClosedAt]; v.String() != "" && f.settings.Lifecycle.Terminal(e.Status) {
-		if row.ClosedAt = f.time(v); row.ClosedAt == 0 {
+		row.ClosedAt = f.time(v, e)
+		if row.ClosedAt == 0 {
 			why := fmt.Sprintf("%.64s is no past date with a time of day, or has no zone (--zone)", v.Raw)
 			f.unclear.Add(line, "%s", why)
 			f.noteUnread(&row, columnClosedAt, why)
@@ -342,27 +344,21 @@ func (f *rowReader) noteUnread(row *Row, i column, why string) {
 	}
 }
 
-// time returns the time in a column, or 0 unless it would be valid as an event time.
-func (f *rowReader) time(v gjson.Result) int64 {
-	d := decode(f.native, codecs.Record{Value: []byte(`{"delivery_id":"-","status":"-","sequence":0,"occurred_at":` + v.Raw + "}")})
-	if f.settings.ValidateEvent(&d, time.Now().UnixNano(), false).Result != processors.Applied {
-		return 0
-	}
-	return d.Event.OccurredAt
-}
-
 // flag reads a Boolean as database clients print it. A time, as in deleted_at, is true.
-func (f *rowReader) flag(v gjson.Result) (value, valid bool) {
+func (f *rowReader) flag(v gjson.Result, e *codecs.Event) (value, valid bool) {
 	switch strings.ToLower(v.String()) {
 	case "", "false", "f", "0", "0.0", "no", "n":
 		return false, true
 	case "true", "t", "1", "1.0", "yes", "y":
 		return true, true
 	}
-	return true, f.time(v) != 0
+	return true, f.time(v, e) != 0
 }
 
-func (f *rowReader) isTrue(v gjson.Result) bool {
-	value, valid := f.flag(v)
-	return value && valid
+// looksDeleted reports whether the row of e has a column such as deleted_at that is set.
+func (f *rowReader) looksDeleted(e *codecs.Event) bool {
+	return slices.ContainsFunc(f.columns.values[columnDeletedAt:], func(v gjson.Result) bool {
+		value, valid := f.flag(v, e)
+		return value && valid
+	})
 }

@@ -34,7 +34,7 @@ func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested
 		says := name.anyStatus || name.subject != "" && f.settings.Lifecycle.Resolve(name.subject, codecs.LatestRules) == e.Status ||
 			name.subject == "delivered" && f.settings.Lifecycle.Successful(e.Status) || key.Str == "time" && v.Get("specversion").Exists() // of a CloudEvent
 		found = says && (!aliased || name.column != columnOccurredAt) && member.String() != "" && (name.folded == f.timeField ||
-			(!nested || strings.HasSuffix(f.timeField, name.folded)) && f.time(member) == e.OccurredAt) ||
+			(!nested || strings.HasSuffix(f.timeField, name.folded)) && f.time(member, e) == e.OccurredAt) ||
 			member.IsObject() && f.datesStatus(member, e, aliased, true)
 		return !found
 	})

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
 
@@ -91,7 +92,8 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			return err
 		}
 		if export.Invalid.Count > 0 {
-			return exit.With(exit.Usage, fmt.Errorf("%d rows are invalid, so nothing was compared or written: fix the causes above, or exclude those rows from the export", export.Invalid.Count))
+			return exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: fix the causes above, or exclude such rows from the export",
+				plural.Count(export.Invalid.Count, "invalid row")))
 		}
 		o.Finished = cmp.Or(o.Finished, time.Now())
 		c.addProfiles(&o, table.Settings.Lifecycle)
