@@ -1525,7 +1525,7 @@ components:
               `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events.
               `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
               and are not counted yet. `events_skipped`: an offset reset skipped records, or a source with unread records was removed.
-              `events_lost`: Kafka lost records or rows, or a change stream does not say which deliveries were deleted. `event_time_shifted`: event times are a time zone away from their record timestamps.
+              `events_lost`: Kafka lost records or rows, or the deletes of a change stream are not counted. `event_time_shifted`: event times are a time zone away from their record timestamps or commit times.
               `settings_differ`: the replica has other settings than the table, as during a rollout (`table`), or the
               processors have had different sources or source profiles for 15 minutes (`sources`).
               `events_misplaced`: events were rejected for their key or partition. `stream_time_ahead`: an event moved stream time into the future.
@@ -1539,7 +1539,7 @@ components:
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
           event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}

@@ -14,7 +14,7 @@ import (
 
 // A change event reports an insert, update or delete of a row, which is either an outbox row or the
 // delivery itself; see docs/reference/change-streams.md. This file finds the row's fields. input_previous.go
-// handles deletes and previous rows, and input_commit.go the order of changes.
+// handles previous rows, input_delete.go and input_tombstone.go deletes, and input_commit.go the order of changes.
 
 // change is a change event, and how the profile reads it.
 type change struct {
@@ -22,23 +22,30 @@ type change struct {
 	inRow   bool // the profile's paths start in the row, not in the envelope
 	untimed bool // the row has no event time but, perhaps, updated_at
 
-	closes    bool  // the previous row had another status than this terminal one
-	keyOnly   bool  // the record names deleted rows, and does not show what they held
-	mayMove   bool  // the key has more than the delivery ID, as in a partitioned table
-	sequence  int64 // replaces a missing log position, if sequenced
-	sequenced bool
-	removal   string // why the event removes its delivery; "" if it does not
-	repeatAt  int64  // the commit time of a closing that keeps its own time; see changeTime
-	second    *Event // a further event that the change stands for; may be nil
+	closes     bool  // the previous row had another status than this terminal one
+	keyOnly    bool  // the record names deleted rows, and does not show what they held
+	invented   bool  // the columns beside the key are known to be invented
+	keyed      bool  // the key of the deleted row is its delivery ID
+	undated    bool  // as in Correction
+	mayMove    bool  // the key has more than the delivery ID, as in a partitioned table
+	sequence   int64 // replaces a missing log position, if sequenced
+	sequenced  bool
+	removal    string  // why the event removes its delivery; "" if it does not
+	requires   string  // as in Correction
+	reportedAt int64   // as in Event; see changeTime
+	wholeRow   []layer // the layers with all columns of a deleted row, if only its key is trusted
+	second     *Event  // the removal of the row's former ID; may be nil
 }
 
 // changeIn returns the change event that object is, or nil. own holds the fields that the profile
 // finds in object: if they are an event, other members do not make it an envelope.
 func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
+	f.sawDelete = f.sawDelete || own.hasDeletedFlag()
 	if f.mapping == nil && (own.isEvent() || in&changes == 0) || f.change != nil {
 		return nil
 	}
 	found := f.readEnvelope(object, own)
+	f.sawDelete = f.sawDelete || found != nil && found.Op == changeevent.Delete
 	if found == nil || !f.knows(found, object) {
 		return nil
 	}
@@ -61,6 +68,9 @@ func (f *fields) changeIn(object gjson.Result, own *fields, in shapes) *change {
 		c.inRow = true
 	case f.mapping == nil || !sendsDeletedRowAsData(found):
 		return nil
+	}
+	if c.Op == changeevent.Invalid && c.Tool != changeevent.Debezium && !c.inRow {
+		return nil // the profile has its own paths in the envelope
 	}
 	return c
 }
@@ -116,6 +126,9 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 		f.addLayer(object.Raw, plainLayer)
 	}
 	switch {
+	case c.Op == changeevent.Invalid && c.inRow && c.Tool != changeevent.Debezium:
+		f.change = c // it is rejected unless a filter excludes it
+		return opened{is: event}
 	case c.Op == changeevent.Invalid && c.inRow:
 		return opened{is: unknownShape, problem: fmt.Sprintf("op %.64q of a change event is not c, r, u, d, t or m", c.OpName)}
 	case c.Op == changeevent.Truncate && f.semantics >= Rules4 && f.mapping.followsDeletes():
@@ -148,7 +161,7 @@ func (f *fields) openChange(c *change, object gjson.Result, own *fields) opened 
 
 // addEnvelope adds the fields of a change event whose profile has paths from the envelope.
 func (f *fields) addEnvelope(c *change, object gjson.Result, own *fields) opened {
-	f.change = c
+	f.change, f.logged = c, c
 	switch {
 	case c.Tool == changeevent.Canal: // paths such as data.0.id, which suit only a message with one row
 		if rows := slices.Collect(c.Rows()); len(rows) == 1 {
@@ -157,7 +170,7 @@ func (f *fields) addEnvelope(c *change, object gjson.Result, own *fields) opened
 			f.change = nil
 		}
 	case c.Tool != changeevent.Flattened:
-	case f.mapping.followsDeletes() || f.mapping.readsCommit() || own.status.Absent():
+	case f.mapping.followsDeletes() || f.mapping.readsCommit() || f.mapping.hasMarks() || own.status.Absent():
 		own.useUpdatedAt(c, object)
 	default:
 		f.change = nil // the profile reads it as an ordinary event

@@ -52,14 +52,23 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	for a := range f.attributes {
 		e.Attributes[a] = f.attributes[a].Text
 	}
+	if f.semantics >= Rules4 && !f.deleted {
+		f.checkReport(r, e)
+	}
 	if !f.schedule.absent() && f.semantics >= Rules4 && !f.deleted {
 		f.checkSchedule(out)
 	}
 	if f.mapping != nil && f.mapping.closings != nil && d.lifecycle.Terminal(status) && !f.deleted {
 		d.dateClosing(r, f, out)
 	}
-	if f.deleted && f.semantics >= Rules4 {
+	switch {
+	case f.mark != nil:
+		f.applyMark(e)
+		noteDelete(r, f.mark.undated) // a tombstone may follow
+	case f.deleted && f.semantics >= Rules4:
 		e.Correction = f.change.correction(at)
+	case r.Trace != nil:
+		noteKey(r.Trace, r.Key, id)
 	}
 	if !r.SkipHash {
 		e.Hash = d.lifecycle.HashEvent(e)

@@ -1,7 +1,6 @@
 package codecs
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -41,7 +40,7 @@ func (r *profileReader) closings(k yamlMember, l *Lifecycle) (rules []mappingRul
 	return rules
 }
 
-// dateClosing gives the terminal event in out the time of closed_at, unless that is later than its report.
+// dateClosing gives the terminal event in out the time of closed_at, unless that is later than its report. The report still orders it.
 func (d *Decoder) dateClosing(r *Record, f *fields, out *Decoded) {
 	e := &out.Event
 	i := slices.IndexFunc(f.mapping.closings, func(rule mappingRule) bool {
@@ -57,17 +56,7 @@ func (d *Decoder) dateClosing(r *Record, f *fields, out *Decoded) {
 	case at == 0:
 	case at < MinEventTime || time.Duration(e.OccurredAt-at) > maxReportDelay:
 		out.drop(closedAtBits, v, "is more than 30 days before the event time")
-	default:
-		e.OccurredAt = min(e.OccurredAt, at)
+	case at < e.OccurredAt:
+		e.OccurredAt, e.ReportedAt = at, max(e.ReportedAt, e.OccurredAt)
 	}
-}
-
-// checkClosings returns an error if a source's profile relies on a final status that the deployment does not have as such.
-func (p *Profile) checkClosings(deployment *Lifecycle) error {
-	for _, s := range p.lifecycle.defined() {
-		if counted, ok := deployment.Parse(s.Name); p.mapping != nil && p.mapping.closings != nil && s.Final && ok && !deployment.Final(counted) {
-			return fmt.Errorf("profile %s has closed_at, so a step that is reported later would reopen a delivery: set final: [%s] in --profile", p.name, s.Name)
-		}
-	}
-	return nil
 }

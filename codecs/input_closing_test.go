@@ -80,11 +80,3 @@ func TestCorrectedVendorProfilesDateTheClosing(t *testing.T) {
 		require.NotContains(t, gjson.GetBytes(d.Definition(), "lifecycle").Str, "-v2", "0.4.0 could not read a user's profile with that lifecycle")
 	}
 }
-
-func TestASourceWithClosingsNeedsItsFinalStatuses(t *testing.T) {
-	t.Parallel()
-	_, err := builtin(t, "aftership-v2").NewSourceDecoder(codecs.FormatAuto, codecs.BuiltinLifecycle())
-	require.ErrorContains(t, err, "set final: [DELIVERED] in --profile")
-	_, err = builtin(t, "aftership-v2").NewSourceDecoder(codecs.FormatAuto, profile(t, "name: p\nfinal: [DELIVERED]").Lifecycle())
-	require.NoError(t, err)
-}

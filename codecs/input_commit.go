@@ -1,7 +1,10 @@
 package codecs
 
 import (
+	"cmp"
 	"time"
+
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/codecs/internal/timeparse"
@@ -10,7 +13,8 @@ import (
 
 // A table holds what was committed last, whatever its time columns say: PostgreSQL's now() is the
 // start of a transaction, and a delete has no column at all. This file gives changes event times and
-// sequences that follow the log.
+// sequences that follow the log. Where the row's time is the truer one, it dates the change, and the log still orders it:
+// see [Event.ReportedAt].
 
 const (
 	// maxCommitDelay limits how far the commit time may move updated_at unless the profile asks for
@@ -39,6 +43,9 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 	c, ordered := f.change, f.mapping.inCommitOrder()
 	hasOwn := !f.occurredAt.Absent()
 	if hasOwn && c.Tool == changeevent.Flattened && c.OpName == "" && !f.deleted && f.mapping.commitTime != commitFirst {
+		if commit, committed := f.commitTime(); committed && ordered {
+			c.reportedAt = commit
+		}
 		return f.checkTime(r, out) // without __op, it may be a snapshot row, an insert or an update
 	}
 	if !f.deleted && !ordered && !c.untimed && (hasOwn || !f.mapping.readsCommit()) {
@@ -49,6 +56,9 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		c.orderByRecord(r)
 	}
 	if !f.deleted && !committed {
+		if read, known := f.parseLogTime(jsonvalue.Of(c.ReadAt)); known && ordered {
+			c.reportedAt = read // of a snapshot row, which the next change must follow
+		}
 		return f.checkTime(r, out)
 	}
 	var own int64
@@ -58,10 +68,11 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		}
 		*out = Decoded{}
 	}
-	if committed && ordered && c.ByConnector && (hasOwn || f.deleted) { // its clock orders, and dates only what has no earlier time
-		r, own, committed = &Record{Timestamp: commit}, min(own, commit), false
-		if c.orderByRecord(r); closed && !f.deleted && own < commit { // the repeat wins over a transaction that overlaps
-			c.repeatAt = min(commit, own+maxCommitDelay)
+	if committed && ordered && c.ByConnector { // its clock orders, and dates only what has no earlier time
+		c.reportedAt = commit
+		if hasOwn || f.deleted {
+			r, own, committed = &Record{Timestamp: commit}, min(own, commit), false
+			c.orderByRecord(r)
 		}
 	}
 	if committed {
@@ -82,14 +93,46 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		return own, true // the document was looked up after a later change
 	case !closed || f.deleted || c.closes:
 		return commit, true
-	case commit-own > maxUpdateDelay:
-		return own, true
-	case c.Op == changeevent.Insert && commit-own > maxInsertDelay:
-		// It may also be an update that has moved the row, or is flattened. The repeat then wins over the earlier commits.
-		c.repeatAt = commit
+	case commit-own > maxUpdateDelay, c.Op == changeevent.Insert && commit-own > maxInsertDelay:
+		c.reportedAt = commit // it may also close the row late, and must then win over the earlier commits
 		return own, true
 	}
 	return commit, true
+}
+
+// checkReport adds to e what orders it apart from its event time, and passes the times of a change to the trace.
+func (f *fields) checkReport(r *Record, e *Event) {
+	e.Unmarked = f.unmarked || f.unmarkedFlag.Kind == gjson.True
+	if !f.reportedAt.Absent() {
+		e.ReportedAt, _ = timeparse.ParseRFC3339(f.reportedAt.Text)
+	}
+	if f.change != nil {
+		e.ReportedAt = f.change.reportedAt
+	}
+	if e.ReportedAt != 0 {
+		e.ReportedAt = max(e.ReportedAt, e.OccurredAt)
+	}
+	if c := cmp.Or(f.change, f.logged); c != nil && r.Trace != nil {
+		r.Trace.Times = f.timesOf(c)
+	}
+}
+
+// timesOf returns the times by which a wrong zone of a change is recognized.
+func (f *fields) timesOf(c *change) (times changeevent.Times) {
+	commit, committed := f.parseLogTime(jsonvalue.Of(c.Committed))
+	if !committed {
+		return times
+	}
+	times.Commit = commit
+	if f.occurredAt.Absent() {
+		return times
+	}
+	times.Row, _ = f.checkTime(&Record{}, &Decoded{})
+	if v := f.occurredAt; v.Note == jsonvalue.WallClock {
+		v.Note = 0
+		times.RowAsUTC, _ = f.parseLogTime(v)
+	}
+	return times
 }
 
 // commitTime returns the commit time of a change, if the record has one.
@@ -99,6 +142,10 @@ func (f *fields) commitTime() (int64, bool) {
 	if v.Absent() && f.cloud.debezium && c.Op != changeevent.Snapshot {
 		v = textValue(f.cloud.time)
 	}
+	return f.parseLogTime(v)
+}
+
+func (f *fields) parseLogTime(v jsonvalue.Value) (int64, bool) {
 	if v.Absent() {
 		return 0, false
 	}
@@ -111,7 +158,8 @@ func (f *fields) commitTime() (int64, bool) {
 // The record timestamp is the best closing time, but it is later than the insert that may complete an
 // update, as in every update that Flink writes. So those deletes, and removals, keep the row's time.
 func (f *fields) deleteTime(r *Record, own int64, out *Decoded) (int64, bool) {
-	switch c := f.change; {
+	c := f.change
+	switch {
 	case own != 0 && (c.Tool == changeevent.Debezium || c.removal != ""):
 		return own, true
 	case max(own, r.Timestamp) < MinEventTime:
@@ -120,6 +168,8 @@ func (f *fields) deleteTime(r *Record, own int64, out *Decoded) (int64, bool) {
 	case c.mayMove && c.removal != idChanged:
 		out.Cause = CauseDeleteWithoutTime
 	}
+	// Kafka Connect keeps the changes of a key in the order of the log.
+	c.undated = c.Tool == changeevent.Flattened && c.keyed && c.reportedAt == 0
 	return max(own, r.Timestamp), true
 }
 

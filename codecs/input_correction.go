@@ -69,6 +69,9 @@ func readCorrection(object string) (*Correction, bool) {
 	if c.DeletedRow != "" && c.DeletedRow != DeletedComplete { // it is written again without escaping
 		c.DeletedRow = DeletedKey
 	}
+	if c.Requires != "" && c.Requires != RequiresClosed {
+		c.Requires = RequiresKnown
+	}
 	c.AsOf, c.ClosedAt, c.LastEventAt = c.AsOf.UTC(), c.ClosedAt.UTC(), c.LastEventAt.UTC()
 	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
 }
@@ -90,8 +93,15 @@ func appendCorrection(b []byte, name string, c *Correction) []byte {
 	if c.DeletedRow != "" {
 		b = append(append(b, `","deleted_row":"`...), c.DeletedRow...)
 	}
-	if c.Estimated {
-		return append(b, `","estimated":true},`...)
+	if c.Requires != "" {
+		b = append(append(b, `","requires":"`...), c.Requires...)
 	}
-	return append(b, `"},`...)
+	b = append(b, '"')
+	if c.Undated {
+		b = append(b, `,"undated":true`...)
+	}
+	if c.Estimated {
+		b = append(b, `,"estimated":true`...)
+	}
+	return append(b, `},`...)
 }

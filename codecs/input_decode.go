@@ -24,19 +24,21 @@ func Formats() []string {
 
 // Decoder decodes the records of one input. It is safe for concurrent use.
 type Decoder struct {
-	lifecycle *Lifecycle
-	semantics Rules
-	format    string
-	allowed   shapes // envelopes that an event may have
-	required  shapes // envelopes that it must have
-	anyKey    bool
-	sampled   bool     // see ForSamples
-	strict    bool     // see RejectingIncomplete
-	splitting bool     // has only the value, so it skips the filters on other parts of the record
-	unindexed bool     // scans for each lookup: the reference of differential tests
-	usage     *Usage   // see Observed
-	profile   *mapping // the profile's field mapping; nil for the native event
-	mapping   *mapping // profile, for the semantics version
+	lifecycle      *Lifecycle
+	semantics      Rules
+	format         string
+	allowed        shapes // envelopes that an event may have
+	required       shapes // envelopes that it must have
+	anyKey         bool
+	sampled        bool     // see ForSamples
+	strict         bool     // see RejectingIncomplete
+	splitting      bool     // has only the value, so it skips the filters on other parts of the record
+	ignoresDeletes bool     // the profile has deleted: ignore
+	tracesDeletes  bool     // see traceDeletes
+	unindexed      bool     // scans for each lookup: the reference of differential tests
+	usage          *Usage   // see Observed
+	profile        *mapping // the profile's field mapping; nil for the native event
+	mapping        *mapping // profile, for the semantics version
 
 	// statuses maps the status names of a source that the lifecycle lacks to canonical names.
 	statuses  map[string]string
@@ -114,16 +116,17 @@ func (d *Decoder) Decode(r *Record, out *Decoded) {
 	if list != "" {
 		f = d.decodeOnly(r, f, out)
 	}
-	if f != nil && f.change != nil && f.change.second != nil && !d.sampled { // the record of a sample has been split
-		d.foldSecond(f.change, out)
+	if f != nil && f.change != nil && f.change.second != nil && !d.sampled && !d.anyKey { // the record of a sample has been split
+		out.Cause = CauseIDChanged // a record of the input can be only one event of one delivery
 	}
+	d.traceDeletes(r)
 }
 
 // decode decodes a single event. For a list of events, it returns the list and the fields around
 // it. For an event that stands for further ones, it returns only its fields.
 func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) {
 	if r.Value == nil {
-		d.ignoreTombstone(r, out)
+		d.decodeTombstone(r, out)
 		return "", nil
 	}
 	*out = Decoded{}
@@ -135,6 +138,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		var f fields // a composite literal would be built elsewhere and copied
 		f.semantics, f.mapping = d.semantics, d.mapping
 		if f.scanFlat(textOf(r.Value)) && (f.isPlain() || d.allowed == 0 && d.semantics < Rules2) {
+			noteDelete(r, f.hasDeletedFlag())
 			d.complete(r, &f, out)
 			return "", nil
 		}
@@ -156,22 +160,21 @@ func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *f
 		return "", nil
 	}
 	is, problem := f.read(text, d.allowed)
+	noteDelete(r, f.sawDelete)
 	if is == eventList {
 		around := f // so that f escapes to the heap only here
 		around.index = nil
 		return f.list, &around
 	}
 	if d.finish(r, &f, is, problem, out); f.null {
-		d.ignoreTombstone(r, out)
+		d.decodeTombstone(r, out)
 	}
 	return "", f.ifExpands(out)
 }
 
-// ignoreTombstone is for a record without a value, or with null in the envelope of a converter.
-func (d *Decoder) ignoreTombstone(r *Record, out *Decoded) {
-	*out = Decoded{Outcome: IsIgnored}
-	if d.mapping.followsDeletes() && d.semantics >= Rules4 && !d.sampled && !d.excludesRecord(r, &fields{semantics: d.semantics, mapping: d.mapping}) {
-		out.Cause = CauseDeleteAsTombstone
+func noteDelete(r *Record, isDelete bool) {
+	if isDelete && r.Trace != nil {
+		r.Trace.NoteDelete(r.Key)
 	}
 }
 

@@ -71,15 +71,16 @@ func TestOnlyTheKeyOfADeletedRowIsTrusted(t *testing.T) {
 		"a time without a zone":        {ordering + ", deleted: CANCELLED}", bySerial, deletedRow(row(`"P1"`, "CREATED", `"2026-03-14 09:00:00"`)), "P1 complete"},
 		"a minimal row image":          {regional, "", `{"table":"t","type":"delete","ts":1773482400,"data":{"serial":4}}`, lost},
 
-		"only, on a column":        {cancelling + ", only: {kind: [parcel]}}", byID, deletedRow(invented), "P1 key"},
-		"except, on a column":      {cancelling + ", except: {kind: [letter, null]}}", byID, deletedRow(invented), "P1 key"},
-		"only, flattened":          {cancelling + ", only: {kind: [parcel]}}", byID, flattened(invented, `"__deleted":"true"`), "P1 key"},
-		"only, from the envelope":  {"event: {delivery_id: after.id, status: after.state, occurred_at: after.at, deleted: remove, only: {$value.after.kind: [parcel]}}", byID, deletedRow(invented), "P1 key"},
-		"only, on a complete row":  {cancelling + ", only: {kind: [parcel]}}", byID, deletedRow(real), "ignored"},
-		"only, on a column of key": {cancelling + ", only: {kind: [parcel]}}", `{"id":"P1","kind":"letter"}`, deletedRow(invented), "ignored"},
-		"only, on the table":       {cancelling + ", only: {source.table: [orders]}}", bySerial, deletedRow(invented), "ignored"},
-		"only, on an added field":  {cancelling + ", only: {__table: [orders]}}", byID, flattened(invented, `"__deleted":"true","__table":"parcels"`), "ignored"},
-		"without deleted":          {ofColumns + "}", byID, flattened(invented, `"__deleted":"true"`), "ignored"},
+		"only, on a column":         {cancelling + ", only: {kind: [parcel]}}", byID, deletedRow(invented), "P1 key"},
+		"except, on a column":       {cancelling + ", except: {kind: [letter, null]}}", byID, deletedRow(invented), "P1 key"},
+		"only, flattened":           {cancelling + ", only: {kind: [parcel]}}", byID, flattened(invented, `"__deleted":"true"`), "P1 key"},
+		"only, from the envelope":   {"event: {delivery_id: after.id, status: after.state, occurred_at: after.at, deleted: remove, only: {$value.after.kind: [parcel]}}", byID, deletedRow(invented), "P1 key"},
+		"only, on a complete row":   {cancelling + ", only: {kind: [parcel]}}", byID, deletedRow(real), "P1 key"},
+		"the same with another key": {cancelling + ", only: {kind: [parcel]}}", bySerial, deletedRow(real), "ignored"},
+		"only, on a column of key":  {cancelling + ", only: {kind: [parcel]}}", `{"id":"P1","kind":"letter"}`, deletedRow(invented), "ignored"},
+		"only, on the table":        {cancelling + ", only: {source.table: [orders]}}", bySerial, deletedRow(invented), "ignored"},
+		"only, on an added field":   {cancelling + ", only: {__table: [orders]}}", byID, flattened(invented, `"__deleted":"true","__table":"parcels"`), "ignored"},
+		"without deleted":           {ofColumns + "}", byID, flattened(invented, `"__deleted":"true"`), "ignored"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, got := decodedBy(t, c.profile, c.key, c.value), "ignored"
@@ -181,7 +182,7 @@ func TestALookedUpDocumentDatesNoOlderChange(t *testing.T) {
 }
 
 func TestAConnectorsClockDatesOnlyWhatHasNoTime(t *testing.T) {
-	const own, clock = "P1 DELIVERED 09:00:00, P1 DELIVERED 09:01:00", "P1 DELIVERED 10:00:00" // the repeat closes nothing again
+	const own, clock = "P1 DELIVERED 09:00:00", "P1 DELIVERED 10:00:00"
 	dms := func(op, row, more string) string {
 		return `{"data":` + row + `,"metadata":{"record-type":"data","operation":"` + op + `","timestamp":"2026-03-14T10:00:00Z"` + more + `}}`
 	}

@@ -58,9 +58,8 @@ func TestDeletedRows(t *testing.T) {
 	}
 	for members, want := range map[string]string{
 		`,"__deleted":"true","__source_ts_ms":1796073884000`: "CANCELLED 1796073884000",
-		`,"__deleted":true`:                     "CANCELLED 1796073884947", // that of the record
-		`,"__deleted":"false"`:                  "PICKED_UP 1773453702123",
-		`,"status":"RETURNED","__deleted":true`: "ignored",
+		`,"__deleted":true`:    "CANCELLED 1796073884947", // that of the record
+		`,"__deleted":"false"`: "PICKED_UP 1773453702123",
 	} {
 		out := alone(members)
 		got := "ignored"
@@ -75,7 +74,7 @@ func TestDeletedRows(t *testing.T) {
 	var out codecs.Decoded
 	for _, status := range []string{"DELIVERED", "CANCELLED", "Failed"} {
 		d.Decode(record("D-1", []byte(postgres("d", strings.Replace(row, "PICKED_UP", status, 1), "null"))), &out)
-		require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, out, "a clean-up of what had ended")
+		require.Equal(t, codecs.RequiresKnown, eventOf(t, out).Correction.Requires, "the table judges the cleanup of what had ended")
 	}
 	d.Decode(record(`{"id":7}`, []byte(postgres("d", `{"id":7,"delivery_id":"","status":""}`, "null"))), &out)
 	require.Equal(t, codecs.MissingField, out.Reason)

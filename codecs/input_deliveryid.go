@@ -17,6 +17,13 @@ func (d *Decoder) DeliveryID(value []byte) (id string, ok bool) {
 // DeliveryIDOf is like [Decoder.DeliveryID], but also follows the paths of the profile to the key,
 // the headers and the topic of r. Those name a delivery even if the value is unreadable.
 func (d *Decoder) DeliveryIDOf(r *Record) (id string, ok bool) {
+	if r.Value == nil || d.mapping.hasMarks() { // the key may name the delivery
+		var out Decoded
+		d.AnyKey().Decode(&Record{Key: r.Key, Value: r.Value, Headers: r.Headers, Topic: r.Topic, Timestamp: r.Timestamp}, &out)
+		if out.Event.Correction.FromStream() {
+			return strings.Clone(out.Event.DeliveryID), true
+		}
+	}
 	if isCorrection(r.Value) {
 		d = d.forCorrections()
 	}

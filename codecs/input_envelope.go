@@ -217,6 +217,8 @@ func (f *fields) override(inner *fields) {
 	add(&f.sequence, inner.sequence)
 	add(&f.promisedBy, inner.promisedBy)
 	add(&f.startsAt, inner.startsAt)
+	add(&f.reportedAt, inner.reportedAt)
+	add(&f.unmarkedFlag, inner.unmarkedFlag)
 	for a := range inner.attributes {
 		add(&f.attributes[a], inner.attributes[a])
 	}

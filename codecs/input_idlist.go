@@ -55,6 +55,7 @@ func (x *expansion) addDeliveries(ids string, e Element) {
 		return
 	}
 	one := x.record
+	one.Trace = nil // the key of the record is no delivery ID
 	gjson.Parse(ids).ForEach(func(_, id gjson.Result) bool {
 		one.Value = place.with("[" + id.Raw + "]")
 		x.d.Decode(&one, x.out)

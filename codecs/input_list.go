@@ -3,7 +3,6 @@ package codecs
 import (
 	"fmt"
 	"iter"
-	"time"
 	"unsafe"
 
 	"github.com/tidwall/gjson"
@@ -14,7 +13,7 @@ import (
 // A record may hold several events: a JSON array, or an object with an array at the profile's path
 // "events". Fields that an event lacks may come from around the array. Each event is applied or
 // rejected separately, so replaying one repeats no other. So is each delivery of an event whose ID is an
-// array (input_idlist.go), and the second event of a change (input_previous.go). Only a source can have such records,
+// array (input_idlist.go), and the former ID of a changed row (input_previous.go). Only a source can have such records,
 // because an input record belongs to one delivery.
 
 // maxEvents limits the events of a record, usually a few hundred. Each can become a separate dead
@@ -49,6 +48,7 @@ func (e *Element) Value() []byte {
 // DecodeAll decodes a record that may hold several events. For each event, in order, it sets out as
 // [Decoder.Decode] does and calls each.
 func (d *Decoder) DecodeAll(r *Record, out *Decoded, each func(Element)) {
+	defer d.traceDeletes(r)
 	list, f := d.decode(r, out)
 	if f == nil {
 		each(Element{Index: -1, record: r.Value})
@@ -195,17 +195,6 @@ func (d *Decoder) decodeOnly(r *Record, f *fields, out *Decoded) *fields {
 		out.rejectAll(n, Unreadable, fmt.Sprintf("value holds %d events, %s", n, needsSource))
 	}
 	return nil
-}
-
-// foldSecond is for a change in an input record, which can be only one event of one delivery. out has the first event of c.
-func (d *Decoder) foldSecond(c *change, out *Decoded) {
-	if c.repeatAt != 0 && !c.ByConnector { // there, a rating would state another closing time
-		c.second.Correction.Kind, c.second.Correction.ClosedAt = CorrectionClose, time.Unix(0, out.Event.OccurredAt).UTC()
-		out.Event = *c.second
-		out.Event.Hash = d.lifecycle.HashEvent(&out.Event)
-	} else if c.repeatAt == 0 && !d.anyKey {
-		out.Cause = CauseIDChanged
-	}
 }
 
 const needsSource = "but an input record must belong to one delivery: read its topic with --sources"

@@ -30,6 +30,13 @@ type fields struct {
 	change  *change // of the delivery's row; nil for any other event
 	deleted bool    // the row was deleted, and the event has the status that results
 
+	logged *change // like change, but also if the profile reads it as an ordinary event
+	mark   *change // the removal that a marked record becomes; nil for any other
+
+	unmarked  bool // as in Event
+	sawDelete bool // the record is the delete of a row of any table
+	extra
+
 	otherKey string // of another version of the row; "" for the record key
 	position string // JSON with the log position of a change event; "" if unknown
 
@@ -41,6 +48,18 @@ type fields struct {
 
 	layers []layer // the objects from the value to the event, if the mapping needs them
 }
+
+// The members of a native event that only deliverystat writes.
+const (
+	memberReportedAt = "deliverystat_reported_at"
+	memberUnmarked   = "deliverystat_unmarked"
+)
+
+// extra holds the members of a native event that are no fields of a profile.
+type extra struct{ reportedAt, unmarkedFlag, deletedFlag jsonvalue.Value }
+
+// hasDeletedFlag reports whether the event is a deleted row that Debezium has flattened.
+func (e *extra) hasDeletedFlag() bool { return e.deletedFlag.Text == "true" }
 
 // blank returns empty fields with the decoding settings of f.
 func (f *fields) blank() fields {
@@ -185,6 +204,12 @@ func (f *fields) named(key string) *jsonvalue.Value {
 		return &f.attributes[Region]
 	case "service":
 		return &f.attributes[Service]
+	case memberReportedAt:
+		return &f.reportedAt
+	case memberUnmarked:
+		return &f.unmarkedFlag
+	case "__deleted":
+		return &f.deletedFlag
 	}
 	return f.schedule.named(key)
 }

@@ -34,7 +34,7 @@ type projectedPath struct {
 
 // Projector returns a new fast path of d, or nil if its profile has none.
 func (d *Decoder) Projector() *Projector {
-	if !d.mapping.hasPaths() || d.mapping.events != nil || d.sampled || d.splitting {
+	if !d.mapping.hasPaths() || d.mapping.events != nil || d.mapping.hasMarks() || d.sampled || d.splitting {
 		return nil
 	}
 	p := &Projector{d: d}

@@ -1,5 +1,7 @@
 package codecs
 
+import "deliverystat/internal/changeevent"
+
 // Header is one record header.
 type Header struct {
 	Key   string
@@ -21,6 +23,8 @@ type Record struct {
 	// Zoneless, if not nil, is set to true when a decoder reads an event time that has no zone of its
 	// own. It is not in [Decoded], which is equal for equal events.
 	Zoneless *bool
+	// Trace, if not nil, collects what the decoder notices in the records of one partition. Only deliverystat itself sets it.
+	Trace *changeevent.Trace
 	// SkipHash leaves the Hash of an event unset, for a caller that only encodes the event again.
 	SkipHash bool
 }
@@ -31,7 +35,7 @@ type Outcome uint8
 // The outcomes of decoding a record.
 const (
 	IsEvent   Outcome = iota
-	IsIgnored         // a tombstone, an update or delete of an outbox row, an update of a closed row
+	IsIgnored         // an update or delete of an outbox row, an update of a closed row, most tombstones
 	IsRefused         // rejected with a Reason; the record becomes a dead letter
 )
 

@@ -54,7 +54,7 @@ func (s *scope) useKeyAsID() {
 // Usage records which settings of a profile had an effect on a sample.
 type Usage struct {
 	mapping  *mapping
-	used     map[string]bool // fields, filters, "deleted", "truncated" and "events"
+	used     map[string]bool // fields, filters, "deleted", "removed", "truncated" and "events"
 	keyedIDs int
 }
 
@@ -75,6 +75,7 @@ func (u *Usage) note(f *fields) {
 		}
 	}
 	u.used["deleted"] = u.used["deleted"] || f.deleted
+	u.used[settingRemoved] = u.used[settingRemoved] || f.mark != nil || f.deleted
 	u.used["events"] = u.used["events"] || f.inList
 }
 
@@ -113,10 +114,13 @@ func (u *Usage) Notes() (notes []string) {
 	if m.events != nil && !u.used["events"] {
 		notes = append(notes, fmt.Sprintf("events had no effect: no record has an array of events at %s", m.events))
 	}
+	if m.hasMarks() && !u.used[settingRemoved] {
+		notes = append(notes, "removed had no effect: no record matches it")
+	}
 	if u.used["truncated"] {
 		notes = append(notes, "a table was truncated, which names no delivery, so its rows are still counted: serve warns of that")
 	} else if m.followsDeletes() && !u.used["deleted"] {
-		notes = append(notes, "deleted had no effect: no record is a change event that deletes a live delivery")
+		notes = append(notes, "deleted had no effect: no record is a change event that deletes a delivery")
 	}
 	return notes
 }

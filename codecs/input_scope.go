@@ -62,6 +62,9 @@ type scope struct {
 // rooted paths.
 func (d *Decoder) checkMapped(r *Record, f *fields, out *Decoded) {
 	s := scope{d: d, f: f, r: r}
+	if f.mapping.hasMarks() && s.checkMarked(out) {
+		return
+	}
 	excluded, undecided := s.applyFilters()
 	if !excluded {
 		s.resolve()

@@ -32,7 +32,7 @@ func (d *Decoder) Selection() *Selection {
 	if d.mapping == nil {
 		return s
 	}
-	if d.mapping.events != nil {
+	if d.mapping.events != nil || d.mapping.hasMarks() { // a mark tells a null member from a missing one
 		return nil
 	}
 	s.paths = d.mapping.valuePaths()
@@ -64,7 +64,7 @@ func (m *mapping) valuePaths() (found []jsonpath.Path) {
 // So is that of a delete, whose columns are compared with its key.
 func (d *Decoder) DecodeSelected(r *Record, out *Decoded) bool {
 	_, several := d.decode(r, out)
-	return several == nil && !out.Event.Correction.FromStream() && out.Cause == ""
+	return several == nil && !out.Event.Correction.FromStream() && out.Cause == "" && (r.Trace == nil || !r.Trace.Deletes)
 }
 
 // Members returns the selection of each member that is needed of an object with these names, or nil if the
@@ -79,7 +79,7 @@ func (s *Selection) Members(names []string, mayHave func(member, inner string) b
 		paths, ends := s.below(name)
 		switch {
 		case ends,
-			s.role != inMember && (plainName(name) != "" || strings.HasPrefix(name, "__")),
+			s.role != inMember && (plainName(name) != "" || strings.HasPrefix(name, "__") || strings.HasPrefix(name, "deliverystat_")),
 			s.role == inRow && (name == "scale" || name == "value" || mayHave(name, "scale")), // see HasBinaryDecimals
 			change && (name == "op" || name == "source" || name == "ts_ms" || name == "updateDescription"):
 			members[name] = nil

@@ -82,6 +82,9 @@ func (d *Decoder) Unsupported() (settings []string) {
 	if d.mapping.removesDeleted {
 		settings = append(settings, "deleted: "+removeDeleted)
 	}
+	if d.mapping.hasMarks() {
+		settings = append(settings, settingRemoved)
+	}
 	for _, field := range []string{fieldPromisedBy, fieldStartsAt} {
 		if d.mapping.has(field) {
 			settings = append(settings, field)

@@ -65,7 +65,7 @@ func TestDeletesThatHaveLittleOfTheirRow(t *testing.T) {
 		"a webhook":               {ofColumns + cancels, "", `{"type":"DELETE","table":"t","record":null,"old_record":{"id":"P1"}}`, nil, "P1 CANCELLED 23:00:00"},
 		"GoldenGate":              {ofColumns + ", zone: Asia/Seoul" + cancels, "", `{"table":"T","op_type":"D","op_ts":"2026-03-14 19:00:00.000000","before":{"id":"P1"}}`, nil, "P1 CANCELLED 10:00:00"},
 		"an empty status":         {ofColumns + ", only: {state: [CREATED]}" + cancels, "", `{"op":"d","before":{"id":"P1","state":""},` + commit10 + `}`, nil, "P1 CANCELLED 10:00:00"},
-		"a closed row":            {ofColumns + ", deleted: remove}", "", `{"op":"d","before":` + rowIn("DELIVERED") + `,` + commit10 + `}`, nil, "ignored"},
+		"a closed row":            {ofColumns + ", deleted: remove}", "", `{"op":"d","before":` + rowIn("DELIVERED") + `,` + commit10 + `}`, nil, "P1 cleanup"},
 		"a schema change":         {ofColumns + cancels, "", `{"id":4,"table":"t","type":"ALTER","isDdl":true,"data":null}`, nil, "ignored"},
 	})
 	removes := reading{profile: ofColumns + ", deleted: remove}", value: `{"op":"d","before":{"id":"P1"},` + commit10 + `}`}

@@ -32,6 +32,12 @@ const (
 	DeletedComplete = "complete" // the row itself shows that the delivery was live
 )
 
+// The values of [Correction.Requires].
+const (
+	RequiresKnown  = "known"  // the delete is ignored unless the table has a row of the delivery
+	RequiresClosed = "closed" // it is ignored unless that row is closed, so it is at most a cleanup
+)
+
 // Correction says who published an event in place of the system of record, and why.
 type Correction struct {
 	Kind   string `json:"kind"`
@@ -51,6 +57,10 @@ type Correction struct {
 	// DeletedRow, unless it is empty, makes the event the delete of a change stream, and says how much of the row that had.
 	// A delete yields to an earlier closing.
 	DeletedRow string `json:"deleted_row,omitempty"`
+	// Requires, unless it is empty, says which state of its delivery a delete needs. Only the input record has it.
+	Requires string `json:"requires,omitempty"`
+	// Undated says that a delete has only the timestamp of its record, as a tombstone does. Its place in the log then orders it.
+	Undated bool `json:"undated,omitempty"`
 }
 
 // Recorded reports whether rows and summaries show c. It is false for nil.
@@ -61,7 +71,12 @@ func (c *Correction) Recorded() bool {
 // FromStream reports whether c marks the delete of a change stream, which the system of record has sent. Release 0.4.0
 // shows that only by its reason. It is false for nil.
 func (c *Correction) FromStream() bool {
-	return c != nil && (c.DeletedRow != "" || c.Kind == CorrectionRemove && c.Reason == rowDeleted)
+	return c != nil && (c.DeletedRow != "" || c.Kind == CorrectionRemove && c.Reason == rowDeleted || c.Marked())
+}
+
+// Marked reports whether c marks a record that matches the setting removed of its profile. It is false for nil.
+func (c *Correction) Marked() bool {
+	return c != nil && c.Kind == CorrectionRemove && c.Reason == rowMarked
 }
 
 // Corrections holds the latest correction of each status of a row. It stays encoded, because
@@ -81,7 +96,9 @@ type CorrectedEvent struct {
 
 // CorrectedEventOf returns the entry of an event that has a correction.
 func CorrectedEventOf(l *Lifecycle, e *Event) CorrectedEvent {
-	return CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash, l.Terminal(e.Status), e.Sequence, e.Sequenced}
+	entry := CorrectedEvent{*e.Correction, l.Name(e.Status), e.OccurredAt, e.Hash, l.Terminal(e.Status), e.Sequence, e.Sequenced}
+	entry.Requires = ""
+	return entry
 }
 
 // compare orders entries as they are stored: by status name, and then the latest first. Among those of one time, that has to
@@ -126,6 +143,7 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	c.Int(12, &e.Sequence)
 	c.Bool(13, &e.Sequenced)
 	c.Text(14, &e.DeletedRow)
+	c.Bool(15, &e.Undated)
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 

@@ -22,5 +22,12 @@ type Event struct {
 	PromisedBy int64 // when the delivery was promised to be complete
 	StartsAt   int64 // when work on a scheduled delivery is to begin; at most [MaxStartAhead] after OccurredAt
 
+	// ReportedAt, unless it is 0, orders the event among the others of its delivery, and OccurredAt only dates it. It is
+	// the time of the report of a closing with closed_at, or the time at which a change was logged. The hash does not cover it.
+	ReportedAt int64
+	// Unmarked says that the record has a field of the profile's setting removed, without a value that removes the delivery.
+	// The hash does not cover it.
+	Unmarked bool
+
 	Correction *Correction // nil for an event of the system of record
 }

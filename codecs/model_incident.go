@@ -20,6 +20,8 @@ const (
 	CauseTransactionLost Cause = "transaction_lost" // the input lacks events of a transaction that committed the source's offsets
 	CauseSourceRemoved   Cause = "source_removed"   // no processor consumes a source that has unread records
 	CauseZone            Cause = "zone"             // event times are To minutes ahead of their record timestamps
+	CauseUnixTimes       Cause = "unix_times"       // so are the numeric times of rows, because they are read as local times
+	CauseCommitTime      Cause = "commit_time"      // so are the commit times
 	CauseBeforeUpgrade   Cause = "before_upgrade"   // an older release had rejected about Count recent events
 	CauseRejected        Cause = "rejected"         // see [Refusal.Incident]
 )
@@ -29,7 +31,9 @@ const (
 	CauseTruncated         Cause = "table_truncated"
 	CauseDeleteWithoutID   Cause = "delete_without_id"
 	CauseDeleteWithoutTime Cause = "delete_without_time" // it may be half of a move, and would win over the other half
-	CauseDeleteAsTombstone Cause = "delete_as_tombstone" // only if no delete precedes the tombstone
+	CauseDeleteAsTombstone Cause = "delete_as_tombstone" // it does not name its delivery, and no delete precedes it
+	CauseDeleteUndecided   Cause = "delete_undecided"    // the delete lacks the columns that a filter needs
+	CauseDeleteIgnored     Cause = "delete_ignored"      // the profile lacks the setting deleted, and the delivery is still live
 	CauseIDChanged         Cause = "id_changed"          // a record of the input cannot remove the former ID
 )
 

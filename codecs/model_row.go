@@ -67,6 +67,8 @@ type Row struct {
 
 	ThinnedUntil int64 // the latest event time that was dropped because it only repeated a status
 	PartialUntil int64 // the time up to which dropped events may have started a stay
+
+	UnmarkedAt int64 // the latest time of an event that is [Event.Unmarked]; a row with History has it there
 }
 
 // OpenedAt returns the earliest event time of the delivery.

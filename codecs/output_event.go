@@ -27,6 +27,10 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 		}
 	}
 	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
+	b = times.appendOptional(b, memberReportedAt, e.ReportedAt)
+	if e.Unmarked {
+		b = append(b, `"`+memberUnmarked+`":true,`...)
+	}
 	b[len(b)-1] = '}' // in place of the last comma
 	return b
 }

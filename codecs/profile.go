@@ -1,7 +1,6 @@
 package codecs
 
 import (
-	"cmp"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -22,6 +21,9 @@ type Profile struct {
 	lifecycle *Lifecycle
 	mapping   *mapping
 	warnings  string // found while parsing, one per line; a slice would make Profile incomparable
+
+	// ignoresDeletes is no part of the mapping, because it changes no count and needs no reread.
+	ignoresDeletes bool
 
 	dimensionLabels *dimensionLabels // nil if there are none
 	deliveryURL     string
@@ -97,7 +99,7 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.profile, d.mapping = p.mapping, p.mapping
+	d.profile, d.mapping, d.ignoresDeletes = p.mapping, p.mapping, p.ignoresDeletes
 	return d, nil
 }
 
@@ -106,10 +108,10 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 // through the profile's own to a status that the deployment also has, and is otherwise UNKNOWN.
 func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decoder, error) {
 	d, err := NewDecoder(format, deployment)
-	if err = cmp.Or(err, p.checkClosings(deployment)); err != nil {
+	if err != nil {
 		return nil, err
 	}
-	d.profile, d.mapping = p.mapping, p.mapping
+	d.profile, d.mapping, d.ignoresDeletes = p.mapping, p.mapping, p.ignoresDeletes
 	d.statuses = map[string]string{}
 	maps.Copy(d.synonyms, p.lifecycle.synonymsIn(deployment))
 	for sent, status := range p.lifecycle.bySentName {
@@ -154,6 +156,9 @@ func (p *Profile) Describe() []string {
 	}
 	for _, line := range p.mapping.lines() {
 		lines = append(lines, "  "+line)
+	}
+	if p.ignoresDeletes {
+		lines = append(lines, "  a deleted row changes nothing, and raises no warning")
 	}
 	if list := p.mapping.truncatedList(); list != nil {
 		lines = append(lines, fmt.Sprintf("  only the first event of the list at %s is read: to read all, set \"events: %s\" and make the paths relative to it", list, list))

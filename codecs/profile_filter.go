@@ -12,7 +12,7 @@ import (
 	"deliverystat/codecs/internal/jsonvalue"
 )
 
-// mappingFilter is one entry of only or except.
+// mappingFilter is one entry of only, except or removed.
 type mappingFilter struct {
 	path     jsonpath.Path
 	values   []string
@@ -54,6 +54,13 @@ func (filter *mappingFilter) matchSpellings(l *Lifecycle) {
 
 // String describes the filter. The text is part of the hash of a mapping.
 func (filter *mappingFilter) String() string {
+	if filter.except {
+		return "except " + filter.condition()
+	}
+	return "only " + filter.condition()
+}
+
+func (filter *mappingFilter) condition() string {
 	var values []string
 	for _, value := range filter.values {
 		values = append(values, strconv.Quote(value))
@@ -61,11 +68,7 @@ func (filter *mappingFilter) String() string {
 	if filter.null {
 		values = append(values, "null")
 	}
-	kind := "only"
-	if filter.except {
-		kind = "except"
-	}
-	return kind + " with " + strings.Join(values, " or ") + " at " + filter.path.String()
+	return "with " + strings.Join(values, " or ") + " at " + filter.path.String()
 }
 
 // unwanted reports whether object has a value that an "only" filter does not list.

@@ -19,6 +19,7 @@ import (
 type mapping struct {
 	rules   []mappingRule // none: the object is a native event
 	filters []mappingFilter
+	marks   []mappingFilter // the entries of removed; see input_mark.go
 	// closings are the rules of closed_at; see input_closing.go.
 	closings []mappingRule
 
@@ -65,8 +66,13 @@ const (
 	commitLast
 )
 
-// removeDeleted is the value of the setting deleted that gives deleted rows no outcome.
-const removeDeleted = "remove"
+// The values of the setting deleted that are no statuses.
+const (
+	removeDeleted = "remove" // a deleted row leaves all counts
+	ignoreDeleted = "ignore" // it stays, without a warning
+)
+
+func (m *mapping) hasMarks() bool { return m != nil && len(m.marks) > 0 }
 
 // followsDeletes reports whether a delivery ends with its row, which is then its only one.
 func (m *mapping) followsDeletes() bool { return m != nil && (m.deleted != "" || m.removesDeleted) }
@@ -161,7 +167,7 @@ func (m *mapping) hasPaths() bool { return m != nil && len(m.rules) > 0 && !m.na
 
 // isFlat reports whether the event may be a flat object with the fields of the native one.
 func (m *mapping) isFlat() bool {
-	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && m.closings == nil && m.events == nil && !m.followsDeletes() && !m.readsCommit()
+	return m == nil || len(m.rules) == 0 && len(m.filters) == 0 && !m.hasMarks() && m.closings == nil && m.events == nil && !m.followsDeletes() && !m.readsCommit()
 }
 
 // mappedFields returns the fields that a profile can map, in display order.
@@ -232,6 +238,9 @@ func (m *mapping) lines() []string {
 	}
 	for i := range m.filters {
 		lines = append(lines, m.filters[i].String())
+	}
+	for i := range m.marks {
+		lines = append(lines, "a record removes its delivery "+m.marks[i].condition())
 	}
 	return lines
 }

@@ -212,7 +212,9 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		p.lifecycle.setSynonyms(all)
 	}
 	p.mapping = base.mapping
-	if event := sections["event"]; event != nil {
+	event := sections["event"]
+	event, p.ignoresDeletes = withoutIgnoredDeletes(event, p.lifecycle)
+	if event != nil {
 		p.mapping = r.mapping(event, base.mapping, p.lifecycle)
 	}
 }

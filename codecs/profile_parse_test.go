@@ -101,7 +101,7 @@ event:
 			`line 8: region: path "a\\" ends in a backslash`,
 			`line 9: service is empty, not a string`,
 			`line 10: store_id is an empty list`,
-			`line 11: unknown key "courier"; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, promised_by, starts_at, closed_at, zone, dates, unix_times, events, deleted, only and except`,
+			`line 11: unknown key "courier"; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, promised_by, starts_at, closed_at, zone, dates, unix_times, events, deleted, removed, only and except`,
 			`line 12: zone "Asia/Soul" is neither a name such as Asia/Seoul nor a UTC offset such as "+09:00" or Z, nor $event`,
 			`line 14: only: path "a.#.b" contains '#': a path is a dot-separated list of names, as in data.items.0.id; escape the character with a backslash to use it in a name`,
 			`line 15: only type is a mapping, not a string`,

@@ -40,10 +40,14 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 		case k.key == "deleted":
 			m.deleted, m.removesDeleted = r.deleted(k, l)
 		case k.key == "only", k.key == "except":
-			r.filters(k, m)
+			except := k.key == "except"
+			m.filters = slices.DeleteFunc(m.filters, func(f mappingFilter) bool { return f.except == except }) // the inherited ones
+			m.filters = append(m.filters, r.filters(k)...)
+		case k.key == settingRemoved:
+			m.marks = r.filters(k)
 		default:
 			r.errorf(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
-				"promised_by, starts_at, closed_at, zone, dates, unix_times, events, deleted, only and except", k.key)
+				"promised_by, starts_at, closed_at, zone, dates, unix_times, events, deleted, removed, only and except", k.key)
 		}
 	}
 	m.finish(l)
@@ -217,17 +221,36 @@ func (r *profileReader) deleted(k yamlMember, l *Lifecycle) (name string, remove
 		return "", true
 	}
 	if !known || status == Unknown || status == l.Abandoned() {
-		r.errorf(k.line, "deleted maps to %s, which is not a status of the lifecycle, nor remove", name)
+		r.errorf(k.line, "deleted maps to %s, which is not a status of the lifecycle, nor remove or ignore", name)
 	}
 	return name, false
 }
 
-// filters reads the entries of only or except, which replace the inherited ones of that kind.
-func (r *profileReader) filters(setting yamlMember, m *mapping) {
-	except := setting.key == "except"
-	m.filters = slices.DeleteFunc(m.filters, func(f mappingFilter) bool { return f.except == except })
+// withoutIgnoredDeletes returns the section "event" without the setting deleted: ignore, and whether it had that. The section
+// may be nil, and is nil if nothing else remains. A status may be named like that value.
+func withoutIgnoredDeletes(event *yaml.Node, l *Lifecycle) (rest *yaml.Node, ignores bool) {
+	if event == nil || event.Kind != yaml.MappingNode || l == nil {
+		return event, false
+	}
+	_, isStatus := l.Lookup(ignoreDeleted)
+	for i := 0; i+1 < len(event.Content) && !isStatus; i += 2 {
+		if event.Content[i].Value != "deleted" || resolve(event.Content[i+1]).Value != ignoreDeleted {
+			continue
+		}
+		if len(event.Content) == 2 {
+			return nil, true
+		}
+		rest = new(*event)
+		rest.Content = slices.Delete(slices.Clone(event.Content), i, i+2)
+		return rest, true
+	}
+	return event, false
+}
+
+// filters reads the entries of only, except or removed.
+func (r *profileReader) filters(setting yamlMember) (all []mappingFilter) {
 	for _, k := range r.members(setting.value, setting.key) {
-		filter := mappingFilter{path: r.parsedPath(k.line, setting.key, k.key), except: except}
+		filter := mappingFilter{path: r.parsedPath(k.line, setting.key, k.key), except: setting.key == "except"}
 		values := *k.value
 		isNull := func(n *yaml.Node) bool { return n.Tag == "!!null" && n.Value != "" }
 		values.Content = slices.DeleteFunc(slices.Clone(values.Content), isNull)
@@ -235,8 +258,9 @@ func (r *profileReader) filters(setting yamlMember, m *mapping) {
 		if !filter.null || len(values.Content) > 0 {
 			filter.values = r.texts(&values, setting.key+" "+k.key)
 		}
-		m.filters = append(m.filters, filter)
+		all = append(all, filter)
 	}
+	return all
 }
 
 // joined reads the parts of a field that is made of several.
@@ -259,7 +283,7 @@ func (m *mapping) finish(l *Lifecycle) {
 	complete := m.has("delivery_id") && m.has("status") && m.has("occurred_at")
 	m.native = !complete && !slices.ContainsFunc(m.rules, func(r mappingRule) bool { return !r.isOutside() && !r.addsToNative() })
 	m.idOutside, m.statusOutside = m.rule("delivery_id").isOutside(), m.rule("status").isOutside()
-	m.roots, m.needsScope = nil, len(m.filters) > 0 || m.closings != nil
+	m.roots, m.needsScope = nil, len(m.filters) > 0 || m.hasMarks() || m.closings != nil
 	for _, rule := range slices.Concat(m.rules, m.closings) {
 		m.needsScope = m.needsScope || rule.parts != nil || !rule.isInside() || m.native && rule.addsToNative()
 		for _, p := range slices.Concat(rule.paths, rule.parts) {
@@ -271,11 +295,13 @@ func (m *mapping) finish(l *Lifecycle) {
 		paths := jsonpath.Strings(slices.Concat(rule.paths, rule.parts[:min(1, len(rule.parts))]))
 		ofStatus = func(p jsonpath.Path) bool { return slices.Contains(paths, p.String()) }
 	}
-	for i := range m.filters {
-		filter := &m.filters[i]
-		m.roots, filter.statuses = append(m.roots, filter.path.Root()), nil
-		if l != nil && ofStatus(filter.path) {
-			filter.matchSpellings(l)
+	for _, entries := range [][]mappingFilter{m.filters, m.marks} {
+		for i := range entries {
+			entry := &entries[i]
+			m.roots, entry.statuses = append(m.roots, entry.path.Root()), nil
+			if l != nil && ofStatus(entry.path) {
+				entry.matchSpellings(l)
+			}
 		}
 	}
 }
@@ -286,6 +312,6 @@ func (m *mapping) inherit() *mapping {
 		return &mapping{}
 	}
 	other := *m
-	other.rules, other.filters, other.version1 = slices.Clone(m.rules), slices.Clone(m.filters), nil
+	other.rules, other.filters, other.marks, other.version1 = slices.Clone(m.rules), slices.Clone(m.filters), slices.Clone(m.marks), nil
 	return &other
 }

@@ -37,6 +37,8 @@ type Progress struct {
 	Deferred    bool        // some tombstones or summaries that are due are left to later epochs
 
 	Scheduled string // the topics that have had start times, each followed by a comma; the name of the input is ""
+	// Deletes may have left a delivery wrong, and each names one. Their At is the wall clock time at which they were processed.
+	Deletes []Incident
 }
 
 // Endings is what the checkpoint row of a partition records about its endings. Times are order times.

@@ -25,6 +25,7 @@ func (p *Progress) fields(c *wire.Coder) {
 	c.Text(18, (*string)(&p.SettingsLog))
 	c.Bool(19, &p.Deferred)
 	c.Text(20, &p.Scheduled)
+	wire.Repeated(c, 21, &p.Deletes, Incident{}, (*Incident).fields)
 }
 
 func (s *PartitionSettings) fields(c *wire.Coder) {

@@ -14,6 +14,15 @@ type History struct {
 
 	Schedule    Schedule    // in a row, only that of earlier deliveries
 	Corrections Corrections // those of an ending, or those of a row together with the ones that it does not show
+
+	Reports    []EventReport
+	UnmarkedAt int64 // as in [Row]
+}
+
+// EventReport is the [Event.ReportedAt] of one of [History.Events].
+type EventReport struct {
+	Event int // an index
+	At    int64
 }
 
 // CarriedAttribute is the value of an attribute in one of [History.Events].
@@ -32,6 +41,8 @@ const (
 	attributeBits  = 3
 
 	// In place of an attribute.
+	historyReport      = 4
+	historyUnmarked    = 5
 	historySchedule    = 6
 	historyCorrections = 7
 )
@@ -73,6 +84,12 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 		b = binary.AppendUvarint(b, uint64(a.Event)<<attributeBits|uint64(a.Attribute))
 		b = append(binary.AppendUvarint(b, uint64(len(a.Value))), a.Value...)
 	}
+	for _, r := range h.Reports {
+		b = appendHistoryTime(b, uint64(r.Event)<<attributeBits|historyReport, r.At-h.Events[r.Event].OccurredAt)
+	}
+	if h.UnmarkedAt != 0 {
+		b = appendHistoryTime(b, historyUnmarked, h.UnmarkedAt-h.Events[0].OccurredAt)
+	}
 	if len(h.Schedule) > 0 {
 		var buffer [64]byte
 		schedule := appendSchedule(buffer[:0], h.Schedule, h.Events[0].OccurredAt, l)
@@ -84,10 +101,18 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	return b
 }
 
+// appendHistoryTime appends a difference of times in the form of an attribute, which older releases skip.
+func appendHistoryTime(b []byte, place uint64, difference int64) []byte {
+	var buffer [binary.MaxVarintLen64]byte
+	value := binary.AppendVarint(buffer[:0], difference)
+	return append(append(binary.AppendUvarint(b, place), byte(len(value))), value...)
+}
+
 // ReadHistory decodes b into the memory of h. Its strings point into b. A status that the lifecycle
 // no longer has becomes UNKNOWN.
 func (l *Lifecycle) ReadHistory(b string, h *History) error {
 	h.Events, h.Attributes, h.Schedule, h.Corrections = h.Events[:0], h.Attributes[:0], h.Schedule[:0], ""
+	h.Reports, h.UnmarkedAt = h.Reports[:0], 0
 	r := historyReader{rest: b}
 	header := r.fixed(1)
 	n := r.uvarint()
@@ -115,7 +140,7 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 		if place>>attributeBits >= n {
 			return errHistory
 		}
-		switch a := Attribute(place & (1<<attributeBits - 1)); {
+		switch a, event := Attribute(place&(1<<attributeBits-1)), int(place>>attributeBits); {
 		case place == historyCorrections:
 			h.Corrections = Corrections(value)
 		case place == historySchedule:
@@ -123,8 +148,12 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 			if h.Schedule, err = readSchedule(h.Schedule, []byte(value), h.Events[0].OccurredAt, l); err != nil {
 				return err
 			}
+		case place == historyUnmarked:
+			h.UnmarkedAt = h.Events[0].OccurredAt + (&historyReader{rest: value}).varint()
+		case a == historyReport:
+			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + (&historyReader{rest: value}).varint()})
 		case a < NumAttributes: // else of a newer release
-			h.Attributes = append(h.Attributes, CarriedAttribute{a, int(place >> attributeBits), value})
+			h.Attributes = append(h.Attributes, CarriedAttribute{a, event, value})
 		}
 	}
 	if _, err := h.Corrections.read(); r.failed || err != nil {

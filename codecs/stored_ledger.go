@@ -43,7 +43,7 @@ type Activity struct {
 	Replayed     int64 // rejected events that a replay had just settled in their source
 	Ignored      int64
 	LastIgnored  int64
-	Zoneless     int64    // events whose time has no zone of its own
+	Zoneless     int64    // events whose time has no zone of its own, or is a commit time
 	Shift        Shift    // of those
 	Unshifted    int64    // reread has found that the corrected profile reads the records up to then without their shift
 	Arrivals     Arrivals // not in a Window
@@ -54,6 +54,8 @@ type Shift struct {
 	Minutes     int64 // the event times are this far ahead, or behind if negative
 	Events      int64 // a lower bound of the events with this offset
 	First, Last int64 // of those
+	Cause       Cause // CauseUnixTimes or CauseCommitTime; "" for a wrong zone
+	Proved      bool  // two other times of the records agree, so no backlog can explain the shift
 }
 
 // Window is the activity of an hour or a day, summed over the partitions of a topic.

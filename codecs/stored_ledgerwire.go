@@ -54,6 +54,8 @@ func (s *Shift) fields(c *wire.Coder) {
 	c.Int(2, &s.Events)
 	c.Int(3, &s.First)
 	c.Int(4, &s.Last)
+	c.Name(5, (*string)(&s.Cause))
+	c.Bool(6, &s.Proved)
 }
 
 func (w *Window) fields(c *wire.Coder) {

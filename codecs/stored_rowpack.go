@@ -23,6 +23,10 @@ func (b PackedRow) Pack(r *Row) PackedRow {
 	if b = b.flag(unusual); unusual {
 		b = b.text(r.History).number(r.Since).number(r.Changed).number(r.ThinnedUntil).number(r.PartialUntil)
 	}
+	b = b.flag(r.UnmarkedAt != 0)
+	if r.UnmarkedAt != 0 {
+		b = b.number(r.UnmarkedAt)
+	}
 	if b = b.flag(len(r.Schedule) > 0); len(r.Schedule) > 0 {
 		size := len(b)
 		b = appendSchedule(append(b, 0, 0), r.Schedule, r.Winner.OccurredAt, nil)
@@ -79,6 +83,10 @@ func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 	r.Summarized.Status, r.Summarized.ClosedAt = Status(u.byte()), u.number()
 	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
+	}
+	r.UnmarkedAt = 0
+	if u.byte() != 0 {
+		r.UnmarkedAt = u.number()
 	}
 	if r.Schedule = nil; u.byte() != 0 {
 		start := u.at + 2

@@ -31,6 +31,7 @@ const (
 	rowSchedule      protowire.Number = 16
 	rowThinnedUntil  protowire.Number = 17
 	rowPartialUntil  protowire.Number = 18
+	rowUnmarkedAt    protowire.Number = 19
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -82,7 +83,9 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 		start := len(b)
 		b = wire.EndMessage(appendSchedule(b, r.Schedule, r.Winner.OccurredAt, l), start)
 	}
-	return wire.AppendInt(wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil), rowPartialUntil, r.PartialUntil)
+	b = wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil)
+	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
+	return wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
 }
 
 func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValue) []byte {
@@ -252,6 +255,8 @@ func (r *rowReader) read(row *Row) error {
 			row.ThinnedUntil = r.Int()
 		case rowPartialUntil:
 			row.PartialUntil = r.Int()
+		case rowUnmarkedAt:
+			row.UnmarkedAt = r.Int()
 		case rowHorizon:
 			row.Horizon = r.Time()
 		case rowSummarized:

@@ -65,7 +65,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
 		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}
-	return nil
+	return d.monitor.ObserveDeletes(r, in, verdict)
 }
 
 // Coalesced implements exactlyonce.Coalescer.
@@ -105,7 +105,8 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	}
 	full := d.tallies.fullDue(d.position, now)
 	repeat := (d.monitor.NeedsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
-	sendTally := d.monitor.ExpireOtherHash(now) || full || repeat || d.running.consumed || audited != nil
+	judged := d.monitor.JudgeDeletes(now)
+	sendTally := d.monitor.ExpireOtherHash(now) || judged || full || repeat || d.running.consumed || audited != nil
 	startAudit := !full && d.audit.begins(now)
 	if d.settings.HasEndings() {
 		if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {

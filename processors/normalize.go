@@ -137,3 +137,6 @@ func (s *SourceReader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.E
 	s.each = each
 	s.reader.Read(r, s.relay)
 }
+
+// Shift returns what the event of the running callback of [SourceReader.Read] shows about a wrong time zone.
+func (s *SourceReader) Shift() codecs.Shift { return s.reader.Shift() }

@@ -70,6 +70,15 @@ func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced boo
 		return &msg.verdict, err
 	}
 	msg.event, msg.record, msg.verdict = &d.Event, rec, p.settings.ValidateEvent(d, rec.Timestamp, misplaced)
+	if msg.verdict.Result == counting.Applied && p.settings.DependsOnRow(&d.Event) {
+		row, err := p.Row(d.Event.DeliveryID)
+		if err != nil {
+			return &msg.verdict, err
+		}
+		if !p.settings.AdmitDelete(row, &d.Event) { // before the delete can advance stream time
+			msg.verdict.Result = counting.Ignored
+		}
+	}
 	valid := msg.verdict.Result == counting.Applied
 	if valid {
 		p.stream.Clock = max(p.stream.Clock, d.Event.OccurredAt)
@@ -80,6 +89,21 @@ func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced boo
 	}
 	p.running.stats.count(&msg.verdict, d.Event.OccurredAt)
 	return &msg.verdict, err
+}
+
+// Row implements monitor.Table. The row is valid until the next one is read.
+func (p *partition) Row(id string) (*codecs.Row, error) {
+	e := p.index.entries.get(id)
+	if e == nil {
+		return nil, nil //nolint:nilnil // the table lacks the delivery
+	}
+	return p.row(e)
+}
+
+// IsLive implements monitor.Table.
+func (p *partition) IsLive(id string) bool {
+	e := p.index.entries.get(id)
+	return e != nil && !e.closed
 }
 
 // load returns the key, the entry and the row of a delivery for a callback. The last two are nil if the table lacks it.

@@ -66,7 +66,12 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		d.log.Error("the table has lost rows", "rows", missingRows)
 	}
 	readings := replacement.ReadingsOf(d.table.Decoder, d.cfg.SourceDecoders)
+	ignoresDeletes := map[string]bool{"": d.cfg.Decoder.IgnoresDeletes()}
+	for source, decoder := range d.cfg.SourceDecoders {
+		ignoresDeletes[source] = decoder.IgnoresDeletes()
+	}
 	d.monitor.Recover(monitor.Config{
+		Table: d.partition, IgnoresDeletes: ignoresDeletes,
 		Settings: d.settings, Stream: &d.stream, Unknown: &d.unknown, Decoder: d.table.Decoder, Assignment: a,
 		Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Readings: readings, Now: d.cfg.Now,
 	}, checkpointRow, start.reason == startResumed, missingRows)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 	"deliverystat/processors/kafka"
 )
 
@@ -25,10 +26,11 @@ func (r *Registry) needsKey(record *kafka.Record) (needed bool) {
 		}
 		return headers
 	}}
+	keyless.Trace = &changeevent.Trace{}
 	var d codecs.Decoded
 	decoder.DecodeAll(&keyless, &d, func(e codecs.Element) {
-		// The key tells which columns of a deleted row are real. Otherwise it supplies only the delivery ID.
-		needed = needed || d.Event.Correction.FromStream()
+		// The key names a deleted row, and tells which of its columns are real. Otherwise it supplies only the delivery ID.
+		needed = needed || d.Event.Correction.FromStream() || keyless.Trace.Deletes && !decoder.IgnoresDeletes()
 		if !needed && d.Reason == codecs.MissingField {
 			one := keyless
 			one.Value = e.Value()

@@ -67,6 +67,10 @@ type Change struct {
 	Committed gjson.Result
 	// ByConnector says that Committed is only the time at which the tool read the change.
 	ByConnector bool
+	// ReadAt is the time at which the tool read a snapshot row, if the tool may have no commit times.
+	ReadAt gjson.Result
+	// Envelope is the JSON from which the change was read. It is "" for the data of a CloudEvent.
+	Envelope string
 	// Source is the JSON of Debezium's source block, or "".
 	Source string
 
@@ -152,6 +156,15 @@ func (c *Change) HoldsRow(member string) bool {
 func (c *Change) FillsColumns() bool {
 	return (c.Tool == Debezium || c.Tool == Flattened) && !c.IsDocument() &&
 		!slices.Contains([]string{"mysql", "mariadb", "sqlserver"}, gjson.Get(c.Source, "connector").Str)
+}
+
+// FillsUpdate reports whether the unchanged columns of an update have invented values, as those of a deleted row may. Debezium
+// does that if Oracle does not log all columns. Oracle stores an empty string as NULL, so each empty string is invented.
+func (c *Change) FillsUpdate() bool {
+	if c.Tool != Debezium || c.Op != Update || !strings.Contains(c.Before, `""`) || gjson.Get(c.Source, "connector").Str != "oracle" {
+		return false
+	}
+	return Columns(c.Before, func(_ string, value gjson.Result) bool { return value.Raw == `""` }) != "{}"
 }
 
 // Columns returns an object with the members of row that keep selects.

@@ -31,6 +31,14 @@ func Marks() [10]string {
 
 // Read returns the change in e, whose JSON is raw, or nil if no tool writes such an envelope.
 func (e Envelope) Read(raw string) *Change {
+	c := e.read(raw)
+	if c != nil {
+		c.Envelope = raw
+	}
+	return c
+}
+
+func (e Envelope) read(raw string) *Change {
 	if op := e.Member("op"); op.Type == gjson.String {
 		if c := e.Debezium(op.Str); c != nil {
 			return c
@@ -139,6 +147,8 @@ func (e Envelope) flattened(raw string) *Change {
 	}
 	if c.Op != Snapshot {
 		c.setTime(e.Member("__source_ts_ms"), e.Member("__ts_ms"))
+	} else if !e.Member("__source_ts_ms").Exists() {
+		c.ReadAt = e.Member("__ts_ms")
 	}
 	return c
 }
@@ -172,6 +182,7 @@ type layout struct {
 
 	op, needs   string // the operation, and a further text without which the message is not of this tool
 	notice      string // shows that a message without a row is of this tool
+	proof       string // shows that a message with an unknown operation is of this tool, and not an application's own
 	row, before string
 	table       string
 	committed   string
@@ -181,20 +192,21 @@ type layout struct {
 
 var layouts = []layout{ //nolint:gochecknoglobals // a fixed table
 	{ // By default, an update has only the key and the changed fields. https://www.mongodb.com/docs/manual/reference/change-events/
-		tool: MongoDB, ops: []string{"insert", "update", "delete", "", "drop"}, op: "operationType", needs: "operationType", notice: "clusterTime",
+		tool: MongoDB, ops: []string{"insert", "update", "delete", "", "drop"}, op: "operationType", needs: "operationType", notice: "clusterTime", proof: "clusterTime documentKey",
 		row: "fullDocument", before: "fullDocumentBeforeChange", table: "ns.coll", committed: "wallTime clusterTime", position: "clusterTime",
 	},
 	{ // The JSON formatter. By default, a trail has only the key and the changed columns of an update.
-		tool: GoldenGate, ops: []string{"i", "u", "d", "", "t"}, op: "op_type", needs: "op_type", notice: "table",
+		tool: GoldenGate, ops: []string{"i", "u", "d", "", "t"}, op: "op_type", needs: "op_type", notice: "table", proof: "op_ts pos",
 		row: "after", before: "before", table: "table", committed: "op_ts", position: "pos",
 	},
 	{ // The name of the before image is a setting; these are the ones in the manual. The commit time needs IncludeTransactionDetails.
 		tool: DMS, ops: []string{"insert", "update", "delete", "load", "truncate-table"}, op: "metadata.operation",
-		needs: "metadata.record-type metadata.table-name", notice: "metadata.record-type", row: "data", before: "before-image BeforeImage",
+		needs: "metadata.record-type metadata.table-name", notice: "metadata.record-type", proof: "metadata.record-type",
+		row: "data", before: "before-image BeforeImage",
 		table: "metadata.table-name", committed: "metadata.commit-timestamp", read: "metadata.timestamp", position: "metadata.timestamp",
 	},
 	{ // Also Canal, whose rows are in arrays, and whose ts is when it read the log. https://maxwells-daemon.io/dataformat/
-		tool: Maxwell, ops: []string{"insert", "update", "delete", "bootstrap-insert", "truncate"}, op: "type", needs: "table", notice: "isDdl sql data",
+		tool: Maxwell, ops: []string{"insert", "update", "delete", "bootstrap-insert", "truncate"}, op: "type", needs: "table", notice: "isDdl sql data", proof: "isDdl pkNames database",
 		row: "data", before: "old", table: "table", committed: "es ts", position: "position",
 	},
 	{ // Supabase. Only Realtime has a commit time.
@@ -221,6 +233,9 @@ func (e Envelope) readAs(l *layout) *Change {
 		return nil
 	case l.tool == Maxwell && (row.IsArray() || e.Member("isDdl").Exists()):
 		c.Tool, c.Row, c.Before = Canal, row.Raw, before.Raw
+		if strings.EqualFold(name, "init") { // an initial load
+			c.Op = Snapshot
+		}
 	case l.tool == GoldenGate && c.Op == Update:
 		c.Row, c.Partial = merge(c.Before, c.Row), true
 	case l.tool == MongoDB && name == "replace":
@@ -231,12 +246,14 @@ func (e Envelope) readAs(l *layout) *Change {
 		c.Row = merge(key, c.Before)
 	}
 	switch rowless := strings.Trim(cmp.Or(c.Row, c.Before, key), "{[ ]}") == ""; {
-	case rowless && !e.at(l.notice).Exists(), !rowless && c.Op == Invalid:
+	case rowless && !e.at(l.notice).Exists(), !rowless && c.Op == Invalid && !e.at(l.proof).Exists():
 		return nil
 	case rowless && c.Op != Truncate:
 		c.Op = Other
 	case c.Op != Snapshot:
 		c.setTime(e.at(l.committed), e.at(l.read))
+	default:
+		c.ReadAt = e.at(l.read)
 	}
 	return c
 }

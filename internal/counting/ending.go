@@ -35,6 +35,10 @@ func (s *Settings) NoteYielding(at *StreamTime, e *codecs.Event) {
 	if e.Correction != nil && s.HasEndings() {
 		at.EndingsUntil = max(at.EndingsUntil, refutableUntil(new(codecs.CorrectedEventOf(s.Lifecycle, e))))
 	}
+	// An event before the report of a closing yields to it. The eviction covers the allowed lateness after the closing itself.
+	if s.HasEndings() && e.ReportedAt > AddDuration(e.OccurredAt, s.Lateness) && s.Lifecycle.Terminal(e.Status) {
+		at.EndingsUntil = max(at.EndingsUntil, e.ReportedAt)
+	}
 }
 
 // LeavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or
@@ -131,6 +135,11 @@ func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
 	for i := range h.corrections {
 		until = max(until, refutableUntil(&h.corrections[i]))
 	}
+	for _, r := range h.reports {
+		if s.Lifecycle.Terminal(r.event.Status) {
+			until = max(until, r.at)
+		}
+	}
 	return until
 }
 
@@ -145,13 +154,14 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	s := h.settings
 	h.reset()
 	h.addRow(row)
+	h.place()
 	h.sort()
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return !slices.Contains(s.Dimensions, a.attribute) })
-	// Whether a delete yields depends on the event just before it.
-	kept, deleted := h.events[:0], slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return isDelete(&c.Correction) })
+	// Whether a delete yields depends on the event just before it, and so does the place of a report.
+	kept, keepsAll := h.events[:0], len(h.reports) > 0 || slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return isDelete(&c.Correction) })
 	for i, e := range h.events {
 		compared := sameTimeAndStatus(&e, &row.Winner) || slices.ContainsFunc(h.attributes, func(a carried) bool { return sameTimeAndStatus(&e, &a.by) })
-		if !compared && !deleted {
+		if !compared && !keepsAll {
 			if i > 0 && i+1 < len(h.events) && s.bridged(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue
 			}

@@ -26,6 +26,9 @@ type history struct {
 	rawStatuses []carried
 	corrections []codecs.CorrectedEvent
 	schedule    codecs.Schedule
+	reports     []report
+	placements  []placement          // derived from reports, by place
+	unmarked    int64                // as codecs.Row.UnmarkedAt
 	thinned     int64                // as codecs.Row.ThinnedUntil
 	partial     int64                // as codecs.Row.PartialUntil
 	times       []codecs.StatusStart // memory for addRow
@@ -72,8 +75,9 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	return closing != codecs.Unknown && lastLive > closedAt
 }
 
-// mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of h.
-func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime, h *history) *codecs.Row {
+// mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of buffer.
+func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime, buffer *MergeBuffer) *codecs.Row {
+	h := &buffer.history
 	h.settings = s
 	h.reset()
 	if row == nil {
@@ -83,6 +87,9 @@ func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime,
 		return row
 	}
 	h.addRow(row)
+	if !buffer.replacing {
+		h.dropUndatedDeletes(e)
+	}
 	if e.OccurredAt <= h.thinned && h.interruptedBy(e) {
 		h.partial = max(h.partial, h.thinned)
 	}
@@ -134,6 +141,7 @@ func sameKeys(a, b *codecs.Row) bool {
 func (h *history) reset() {
 	h.events, h.attributes, h.rawStatuses, h.corrections = h.events[:0], h.attributes[:0], h.rawStatuses[:0], h.corrections[:0]
 	h.schedule, h.thinned, h.partial = h.schedule[:0], 0, 0
+	h.reports, h.placements, h.unmarked = h.reports[:0], h.placements[:0], 0
 }
 
 // addStored adds an encoded history.
@@ -150,6 +158,10 @@ func (h *history) addStored(encoded string) error {
 		}
 	}
 	h.events, h.schedule = append(h.events, h.stored.Events...), append(h.schedule, h.stored.Schedule...)
+	for _, r := range h.stored.Reports {
+		h.addReport(&h.stored.Events[r.Event], r.At)
+	}
+	h.unmarked = max(h.unmarked, h.stored.UnmarkedAt)
 	for _, a := range h.stored.Attributes {
 		h.attributes = append(h.attributes, carried{a.Attribute, a.Value, h.stored.Events[a.Event]})
 	}
@@ -166,7 +178,7 @@ func (h *history) addRow(row *codecs.Row) {
 		}
 	}
 	h.schedule, h.thinned, h.partial = append(h.schedule, row.Schedule...), max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
-	h.events = append(h.events, row.Winner)
+	h.events, h.unmarked = append(h.events, row.Winner), max(h.unmarked, row.UnmarkedAt)
 	if row.RawStatus != "" {
 		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Winner})
 	}
@@ -185,6 +197,10 @@ func (h *history) addEvent(e *codecs.Event) {
 	h.addCorrectionOf(e)
 	key := KeyOf(e)
 	h.events = append(h.events, key)
+	if e.ReportedAt != 0 {
+		h.addReport(&key, e.ReportedAt)
+	}
+	h.noteUnmarked(e)
 	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
 	for a, value := range e.Attributes {
 		if value != "" {
@@ -196,12 +212,17 @@ func (h *history) addEvent(e *codecs.Event) {
 	}
 }
 
-func (h *history) orderTime(e *codecs.OrderKey) int64 {
-	return h.settings.OrderTime(e.OccurredAt, e.Status)
-}
-
 func sameTimeAndStatus(a, b *codecs.OrderKey) bool {
 	return a.OccurredAt == b.OccurredAt && a.Status == b.Status
+}
+
+// removeEvents removes some events with all that they carried.
+func (h *history) removeEvents(chosen func(codecs.OrderKey) bool) {
+	h.events = slices.DeleteFunc(h.events, chosen)
+	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return chosen(a.by) })
+	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return chosen(a.by) })
+	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return chosen(e.Key()) })
+	h.reports = slices.DeleteFunc(h.reports, func(r report) bool { return chosen(r.event) })
 }
 
 // sort orders the events. Of several with one time and status, it keeps the latest.
@@ -214,6 +235,13 @@ func (h *history) sort() {
 func (h *history) compare(a, b codecs.OrderKey) int {
 	if c := cmp.Compare(h.orderTime(&a), h.orderTime(&b)); c != 0 {
 		return c
+	}
+	if len(h.placements) > 0 {
+		_, reportedA := h.placedAt(&a)
+		_, reportedB := h.placedAt(&b)
+		if reportedA != reportedB {
+			return cmp.Compare(reportedA, reportedB)
+		}
 	}
 	if c := cmp.Compare(a.Status, b.Status); c != 0 {
 		return c
@@ -260,7 +288,8 @@ func (h *history) row() *codecs.Row {
 	}
 	for _, e := range events {
 		if n := slices.IndexFunc(row.Timeline, func(t codecs.StatusTimes) bool { return t.Status == e.Status }); n >= 0 {
-			row.Timeline[n].Last = e.OccurredAt
+			t := &row.Timeline[n]
+			t.First, t.Last = min(t.First, e.OccurredAt), max(t.Last, e.OccurredAt)
 		} else {
 			row.Timeline = append(row.Timeline, codecs.StatusTimes{Status: e.Status, First: e.OccurredAt, Last: e.OccurredAt})
 		}
@@ -294,7 +323,7 @@ func (h *history) row() *codecs.Row {
 // values count if a new delivery starts between them.
 func (h *history) keepCandidates() {
 	slices.SortFunc(h.attributes, func(a, b carried) int {
-		return cmp.Or(cmp.Compare(a.attribute, b.attribute), h.settings.Compare(&b.by, &a.by))
+		return cmp.Or(cmp.Compare(a.attribute, b.attribute), h.compareRanked(b.by, a.by))
 	})
 	kept := h.attributes[:0]
 	for _, a := range h.attributes {
@@ -364,7 +393,11 @@ func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 			h.stored.Attributes = append(h.stored.Attributes, codecs.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
 		}
 	}
-	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections})
+	h.stored.Reports = h.storedReports(h.stored.Reports[:0])
+	return h.settings.Lifecycle.AppendHistory(b, &codecs.History{
+		Events: h.events, Attributes: h.stored.Attributes, Schedule: h.schedule, Corrections: corrections,
+		Reports: h.stored.Reports, UnmarkedAt: h.unmarked,
+	})
 }
 
 // Joins reports whether next includes a closing that belonged to an earlier delivery in row.

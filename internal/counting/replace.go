@@ -20,14 +20,19 @@ type Replacement struct {
 // changed is false if they can stay as they are. No event of r is late: its sender has compared it with the table.
 func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
 	withEvents := func(to *codecs.Row) *codecs.Row {
-		for i := range r.Add {
-			to = s.Merge(to, &r.Add[i], at).Row
+		merge := func(e *codecs.Event) { to = s.mergeWith(to, e, at, &MergeBuffer{replacing: true}).Row }
+		for _, last := range []bool{false, true} { // a delete that depends on the row needs the other events first
+			for i := range r.Add {
+				if s.DependsOnRow(&r.Add[i]) == last {
+					merge(&r.Add[i])
+				}
+			}
 		}
 		// A history keeps the raw status, ID and hash only of its latest event. One that a later merge has made the latest
 		// has lost them, and repeating the replacement would change the row by bringing them back.
 		for i := range r.Add {
-			if key := KeyOf(&r.Add[i]); to.History != "" && sameTimeAndStatus(&key, &to.Winner) {
-				to = s.Merge(to, &r.Add[i], at).Row
+			if key := KeyOf(&r.Add[i]); to != nil && to.History != "" && sameTimeAndStatus(&key, &to.Winner) {
+				merge(&r.Add[i])
 			}
 		}
 		return to
@@ -115,12 +120,15 @@ func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
 		_, found := slices.BinarySearch(times, at)
 		return found
 	}
+	for _, c := range h.corrections {
+		if c.Undated && named(c.AsOf.UnixNano()) { // its record has that time, and AdmitDelete may have given it another
+			times = append(slices.Clip(times), c.OccurredAt)
+			slices.Sort(times)
+		}
+	}
 	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return c.FromStream() && named(c.OccurredAt) })
 	retracted := func(e codecs.OrderKey) bool { return named(e.OccurredAt) && h.correctionOf(&e) == nil }
 	removed = slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool { return !retracted(e) })
-	h.events = slices.DeleteFunc(h.events, retracted)
-	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return retracted(a.by) })
-	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return retracted(a.by) })
-	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return retracted(e.Key()) })
+	h.removeEvents(retracted)
 	return removed
 }

@@ -74,10 +74,12 @@ func pruned(schedule codecs.Schedule) codecs.Schedule {
 
 // splitSchedule returns the schedule of the delivery that starts at an order time, and leaves that of the earlier ones in h.
 func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
-	slices.SortFunc(h.schedule, h.settings.compareScheduled)
+	slices.SortFunc(h.schedule, func(a, b codecs.Scheduled) int {
+		return cmp.Or(h.comparePlaced(h.settings, a.Key(), b.Key()), h.settings.compareScheduled(a, b))
+	})
 	earlier := h.schedule[:0]
 	for _, e := range h.schedule {
-		if h.settings.OrderTime(e.OccurredAt, e.Status) < start {
+		if h.orderTime(new(e.Key())) < start {
 			earlier = append(earlier, e)
 		} else {
 			current = append(current, e)

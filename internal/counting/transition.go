@@ -10,7 +10,7 @@ import (
 // Result is the outcome of processing a record.
 type Result uint8
 
-// The results. Settings.Apply returns the first four.
+// The results. Settings.Apply returns the first four, or Ignored for a delete that does not concern the row.
 const (
 	Applied   Result = iota // the event is now the latest of its delivery
 	Duplicate               // it equals the latest event
@@ -58,6 +58,8 @@ type MergeBuffer struct {
 	schedule codecs.Schedule      // of row
 	key      codecs.OrderKey      // the key of attributes that came from an older event
 	history  history              // for a row that is not simple
+
+	replacing bool // the events come from a replacement, so their order is not that of the log
 }
 
 // empty returns an empty row whose timeline has capacity for n entries.
@@ -94,27 +96,37 @@ func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) 
 // partition's eviction watermark like any other row, so other late events of the same delivery are
 // still rejected.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	return s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
+	return s.mergeWith(row, e, at, &MergeBuffer{})
+}
+
+func (s *Settings) mergeWith(row *codecs.Row, e *codecs.Event, at StreamTime, buffer *MergeBuffer) Transition {
+	if s.DependsOnRow(e) {
+		e = new(*e)
+		if !s.AdmitDelete(row, e) {
+			return Transition{Ignored, row}
+		}
+	}
+	return s.MergeInto(row, e, s.CompareToLatest(row, e), at, buffer)
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
-// the result of [Settings.CompareToLatest].
+// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete].
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	switch {
-	case order == Duplicate && (Legacy(s.Rules) || !isDelete(e.Correction)): // release 0.4.0 may have merged a delete as an event
+	case order == Duplicate && (Legacy(s.Rules) || !isDelete(e.Correction) && e.ReportedAt == 0): // release 0.4.0 may have merged a delete as an event
 		return Transition{Duplicate, row}
 	case Legacy(s.Rules):
 		return s.legacyMerge(row, e, order, at, buffer)
 	}
 	var merged *codecs.Row
-	simple := !s.mayYield(row, e) && (row == nil || !s.needsHistory(row, e))
+	simple := e.ReportedAt == 0 && !s.mayYield(row, e) && (row == nil || !s.needsHistory(row, e))
 	if simple {
 		merged = s.mergeSimple(row, e, order, at, buffer)
 		// The repeats have no status of their own, so they need statuses that follow each other.
 		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
-		if merged = s.mergeHistory(row, e, at, &buffer.history); merged.Winner != KeyOf(e) {
+		if merged = s.mergeHistory(row, e, at, buffer); merged.Winner != KeyOf(e) {
 			order = Stale
 		} else if order != Duplicate {
 			order = Applied // also if it starts a new delivery after a final status
@@ -159,7 +171,7 @@ func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, a
 	if e.PromisedBy != 0 || e.StartsAt != 0 || row != nil && len(row.Schedule) > 0 {
 		merged = s.withSchedule(row, merged, e, buffer)
 	}
-	return s.withCorrections(row, merged, e, buffer)
+	return s.withCorrections(row, withUnmarked(row, merged, e, buffer), e, buffer)
 }
 
 // withCorrections returns merged, which is row after e, with the corrections of both.

@@ -18,8 +18,6 @@ const (
 	guessSlack = time.Hour
 )
 
-func isDelete(c *codecs.Correction) bool { return c != nil && c.DeletedRow != "" }
-
 // isGuess reports whether c, which has a terminal status, lacks the true closing time.
 func isGuess(c *codecs.Correction) bool {
 	return c != nil && c.Kind == codecs.CorrectionReconcile && (c.ClosedAt.IsZero() || c.Estimated)
@@ -96,6 +94,7 @@ func (h *history) correctionOf(e *codecs.OrderKey) *codecs.CorrectedEvent {
 
 // counted sorts the events, and returns those that do not yield, with the corrections that a row shows of them.
 func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedEvent) {
+	h.place()
 	if len(h.corrections) == 0 {
 		h.sort()
 		return h.events, nil
@@ -120,17 +119,22 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	}
 	for _, c := range deletes {
 		key := h.keyOf(&c)
-		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 })
+		isLater := func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 }
+		before := slices.DeleteFunc(slices.Clone(events), isLater)
 		// A row that moves to another partition of its table is inserted again in the same transaction.
-		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return e.OccurredAt == key.OccurredAt && h.compareUnskewed(e, key) > 0 })
+		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return h.placedTogether(&e, &key) && isLater(e) })
 		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey // the row may have been filtered out, or closed long ago
-		if moved || unknown && len(events) > 0 || len(before) > 0 && h.hasEnded(before) {
+		if moved || unknown && len(events) > 0 && !h.staysRemoved(&c) || len(before) > 0 && h.hasEnded(before) {
 			continue
+		}
+		if h.staysRemoved(&c) {
+			events = before
 		}
 		if unknown { // the row of the ID needs an event, but is in no count
 			c.Kind = codecs.CorrectionRemove
 		}
-		if c.DeletedRow = ""; c.Recorded() {
+		c.DeletedRow, c.Undated = "", false
+		if c.Recorded() {
 			shown = append(shown, c)
 		}
 		events, h.events = append(events, key), append(h.events, key)
@@ -158,7 +162,7 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 			return last
 		}
 	}
-	return slices.MaxFunc(events, func(a, b codecs.OrderKey) int { return h.settings.Compare(&a, &b) })
+	return slices.MaxFunc(events, h.compareRanked)
 }
 
 // refutes reports whether a real event that the export of a guess reflects shows when the delivery really closed: it is
@@ -233,12 +237,6 @@ func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 
 func (h *history) sortCorrections() {
 	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int { return h.compareUnskewed(h.keyOf(&a), h.keyOf(&b)) })
-}
-
-// compareUnskewed orders events as they happened: without the terminal skew, and without the precedence of final statuses.
-func (h *history) compareUnskewed(a, b codecs.OrderKey) int {
-	unskewed := Settings{Lifecycle: h.settings.Lifecycle, Rules: h.settings.Rules, OrderBy: h.settings.OrderBy}
-	return unskewed.compareOccurrence(&a, &b)
 }
 
 // Restarts reports whether next is a later delivery of the ID than row, which may be nil. A delivery also opens later

@@ -58,7 +58,8 @@ func (x *effects) home(id string) int32 {
 // lookUp records e if it has had no effect on partition home of the table. inInput means that e
 // is a valid event of that partition. latest reports whether e is the latest event of its row.
 func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (latest bool, err error) {
-	if x.retracted(e, at) {
+	// What such a delete does depends on the row at its place in the log, which only a replay has.
+	if x.rows.rules[home].DependsOnRow(e) || x.retracted(e, at) {
 		return false, nil
 	}
 	s, table := x.rows.Settings[home], x.rows.tables[home]

@@ -93,6 +93,9 @@ func (x *Explanation) Record(offset int64, r *codecs.Record, misplaced bool) {
 		step.What, step.Why = "late", verdict.Detail
 	case processors.Ignored:
 		step.What, step.Why = verdict.Result.String(), "the record is not a delivery event"
+		if d.Outcome == codecs.IsEvent {
+			step.Why = "the delete does not concern the delivery: it is unknown or removed, or another row with its ID was cleaned up"
+		}
 	default:
 		step.What, step.Why = "refused", verdict.Detail
 	}

@@ -29,6 +29,10 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 		return "it belongs to an earlier delivery of the ID" + note
 	case v.Result == processors.Duplicate:
 		return "it is a duplicate of the newest event" + note
+	case v.Result == processors.Stale && next.Correction().Marked() && e.OccurredAt > next.Winner.OccurredAt:
+		return "the delivery stays removed, because the record does not have the field of the profile's setting removed" + note
+	case (v.Result == processors.Applied) != (x.settings.Compare(&key, &row.Winner) > 0) && hasReports(x.settings.Lifecycle, next):
+		return fmt.Sprintf("%s is the latest event, because the log or the report orders changes, and their own times only date them%s", x.event(&next.Winner), note)
 	case (v.Result == processors.Applied) != (x.settings.Compare(&key, &row.Winner) > 0):
 		return fmt.Sprintf("%s is the latest event, because a removal holds against older events, and deletes and guessed closings yield%s", x.event(&next.Winner), note)
 	case v.Result == processors.Applied:
@@ -39,6 +43,12 @@ func (x *Explanation) why(v processors.Verdict, row, next *codecs.Row, e *codecs
 		effect = "it adds nothing to the row"
 	}
 	return fmt.Sprintf("%s orders before %s by %s; %s%s", x.event(&key), x.event(&row.Winner), x.decisive(&key, &row.Winner), effect, note)
+}
+
+// hasReports reports whether row has events that are ordered by their reports.
+func hasReports(l *codecs.Lifecycle, row *codecs.Row) bool {
+	var h codecs.History
+	return l.ReadHistory(row.History, &h) == nil && len(h.Reports) > 0
 }
 
 // whyAbsorbed explains an event that has changed only the ending, to merged.

@@ -7,6 +7,9 @@
 // gives the counts of Model for long logs, and [History] gives them for every position of a log with
 // several partitions.
 //
+// The models order events by their event times. They leave out what only some change streams and closed_at add: reports,
+// undated deletes and soft deletes. The tests of those rules compare with a simulated database table.
+//
 // The package shares no code with the processors: it uses package codecs for events and
 // statuses, and implements the counting semantics independently. It does no I/O and reads no
 // clock. Its types are not safe for concurrent use.

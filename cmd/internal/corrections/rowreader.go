@@ -261,7 +261,7 @@ func decode(d *codecs.Decoder, r codecs.Record) (out codecs.Decoded) {
 func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 	line := r.Place.Line()
 	switch verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false); {
-	case verdict.Result == processors.Ignored:
+	case verdict.Result == processors.Ignored, f.isCleanup(d.Event.Correction):
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
 		f.Invalid.addFault(line, "the time is in the future: check the time zone of the export (--zone)")
@@ -274,6 +274,12 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 		return true
 	}
 	return false
+}
+
+// isCleanup reports whether c, which may be nil, is the delete of a row that was closed or filtered out. In an export, so
+// is a marked row without a live status. If the table has such a delivery as live, reconcile finds that the export lacks it.
+func (f *rowReader) isCleanup(c *codecs.Correction) bool {
+	return c != nil && (c.Requires != "" || !f.format.Import && c.Marked() && c.DeletedRow == codecs.DeletedKey)
 }
 
 // keep adds the row of an event, with the columns that events do not have.

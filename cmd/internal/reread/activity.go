@@ -29,8 +29,8 @@ type activity struct {
 	dimensions []string      // that are counted
 }
 
-// add records a valid event, whose record has a timestamp in milliseconds.
-func (a *activity) add(d *codecs.Decoded, timestamp int64) {
+// add records a valid event and its shift. Its record has a timestamp in milliseconds.
+func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 	e := &d.Event
 	if a.eventTime = max(a.eventTime, e.OccurredAt); e.Correction != nil && !e.Correction.FromStream() {
 		return
@@ -39,8 +39,9 @@ func (a *activity) add(d *codecs.Decoded, timestamp int64) {
 	for i := range a.fields {
 		a.fields[i].Add(d, timestamp)
 	}
-	if shift := &a.known.Shift; shift.First <= timestamp && timestamp <= shift.Last {
-		if a.duringShift++; ledger.ShiftOf(ledger.Millis(e.OccurredAt), timestamp).Minutes == shift.Minutes {
+	if known := &a.known.Shift; known.First <= timestamp && timestamp <= known.Last {
+		a.duringShift++
+		if shift.Minutes == known.Minutes {
 			a.shifted++
 		}
 	}

@@ -132,13 +132,36 @@ func overtaken(entries []entry) []entry {
 
 // withEvents gives r the events in order of time. Of the duplicates in a topic, it takes the one whose record is retained longest.
 func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record {
+	events = withoutUndoneDeletes(r, events)
 	slices.SortFunc(events, func(a, b tracedEvent) int {
-		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(b.origin.offset, a.origin.offset))
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(a.origin.topic, b.origin.topic),
+			cmp.Compare(b.origin.offset, a.origin.offset))
 	})
 	for _, e := range slices.CompactFunc(events, func(a, b tracedEvent) bool { return a.Hash == b.Hash && a.origin.topic == b.origin.topic }) {
 		r.Add, r.Origins = append(r.Add, e.Event), append(r.Origins, e.origin.String())
 	}
 	return r
+}
+
+// withoutUndoneDeletes retracts the undated deletes that a later record of their partition has undone. A replacement
+// orders its events by time, so the processor cannot tell.
+func withoutUndoneDeletes(r *replacement.Record, events []tracedEvent) []tracedEvent {
+	last := map[topicPartition]int64{} // the offset of the last event that is no delete
+	for i := range events {
+		if e := &events[i]; e.Correction == nil {
+			last[e.origin.topicPartition] = max(last[e.origin.topicPartition], e.origin.offset)
+		}
+	}
+	events = slices.DeleteFunc(events, func(e tracedEvent) bool {
+		undone := e.Correction != nil && e.Correction.Undated && e.origin.offset < last[e.origin.topicPartition]
+		if undone {
+			r.Retract = append(r.Retract, e.OccurredAt)
+		}
+		return undone
+	})
+	slices.Sort(r.Retract)
+	r.Retract = slices.Compact(r.Retract)
+	return events
 }
 
 // decision is what a run does about a delivery.

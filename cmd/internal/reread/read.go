@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -9,7 +10,9 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
@@ -43,7 +46,8 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 
 // collectOld collects the old reading of a record of the input, and reports whether the record, if it is invalid now, has always been.
 func (r *run) collectOld(in *rereadRecord, covered bool) bool {
-	if r.scope.addCheckpoint(in.Record); in.Value == nil {
+	r.scope.addCheckpoint(in.Record)
+	if in.hasOnlyHeaders() {
 		return false
 	}
 	_, earlier := r.collection.phaseOf(in.Record)
@@ -58,17 +62,23 @@ func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
 	if r.collection == nil {
 		return missed || !isCopy // or each run would double the last one
 	}
-	return covered && in.Value != nil && (in.isOriginal() || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
+	return covered && !in.hasOnlyHeaders() && (in.isOriginal() || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
 }
 
 // rereadRecord is a record that a run reads again.
 type rereadRecord struct {
 	*kafka.Record
-	first     origin   // see firstOrigin
-	index     int      // of the event, if the record is the dead letter of one among several
-	claims    []*claim // the dead letters of the record
-	letter    bool     // the record is taken from its dead letter
-	tolerated bool     // if it is invalid, it has always been, and its dead letter has expired
+	first     origin       // see firstOrigin
+	index     int          // of the event, if the record is the dead letter of one among several
+	claims    []*claim     // the dead letters of the record
+	letter    bool         // the record is taken from its dead letter
+	tolerated bool         // if it is invalid, it has always been, and its dead letter has expired
+	shift     codecs.Shift // of the event that is being read
+}
+
+// hasOnlyHeaders reports whether the record is a message from another stage of deliverystat. Any other record without a value is a tombstone.
+func (in *rereadRecord) hasOnlyHeaders() bool {
+	return in.Value == nil && slices.ContainsFunc(in.Headers, func(h *kafka.Header) bool { return bytes.HasPrefix(h.Key, []byte("deliverystat.")) })
 }
 
 func (in *rereadRecord) isOriginal() bool { return in.first == originOf(in.Record, wholeRecord) }
@@ -102,6 +112,7 @@ func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 		if in.index != wholeRecord {
 			o.index = in.index
 		}
+		in.shift = r.readers[record.Topic].Shift()
 		r.readEvent(in, o, []byte(d.Event.DeliveryID), d, v)
 	})
 	return nil
@@ -124,6 +135,7 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 // readInput reads a record of the input. It corrects the key and the partition.
 func (r *run) readInput(in *rereadRecord) {
 	record := table.Record(in.Record)
+	record.Zoneless, record.Trace = new(bool), &changeevent.Trace{}
 	var d codecs.Decoded
 	if r.input.Decode(record, &d); d.Reason == codecs.KeyMismatch {
 		if r.input.AnyKey().Decode(record, &d); d.Outcome == codecs.IsEvent {
@@ -131,6 +143,7 @@ func (r *run) readInput(in *rereadRecord) {
 			r.input.Decode(record, &d)
 		}
 	}
+	in.shift, _ = ledger.ShiftOfEvent(ledger.Event{Decoded: &d, Zoneless: *record.Zoneless, Times: record.Trace.Times}, in.Timestamp.UnixMilli())
 	r.readEvent(in, originOf(in.Record, wholeRecord), []byte(record.Key), &d, r.table.Settings.ValidateEvent(&d, record.Timestamp, false))
 }
 
@@ -170,7 +183,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 	case v.Result == processors.Ignored:
 		t.Ignored++
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
-		t.add(d, in.Timestamp.UnixMilli())
+		t.add(d, in.Timestamp.UnixMilli(), in.shift)
 		return true
 	case in.tolerated, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
 	case v.Reason != "":

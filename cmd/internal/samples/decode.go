@@ -7,6 +7,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
+	"deliverystat/internal/plural"
 )
 
 // AsWritten returns r as input for a decoder. A missing timestamp becomes the current time.
@@ -26,8 +28,10 @@ func (r *Record) AsWritten() codecs.Record {
 type Feed struct {
 	Summary
 
-	decoder *codecs.Decoder
-	usage   *codecs.Usage
+	decoder        *codecs.Decoder
+	usage          *codecs.Usage
+	trace          changeevent.Trace
+	ignoredDeletes int
 	// stamps are the last record timestamps, by hash of the delivery ID. One for the whole file
 	// would run minutes ahead of the clock, and one for each delivery needs memory without bound.
 	stamps [4096]int64
@@ -52,7 +56,13 @@ func NewTopicFeed(decoder *codecs.Decoder) (*Feed, *codecs.Decoder) {
 // that is later than those of the delivery's previous lines.
 func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
 	record := r.AsWritten()
-	if f.decoder.Decode(&record, &out); out.Outcome != codecs.IsEvent {
+	record.Trace = &f.trace
+	f.trace.Begin()
+	f.decoder.Decode(&record, &out)
+	if slices.ContainsFunc(f.trace.Doubts, func(d changeevent.Doubt) bool { return d.Cause == string(codecs.CauseDeleteIgnored) }) {
+		f.ignoredDeletes++
+	}
+	if out.Outcome != codecs.IsEvent {
 		return out
 	}
 	f.stamp(r, record.Timestamp, &out.Event)
@@ -94,8 +104,17 @@ func (f *Feed) Rekey(r *Record, out *codecs.Decoded) {
 	}
 	if out.Outcome == codecs.IsEvent {
 		r.Key = []byte(out.Event.DeliveryID)
+	} else if f.trace.Deletes && (r.Value == nil || string(r.Value) == "null") { // the input cannot tell that the tombstone has followed its delete, whose key has changed
+		r.Key, r.Headers = nil, nil
 	}
 }
 
-// Notes returns a sentence for each setting of the profile that had no effect on the file.
-func (f *Feed) Notes() []string { return f.usage.Notes() }
+// Notes returns a sentence for each setting of the profile that had no effect on the file, or that it lacks.
+func (f *Feed) Notes() []string {
+	notes := f.usage.Notes()
+	if f.ignoredDeletes > 0 {
+		notes = append(notes, "the profile does not set deleted, so "+plural.Count(f.ignoredDeletes, "delete")+" had no effect: "+
+			"set deleted: remove under event, or deleted: ignore if a delete does not end a delivery")
+	}
+	return notes
+}

@@ -93,6 +93,11 @@ func tools() map[string]tool {
 				"commit-timestamp": c.at, "timestamp": c.at.Add(time.Duration(c.position) * time.Microsecond),
 			}}}
 		}},
+		"AWS DMS with its defaults": {"data.", true, func(c change) []object { // the connector lags by an hour
+			return []object{{"data": c.row(), "before-image": c.before, "metadata": object{
+				"record-type": "data", "operation": c.pick("insert", "update", "delete"), "timestamp": c.at.Add(time.Hour + time.Duration(c.position)*time.Millisecond),
+			}}}
+		}},
 		"GoldenGate": {"after.", true, func(c change) []object {
 			return []object{{
 				"table": "T", "op_type": c.pick("I", "U", "D"), "op_ts": c.at.Format("2006-01-02 15:04:05.000000"), "pos": fmt.Sprintf("%020d", c.position),

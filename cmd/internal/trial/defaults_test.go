@@ -51,7 +51,8 @@ func TestDefaultDeletesAndLateClosingsCountLikeTheTable(t *testing.T) {
 		"after a later commit":         {[]change{picked, noted, {live, nil, noon, 3}, {nil, closed, noon, 4}}, "CANCELLED", delivered},
 		"a closing that syncs late":    {[]change{picked, noted, {live, closed, noon, 3}}, "remove", delivered},
 		"a migration": {
-			[]change{{nil, row("DELIVERED", 72*time.Hour), noon, 1}}, "remove", none + "; closed over a day before the last event: DELIVERED 1",
+			[]change{{nil, row("DELIVERED", 72*time.Hour), noon, 1}, {nil, object{"id": "P2", "state": "CREATED", "kind": "parcel"}, noon, 2}},
+			"remove", "live: CREATED 1; closed: none; closed over a day before the last event: DELIVERED 1",
 		},
 	} {
 		profile := "event: {delivery_id: id, status: state, occurred_at: [$commit, changed], only: {kind: [parcel]}, deleted: " + c.deleted + "}"

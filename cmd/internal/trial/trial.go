@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -40,8 +41,16 @@ func New(settings *processors.Settings) *Trial {
 
 // Add applies e, in any order.
 func (t *Trial) Add(e *codecs.Event) {
-	t.rows[e.DeliveryID] = t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
-	*t.clockOf(e.DeliveryID) = max(*t.clockOf(e.DeliveryID), e.OccurredAt)
+	row := t.settings.Merge(t.rows[e.DeliveryID], e, processors.NewStreamTime()).Row
+	if row == nil { // the delete of an unknown delivery
+		return
+	}
+	at := e.OccurredAt
+	if e.Correction != nil && e.Correction.Undated { // the row has given it its time
+		at = counting.MaxEventTime(row)
+	}
+	t.rows[e.DeliveryID] = row
+	*t.clockOf(e.DeliveryID) = max(*t.clockOf(e.DeliveryID), at)
 }
 
 func (t *Trial) clockOf(id string) *int64 {
@@ -120,8 +129,13 @@ func (t *Trial) Closed() (n int) {
 	return n
 }
 
-// Status returns the current status of a delivery that was added.
-func (t *Trial) Status(id string) codecs.Status { return t.rows[id].Winner.Status }
+// Status returns the current status of a delivery, or UNKNOWN if it has had no event.
+func (t *Trial) Status(id string) codecs.Status {
+	if t.rows[id] == nil {
+		return codecs.Unknown
+	}
+	return t.rows[id].Winner.Status
+}
 
 // Counts returns the counts that are not 0 as the API gives them after the last event, as in "live: CREATED 1;
 // closed: none". Deliveries that closed before the window of closed deliveries follow, if there are any.

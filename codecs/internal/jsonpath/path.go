@@ -160,23 +160,30 @@ func (p Path) FindIndexed(x *jsonvalue.Index, o jsonvalue.Object) (v jsonvalue.V
 	return v, len(p) > 0
 }
 
+// Exists reports whether v has a member at p, even if that is null.
+func (p Path) Exists(x *jsonvalue.Index, v gjson.Result) bool { return p.walk(x, v, true).Exists() }
+
 func (p Path) find(x *jsonvalue.Index, v gjson.Result, inStrings bool) jsonvalue.Value {
+	return jsonvalue.Of(p.walk(x, v, inStrings))
+}
+
+func (p Path) walk(x *jsonvalue.Index, v gjson.Result, inStrings bool) gjson.Result {
 	for i := range p {
 		if inStrings && v.Type == gjson.String && x.Validate(v.Str) == "" {
 			v = gjson.Parse(v.Str)
 		}
 		switch s := &p[i]; {
 		case s.isRoot:
-			return jsonvalue.Value{}
+			return gjson.Result{}
 		case v.IsObject():
 			v = x.Member(v, s.name)
 		case v.IsArray() && s.IsIndex:
 			v = element(v, s.Index)
 		default:
-			return jsonvalue.Value{}
+			return gjson.Result{}
 		}
 	}
-	return jsonvalue.Of(v)
+	return v
 }
 
 // element returns one element of array without collecting them: there may be millions.

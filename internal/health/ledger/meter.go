@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 	"deliverystat/internal/health/feed"
 )
 
@@ -21,10 +22,11 @@ type Meter struct {
 // Event is what is known about a record that is not ignored, or about one of its events.
 type Event struct {
 	*codecs.Decoded
-	Reason    codecs.Reason // "" unless it was rejected
-	Zoneless  bool          // its event time has no zone of its own
-	Replayed  bool          // it is the replay of a dead letter
-	Scheduled bool          // it has a start time, or may have had one
+	Reason    codecs.Reason     // "" unless it was rejected
+	Zoneless  bool              // its event time has no zone of its own
+	Times     changeevent.Times // if it is a change
+	Replayed  bool              // it is the replay of a dead letter
+	Scheduled bool              // it has a start time, or may have had one
 }
 
 // Event counts an event.
@@ -37,9 +39,9 @@ func (m *Meter) Event(source string, at int64, e Event) {
 	if e.Reason != "" {
 		a.Rejected, a.LastRejected = addReason(a.Rejected, e.Reason, n), max(a.LastRejected, at)
 	}
-	if e.Zoneless && e.Outcome == codecs.IsEvent {
+	if shift, checked := ShiftOfEvent(e, at); checked {
 		a.Zoneless++
-		a.Shift = vote(a.Shift, ShiftOf(Millis(e.Event.OccurredAt), at))
+		a.Shift = vote(a.Shift, shift)
 	}
 	if a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled; e.Replayed || e.Event.Correction != nil && !e.Event.Correction.FromStream() {
 		a.Arrivals.Published += n // an operator's work must not hide a dead feed

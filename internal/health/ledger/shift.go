@@ -29,13 +29,48 @@ func ShiftOf(eventTime, at int64) codecs.Shift {
 	return codecs.Shift{Minutes: sign * offset / minute, Events: 1, First: at, Last: at}
 }
 
+// ShiftOfEvent returns the shift of an event whose record has the timestamp at. checked is false if no zone can be wrong.
+//
+// A change has up to three times: that of its row, of its commit and of its record. If two of them agree, the third is wrong.
+func ShiftOfEvent(e Event, at int64) (shift codecs.Shift, checked bool) {
+	if e.Outcome != codecs.IsEvent {
+		return shift, false
+	}
+	eventTime, commit, row := Millis(e.Event.OccurredAt), Millis(e.Times.Commit), Millis(e.Times.Row)
+	near := func(a, b int64) bool { return max(a-b, b-a) <= shiftAccuracy }
+	ofCommit, ofRow := ShiftOf(commit, at), ShiftOf(row, commit)
+	switch commitDates := near(eventTime, commit); {
+	case commit == 0:
+		return ShiftOf(eventTime, at), e.Zoneless
+	case ofCommit.Events > 0 && near(row, at) && !commitDates:
+		return shift, e.Zoneless
+	case ofCommit.Events > 0 && near(row, at):
+		shift, shift.Cause, shift.Proved = ofCommit, codecs.CauseCommitTime, true
+	case ofRow.Events > 0 && near(Millis(e.Times.RowAsUTC), commit):
+		shift, shift.Cause, shift.Proved = ofRow, codecs.CauseUnixTimes, true
+	case !commitDates:
+		return ShiftOf(eventTime, at), e.Zoneless
+	case ofRow.Events > 0 && e.Zoneless:
+		shift = ofRow
+	case ofCommit.Events > 0 && (e.Zoneless || !near(row, commit)):
+		shift, shift.Cause = ofCommit, codecs.CauseCommitTime
+	default:
+		return shift, true
+	}
+	shift.First, shift.Last = at, at
+	return shift, true
+}
+
+func sameShift(a, b codecs.Shift) bool { return a.Minutes == b.Minutes && a.Cause == b.Cause }
+
 // vote combines two shifts by the Boyer-Moore majority vote: one that most events have remains.
 func vote(a, b codecs.Shift) codecs.Shift {
 	if a.Events < b.Events {
 		a, b = b, a
 	}
-	if b.Events > 0 && a.Minutes == b.Minutes {
-		return codecs.Shift{Minutes: a.Minutes, Events: a.Events + b.Events, First: min(a.First, b.First), Last: max(a.Last, b.Last)}
+	if b.Events > 0 && sameShift(a, b) {
+		a.Events, a.First, a.Last, a.Proved = a.Events+b.Events, min(a.First, b.First), max(a.Last, b.Last), a.Proved || b.Proved
+		return a
 	}
 	if a.Events -= b.Events; a.Events == 0 {
 		return codecs.Shift{}
@@ -44,7 +79,7 @@ func vote(a, b codecs.Shift) codecs.Shift {
 }
 
 // lastingShift returns the shift of the last of hours, if most zoneless events have had it for at
-// least an hour.
+// least an hour. A proved shift need not last.
 func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
 	var zoneless int64
 	for i := range slices.Backward(hours) {
@@ -52,11 +87,11 @@ func lastingShift(hours []codecs.Window) (shift codecs.Shift, ok bool) {
 		if w.Zoneless == 0 {
 			continue
 		}
-		if w.Shift.Events == 0 || zoneless > 0 && w.Shift.Minutes != shift.Minutes {
+		if w.Shift.Events == 0 || zoneless > 0 && !sameShift(w.Shift, shift) {
 			break
 		}
 		shift, zoneless = vote(shift, w.Shift), zoneless+w.Zoneless
-		if shift.Last-shift.First >= hour && shift.Events >= feed.MinEvents {
+		if (shift.Proved || shift.Last-shift.First >= hour) && shift.Events >= feed.MinEvents {
 			return shift, 2*shift.Events > zoneless
 		}
 	}
@@ -72,10 +107,10 @@ func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
 		// Only an hour that is over can show that most of its events were right.
 		if i := len(hours) - 2; i >= 0 && t.Shift.Events > 0 && w.Zoneless > 0 {
 			before := &hours[i]
-			t.ShiftEnded = t.ShiftEnded || before.Zoneless > 0 && before.First > t.Shift.Last && before.Shift.Minutes != t.Shift.Minutes
+			t.ShiftEnded = t.ShiftEnded || before.Zoneless > 0 && before.First > t.Shift.Last && !sameShift(before.Shift, t.Shift)
 		}
 	case shift.Last <= t.Shift.Last:
-	case shift.Minutes == t.Shift.Minutes && !t.ShiftEnded:
+	case sameShift(shift, t.Shift) && !t.ShiftEnded:
 		t.Shift.Last = shift.Last
 	default:
 		t.Shift, t.ShiftEnded = shift, false

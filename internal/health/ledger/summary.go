@@ -36,7 +36,7 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 			c.EventTimes[t.Source] = t.EventTime
 		}
 		if t.Shift.Events > 0 {
-			c.Shifts = append(c.Shifts, codecs.Incident{Cause: codecs.CauseZone, Source: t.Source, To: t.Shift.Minutes, At: nanos(t.Shift.First)})
+			c.Shifts = append(c.Shifts, codecs.Incident{Cause: cmp.Or(t.Shift.Cause, codecs.CauseZone), Source: t.Source, To: t.Shift.Minutes, At: nanos(t.Shift.First)})
 		}
 		if len(t.Consumed) > 0 {
 			c.Removed = append(c.Removed, codecs.SourceOffsets{Source: t.Source, TopicID: t.TopicID, Partitions: t.Consumed})

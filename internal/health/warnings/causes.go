@@ -100,8 +100,15 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
 		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), so its delivery stays live: " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
+		"and its key does not tell which delivery that was, so the delivery stays live: " +
 		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
+	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, Text: "deleted rows of ${topic} may lack the columns of only or except, and their key is not the delivery ID (${offsets}), " +
+		"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
+		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), and list a time column that is never null in occurred_at, " + removeDeleted},
+	{Type: EventsLost, Reason: codecs.CauseDeleteIgnored, Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, because the profile does not set deleted: " +
+		"set deleted: remove, or deleted: STATUS, under event in the profile, restart, and run deliverystat reread; " +
+		"or, if a delete does not end a delivery, set deleted: ignore, and restart"},
 	{Type: EventsLost, Reason: codecs.CauseIDChanged, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
 		"read this topic with --sources under a new --topic-prefix; or " + removeDeleted},
 
@@ -123,6 +130,12 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
 		"or, if the times are right, run " + acknowledge},
+	{Type: EventTimeShifted, Reason: codecs.CauseUnixTimes, Repair: RereadShift, Text: "the times of the rows of ${topic} are ${shift} their commit times, because numbers in a row " +
+		"are read as local times, so closed, stuck, overdue and on-time counts may be wrong: set unix_times: utc under event in the profile, restart, and run deliverystat reread"},
+	{Type: EventTimeShifted, Reason: codecs.CauseCommitTime, Repair: RereadShift, Text: "the commit times of ${topic} are ${shift} their record timestamps, " +
+		"as if they were local times, so closed, stuck and on-time counts may be wrong: correct the time zone of the connector; or date the changes by a column " +
+		"(remove the commit time from occurred_at in the profile, and replace deleted by removed: {op: [d]}), restart, and run deliverystat reread; " +
+		"or, if the connector lags by exactly that much, run " + acknowledge},
 
 	{Type: FieldMissing, Reason: feed.Absent, Repair: RereadField, Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, so ${effect}: " +
 		"if the producer has renamed it, list both the new and the old path in the profile, " + fixField},

@@ -23,15 +23,17 @@ const clockTolerance = time.Minute
 
 // Config is what a monitor observes.
 type Config struct {
-	Settings    *counting.Settings
-	Stream      *counting.StreamTime // of the running partition
-	Unknown     *Unknown             // of the running partition
-	Decoder     *codecs.Decoder      // of the input
-	Assignment  *exactlyonce.Assignment
-	Sources     []string // as configured in this process
-	SourcesHash uint64
-	Readings    replacement.Readings // of the table's input, and of the sources in this process
-	Now         func() time.Time
+	Settings       *counting.Settings
+	Stream         *counting.StreamTime // of the running partition
+	Unknown        *Unknown             // of the running partition
+	Table          Table                // likewise
+	IgnoresDeletes map[string]bool      // by source, and "" for the input
+	Decoder        *codecs.Decoder      // of the input
+	Assignment     *exactlyonce.Assignment
+	Sources        []string // as configured in this process
+	SourcesHash    uint64
+	Readings       replacement.Readings // of the table's input, and of the sources in this process
+	Now            func() time.Time
 }
 
 // Monitor observes one partition during one assignment. Its state is committed with the checkpoint row and the
@@ -40,6 +42,7 @@ type Monitor struct {
 	cfg Config
 
 	incidents   incidents
+	deletes     deletes
 	accounts    accounts
 	sources     Checkpoints
 	scheduled   string // as in codecs.Progress
@@ -61,6 +64,7 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 		return
 	}
 	m.incidents, m.sources, m.accounts.book, m.scheduled = row.Incidents, row.Sources, row.Rejected, row.Scheduled
+	m.deletes = row.Deletes
 	if missingRows > 0 {
 		m.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
 	}
@@ -187,5 +191,5 @@ func (m *Monitor) AddToTally(t *codecs.Tally) {
 // AddToCheckpointRow copies the monitor's state to a checkpoint row.
 func (m *Monitor) AddToCheckpointRow(row *codecs.Progress) {
 	row.Incidents, row.Rejected, row.Sources = m.incidents.clone(), m.accounts.book.Clone(), m.sources.clone()
-	row.Scheduled = m.scheduled
+	row.Scheduled, row.Deletes = m.scheduled, incidents(m.deletes).clone()
 }

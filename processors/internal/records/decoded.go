@@ -1,13 +1,10 @@
 package records
 
 import (
-	"bytes"
-	"slices"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
-
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/kafka"
@@ -19,14 +16,14 @@ type Decoded struct {
 	Decoded  codecs.Decoded
 	headers  []*kafka.Header
 	Zoneless bool // see codecs.Record
+	Trace    changeevent.Trace
 
-	next       int64  // the offset after the previous record; 0 if there was none
-	deletedKey uint64 // the hash of its key if it may have been a delete, or else 0
+	next int64 // the offset after the previous record; 0 if there was none
 }
 
 // Init prepares in for the records of a topic. in must not be copied afterwards.
 func (in *Decoded) Init(topic string) {
-	in.Record.Topic, in.Record.Zoneless = topic, &in.Zoneless
+	in.Record.Topic, in.Record.Zoneless, in.Record.Trace = topic, &in.Zoneless, &in.Trace
 	in.Record.Headers = func() []codecs.Header { // most records are decoded without their headers
 		headers := make([]codecs.Header, len(in.headers))
 		for i, h := range in.headers {
@@ -39,24 +36,22 @@ func (in *Decoded) Init(topic string) {
 // Reset copies the headers and the timestamp of the next record. The caller sets the key and the value.
 func (in *Decoded) Reset(r *kafka.Record) {
 	in.headers, in.Zoneless, in.Record.Timestamp = r.Headers, false, counting.RecordTime(r.Timestamp)
+	in.Trace.Begin()
 }
 
 // ForLedger returns what the ledger needs to know about the decoded event, which has that verdict.
 func (in *Decoded) ForLedger(v *counting.Verdict, replayed bool, decoder *codecs.Decoder) ledger.Event {
 	d := &in.Decoded
 	scheduled := d.Event.StartsAt != 0 || d.Outcome == codecs.IsRefused && decoder.MayHaveStart(in.Record.Value)
-	return ledger.Event{Decoded: d, Reason: v.Reason, Zoneless: in.Zoneless, Replayed: replayed, Scheduled: scheduled}
+	return ledger.Event{Decoded: d, Reason: v.Reason, Zoneless: in.Zoneless, Times: in.Trace.Times, Replayed: replayed, Scheduled: scheduled}
 }
 
 // Incident returns what the decoded event of r shows about a change stream of that source, if anything.
 // It must be called for each event.
 func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time) (codecs.Incident, bool) {
-	d, next, deletedKey := &in.Decoded, in.next, in.deletedKey
-	if in.next, in.deletedKey = r.Offset+1, 0; d.Outcome != codecs.IsEvent || d.Event.Correction != nil {
-		in.deletedKey = xxhash.Sum64(r.Key)
-	}
-	// A tombstone normally follows its delete directly, but compaction may have removed that. The reports of sources have no value either.
-	if d.Cause == "" || d.Cause == codecs.CauseDeleteAsTombstone && (r.Offset != next || next == 0 || in.deletedKey == deletedKey || isOwn(r)) {
+	d, next := &in.Decoded, in.next
+	in.next = r.Offset + 1
+	if d.Cause == "" || d.Cause == codecs.CauseDeleteAsTombstone && mayHaveHadDelete(r, next, now()) {
 		return codecs.Incident{}, false
 	}
 	at := in.Record.Timestamp
@@ -66,8 +61,13 @@ func (in *Decoded) Incident(r *kafka.Record, source string, now func() time.Time
 	return codecs.Incident{Cause: d.Cause, Source: source, Partition: r.Partition, From: r.Offset, To: r.Offset + 1, Count: 1, At: at}, true
 }
 
-func isOwn(r *kafka.Record) bool {
-	return slices.ContainsFunc(r.Headers, func(h *kafka.Header) bool { return bytes.HasPrefix(h.Key, []byte("deliverystat.")) })
+// minCompactionAge is less than the age at which compaction usually reaches a record, whose segment must be closed first.
+const minCompactionAge = 10 * time.Minute
+
+// mayHaveHadDelete reports whether the delete of a tombstone that names no delivery may have been read before a restart, or
+// compacted. next is the offset after the previous record. A gap of one offset before a recent record is a transaction marker.
+func mayHaveHadDelete(r *kafka.Record, next int64, now time.Time) bool {
+	return next == 0 || r.Offset > next+1 || r.Offset > next && now.Sub(r.Timestamp) > minCompactionAge
 }
 
 // Reject records the decoded event, or all of a rejected list, in a book. It returns their series and their ticket.

@@ -21,6 +21,7 @@ type epoch struct {
 	headers     []kafka.Header // of the events, once they are written
 	deadLetters []records.DeadLetter
 	ignored     int64
+	doubts      int // among the events
 	repairs     records.RepairCounts
 	lost        int64
 	activity    *codecs.Report // for the last event; may be nil
@@ -43,6 +44,7 @@ type sourceEvent struct {
 	timestamp               time.Time // of the record, by which the event was admitted
 	acceptLate              bool
 	replayed                *ledger.Ticket // that the event has settled, or nil
+	doubt                   *kafka.Header  // of a record that has no event; see records.HeaderSourceDoubt
 }
 
 // recycled returns an empty epoch with the memory of ep, unless that has grown in a backlog which is over.
@@ -103,6 +105,10 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 		if e.replayed != nil {
 			headers = append(headers, records.TicketHeader(e.replayed))
 		}
+		value := ep.bytes[e.value:e.end]
+		if e.doubt != nil {
+			headers, value = append(headers, *e.doubt), nil
+		}
 		if i == len(ep.events)-1 && ep.activity != nil {
 			headers = append(headers, ep.reading, reportHeader(ep.activity))
 		}
@@ -110,7 +116,7 @@ func (ep epochWriter) Write(w *exactlyonce.Writer) error {
 			headers, links = append(headers, checkpointHeader(&links[0].checkpoint)), links[1:]
 		}
 		key := unsafe.String(&ep.bytes[e.key], e.offset-e.key) //nolint:gosec // unchanged until the epoch is committed
-		w.RecordNotBefore(e.timestamp, ep.cfg.Events, key, ep.bytes[e.value:e.end], headers[first:])
+		w.RecordNotBefore(e.timestamp, ep.cfg.Events, key, value, headers[first:])
 	}
 	ep.headers = headers
 	if c := ep.caughtUp; c != nil {

@@ -56,7 +56,7 @@ func NewMetrics(reg prometheus.Registerer, sources []string, delayBuckets []floa
 
 // add counts the events of a committed epoch.
 func (m *Metrics) add(source string, ep *epoch, now time.Time) {
-	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events)))
+	m.records.WithLabelValues(source, "republished").Add(float64(len(ep.events) - ep.doubts))
 	m.records.WithLabelValues(source, counting.Ignored.String()).Add(float64(ep.ignored))
 	m.records.WithLabelValues(source, counting.Refused.String()).Add(float64(len(ep.deadLetters)))
 	for i := range ep.deadLetters {
@@ -66,7 +66,7 @@ func (m *Metrics) add(source string, ep *epoch, now time.Time) {
 	m.lost.WithLabelValues(source).Add(float64(ep.lost))
 	delay := m.delay.WithLabelValues(source)
 	for i := range ep.events {
-		if at := ep.events[i].occurredAt; at != 0 { // a replacement has none
+		if at := ep.events[i].occurredAt; at != 0 { // a replacement has none, and neither has a doubt
 			delay.Observe(now.Sub(time.Unix(0, at)).Seconds())
 		}
 	}

@@ -5,7 +5,9 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )
@@ -65,7 +67,7 @@ func NewReader(cfg *ReaderConfig) *Reader {
 	s.in.Init(cfg.Source)
 	s.validate = func(e codecs.Element) {
 		s.each(&s.in.Decoded, e, s.cfg.Settings.ValidateEvent(&s.in.Decoded, s.in.Record.Timestamp, false))
-		s.in.Zoneless = false
+		s.in.Zoneless, s.in.Trace.Times = false, changeevent.Times{}
 	}
 	return s
 }
@@ -107,6 +109,12 @@ func (s *Reader) validateProjected() {
 	s.validate(codecs.Element{Index: -1})
 }
 
+// Shift returns what the event of the running callback shows about a wrong time zone.
+func (s *Reader) Shift() codecs.Shift {
+	shift, _ := ledger.ShiftOfEvent(ledger.Event{Decoded: &s.in.Decoded, Zoneless: s.in.Zoneless, Times: s.in.Trace.Times}, ledger.Millis(s.in.Record.Timestamp))
+	return shift
+}
+
 // Read calls each for every event of r, or once if r is ignored or rejected as a whole. The decoded
 // event is valid only during the call. The caller must have waited for [Schemas.Missing].
 func (s *Reader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element, counting.Verdict)) {
@@ -117,7 +125,7 @@ func (s *Reader) Read(r *kafka.Record, each func(*codecs.Decoded, codecs.Element
 		s.validateProjected()
 		return
 	}
-	if s.openSelected != nil && s.openSelected(r, &s.in.Record) && s.cfg.Decoder.DecodeSelected(&s.in.Record, &s.in.Decoded) {
+	if s.openSelected != nil && r.Value != nil && s.openSelected(r, &s.in.Record) && s.cfg.Decoder.DecodeSelected(&s.in.Record, &s.in.Decoded) {
 		s.validate(codecs.Element{Index: -1})
 		return
 	}

@@ -110,6 +110,10 @@ func (n *State) Consume(r *kafka.Record) error {
 	}
 	n.record = r
 	n.current.Read(r, n.onEvent)
+	for _, doubt := range n.current.in.Trace.Doubts { // among the events, because only a later one resolves a doubt
+		n.running.add(doubt.DeliveryID, r, sourceEvent{index: -1, doubt: records.DoubtHeader(&doubt)}, func(b []byte) []byte { return b })
+		n.running.doubts++
+	}
 	return nil
 }
 

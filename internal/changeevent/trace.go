@@ -1,0 +1,44 @@
+package changeevent
+
+import "github.com/cespare/xxhash/v2"
+
+// Trace is what a decoder notices in the records of one partition, apart from their events. The zero value is ready to use.
+type Trace struct {
+	// These describe the last record.
+	Deletes bool    // it is a delete or a tombstone, of any table
+	Doubts  []Doubt // their strings point into the record
+	Times   Times   // of its last event
+
+	OtherKeys bool   // an event has had a key that is not its delivery ID
+	deleted   uint64 // the hash of the key of the last delete, until its tombstone is read
+}
+
+// Doubt is a delete after which a delivery may be counted wrongly. Only the table can tell whether that is so.
+type Doubt struct {
+	DeliveryID string `json:"-"`
+	Cause      string `json:"cause"` // a codecs.Cause
+	// At and Position are the event time and the sequence of the delete, or 0. An event that is later in either has come
+	// from another partition, so its row has only moved.
+	At       int64 `json:"at,omitempty"`
+	Position int64 `json:"position,omitempty"`
+}
+
+// Times are the times of a change that has a commit time, in Unix nanoseconds. They are 0 if the change lacks them.
+type Times struct {
+	Commit   int64
+	Row      int64 // the row's own time, as the profile reads it
+	RowAsUTC int64 // the same time read as UTC, if it is a number that is read as a local time
+}
+
+// Begin prepares t for the next record.
+func (t *Trace) Begin() { t.Deletes, t.Doubts, t.Times = false, t.Doubts[:0], Times{} }
+
+// NoteDelete records a delete that has a value.
+func (t *Trace) NoteDelete(key string) { t.Deletes, t.deleted = true, xxhash.Sum64String(key) }
+
+// NoteTombstone records a tombstone, and reports whether it only completes the previous delete.
+func (t *Trace) NoteTombstone(key string) (followsDelete bool) {
+	followsDelete = t.deleted == xxhash.Sum64String(key)
+	t.Deletes, t.deleted = true, 0
+	return followsDelete
+}

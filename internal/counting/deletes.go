@@ -1,0 +1,92 @@
+package counting
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// Only the table knows whether the delivery of a deleted row is live. So the decoder passes a delete on, and says what
+// the table must check. Whether a delete then yields to other events is decided in yielding.go.
+
+func isDelete(c *codecs.Correction) bool { return c != nil && c.DeletedRow != "" }
+
+// DependsOnRow reports whether e is a delete that needs [Settings.AdmitDelete].
+func (s *Settings) DependsOnRow(e *codecs.Event) bool {
+	return isDelete(e.Correction) && (e.Correction.Requires != "" || e.Correction.Undated) && !Legacy(s.Rules)
+}
+
+// AdmitDelete reports whether the delete e concerns row, which may be nil. A delete that does not is ignored, because a cleanup
+// of old rows would otherwise fill the table. AdmitDelete gives an undated delete its place after the events of row.
+func (s *Settings) AdmitDelete(row *codecs.Row, e *codecs.Event) bool {
+	c := e.Correction
+	switch {
+	case row == nil:
+		return c.Requires == ""
+	case c.Requires != "" && removed(row):
+		return false
+	case !s.Lifecycle.Terminal(row.Winner.Status):
+		if c.Requires == codecs.RequiresClosed {
+			return false
+		}
+	case c.Undated:
+		e.OccurredAt = codecs.None // a cleanup needs no time, and must not move stream time past the backlog of a connector
+	}
+	if c.Undated {
+		e.OccurredAt, e.Sequence, e.Sequenced = max(e.OccurredAt, MaxEventTime(row)+1), max(e.Sequence, row.Winner.Sequence), true
+		e.Attributes = [codecs.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
+	}
+	return true
+}
+
+// dropUndatedDeletes drops the undated deletes if e, which follows them in the log, shows that the row exists. Their time is that
+// of their record, which is after the next commits if the connector lags.
+//
+// A duplicate of the latest event shows that too: the row may have been inserted as it was, and a restarted connector
+// repeats both the delete and the insert.
+func (h *history) dropUndatedDeletes(e *codecs.Event) {
+	isDropped := func(c codecs.CorrectedEvent) bool { return c.Undated && (e.Unmarked || !c.Marked()) }
+	if e.Correction != nil || !slices.ContainsFunc(h.corrections, isDropped) {
+		return
+	}
+	isDroppedEvent := func(key codecs.OrderKey) bool {
+		c := h.correctionOf(&key)
+		return c != nil && isDropped(*c)
+	}
+	if slices.ContainsFunc(h.events, func(key codecs.OrderKey) bool { return key.OccurredAt > e.OccurredAt && !isDroppedEvent(key) }) {
+		return
+	}
+	h.removeEvents(isDroppedEvent)
+	h.corrections = slices.DeleteFunc(h.corrections, isDropped)
+}
+
+// noteUnmarked records that e can end a removal by a mark. A correction can, because an operator has compared with the database.
+func (h *history) noteUnmarked(e *codecs.Event) {
+	if e.Unmarked || e.Correction.Recorded() && !e.Correction.FromStream() && slices.ContainsFunc(h.corrections, isMarked) {
+		h.unmarked = max(h.unmarked, e.OccurredAt)
+	}
+}
+
+func isMarked(c codecs.CorrectedEvent) bool { return c.Marked() }
+
+// staysRemoved reports whether the events after the delete c have no effect, because none of them shows the row without its mark.
+func (h *history) staysRemoved(c *codecs.CorrectedEvent) bool {
+	return c.Marked() && h.unmarked <= c.OccurredAt
+}
+
+// withUnmarked returns merged, which is the simple row after e, with the time of the latest unmarked event.
+func withUnmarked(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+	var at int64
+	if row != nil {
+		at = row.UnmarkedAt
+	}
+	if e.Unmarked {
+		at = max(at, e.OccurredAt)
+	}
+	if at == merged.UnmarkedAt {
+		return merged
+	}
+	buffer.row = *merged // which may be row itself
+	buffer.row.UnmarkedAt = at
+	return &buffer.row
+}
