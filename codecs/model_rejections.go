@@ -60,8 +60,9 @@ func (r Refusal) String() string {
 func (r Reason) Remedy() string {
 	switch r {
 	case Unreadable:
-		return "the record format is not recognized: set --events-format, or map the fields with --profile; " +
-			"or, if deliverystat dead-letters list shows a list of too many events, split it"
+		return "the values cannot be read, and deliverystat dead-letters list shows why: for Avro or Protobuf, set --schema-registry-url; " +
+			"for a compressed value or AWS Glue's binary formats, have the producer send plain JSON; " +
+			"for another JSON layout, set --events-format, or map the fields with --profile; for a list of too many events, split it"
 	case WrongType, MissingField:
 		return "fields are missing or have the wrong type: map them with --profile"
 	case InvalidID:
