@@ -159,8 +159,14 @@ func (p *parse) openFile(ctx *kong.Context) error {
 	return nil
 }
 
+// argsOnly is the tag of a flag that neither the environment nor the config file sets, because other commands give its name another meaning.
+const argsOnly = "argsonly"
+
 // resolve finds a value for a flag that the arguments do not give.
 func (p *parse) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
+	if flag.Tag.Has(argsOnly) {
+		return nil, nil //nolint:nilnil // see below
+	}
 	if value := p.env[variable(flag.Name)]; value != "" {
 		p.sources[flag.Name] = variable(flag.Name)
 		return value, nil
@@ -203,7 +209,7 @@ func variable(flag string) string {
 // helpWithEnv names in --help the environment variable of each flag, and its
 // default where the placeholder hides that.
 func helpWithEnv(v *kong.Value) string {
-	if v.Flag == nil || v.Name == "help" {
+	if v.Flag == nil || v.Name == "help" || v.Tag.Has(argsOnly) {
 		return v.Help
 	}
 	notes := "$" + variable(v.Name)
