@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 
 	"deliverystat/cmd/internal/command"
@@ -20,7 +21,8 @@ import (
 type proposeCommand struct {
 	TopicSample
 
-	Sample string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
+	Sample  string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
+	Profile string `help:"Keep the paths of this profile, such as an edited proposal, and derive the rest again." placeholder:"FILE" argsonly:""`
 }
 
 // Check implements config.Checker.
@@ -35,6 +37,9 @@ func (c *proposeCommand) Check(problems *config.Problems) {
 // Run implements command.Command.
 func (c *proposeCommand) Run(ctx context.Context, p *command.Process) error {
 	var sample proposal.Sample
+	if err := c.keepProfile(&sample); err != nil {
+		return exit.With(exit.Usage, fmt.Errorf("--profile: %w", err))
+	}
 	from, read := c.Sample, c.readFile
 	if c.Topic != "" {
 		from, read = "topic "+c.Topic, c.readTopic
@@ -55,6 +60,17 @@ func (c *proposeCommand) Run(ctx context.Context, p *command.Process) error {
 		return fmt.Errorf("printing profile: %w", err)
 	}
 	return nil
+}
+
+func (c *proposeCommand) keepProfile(sample *proposal.Sample) error {
+	if c.Profile == "" {
+		return nil
+	}
+	text, err := os.ReadFile(c.Profile)
+	if err != nil {
+		return err
+	}
+	return sample.Keep(text)
 }
 
 func (c *proposeCommand) readFile(_ context.Context, p *command.Process, to *proposal.Sample) error {
@@ -83,12 +99,12 @@ func (c *proposeCommand) readTopic(ctx context.Context, p *command.Process, to *
 		r := &samples.Record{Place: samples.PlaceInTopic(m.Partition, m.Offset), Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
 		r.Headers = table.Record(m).Headers()
 		var opened codecs.Record
-		if reason, _ := processors.OpenRecord(schemas, m, &opened); reason == "" { // a rejected record is not JSON, so the proposal skips it
+		if reason, detail := processors.OpenRecord(schemas, m, &opened); reason == "" {
 			r.Key, r.Value = []byte(opened.Key), opened.Value
+		} else {
+			r.Fault = detail // the value is not JSON, so the proposal skips it
 		}
-		if r.Value != nil {
-			to.Add(r)
-		}
+		to.Add(r)
 	}
 	return err
 }

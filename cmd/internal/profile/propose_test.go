@@ -39,6 +39,30 @@ func TestAProposedProfilePassesItsCheck(t *testing.T) {
 	require.Equal(t, []string{"deliverystat: profile propose: specify either a file of events, or --topic with --kafka-brokers"}, demo.Lines())
 }
 
+func TestAProposalKeepsThePathsOfAProfile(t *testing.T) {
+	dir := t.TempDir()
+	sample, profile := filepath.Join(dir, "log.csv"), filepath.Join(dir, "mine.yaml")
+	clitest.WriteFile(t, sample, "parcel_id,status,what,at\n1,open,created,2026-03-24T09:00:00Z\n1,open,delivered,2026-03-24T09:30:00Z\n")
+	clitest.WriteFile(t, profile, "event: {status: what}\n")
+
+	got := clitest.Invoke(t, "profile", "propose", sample, "--profile", profile)
+
+	require.Equal(t, 0, got.Code, got.Stderr)
+	require.Contains(t, got.Stdout, "  status: what\n")
+	require.Contains(t, got.Stdout, "live: none; closed: DELIVERED 1\n")
+
+	clitest.WriteFile(t, profile, "") // as the shell leaves it if the output is redirected there
+	got = clitest.Invoke(t, "profile", "propose", sample, "--profile", profile)
+	require.Equal(t, 2, got.Code)
+	require.Equal(t, []string{"deliverystat: --profile: the profile is empty; write the new proposal to another file"}, got.Lines())
+
+	// The configuration of serve names the profile of another topic.
+	config := filepath.Join(dir, "config.yaml")
+	clitest.WriteFile(t, config, "profile: korean\n")
+	got = clitest.Invoke(t, "profile", "propose", sample, "--config", config)
+	require.Equal(t, 0, got.Code, got.Stderr)
+}
+
 func TestAProfileIsProposedForATopic(t *testing.T) {
 	brokers := clitest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("parcels"))

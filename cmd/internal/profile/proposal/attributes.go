@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -22,13 +23,16 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
 			return isNative(f, codecs.Attribute(i).String()) || kept(f) && !isPerson
 		}), 0.9)
+		if key := codecs.Attribute(i).String(); s.given.has(key) && !slices.Contains(s.givenFields(key), r.attributes[i].field) {
+			r.attributes[i] = choice{field: cmp.Or(s.givenFields(key)...), given: true}
+		}
 		used = append(used, r.attributes[i].field)
 	}
 	for _, c := range r.attributes {
 		used = append(used, c.others...)
 	}
 	for _, f := range s.fields {
-		if slices.Contains(used, f) || f.inList || f.outer || f.texts+f.numbers < f.n {
+		if slices.Contains(used, f) || f.inList || f.outer || f.previous || f.texts+f.numbers < f.n {
 			continue
 		}
 		named := max(f.score(n.store), f.score(n.region), f.score(n.service)) > 0
@@ -50,10 +54,13 @@ func isNative(f *field, name string) bool {
 // attributes writes the paths of the attributes.
 func (w *writer) attributes() {
 	for i, c := range w.roles.attributes {
-		if c.field != nil && !(w.native && isNative(c.field, codecs.Attribute(i).String())) {
-			changed, _ := w.roles.changes(w.sample, c.field, nil)
-			w.field(codecs.Attribute(i).String(), c, fmt.Sprintf("Changes in %d deliveries: %s", changed, count(c.values)), "")
-		}
+		key := codecs.Attribute(i).String()
+		w.keep(key, func() {
+			if c.field != nil && !(w.native && isNative(c.field, key)) {
+				changed, _ := w.roles.changes(w.sample, c.field, nil)
+				w.field(key, c, fmt.Sprintf("Changes in %d deliveries: %s", changed, count(len(c.values))), "")
+			}
+		})
 	}
 }
 
@@ -61,7 +68,7 @@ func (w *writer) attributes() {
 func (w *writer) unmapped() {
 	var all []string
 	for _, f := range w.roles.unmapped[:min(len(w.roles.unmapped), 10)] {
-		all = append(all, fmt.Sprintf("%s (%s)", w.path(f.path), count(f.values)))
+		all = append(all, fmt.Sprintf("%s (%s)", w.path(f.path), count(len(f.values))))
 	}
 	if len(all) > 0 {
 		w.line("  # Not mapped: %s. To count by one, map it as store_id, region or service, and name it in dimension_labels.", oneLine(strings.Join(all, ", ")))

@@ -2,7 +2,6 @@ package proposal
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -29,9 +28,8 @@ func (w *writer) closings(readings []*reading) []*reading {
 	if err != nil {
 		return readings // the replay reports it
 	}
-	l := p.Lifecycle()
-	reports, live := w.sample.reports(w.roles, l)
-	var entries, final []string
+	reports, live := w.sample.reports(w.roles, p.Lifecycle())
+	var entries []string
 	others := slices.Clone(readings)
 	for _, name := range slices.Sorted(maps.Keys(reports)) {
 		var all []*closing
@@ -48,16 +46,15 @@ func (w *writer) closings(readings []*reading) []*reading {
 		w.line("  # %s precedes the report of %s in %d of %d deliveries, such as %s.", oneLine(w.path(c.path)), name, c.earlier, len(c.delays), examples(c.field))
 		entry := scalar(name) + ": " + w.value(c.reading)
 		if w.needs(c.format); !c.named && (!c.own || 2*c.premature > len(c.delays)) {
-			w.ask("Is it the time at which a delivery became %s? If so, add closed_at: {%s}, and final: [%[1]s] at the top level.", name, entry)
+			w.ask("Is it the time at which a delivery became %s? If so, add closed_at: {%s}", name, entry)
 			continue
 		}
 		w.doubtClosing(name, c, all)
-		entries, final = append(entries, entry), append(final, name)
+		entries = append(entries, entry)
 		others = slices.DeleteFunc(others, func(x *reading) bool { return x == c.reading })
 	}
 	if len(entries) > 0 {
 		w.line("  closed_at: {%s}", strings.Join(entries, ", "))
-		w.rest += w.final(l, final)
 	}
 	return others
 }
@@ -141,36 +138,4 @@ func (s *Sample) closingOf(r *roles, x *reading, status string, reports [][]int,
 		return c
 	}
 	return nil
-}
-
-// final returns the setting that keeps a step from reopening a delivery that had closed by the time of its report. An end that
-// may follow one of those statuses has to be final too. A status after which deliveries of the sample continue is left out,
-// with a question.
-func (w *writer) final(l *codecs.Lifecycle, dated []string) string {
-	resumed, followed := map[string]bool{}, false
-	for _, one := range w.all {
-		name := resolve(l, one.sent)
-		resumed[name] = resumed[name] || one.resumed > 0
-		followed = followed || slices.Contains(dated, name) && one.rest < one.reached
-	}
-	var names []string
-	for status := range codecs.Status(l.Len()) {
-		name := l.Name(status)
-		if l.Terminal(status) && status != l.Abandoned() && !resumed[name] && (followed || stageOf(name).name == "RETURNED" || slices.Contains(dated, name)) {
-			names = append(names, scalar(name))
-		}
-	}
-	open := slices.DeleteFunc(slices.Clone(dated), func(name string) bool { return !resumed[name] })
-	if len(open) > 0 {
-		all := slices.Clone(names)
-		for _, name := range open {
-			all = append(all, scalar(name))
-		}
-		w.ask("Can a delivery continue after %s? Some do in the sample, so a step that is reported after the time in closed_at reopens its delivery. If not, set final: [%s] at the top level.",
-			strings.Join(open, " or "), strings.Join(all, ", "))
-	}
-	if len(open) == len(dated) {
-		return ""
-	}
-	return fmt.Sprintf("# A step may be reported after the time in closed_at, and must not reopen its delivery. Remove a status if deliveries can continue after it.\nfinal: [%s]\n", strings.Join(names, ", "))
 }

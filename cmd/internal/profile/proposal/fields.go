@@ -2,7 +2,6 @@ package proposal
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -47,6 +46,8 @@ type field struct {
 	parent string   // the name before it, as words
 	inList bool
 	outer  bool // it is not in the event, but in its envelope or record
+
+	previous bool // it is in the previous row of an unknown envelope
 
 	fallback *field // the last of also, if the records with this field have that one too
 
@@ -96,6 +97,11 @@ type row struct {
 	op     changeevent.Op // Invalid unless it is the change of a row that is not in an outbox
 	sparse bool           // a change that has only some columns
 	blind  bool           // an update that has the whole row, but not the previous one
+
+	key       string // of the record
+	before    string // the previous row of an update, if the tool may invent its values
+	published int64  // if sent is a commit time: the record timestamp, or else the connector's time
+	afterGap  bool   // records before it may not have been examined
 }
 
 // count sorts the values, and adds them to their fields. Of a repeated member, the last counts, as in the decoder.
@@ -126,6 +132,16 @@ func (r *row) text(f *field) string {
 	return ""
 }
 
+// firstText returns the value of the first of the fields that has one, or "".
+func (r *row) firstText(fields []*field) string {
+	for _, f := range fields {
+		if r.text(f) != "" {
+			return r.text(f)
+		}
+	}
+	return ""
+}
+
 // json returns the value of f, which may be nil, as JSON.
 func (r *row) json(f *field) []byte {
 	if f != nil {
@@ -149,10 +165,16 @@ type Sample struct {
 	lists       map[string]*list           // by path
 	timeDecoder *codecs.Decoder            // reads the times in lists
 	decoders    map[string]*codecs.Decoder // of probes, by their settings
-	tool        changeevent.Tool           // that wrote the changes, if there are any
-	byConnector bool                       // they have its clock, and no commit time
-	truncated   bool
-	deleted     int // rows that were deleted
+	nulls       []*field                   // that were null, and are named like the mark of a deleted row
+	seenNull    map[string]bool            // by path
+	given       given
+
+	unread      int // records that have a value, and no event
+	firstUnread samples.Record
+
+	stream
+	removals []*removal
+	invented invention
 
 	each      string // the path of the list that gives a row for each element
 	nth, size int    // the element that is being collected, and the length of that list
@@ -165,9 +187,11 @@ type list struct{ timed, notFirst, notLast int }
 func (s *Sample) Add(record *samples.Record) {
 	if s.records++; s.byPath == nil {
 		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
+		s.seenNull = map[string]bool{}
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
 	}
 	rows := s.rowsOf(record)
+	s.noteUnread(record, rows)
 	isNew := func(r row) bool {
 		return slices.ContainsFunc(r.values, func(v value) bool { return len(v.field.values) < fewValues && v.field.values[v.text] == 0 })
 	}
@@ -175,6 +199,7 @@ func (s *Sample) Add(record *samples.Record) {
 		return
 	}
 	for i := range rows {
+		rows[i].afterGap = len(s.examined) < s.records-1
 		rows[i].count()
 		s.kept += valueSize * len(rows[i].values)
 	}
@@ -184,7 +209,7 @@ func (s *Sample) Add(record *samples.Record) {
 
 // rowsOf returns a row for each event of a record.
 func (s *Sample) rowsOf(record *samples.Record) (rows []row) {
-	around := row{sent: record.Time}
+	around := row{sent: record.Time, key: string(record.Key)}
 	s.collectRecord(record, &around)
 	for _, object := range s.unwrap(record.Value, &around) {
 		for s.nth, s.size = 0, 1; object.IsObject() && s.nth < s.size && len(rows)*len(record.Value) <= maxKept; s.nth++ {
@@ -231,7 +256,9 @@ func (s *Sample) widen(f *field, fits func(*field) bool) {
 
 // merge gives f the value of other in the rows that have none.
 func (s *Sample) merge(f, other *field) {
-	f.also = append(f.also, other.path)
+	if !slices.Contains(f.also, other.path) {
+		f.also = append(f.also, other.path)
+	}
 	for i := range s.rows {
 		if v, ok := s.rows[i].at(other); ok && s.rows[i].text(f) == "" {
 			v.field = f
@@ -277,6 +304,7 @@ func (p place) path() string {
 func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	switch v = unquoted(v); {
 	case v.Type == gjson.Null:
+		s.noteNull(at)
 	case v.Type == gjson.String:
 		s.note(at, v.Str, v.Type, to)
 	case v.Type != gjson.JSON, v.IsArray() && isCalendar(v):
@@ -378,22 +406,52 @@ func isCalendar(list gjson.Result) bool {
 }
 
 func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
-	path := at.path()
-	f := s.byPath[path]
+	f := s.byPath[at.path()]
 	if f == nil {
-		if len(s.fields) == maxFields || slices.Contains(at.names, "") || len(path) > maxValue || strings.ContainsFunc(path, isUnwritable) {
+		if len(s.fields) == maxFields || !at.isWritable() {
 			return
 		}
-		// Indexes and MongoDB's types, such as $oid, name nothing.
-		names := append([]string{"", at.root}, slices.DeleteFunc(slices.Clone(at.names), func(name string) bool { return name == "-1" || name[0] == '$' })...)
-		f = &field{index: len(s.fields), path: path, inList: at.inList, outer: at.outer, values: map[string]int{}}
-		f.name, f.parent = words(names[len(names)-1]), words(names[len(names)-2])
-		if strings.HasSuffix(path, ".-1") { // the name of a list is in the plural
-			f.name = strings.TrimSuffix(strings.TrimSuffix(f.name, "_"), "s") + "_"
-		}
-		s.fields, s.byPath[path] = append(s.fields, f), f
+		f = newField(at, len(s.fields))
+		s.fields, s.byPath[f.path] = append(s.fields, f), f
 	}
 	*to = append(*to, value{f, text, kind})
+}
+
+// noteNull remembers a column for soft deletes, which may be null in all rows of a sample.
+func (s *Sample) noteNull(at place) {
+	if len(at.names) == 0 || len(s.seenNull) == maxFields || s.seenNull[at.path()] {
+		return
+	}
+	s.seenNull[at.path()] = true
+	if at.isWritable() && best(vocabulary().softDelete, words(at.names[len(at.names)-1])) > 0 {
+		s.nulls = append(s.nulls, newField(at, -1))
+	}
+}
+
+func newField(at place, index int) *field {
+	// Indexes and the types of MongoDB and DynamoDB, such as $oid and S, name nothing.
+	names := slices.DeleteFunc(slices.Clone(at.names), func(name string) bool { return name == "-1" || name[0] == '$' })
+	if isTypeTag(at.path()) && len(names) > 0 {
+		names = names[:len(names)-1]
+	}
+	names = append([]string{"", at.root}, names...)
+	f := &field{index: index, path: at.path(), inList: at.inList, outer: at.outer, values: map[string]int{}}
+	f.name, f.parent = words(names[len(names)-1]), words(names[len(names)-2])
+	f.previous = slices.ContainsFunc(names[:len(names)-1], func(name string) bool { return vocabulary().oldRow.MatchString(words(name)) })
+	if strings.HasSuffix(f.path, ".-1") { // the name of a list is in the plural
+		f.name = strings.TrimSuffix(strings.TrimSuffix(f.name, "_"), "s") + "_"
+	}
+	return f
+}
+
+// isTypeTag reports whether a path ends in the type of a DynamoDB attribute.
+func isTypeTag(path string) bool {
+	return strings.HasSuffix(path, ".S") || strings.HasSuffix(path, ".N") || strings.HasSuffix(path, ".BOOL")
+}
+
+// isWritable reports whether a profile can have the path of p.
+func (p place) isWritable() bool {
+	return !slices.Contains(p.names, "") && len(p.path()) <= maxValue && !strings.ContainsFunc(p.path(), isUnwritable)
 }
 
 // isUnwritable reports whether a path cannot have r.
@@ -442,29 +500,6 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 		v, at = v.Get(inner), at.to(inner)
 	}
 	return nil
-}
-
-// change notes a change event in r, and returns its rows unless they were deleted.
-func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
-	s.tool, r.op, r.sparse, r.blind = cmp.Or(c.Tool, s.tool), c.Op, c.Partial, c.Op == changeevent.Update && !c.Partial && c.Before == ""
-	s.byConnector, s.truncated = s.byConnector || c.ByConnector, s.truncated || c.Op == changeevent.Truncate
-	if c.Partial && c.Tool == changeevent.Debezium && !gjson.Get(c.Row, "_id").Exists() { // the document is gone
-		return nil
-	}
-	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
-		r.sent = at
-	}
-	if c.Field != "" {
-		s.collect(envelope.Get(c.TablePath), place{names: strings.Split(c.TablePath, "."), outer: true}, &r.values)
-	}
-	for one := range c.Rows() {
-		if c.Op == changeevent.Delete {
-			s.deleted++
-		} else if c.Op < changeevent.Truncate {
-			rows = append(rows, gjson.Parse(one.Row))
-		}
-	}
-	return rows
 }
 
 func isOutbox(v gjson.Result) bool {

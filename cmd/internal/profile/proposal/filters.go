@@ -23,29 +23,48 @@ func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.
 // narrow removes the records that are not status changes, and returns the roles in the rest. They are found
 // again after each filter, because other records distort the evidence.
 func (s *Sample) narrow() (r *roles, filters []filter) {
-	if r = s.findRoles(); r.found() && r.delivery.inList { // each element names a delivery
-		all := &Sample{each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
+	s.correctCommits()
+	r = s.findRoles()
+	if r.found() && r.namesSeveral(s) {
+		all := &Sample{given: s.given, each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
 		for i := range s.examined {
 			all.Add(&s.examined[i])
 		}
 		all.records, all.examined = s.records, s.examined
 		*s = *all
+		s.correctCommits()
 		r = s.findRoles()
 	}
-	for _, find := range []func(*Sample, *roles) *filter{(*Sample).otherTables, (*Sample).otherKinds, (*Sample).otherStatuses, (*Sample).withoutID} {
+	apply := func(find func(*roles) *filter) {
 		if !r.found() {
-			break
+			return
 		}
-		f, status, id := find(s, r), r.status.field, r.delivery.field
+		f, status, id := find(r), r.status.field, r.delivery.field
 		if f == nil || len(f.listed) == 0 || !slices.ContainsFunc(s.rows, func(one row) bool { return !f.drops(&one) && one.text(status) != "" && one.text(id) != "" }) ||
 			slices.ContainsFunc(filters, func(other filter) bool { return other.field == f.field && other.except == f.except }) {
-			continue
+			return
 		}
 		f.promise = s.statedBy(r, func(one *row) bool { return f.drops(one) && one.text(status) == "" && len(one.values) > 0 })
 		s.drop(f.drops)
 		r, filters = s.findRoles(), append(filters, *f)
 	}
+	apply(s.otherTables)
+	// These two precede the other filters, which would ignore deletes, and leave gaps between the versions of a row.
+	if r.found() {
+		s.invented = s.dropInvented(r)
+		if s.dropRemovals(r) || s.invented.updates > 0 {
+			r = s.findRoles()
+		}
+	}
+	apply(s.otherKinds)
+	apply(s.otherStatuses)
+	apply(s.withoutID)
 	return r, filters
+}
+
+// namesSeveral reports whether each element of a list names a delivery. A given path may select one element instead.
+func (r *roles) namesSeveral(s *Sample) bool {
+	return r.delivery.inList && (!r.delivery.given || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1"))
 }
 
 func (r *roles) found() bool { return r.status.field != nil && r.delivery.field != nil }
@@ -128,7 +147,7 @@ func (s *Sample) otherKinds(r *roles) *filter {
 			continue
 		}
 		found.why = cmp.Or(strings.TrimSpace(found.why), fmt.Sprintf("The kinds %.60q do not change the status of a delivery in the sample.", found.listed))
-		if len(kept) == 1 && counts[""][stated] == 0 && !found.unsure {
+		if len(kept) == 1 && counts[""][stated] == 0 && !found.unsure && len(s.removals) == 0 { // a removal may be of another kind
 			found.except, found.listed = false, kept
 		}
 		return found

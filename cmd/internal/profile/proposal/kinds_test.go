@@ -29,14 +29,28 @@ func story(template string, statuses ...string) string {
 	return b.String()
 }
 
-func proposeForFile(t *testing.T, file string) string {
+// sampleOf reads a file. The proposal keeps the paths of the given profile, unless that is "".
+func sampleOf(t *testing.T, file, given string) *proposal.Sample {
 	t.Helper()
 	var sample proposal.Sample
+	if given != "" {
+		require.NoError(t, sample.Keep([]byte(given)))
+	}
 	reader := samples.NewReader(strings.NewReader(file))
 	for record := (samples.Record{}); reader.Read(&record) == nil; {
 		sample.Add(&record)
 	}
-	text, err := sample.Profile("a file")
+	return &sample
+}
+
+func proposeForFile(t *testing.T, file string) string {
+	t.Helper()
+	return proposeAgain(t, file, "")
+}
+
+func proposeAgain(t *testing.T, file, given string) string {
+	t.Helper()
+	text, err := sampleOf(t, file, given).Profile("a file")
 	require.NoError(t, err)
 	return text
 }
@@ -91,7 +105,7 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		"nor a middle step":     {story(event+"\n#1"+later+`"status":"sorted"}`, "new", "scan_done", "delivered"), []string{"live: NEW 1, SORTED 1; closed: DELIVERED 2", "{name: SCAN_DONE} # 3 reached, 3 moved on, 0 rest"}},
 		"a constant status":     {plain(`{"invoiceNo":"40#D","firstDetail":{"kind":"CREATED"},"lastDetail":{"kind":"#S","time":"#T"}}`), []string{counts, "status: lastDetail.kind"}},
 		"beside a payload":      {plain(`{"payload":"{\"a\":1}","meta":{"aggregate-id":"#D","event-type":"#S","DATE":"#T"}}`), []string{counts, "status: meta.event-type"}},
-		"names without a hint":  {story(`{"a":"x#D","b":"#S","c":"#T"}`, "Q", "R", "S"), []string{"? No field clearly holds delivery_id, so this is a guess. If it is wrong, set another path. The fields are a, b, c.", "? No field clearly holds status"}},
+		"names without a hint":  {story(`{"a":"x#D","b":"#S","c":"#T"}`, "Q", "R", "S"), []string{"? No field clearly holds delivery_id, so this is a guess. The fields are a, b, c.", "? No field clearly holds status"}},
 		"SNS":                   {plain(fmt.Sprintf(`{"Type":"Notification","Message":%q}`, event)), []string{counts, "status: Message.status"}},
 		"two tables":            {plain(maxwell("deliveries", "#S", "#T") + "\n#0" + maxwell("payments", "FAILED", "#U")), []string{counts, "table: [deliveries]"}},
 		"a table of items":      {plain(maxwell("shipment_items", "CANCELLED", "#U") + "\n" + maxwell("shipments", "#S", "#T")), []string{counts, "table: [shipments]"}},

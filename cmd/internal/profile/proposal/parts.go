@@ -10,6 +10,9 @@ import (
 // joinID looks for a field that distinguishes deliveries with the same ID. The evidence is an ID that has the
 // initial status several times, once with each value of the field.
 func (r *roles) joinID(s *Sample) {
+	if r.delivery.given {
+		return
+	}
 	firsts := map[string]int{}
 	for _, rows := range r.groups {
 		firsts[s.rows[rows[0]].text(r.status.field)]++
@@ -112,7 +115,12 @@ func (r *roles) hiddenEnd(s *Sample) string {
 func (r *roles) joinStatus(s *Sample) {
 	r.sent = r.status.field
 	n, statuses := vocabulary(), s.statusesOf(r)
+	givenParts := s.givenFields(keyStatus)
 	for _, f := range s.fields {
+		isGiven := s.given.hasParts(keyStatus) && slices.Contains(givenParts, f)
+		if s.given.hasParts(keyStatus) && !isGiven || f.previous || r.isRevised(s, f) {
+			continue
+		}
 		if len(f.values) > 5 || f == r.status.field || f == r.status.fallback || f == r.idPart || f == r.time.field || f == r.delivery.field || s.determines(r.status.field, f) {
 			continue
 		}
@@ -134,7 +142,7 @@ func (r *roles) joinStatus(s *Sample) {
 		}
 		evidence := fmt.Sprintf("%s (%s) changes in %d deliveries, of which %d then repeat a status.", f.path, examples(f), changed, restarts)
 		switch {
-		case len(joined) > 0 && (changed > 0 || f.score(n.outcome) > 0):
+		case len(joined) > 0 && (isGiven || !r.status.given && (changed > 0 || f.score(n.outcome) > 0)):
 			r.statusPart, r.joined, r.partDoubt = f, joined, evidence
 			if !proven {
 				r.partDoubt = "? " + evidence + " Does it change the outcome as the aliases say? If not, remove it from status."

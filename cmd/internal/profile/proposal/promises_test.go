@@ -287,11 +287,19 @@ func TestAnExportWithOneRowPerOrder(t *testing.T) {
 		}
 		file += fmt.Sprintf("O-%d,%s,%s,%s,%s\n", d, status, day(0, "09:00:00"), steps, day(5, "00:00:00"))
 	}
-	text := proposeForFile(t, file)
+	text := proposeAgain(t, file, proposeForFile(t, file))
 	require.Contains(t, text, "occurred_at: [at_customer, handed_to_carrier, bought]")
 	require.Contains(t, text, "42 of 56 (75%) with {date: estimated_arrival}")
 	require.Contains(t, text, "If so, add promised_by: {date: estimated_arrival}")
 	require.Contains(t, text, "? Does midnight stand for the day that begins then? If it is the deadline itself, 28 of 56 are on time: then set promised_by: estimated_arrival")
+}
+
+func TestALateClosingWithoutAStepIsNoWaitAtAPickupPoint(t *testing.T) {
+	t.Parallel()
+	const event = `{"delivery_id":"#D","status":"#S","occurred_at":"#T","promised_by":"2026-03-24T#P:00Z"}`
+	text := propose(t, linesOf(journeys(repeat(6, "CREATED/10:00 DELIVERED/10:00", repeat(4, "DELIVERED/08:00")...), event)))
+	require.Contains(t, text, "on time: 6, late: 4")
+	require.Empty(t, questionsOf(text), text)
 }
 
 func TestAWaitAtAPickupPointIsAskedAbout(t *testing.T) {
@@ -361,23 +369,22 @@ func TestAClosingTimeThatIsOnlyAskedAboutIsOneEditAway(t *testing.T) {
 	}
 	text := propose(t, events)
 	require.Contains(t, text, "on time: 1, late: 3")
-	edit := regexp.MustCompile(`If so, add (closed_at: \{.*\}), and (final: \[.*\]) at the top level\.`).FindStringSubmatch(text)
+	edit := regexp.MustCompile(`If so, add (closed_at: \{.*\})`).FindStringSubmatch(text)
 	require.NotNil(t, edit, text)
 
-	edited := strings.Replace(text, "\nevent:\n", "\nevent:\n  "+edit[1]+"\n", 1) + edit[2] + "\n"
+	edited := strings.Replace(text, "\nevent:\n", "\nevent:\n  "+edit[1]+"\n", 1)
 	require.Equal(t, "live: none; closed: DELIVERED 4; of all closed ones, on time: 3, late: 1", countWith(t, edited, events))
 }
 
-func TestAClosingTimeWithoutAFinalStatusIsAskedAbout(t *testing.T) {
+func TestAClosingTimeNeedsNoFinalStatus(t *testing.T) {
 	t.Parallel()
-	events := append(reportedLate("", `,"delivered_at":"#C"`),
-		`{"id":"D-3","status":"DELIVERING","updated_at":"2026-03-24T13:00:00Z"}`,
-		`{"id":"D-3","status":"DELIVERED","updated_at":"2026-03-24T14:00:00Z","delivered_at":"2026-03-24T13:30:00Z"}`)
-	text := propose(t, events)
+	text := propose(t, reportedLate("", `,"delivered_at":"#C"`))
 	require.Contains(t, text, "closed_at: {DELIVERED: delivered_at}")
-	edit := regexp.MustCompile(`\? Can a delivery continue after DELIVERED\? .* If not, set (final: \[.*\]) at the top level\.`).FindStringSubmatch(text)
-	require.NotNil(t, edit, text)
-	require.Equal(t, "live: none; closed: DELIVERED 4", countWith(t, text+edit[1]+"\n", events))
+	require.Contains(t, text, "live: none; closed: DELIVERED 4\n")
+	p, err := codecs.ParseProfile([]byte(text))
+	require.NoError(t, err)
+	delivered, _ := p.Lifecycle().Lookup("DELIVERED")
+	require.False(t, p.Lifecycle().Final(delivered))
 }
 
 func TestRecordsWithoutATimeAreJudgedByTheSampleAndNotByTheClock(t *testing.T) {

@@ -220,10 +220,11 @@ func TestCapturedRecords(t *testing.T) {
 
 // Where two fields would do, the second is asked about.
 func TestAPlausibleAlternativeIsMentioned(t *testing.T) {
-	text := propose(t, history(`{"delivery_no":"ID","shipment_no":"ORDER","state":"STATUS","order_status":"xSTATUS","event_time":"TIME","timestamp":UNIX}`,
-		[]string{"NEW", "SENT"}, []string{"GONE"}))
-	require.Contains(t, text, "? Or is it shipment_no, such as")
-	require.Regexp(t, `\? Or is it (timestamp|event_time), such as`, text)
+	file := strings.Join(history(`{"delivery_no":"ID","shipment_no":"ORDER","state":"STATUS","order_status":"xSTATUS","event_time":"TIME","timestamp":UNIX}`,
+		[]string{"NEW", "SENT"}, []string{"GONE"}), "\n")
+	questions := questionsOf(proposeForFile(t, file))
+	require.Len(t, questions, 1, "the other status and the other time would count the same")
+	require.Contains(t, questions[0], "? Or is it shipment_no, such as")
 }
 
 // A delivery's events are ordered by time, not by line. The lines break ties, from whichever end the file
@@ -276,7 +277,7 @@ func TestTimesOfSteps(t *testing.T) {
 		}
 		events = append(events, event+"}")
 	}
-	text := propose(t, events)
+	text := proposeAgain(t, strings.Join(events, "\n"), propose(t, events))
 	require.Contains(t, text, "? Each delivery has one row with several times.")
 	require.Contains(t, text, "occurred_at: [배송완료일시, 배송출발일시, 상차일시, 접수일시]")
 	require.Contains(t, text, "? Does 상차 end a delivery?")

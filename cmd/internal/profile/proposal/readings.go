@@ -109,7 +109,7 @@ func (s *Sample) completeFormat(r *roles, x *reading) bool {
 	case s.isKorean():
 		t.zone = "Asia/Seoul"
 	}
-	x.format = t
+	x.format = s.given.settings(t)
 	return true
 }
 

@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/cmd/internal/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 )
 
 // decode decodes the kept records with a profile, until each returns false. As in a source topic, keys are
@@ -21,8 +23,11 @@ func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.De
 	}
 	d, began := d.AnyKey(), time.Now().UnixNano()
 	var out codecs.Decoded
+	var trace changeevent.Trace // tells a lone tombstone from one that follows its delete
 	for i, more := 0, true; i < len(s.examined) && more; i++ {
 		record := s.examined[i].AsWritten()
+		record.Trace = &trace
+		trace.Begin()
 		if s.examined[i].Time == 0 {
 			record.Timestamp = began + int64(i) // in the order of the lines
 		}
@@ -50,8 +55,8 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 }
 
 // replay counts the sample with the profile in text. It returns the number of deliveries, and comments with the
-// counts and a question for each sign that they are wrong.
-func (s *Sample) replay(text string) (deliveries int, comments string) {
+// counts and a question for each sign that they are wrong. ordered says that the last record of a delivery should have its status.
+func (s *Sample) replay(text string, ordered bool) (deliveries int, comments string) {
 	p, err := codecs.ParseProfile([]byte(text))
 	if err != nil {
 		return 0, "# ? " + oneLine(err.Error()) + "\n"
@@ -92,7 +97,7 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 	if counted.Closed() > 0 {
 		n = min(n, counted.Differing(first))
 	}
-	if 5*n > len(last) {
+	if ordered && 5*n > len(last) {
 		questions = append(questions, fmt.Sprint(n, " deliveries do not have the status of their last record. Is occurred_at the time of the status, and delivery_id that of one delivery?"))
 	}
 	comments = fmt.Sprintf("# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
@@ -100,6 +105,38 @@ func (s *Sample) replay(text string) (deliveries int, comments string) {
 		comments += "# ? " + oneLine(strings.TrimSpace(question)) + "\n"
 	}
 	return len(last), comments
+}
+
+// noteUnread counts a record without rows as a tombstone, or as one that may be unreadable.
+func (s *Sample) noteUnread(record *samples.Record, rows []row) {
+	switch {
+	case len(rows) > 0:
+	case len(record.Value) == 0 || string(record.Value) == "null":
+		if len(record.Key) > 0 {
+			s.tombstones++
+		}
+	default:
+		if s.unread == 0 {
+			s.firstUnread = *record
+		}
+		s.unread++
+	}
+}
+
+// whyUnread returns why the decoder rejects the records, if most have no event. Otherwise it returns nil.
+func (s *Sample) whyUnread() error {
+	if 2*s.unread <= s.records-s.tombstones {
+		return nil
+	}
+	p, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName) // it is part of the program
+	d, _ := p.NewDecoder(codecs.FormatAuto)                  // the format is valid
+	var out codecs.Decoded
+	d.AnyKey().Decode(new(s.firstUnread.AsWritten()), &out)
+	why := cmp.Or(s.firstUnread.Fault, out.Detail)
+	if why == "" {
+		return nil
+	}
+	return fmt.Errorf("%d of %d records cannot be read; the first, in %s: %s", s.unread, s.records, s.firstUnread.Place, oneLine(why))
 }
 
 // builtin returns the built-in profile that decodes the sample and knows its statuses, or "". A profile of a

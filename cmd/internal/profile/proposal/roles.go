@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"deliverystat/internal/changeevent"
 )
 
 // candidate is a field that may have a role.
@@ -22,6 +20,7 @@ type choice struct {
 	*field // nil if there is none
 	others []*field
 	unsure bool // no field was good enough, and this is the best
+	given  bool // it is that of the given profile
 }
 
 // scoreMargin is how far below the best score an alternative is still mentioned.
@@ -78,42 +77,23 @@ type roles struct {
 	steps                  []*field            // times that few rows have, where each delivery has one row; the rarest first
 	still                  *field              // a time that does not advance
 	updates                int                 // rows that are updates in a change stream
-	table                  bool                // the rows are changes of a table with one row per delivery
+	inRows                 bool                // the events are the rows of a change stream
+	kind                   tableKind
 }
 
 // findRoles scores all fields, and chooses one for each role.
 func (s *Sample) findRoles() *roles {
 	n, r := vocabulary(), &roles{readings: map[*field]*reading{}}
-	if r.status = s.guess(s.statuses(nil), 0.9); r.status.field == nil {
+	r.findIDAndStatus(s)
+	if !r.found() {
 		return r
 	}
-	if r.delivery = s.findDelivery(r.status.field); r.delivery.field == nil {
-		return r
-	}
-	// A few deliveries and their statuses fit each other's roles, but there are more deliveries than statuses.
-	if id := r.status.field; len(id.values) > len(r.delivery.values) && id.score(n.status) < 1 && r.delivery.score(n.delivery) < 1 && 2*stages(id) < id.n {
-		r.status.field = r.delivery.field
-		if r.delivery = s.findDelivery(r.status.field); r.delivery.field == nil {
-			return r
-		}
-	}
-	// Choose the status again, now that the groups show which fields change within a delivery.
-	r.group(s, r.delivery.field)
-	if r.status = s.guess(s.statuses(r), 0.9); r.status.field == nil {
-		return r
-	}
-	s.widen(r.status.field, func(f *field) bool {
-		paid := best(n.status, f.parent+f.name) < 0
-		return f != r.delivery.field && f.score(n.status) >= 1 && !paid && (f.name == r.status.name || 2*overlap(f, r.status.field) >= len(f.values))
-	})
-	r.fallBack(s)
-	r.status.unsure = r.status.unsure || r.status.score(n.status) < 1 && !slices.ContainsFunc(r.status.order, isStage)
-	r.delivery.unsure = r.delivery.unsure || r.status.unsure && r.delivery.score(n.delivery) == 0 // its score depends on the status
 	r.findTable(s)
 	r.findTime(s)
 	r.eventTimes = s.eventTimes(r)
 	r.joinID(s)
 	r.joinStatus(s)
+	r.keepPlausible(s)
 	used := []*field{r.delivery.field, r.status.field, r.time.field}
 	r.event = s.pick(s.named(n.event, used, func(f *field) bool { // it differs in each event, except in duplicates
 		return (f.n >= 5 || f.name != "_id_") && !f.outer && s.share(f) >= 0.9 && len(f.values) >= min(f.n, maxValues)*9/10
@@ -124,6 +104,46 @@ func (s *Sample) findRoles() *roles {
 	}), 0.8)
 	r.findAttributes(s, append(used, r.event.field))
 	return r
+}
+
+// findIDAndStatus chooses the two fields together, because each is recognized by how it behaves with the other.
+func (r *roles) findIDAndStatus(s *Sample) {
+	n := vocabulary()
+	r.delivery.field, r.status.field = s.givenField(keyID), s.givenField(keyStatus)
+	r.delivery.given, r.status.given = r.delivery.field != nil, r.status.field != nil
+	if !r.status.given {
+		r.status = s.guess(s.statuses(r), 0.9)
+	}
+	if r.status.field != nil && !r.delivery.given {
+		r.delivery = s.findDelivery(r.status.field)
+	}
+	if r.found() && !r.status.given && !r.delivery.given {
+		// A few deliveries and their statuses fit each other's roles, but there are more deliveries than statuses.
+		if id := r.status.field; len(id.values) > len(r.delivery.values) && id.score(n.status) < 1 && r.delivery.score(n.delivery) < 1 && 2*stages(id) < id.n {
+			r.status.field = r.delivery.field
+			r.delivery = s.findDelivery(r.status.field)
+		}
+	}
+	if !r.found() {
+		return
+	}
+	r.group(s, r.delivery.field)
+	if r.status.given {
+		return
+	}
+	// Choose the status again, now that the groups show which fields change within a delivery.
+	if r.status = s.guess(s.statuses(r), 0.9); r.status.field == nil {
+		return
+	}
+	s.widen(r.status.field, func(f *field) bool {
+		paid := best(n.status, f.parent+f.name) < 0
+		return f != r.delivery.field && f.score(n.status) >= 1 && !paid && (f.name == r.status.name || 2*overlap(f, r.status.field) >= len(f.values))
+	})
+	r.fallBack(s)
+	r.status.unsure = r.status.unsure || r.status.score(n.status) < 1 && !slices.ContainsFunc(r.status.order, isStage)
+	if r.status.unsure && !r.delivery.given && r.delivery.score(n.delivery) == 0 { // its score depends on the status
+		r.delivery.unsure = true
+	}
 }
 
 // findDelivery chooses the ID. An order ID is no candidate if it is shared by the values of an ID that repeats too.
@@ -146,20 +166,6 @@ func (s *Sample) findDelivery(status *field) choice {
 // overlap returns how many values two fields share.
 func overlap(a, b *field) int {
 	return len(slices.DeleteFunc(slices.Clone(a.order), func(text string) bool { return b.values[text] == 0 }))
-}
-
-// findTable tells the changes of a delivery table from those of a history, which inserts a row for each status.
-func (r *roles) findTable(s *Sample) {
-	inserts := 0
-	for _, one := range s.rows {
-		if one.op == changeevent.Update {
-			r.updates++
-		} else if one.op != changeevent.Invalid {
-			inserts++
-		}
-	}
-	again := inserts - len(r.groups) // a row that moves is deleted and inserted again
-	r.table = r.updates > 0 || inserts > 0 && again <= s.deleted && 2*again < len(r.groups)
 }
 
 // group groups the rows by delivery ID.
@@ -200,6 +206,9 @@ func depth(f *field) float64 {
 	if f.outer { // the event's own field comes first
 		d -= 0.25
 	}
+	if f.previous {
+		d--
+	}
 	return d
 }
 
@@ -208,7 +217,7 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 	for _, f := range s.fields {
 		named := f.score(vocabulary().status)
 		few := len(f.values) <= fewValues && (f.n < 20 || len(f.values)*3 <= f.n)
-		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 && named < 1 || r != nil && f == r.delivery.field {
+		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 && named < 1 || f == r.delivery.field {
 			continue
 		}
 		known := float64(stages(f)) / float64(f.n)
@@ -219,7 +228,7 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 		if len(f.values) == 1 && f.n >= 5 {
 			score -= 0.8
 		}
-		if r != nil {
+		if r.groups != nil {
 			if changed, of := r.changes(s, f, nil); of > 0 {
 				// A status moves on, while the kinds of records alternate.
 				_, differing := s.repeats(r.delivery.field, f)

@@ -11,6 +11,7 @@ import (
 // promise writes promised_by where name and evidence agree, and otherwise asks. It returns the reading that it wrote, or nil.
 func (w *writer) promise(readings []*reading) *reading {
 	all, estimate := w.promises(readings)
+	all = w.withoutImpossible(all)
 	if slices.ContainsFunc(all, func(p *promise) bool { return p.judged > 0 }) {
 		w.line("  # Successful deliveries that would be on time, with each time that stays the same within a delivery:")
 		for _, p := range all {
@@ -38,6 +39,21 @@ func (w *writer) promise(readings []*reading) *reading {
 	return p.reading
 }
 
+// withoutImpossible removes the times of creation by which most deliveries have already closed, and asks for the cause.
+// A date is no such time, because it lasts until the end of its day.
+func (w *writer) withoutImpossible(all []*promise) []*promise {
+	return slices.DeleteFunc(all, func(p *promise) bool {
+		if p.named != past || 2*p.met <= p.judged {
+			return false
+		}
+		hasClock := p.form == asTime && (p.numbers > 0 || strings.Contains(p.order[0], ":"))
+		if hasClock && p.judged >= minEvidence && p.distance >= significant {
+			w.ask("%d of %d deliveries closed before their %s, which is impossible. Are zone and occurred_at right? Until then, the on-time rate may be wrong too.", p.met, p.judged, p.value)
+		}
+		return true
+	})
+}
+
 // doubtChoice asks whether p is the promise, unless its name and the sample agree, and asks about the others that may be it.
 func (w *writer) doubtChoice(p *promise, others []*promise) {
 	const question = "Is %s the time by which the customer was promised the delivery? %s"
@@ -56,7 +72,8 @@ func (w *writer) doubtChoice(p *promise, others []*promise) {
 		byName := p.supported() && other.named < 0
 		byEvidence := proven && !other.supported() && other.named < promiseWord && other.field != p.field
 		countsAlike := p.judged > 0 && other.met == p.met && other.distance == p.distance
-		return !other.possible() || byName || byEvidence || countsAlike
+		unnamed := other.named <= 0 && (other.outer || 2*other.ahead <= other.stated) // such as the time at which a connector read the record
+		return !other.possible() || unnamed || byName || byEvidence || countsAlike
 	})
 	for _, other := range rivals[:min(len(rivals), maxAlternatives)] {
 		w.needs(other.format)
@@ -89,7 +106,7 @@ func (w *writer) collections(p *promise) {
 	for _, step := range slices.Sorted(maps.Keys(p.lateAfter)) {
 		late, all := p.lateAfter[step], p.byLastStep[step]
 		stage := stageOf(step)
-		if (!stage.known() || stage.name == "AT_PICKUP") && late >= minEvidence && 4*late >= all && late*(p.judged-all) > 2*(total-late)*all {
+		if step != "" && (!stage.known() || stage.name == "AT_PICKUP") && late >= minEvidence && 4*late >= all && late*(p.judged-all) > 2*(total-late)*all {
 			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? If so, add terminal: true, successful: true and final: true to that status.", late, all, step)
 		}
 	}

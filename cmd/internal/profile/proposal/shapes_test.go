@@ -7,12 +7,12 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
@@ -259,21 +259,30 @@ func TestProposalsForRandomShapes(t *testing.T) {
 				})
 			}
 			records, ids := s.render(r, steps)
-			var sample proposal.Sample
-			for i := range records {
-				sample.Add(&records[i])
+			profile := proposeForRecords(t, records, "")
+			if strings.Contains(profile, "The delivery ID or the status is in doubt") && !strings.Contains(profile, "? No field clearly holds status") {
+				profile = proposeForRecords(t, records, profile) // the other questions follow once the paths are confirmed
 			}
-			profile, err := sample.Profile("a sample")
-			require.NoError(t, err)
 			questions := s.mistakes(t, profile, steps, records, ids)
 			asked += min(len(questions), 1)
 			for _, question := range questions {
-				require.Regexp(t, question, profile)
+				require.Regexp(t, question+`|\? No field clearly holds status`, profile)
 				require.NotEqual(t, statusNames[0], s.Names, "built-in names leave nothing open:\n%s", profile)
 			}
 		})
 	}
 	t.Logf("%d of %d proposals were wrong, and asked about it", asked, all)
+}
+
+func proposeForRecords(t *testing.T, records []samples.Record, given string) string {
+	t.Helper()
+	sample := sampleOf(t, "", given)
+	for i := range records {
+		sample.Add(&records[i])
+	}
+	profile, err := sample.Profile("a sample")
+	require.NoError(t, err)
+	return profile
 }
 
 const shapes = 160

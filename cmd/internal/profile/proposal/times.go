@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 )
 
 // timeFormat holds the profile settings that are needed to parse the times of a field.
@@ -18,6 +19,7 @@ type timeFormat struct {
 	dates     string // day-first or month-first; "" if no setting is needed
 	offset    time.Duration
 	proven    bool // the times are ahead of their records by offset
+	utc       bool // the times are numbers in a column, and their commit times prove that they count from 1970 in UTC
 	local     bool // the event times show several local offsets, so theirs is the zone of the other times
 	ambiguous bool // the sample fits both orders of day and month
 }
@@ -96,15 +98,49 @@ func holdsTimes(f *field) bool {
 	})
 }
 
-// findTime chooses among the times that advance when a status changes, and sorts the rows of each delivery.
+// findTime chooses the event time and its settings, and sorts the rows of each delivery.
 func (r *roles) findTime(s *Sample) {
+	created := r.chooseTime(s)
+	if s.given.has(keyTime) && !r.isGivenTime(s, created) {
+		r.steps, created = nil, nil
+		r.time = choice{field: s.givenField(keyTime), given: true}
+	}
+	if created != nil {
+		s.merge(r.time.field, created)
+	}
+	switch {
+	case r.time.field != nil:
+		r.times = s.formatOf(r.time.field, r.inRows)
+		if s.given["zone"].Value != eventZone {
+			r.times = s.given.settings(r.times)
+		}
+		r.sortByTime(s)
+	case r.still != nil && r.inRows: // the time of the creation still shows the zone of the table
+		if t := s.formatOf(r.still, true); t.proven {
+			r.times = s.given.settings(t)
+		}
+	}
+}
+
+// isGivenTime reports whether the given profile has the paths that were chosen.
+func (r *roles) isGivenTime(s *Sample, created *field) bool {
+	chosen := append(slices.Clone(r.steps), r.time.field, created)
+	chosen = slices.DeleteFunc(chosen, func(f *field) bool { return f == nil })
+	return !s.given.hasParts(keyTime) && slices.Equal(chosen, s.givenFields(keyTime))
+}
+
+// chooseTime chooses among the times that advance when a status changes. If the chosen time is null until the first update of a
+// row, it returns the field that has the time until then, if there is one.
+func (r *roles) chooseTime(s *Sample) (created *field) {
 	var all []candidate
+	var times []*field
 	for _, f := range slices.Clone(s.fields) {
 		named := f.score(vocabulary().time)
-		if f.n == 0 || f == r.delivery.field || f == r.status.field || named < -1 || named == 0 && f.texts == 0 || !holdsTimes(f) {
+		if f.n == 0 || f == r.delivery.field || f == r.status.field || f.previous || named < -1 || named == 0 && f.texts == 0 || !holdsTimes(f) || r.isRevised(s, f) {
 			continue
 		}
-		s.widen(f, func(other *field) bool { return other.name == f.name })
+		s.widen(f, func(other *field) bool { return other.name == f.name && !other.previous })
+		times = append(times, f)
 		score := named + depth(f) + 0.3
 		if parentPath(f) == parentPath(r.status.field) {
 			score += 0.2 // a sibling of the status probably belongs to it
@@ -113,6 +149,9 @@ func (r *roles) findTime(s *Sample) {
 		case of == 0 && named <= 1 && r.marksStep(s, f):
 			r.steps = append(r.steps, f)
 		case 10*f.n < 9*r.status.n:
+			if r.startsNull(s, f) {
+				all = append(all, candidate{f, score + float64(min(of, 1)) - 0.2})
+			}
 		case 2*changed >= of:
 			all = append(all, candidate{f, score + float64(changed)/float64(max(1, of))})
 		default:
@@ -120,14 +159,44 @@ func (r *roles) findTime(s *Sample) {
 		}
 	}
 	if r.time = s.pick(all, 0.3); r.time.field == nil {
-		return
+		return nil
 	}
 	if _, of := r.changes(s, r.time.field, r.status.field); of > 0 || r.time.score(vocabulary().time) > 1 {
 		r.steps = nil
 	}
 	slices.SortStableFunc(r.steps, func(a, b *field) int { return a.n - b.n }) // fewer deliveries have reached a later step
-	r.times = s.formatOf(r.time.field, r.table)
-	r.sortByTime(s)
+	if r.time.n >= r.status.n || !r.startsNull(s, r.time.field) {
+		return nil
+	}
+	for _, f := range times {
+		lacksBoth := func(one row) bool {
+			return one.text(r.status.field) != "" && one.text(r.time.field) == "" && one.text(f) == ""
+		}
+		if (f == r.still || f.score(vocabulary().promise) == past) && !slices.ContainsFunc(s.rows, lacksBoth) && (created == nil || created.score(vocabulary().promise) != past) {
+			created = f
+		}
+	}
+	return created
+}
+
+// startsNull reports whether f is a time that a row gets with its first update, and that each change of the status renews.
+// If no status changes in the sample, the name of f decides.
+func (r *roles) startsNull(s *Sample, f *field) bool {
+	steps, renewed := 0, 0
+	for _, rows := range r.groups {
+		for n, i := range rows[1:] {
+			one, before := &s.rows[i], &s.rows[rows[n]]
+			if status := one.text(r.status.field); status == "" || status == before.text(r.status.field) {
+				continue
+			}
+			steps++
+			if one.text(f) != "" && one.text(f) != before.text(f) {
+				renewed++
+			}
+		}
+	}
+	named := f.score(vocabulary().time)
+	return 10*renewed >= 9*steps && (named > 1 || steps > 0 && !isStage(f.name))
 }
 
 // eventTimes returns the event time of each row. One that has none is dated at the end of the sample, as it would have been
@@ -192,39 +261,75 @@ func (s *Sample) formatOf(f *field, column bool) (t timeFormat) {
 	return day
 }
 
+// The limits within which the difference between two clocks is the offset of a zone.
+const offsetStep, maxLag, maxOffset = 15 * time.Minute, 3 * time.Minute, 14 * time.Hour
+
+// commonOffset returns the offset of a zone that most differences are near, if there is one.
+func commonOffset(differences []time.Duration) (time.Duration, bool) {
+	counts := map[time.Duration]int{}
+	for _, difference := range differences {
+		offset := difference.Round(offsetStep)
+		if (difference-offset).Abs() > maxLag || offset.Abs() > maxOffset {
+			continue
+		}
+		counts[offset]++
+		if 2*counts[offset] > len(differences) {
+			return offset, true
+		}
+	}
+	return 0, false
+}
+
 // zoneOf returns the zone of the times in f that have none: the offset by which most differ from their records,
 // or else a guess that puts none into the future. The number in a column may be such a time too.
 func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
-	const step, lag, farthest = 15 * time.Minute, 3 * time.Minute, 14 * time.Hour
 	t := timeFormat{dates: dates}
 	_, zoned := s.read(f, t)
 	times, n := s.read(f, timeFormat{zone: "Z", dates: dates})
-	counts := map[time.Duration]int{}
+	var guess time.Duration
+	differences := map[changeevent.Op][]time.Duration{}
 	for i, at := range times {
-		ahead := time.Duration(at - cmp.Or(s.rows[i].sent, time.Now().UnixNano()))
-		if offset := ahead.Round(step); at != 0 && s.rows[i].sent != 0 && (ahead-offset).Abs() <= lag && offset.Abs() <= farthest {
-			if counts[offset]++; 2*counts[offset] > n {
-				t.offset, t.proven = offset, true
-			}
+		if at == 0 {
+			continue
 		}
-		if at != 0 && !t.proven && ahead > lag && ahead <= farthest {
-			t.offset = max(t.offset, (ahead + time.Hour - lag).Truncate(time.Hour))
+		one := &s.rows[i]
+		ahead := time.Duration(at - cmp.Or(one.sent, time.Now().UnixNano()))
+		if one.sent != 0 {
+			differences[one.op] = append(differences[one.op], ahead)
+		}
+		if ahead > maxLag && ahead <= maxOffset {
+			guess = max(guess, (ahead + time.Hour - maxLag).Truncate(time.Hour))
 		}
 	}
+	// A snapshot has old rows, and an insert or an update may leave the time as it is.
+	for _, op := range []changeevent.Op{changeevent.Invalid, changeevent.Insert, changeevent.Update} {
+		if !t.proven {
+			t.offset, t.proven = commonOffset(differences[op])
+		}
+	}
+	if !t.proven {
+		t.offset = guess
+	}
+	t.utc = column && f.numbers > 0 && t.proven && t.offset == 0
 	switch seoul := 9 * time.Hour; {
 	case zoned == n && (!column || f.numbers == 0 || !t.proven || t.offset == 0):
 	case s.isKorean() && (t.offset == seoul || !t.proven && t.offset < seoul):
 		t.zone = "Asia/Seoul"
 	default:
-		t.zone = time.Unix(0, 0).In(time.FixedZone("", int(t.offset.Seconds()))).Format("Z07:00")
+		t.zone = offsetOf(t.offset)
 	}
 	return t
+}
+
+// offsetOf writes a duration as the offset of a zone, such as +09:00 or Z.
+func offsetOf(d time.Duration) string {
+	return time.Unix(0, 0).In(time.FixedZone("", int(d.Seconds()))).Format("Z07:00")
 }
 
 // sortByTime sorts the events of each delivery by event time, unless they are in the order of a log. Ties keep
 // their input order, which is reversed if the sample has its newest events first.
 func (r *roles) sortByTime(s *Sample) {
-	if r.time.field == nil || r.table {
+	if r.time.field == nil || r.kind == deliveryTable {
 		return
 	}
 	times, _ := s.read(r.time.field, r.times)
@@ -243,7 +348,9 @@ func (r *roles) sortByTime(s *Sample) {
 	}
 }
 
-func parentPath(f *field) string { return f.path[:max(strings.LastIndexByte(f.path, '.'), 0)] }
+func parentPath(f *field) string { return parentOf(f.path) }
+
+func parentOf(path string) string { return path[:max(strings.LastIndexByte(path, '.'), 0)] }
 
 // isKorean reports whether any value contains Hangul, which suggests that times are in the Korean time zone.
 func (s *Sample) isKorean() bool {

@@ -60,17 +60,21 @@ func best(all []hint, name string) float64 {
 // of the object before it where a name such as id says little by itself.
 type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
-	promise, start                                                                               []hint
+	promise, start, softDelete                                                                   []hint
 
-	thing, noise, update, failure, back, generic, clock *regexp.Regexp
-	builtin                                             *codecs.Lifecycle // with the Korean names
-	stages                                              []stageRule
+	thing, noise, update, failure, back, generic, clock            *regexp.Regexp
+	operation, write, deletion, newRow, oldRow, unset, flag, dated *regexp.Regexp
+	builtin                                                        *codecs.Lifecycle // with the Korean names
+	stages                                                         []stageRule
 }
 
 var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled once, never changed
 
 func newNames() names {
 	const thing = `(delivery|shipment|parcel|package|tracking|tracker|fulfil+ment|consignment|waybill|배달|배송|운송장|송장)`
+	const before, after = `^_((is|has|been|was|if|soft|logic|logical|logically|marked|as|for|row|record|order|delivery|shipment|parcel|gmt|date|dt|time|f|flag|fivetran|sdc|ab|cdc)_)*`,
+		`(_?(at|on|time|date|ts|timestamp|datetime|dt|utc|unix|ms|flag|flg|yn|ind|indicator|mark|status|state|여부|일시|일자))*_$`
+	const created = `_(created|creation|inserted|placed|ordered|purchased?|ctime)_|_(create|insert|add)_(time|date|at|ts)_|^_gmt_create_$|^_order_(date|day)_$|(생성|등록)_?(일시|시각|시간)`
 	korean, _ := codecs.BuiltinProfile("korean") // it is part of the program
 	return names{
 		builtin: korean.Lifecycle(),
@@ -78,6 +82,21 @@ func newNames() names {
 		clock:   regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
 		update:  regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
 		back:    regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
+
+		softDelete: hints( // negative for a flag that is set until the row is deleted
+			before+`((is)?deleted?|deletion|del|removed?|discarded|destroyed|trashed|purged|erased|tombstoned?|삭제)`+after, 1.0,
+			before+`(archived?|void|voided|hidden|inactive|disabled|deactivated|invalid|obsolete)`+after, 0.5,
+			before+`(active|enabled?|valid|visible|alive|use|사용)`+after, -0.5,
+		),
+		unset:     regexp.MustCompile(`^((?i:false|f|0|n|no|null)|AA==|(0000-00-00|0001-01-01|1970-01-01|9999-12-31).*)$`),
+		flag:      regexp.MustCompile(`^((?i:true|false|-?[012]|[tfyn]|yes|no)|A[AQ]==)$`),
+		dated:     regexp.MustCompile(`_(at|on|time|date|ts|timestamp|datetime|dt|unix|ms)_|일시|일자`),
+		operation: regexp.MustCompile(`_(op|operation|action|type|kind|event|event_name)_$`),
+		write:     regexp.MustCompile(`^_(c|i|u|insert|update|upsert|modify)_$`),
+		deletion:  regexp.MustCompile(`^_(d|del|(\w*(order|row|record|` + thing + `)_)?(deleted?|removed?|destroy(ed)?))_$`),
+		newRow:    regexp.MustCompile(`^_(after|new(_(image|row|record|values?|data))?|row|record|data|document|full_document)_$`),
+		oldRow:    regexp.MustCompile(`^_(before|old|prev|previous)(_(image|row|record|values?|data))?_$`),
+
 		delivery: hints(
 			`_type_id_|_(source|event|customer|user|member|account|courier|driver|rider|dasher|quote|developer|store|shop|merchant|schema|trace|request|payment|item|product)_(id|uuid|no|번호)_$`, -2.0,
 			`(기사|고객|회원|이벤트|가게|매장|상품|결제)_?(id|번호|코드)`, -2.0,
@@ -96,7 +115,7 @@ func newNames() names {
 			`^_(status|state|상태)_$|^_`+thing+`_?(status|state|상태)_$`, 1.5,
 			`(status|state|상태)_(code|name|값|명|코드)?_?$`, 1.2,
 			`(status|state|상태)|^_code_$`, 0.3,
-			`^_(stage|phase|step|단계|진행)_$`, 1.0,
+			`^_(stage|phase|step|activity|milestone|단계|진행)_$`, 1.0,
 			`^_(event_type|event_name|event|type|kind|action|tag|이벤트|구분|유형)_$|_(type_id|event_type)_$`, 0.6,
 			`(message|detail|description|note|reason|city|country)`, -1.0,
 		),
@@ -106,9 +125,10 @@ func newNames() names {
 			`(status|state|상태)_?(changed_?|updated_?|변경)?_?(at|time|timestamp|date|일시|시각|시간)_$`, 1.4,
 			`^_(changed|change)_?(at|on|time)?_$|변경_?(일시|시각|시간)`, 1.2,
 			`^_(timestamp|time|ts|at|datetime|date_time|date|일시|시각|시간)_$`, 1.2,
-			`^_(updated|modified|last_modified|last_updated|수정|갱신)_?(at|on|time|date|일시|시각|시간)?_$`, 1.1,
+			`^_(last_|gmt_|date_)?(updated?|modified|modify|수정|갱신)_?(at|on|time|date|일시|시각|시간)?_$|^_[mu]time_$`, 1.1,
 			`^_(sent|published|emitted|reported)_?(at|on|time)?_$`, 0.8,
-			`^_(created|inserted|생성|등록)_?(at|on|time|date|일시|시각|시간)?_$`, 0.6,
+			`^_(gmt_|date_)?(created?|inserted|생성|등록)_?(at|on|time|date|일시|시각|시간)?_$|^_ctime_$`, 0.6,
+			`^_(valid|effective)_(from|since|start)_$`, 0.7,
 			`(_at_$|time|date|일시|시각)`, 0.5,
 		),
 		event:    hints(`^_(event|message|msg|이벤트)_?(id|uuid|key|번호)_$`, 1.5, `^_(id|uuid)_$`, 0.7),
@@ -122,7 +142,7 @@ func newNames() names {
 		service: hints(`^_(service|carrier|배달서비스|배송사|택배사|서비스)(_?(id|code|name|명|코드))?_$`, 1.5,
 			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1,
 			`^_(courier|shipper|shipping_method|service_level)_$`, 1.0),
-		promise: hints(`_(created|placed|ordered|purchased?)_|^_order_(date|day)_$`, past, `pick_?up|payment|invoice|billing|return|_(ship|dispatch|ready|min|earliest|starts?|from|eta|edd|est|estimated?|expected)_|픽업|결제|예상|예정`, -1.0,
+		promise: hints(created, past, `pick_?up|payment|invoice|billing|return|_(ship|dispatch|ready|min|earliest|starts?|from|eta|edd|est|estimated?|expected)_|픽업|결제|예상|예정`, -1.0,
 			`promis|약속|보장`, promiseWord, `_(deadline|due|sla|no_later_than|deliver_by|delivery_by|latest_delivery|guaranteed|window|slot)_|마감|기한|납기`, 1.0),
 		start: hints(`payment|invoice|billing|return|drop_?off|결제`, -1.0,
 			`_(scheduled(_for|_at|_start|_time|_pickup(_at|_time)?)?|starts?_(at|after)|pickup_ready(_at|_dt)?|release_at|dispatch_after|not_before|no_earlier_than)_$|예약_?(일시|시각|시간)`, 1.0,

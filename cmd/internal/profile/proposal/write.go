@@ -21,14 +21,22 @@ var ErrNoEvents = errors.New("no field looks like the status of a delivery")
 // Profile returns a profile for the sample as YAML; from names the sample. Comments give the evidence, and
 // those that start with "?" ask about uncertain choices.
 func (s *Sample) Profile(from string) (string, error) {
+	if err := s.checkGiven(); err != nil {
+		return "", cmp.Or(s.whyUnread(), err)
+	}
 	r, filters := s.narrow()
 	w := writer{sample: s, roles: r, filters: filters}
 	if r.found() {
 		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
 	}
-	plain := len(filters) == 0 && r.idPart == nil && r.statusPart == nil && (r.still == nil || r.time.field != nil || r.table) &&
+	plain := len(filters) == 0 && r.idPart == nil && r.statusPart == nil && (r.still == nil || r.time.field != nil || r.kind == deliveryTable) && s.shift == 0 &&
 		!slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
-	switch name, vendor := s.builtin(!r.found()); {
+	var name string
+	var vendor bool
+	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
+		name, vendor = s.builtin(!r.found())
+	}
+	switch {
 	case name != "" && (vendor || !r.found()):
 		w.base = name
 	case name != "" && plain:
@@ -39,7 +47,7 @@ func (s *Sample) Profile(from string) (string, error) {
 		w.writeRest(w.dimensionLabels, w.evidence)
 		w.otherTimes()
 	case r.status.field == nil:
-		return "", fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint())
+		return "", cmp.Or(s.whyUnread(), fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint()))
 	case r.delivery.field == nil:
 		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
@@ -47,8 +55,10 @@ func (s *Sample) Profile(from string) (string, error) {
 		w.writeRest(w.dimensionLabels, w.statuses)
 		w.otherTimes()
 	}
+	w.keepRest()
+	w.otherSettings()
 	profile := w.profile("")
-	deliveries, text := s.replay(profile)
+	deliveries, text := s.replay(profile, r.kind != historyTable || r.updates == 0)
 	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, deliveries)
 	if len(s.examined) < s.records {
 		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.examined))
@@ -56,7 +66,11 @@ func (s *Sample) Profile(from string) (string, error) {
 	if s.Full() {
 		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
 	}
-	if text += profile; strings.Contains(text, "# ? ") {
+	text = w.withFirstQuestions(text + profile)
+	if len(w.first) > 0 {
+		head += "# The delivery ID or the status is in doubt, and all else depends on them. Answer the comments with \"?\" first, and run\n" +
+			"# profile propose again with --profile, even if the paths are right. It keeps the paths, derives the rest again, and asks the other questions.\n"
+	} else if strings.Contains(text, "# ? ") {
 		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
 	}
 	return head + text, nil
@@ -92,6 +106,9 @@ type writer struct {
 	all      []*status
 	list     string // path of the list whose elements are the events, "" if the records are
 	native   bool   // the fields with native names need no path
+
+	written []string // the optional keys that are decided
+	first   []string // the questions about the ID and the status
 }
 
 func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
@@ -101,14 +118,12 @@ func (w *writer) field(key string, c choice, why, paths string) {
 	if c.field == nil {
 		return
 	}
+	// The given paths may have an index or an alternative that the sample does not show. They start in another place if the list of events is new.
+	if g := w.sample.given; c.given && key != keyTime && w.list == g["events"].Value && len(c.also) < len(g.paths(key)) {
+		paths = g.text(key)
+	}
 	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, cmp.Or(paths, w.paths(c.paths()...)))
-	if c.unsure {
-		w.ask("No field clearly holds %s, so this is a guess. If it is wrong, set another path. The fields are %s%s.", key, w.sample.names(), w.sample.exportHint())
-	}
-	for _, other := range c.others {
-		last := map[bool]string{true: ".-1"}[key == "delivery_id"] // each element of a list is a delivery
-		w.ask("Or is it %s, such as %s? Then set that path as %s.", strings.TrimSuffix(w.path(other.path), last), examples(other), key)
-	}
+	w.askAlternatives(key, c)
 }
 
 // eventEntry matches a key of the section event, or a question whose answer may be one.
@@ -136,19 +151,12 @@ func (w *writer) event() {
 	s, r := w.sample, w.roles
 	w.events()
 	changed, several := r.changes(s, r.status.field, nil)
-	w.field("delivery_id", r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(r.delivery.values)), w.join(r.idPart, r.delivery.field))
-	switch {
-	case r.idPart != nil:
-		w.ask("The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s", w.path(r.delivery.path), w.path(r.idPart.path))
-	case strings.HasPrefix(r.delivery.path, "$key"):
-		w.ask("Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
-	case several == 0 && r.delivery.name != "_delivery_id_":
-		w.ask("Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
-	}
-	w.field("status", r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(r.status.values)), w.join(r.status.field, r.statusPart))
+	w.field(keyID, r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(len(r.groups))), w.join(r.idPart, r.delivery.field))
+	w.doubtID(several > 0)
+	w.field(keyStatus, r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(len(r.status.values))), w.join(r.status.field, r.statusPart))
 	w.time()
-	w.field("event_id", r.event, "Unique for each event", "")
-	w.field("sequence", r.sequence, "Changes with the status", "")
+	w.keep("event_id", func() { w.field("event_id", r.event, "Unique for each event", "") })
+	w.keep("sequence", func() { w.field("sequence", r.sequence, "Changes with the status", "") })
 	w.attributes()
 	w.unmapped()
 	w.filter("only", false)
@@ -165,7 +173,7 @@ func (w *writer) events() {
 	case w.roles.delivery.path == path+".-1":
 		w.line("  # A record names a list of deliveries, so its topic has to be read with --sources.")
 		w.roles.delivery.path = path
-	case w.sample.each != "", l.notFirst > 0 && l.notLast > 0:
+	case w.sample.each != "", w.sample.given["events"].Value == path, l.notFirst > 0 && l.notLast > 0:
 		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", w.paths(path))
 		w.list = path
 	case l.timed == 0:
@@ -179,33 +187,19 @@ func (w *writer) events() {
 func (w *writer) time() {
 	s, r := w.sample, w.roles
 	var paths []string
-	if s.tool != "" && s.tool != changeevent.Webhook && (r.table || r.time.field == nil) {
+	switch {
+	case s.shift != 0:
+		w.line("  # $commit is not used: the commit times differ from the times at which the changes were published by %s,\n"+
+			"  # so the connector has probably read them in the wrong zone.", offsetOf(s.shift))
+	case s.tool == "" || s.tool == changeevent.Webhook || s.given.hasParts(keyTime):
+	case r.kind == deliveryTable || r.time.field == nil:
 		w.line("  # $commit is the order of the database's log, which a column can contradict. Snapshot rows use the next path.")
 		paths = append(paths, "$commit")
 	}
 	if r.time.field == nil {
-		w.line("  occurred_at: %s", w.paths(append(paths, "$record")...))
-		if paths == nil && r.still != nil {
-			w.ask("%s does not advance within a delivery, so the record timestamp is used. Which field holds the event time? Put its path in place of $record.", w.path(r.still.path))
-		} else if paths == nil {
-			w.ask("No event time was found, so the record timestamp is used. Which field holds the event time? Put its path in place of $record.")
-		} else if slices.ContainsFunc(s.rows, func(one row) bool { return one.op == changeevent.Snapshot }) {
-			w.ask("No time column was recognized, so the closed rows of a snapshot count as just closed. Which column has the time of the last change? Put it in place of $record.")
-		}
-		return
-	}
-	for _, f := range append(r.steps, r.time.field) {
-		paths = append(paths, f.paths()...)
-	}
-	if r.time.n < r.status.n {
-		paths = append(paths, "$record")
-	}
-	changed, of := r.changes(s, r.time.field, r.status.field)
-	w.field("occurred_at", r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), w.paths(paths...))
-	if len(r.steps) > 0 {
-		w.ask("Each delivery has one row with several times. Are these the times of its steps, last step first? If not, reorder them, and remove those that are none.")
-	} else if of == 0 && r.time.name != "_occurred_at_" && r.time.name != "_updated_at_" && paths[0] != "$commit" {
-		w.ask("The sample cannot show whether %s advances. Is it the time of the status? If not, set the path of that time.", w.path(r.time.path))
+		w.noTime(paths)
+	} else {
+		w.timeField(paths)
 	}
 	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
 	switch t := r.times; {
@@ -214,11 +208,55 @@ func (w *writer) time() {
 		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
 	case t.offset == 0 || t.offset > 3*time.Hour && t.offset <= 9*time.Hour: // no daylight saving time there
 		w.line("  # The record timestamps prove this offset.")
-	default:
+	case !strings.Contains(t.zone, "/"):
 		w.ask("The record timestamps prove this offset. Does it change with daylight saving time? Then set the name of the zone.")
 	}
 	if r.times.ambiguous {
 		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
+	}
+}
+
+// noTime writes the event time of a sample in which no field has it. first is $commit, or empty.
+func (w *writer) noTime(first []string) {
+	s, r := w.sample, w.roles
+	const question = "Which field holds the event time? Put its path in place of $record."
+	w.line("  occurred_at: %s", w.paths(append(first, "$record")...))
+	switch {
+	case first == nil && r.still != nil:
+		w.askPath(keyTime, "%s does not advance within a delivery, so the record timestamp is used. %s", w.path(r.still.path), question)
+	case first == nil:
+		w.askPath(keyTime, "No event time was found, so the record timestamp is used. %s", question)
+	case r.kind == historyTable && r.updates > 0:
+		w.ask("No column keeps the time at which a row was inserted, so the update of an older row brings its status back, and the counts are wrong. Can the table get such a column, or the connector skip updates?")
+	case slices.ContainsFunc(s.rows, func(one row) bool { return one.op == changeevent.Snapshot }):
+		w.askPath(keyTime, "No time column was recognized, so the closed rows of a snapshot count as just closed. Which column has the time of the last change? Put it in place of $record.")
+	}
+}
+
+// timeField writes the event time of a sample in which a field has it. first is $commit, or empty.
+func (w *writer) timeField(first []string) {
+	s, r := w.sample, w.roles
+	paths := slices.Clone(first)
+	if s.given.has(keyTime) && w.list == s.given["events"].Value {
+		paths = append(paths, s.given.paths(keyTime)...)
+	} else {
+		for _, f := range append(r.steps, r.time.field) {
+			paths = append(paths, f.paths()...)
+		}
+	}
+	if r.time.n < r.status.n {
+		paths = append(paths, "$record")
+	}
+	value := w.paths(paths...)
+	if s.given.hasParts(keyTime) {
+		value = s.given.text(keyTime)
+	}
+	changed, of := r.changes(s, r.time.field, r.status.field)
+	w.field(keyTime, r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), value)
+	if len(r.steps) > 0 {
+		w.askPath(keyTime, "Each delivery has one row with several times. Are these the times of its steps, last step first? If not, reorder them, and remove those that are none.")
+	} else if of == 0 && r.time.name != "_occurred_at_" && r.time.name != "_updated_at_" && first == nil && !r.time.given {
+		w.askPath(keyTime, "The sample cannot show whether %s advances. Is it the time of the status? If not, set the path of that time.", w.path(r.time.path))
 	}
 }
 
@@ -232,15 +270,25 @@ func (w *writer) otherTimes() {
 	s, r := w.sample, w.roles
 	var readings []*reading
 	for _, f := range s.fields {
-		if f != r.delivery.field && f != r.status.field && f != r.time.field && !slices.Contains(r.steps, f) {
+		if f != r.delivery.field && f != r.status.field && f != r.time.field && !slices.Contains(r.steps, f) && !f.previous && !r.isRevised(s, f) {
 			if x := s.readingOf(r, f); x != nil {
 				readings = append(readings, x)
 			}
 		}
 	}
-	readings = w.closings(readings)
-	w.start(readings, w.promise(readings))
-	w.settings(w.format)
+	var promised *reading
+	w.keep("closed_at", func() { readings = w.closings(readings) })
+	w.keep("promised_by", func() { promised = w.promise(readings) })
+	w.keep("starts_at", func() { w.start(readings, promised) })
+}
+
+// otherSettings writes the settings that the times other than the event time need, and a given zone that no time of the sample needs.
+func (w *writer) otherSettings() {
+	all := w.format
+	if w.roles.times.zone == "" {
+		all.zone = cmp.Or(all.zone, w.sample.given["zone"].Value)
+	}
+	w.settings(all)
 	switch t := w.format; {
 	case t.zone == eventZone && !t.local:
 		w.ask("Promised, start or closing times have no time zone. Are they in that of the event times? If not, set zone to a name such as Asia/Seoul.")
@@ -260,7 +308,10 @@ func (w *writer) needs(t timeFormat) { w.format = w.format.with(t) }
 // settings writes the settings of the times other than the event time.
 func (w *writer) settings(t timeFormat) {
 	_, _ = w.WriteString(t.lines()) // a strings.Builder does not fail
-	if f := w.roles.time.field; t.zone != "" && w.sample.tool != "" && f != nil && f.numbers > 0 {
+	switch f := w.roles.time.field; {
+	case w.roles.times.utc:
+		w.line("  unix_times: utc # the commit times prove it")
+	case t.zone != "" && w.sample.tool != "" && f != nil && f.numbers > 0:
 		w.line("  unix_times: utc # the event times are not in that zone")
 	}
 }
@@ -289,19 +340,9 @@ func (w *writer) filter(key string, except bool) {
 // doubts writes what deletes mean, and asks about records that are counted without evidence.
 func (w *writer) doubts() {
 	s, r := w.sample, w.roles
-	if r.table {
-		w.line("  # %s sent %d updates and %d deletes. Read its topic with --sources. A deleted row leaves the counts,\n"+
-			"  # as it leaves the table; name a status instead if a delete is an outcome.\n  deleted: remove", s.tool, r.updates, s.deleted)
-	}
-	if r.table && s.byConnector {
-		w.line("  # The changes have no commit time, so the row's time orders and dates them. To have it sent, see docs/reference/change-streams.md.")
-	}
-	if r.table && s.truncated {
-		w.ask("A table was truncated. If it is this one, its former rows are still counted, and responses will have a warning.")
-	}
-	if r.table && r.updates == 0 {
-		w.ask("The sample has no update. Does the table have one row per delivery? If it is a history, remove deleted and $commit.")
-	}
+	w.deletes()
+	w.removed()
+	w.doubtStream()
 	if question := r.hiddenEnd(s); question != "" {
 		w.ask("%s", question)
 	}
@@ -413,9 +454,9 @@ func (w *writer) lifecycle() {
 	}
 }
 
-// count returns "1 value" or "7 values". Counting stops at maxValues.
-func count(values map[string]int) string {
-	return fmt.Sprint(len(values), cmp.Or(map[int]string{1: " value", maxValues: " values or more"}[len(values)], " values"))
+// count returns "1 value" or "7 values". The values of a field are counted up to maxValues.
+func count(n int) string {
+	return fmt.Sprint(n, cmp.Or(map[int]string{1: " value", maxValues: " values or more"}[n], " values"))
 }
 
 // examples returns up to three values of f, quoted for a comment.

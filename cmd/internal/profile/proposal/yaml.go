@@ -3,6 +3,7 @@ package proposal
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -65,8 +66,48 @@ func (w *writer) writeRest(sections ...func()) {
 		write()
 	}
 	w.rest += w.String()
+	w.replace(event)
+}
+
+// replace makes text all that w has written.
+func (w *writer) replace(text string) {
 	w.Reset()
-	_, _ = w.WriteString(event) // a strings.Builder does not fail
+	_, _ = w.WriteString(text) // a strings.Builder does not fail
+}
+
+// scalarsIn returns the scalars in a value, without the keys of mappings.
+func scalarsIn(n *yaml.Node) (all []string) {
+	if n.Alias != nil && n.Alias.Kind == yaml.ScalarNode {
+		n = n.Alias
+	}
+	if n.Kind == yaml.ScalarNode && n.Value != "" {
+		return []string{n.Value}
+	}
+	for i, child := range n.Content {
+		if n.Kind != yaml.MappingNode || i%2 == 1 {
+			all = append(all, scalarsIn(child)...)
+		}
+	}
+	return all
+}
+
+// flow returns a value on one line, without comments.
+func flow(n *yaml.Node) string {
+	var items []string
+	switch n.Kind {
+	case yaml.SequenceNode:
+		for _, item := range n.Content {
+			items = append(items, flow(item))
+		}
+		return "[" + strings.Join(items, ", ") + "]"
+	case yaml.MappingNode:
+		for pair := range slices.Chunk(n.Content, 2) {
+			items = append(items, flow(pair[0])+": "+flow(pair[1]))
+		}
+		return "{" + strings.Join(items, ", ") + "}"
+	default:
+		return scalar(cmp.Or(scalarsIn(n)...))
+	}
 }
 
 func quoted(text string) []byte { return gjson.AppendJSONString(nil, text) }

@@ -1,0 +1,109 @@
+package proposal
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// keepPlausible removes the alternatives to the required fields that behave unlike such a field, or would count the same.
+func (r *roles) keepPlausible(s *Sample) {
+	r.delivery.others = slices.DeleteFunc(r.delivery.others, func(f *field) bool { return !r.mayBeID(s, f) })
+	r.status.others = slices.DeleteFunc(r.status.others, func(f *field) bool { return !r.mayBeOtherStatus(s, f) })
+	r.time.others = slices.DeleteFunc(r.time.others, func(f *field) bool { return !r.mayBeOtherTime(s, f) })
+}
+
+func (r *roles) mayBeID(s *Sample, f *field) bool {
+	hints := vocabulary().delivery
+	chosenRepeats, _ := s.repeats(r.delivery.field, r.status.field)
+	repeats, _ := s.repeats(f, r.status.field)
+	switch {
+	case f.n == 0 || chosenRepeats > 0 && repeats == 0:
+		return false
+	case f.score(hints) > 0 || f.inList:
+		return true
+	}
+	isProse := slices.ContainsFunc(f.order, func(text string) bool { return strings.Contains(text, " ") })
+	return r.delivery.score(hints) <= 0 && 10*f.n >= 9*r.delivery.n && !isProse
+}
+
+func (r *roles) mayBeOtherStatus(s *Sample, f *field) bool {
+	named := f.score(vocabulary().status)
+	if f.n == 0 || named < 0 || holdsTimes(f) || s.determines(f, r.status.field) && s.determines(r.status.field, f) {
+		return false
+	}
+	changed, _ := r.changes(s, f, nil)
+	chosenChanged, _ := r.changes(s, r.status.field, nil)
+	return 2*changed >= chosenChanged && (named > 0 || 10*f.n >= 9*r.status.n && (changed > 0 || stages(f) > 0))
+}
+
+func (r *roles) mayBeOtherTime(s *Sample, f *field) bool {
+	hints := vocabulary().time
+	if f.n == 0 || f.score(hints) < min(1, r.time.score(hints)) {
+		return false
+	}
+	times, _ := s.read(f, s.formatOf(f, r.inRows))
+	for i, at := range times {
+		if at != 0 && r.eventTimes[i].Sub(time.Unix(0, at)).Abs() >= significant {
+			return true
+		}
+	}
+	return false
+}
+
+// askPath asks a question whose answer may be another path for a key.
+func (w *writer) askPath(key, format string, args ...any) {
+	question := fmt.Sprintf(format, args...)
+	if key == keyID || key == keyStatus || key == keyTime {
+		question += " " + rerun
+	}
+	if key == keyID || key == keyStatus {
+		w.first = append(w.first, oneLine(question))
+	}
+	w.ask("%s", question)
+}
+
+// askAlternatives asks about a choice that is a guess, and about the other fields that may be right.
+func (w *writer) askAlternatives(key string, c choice) {
+	if c.unsure {
+		w.askPath(key, "No field clearly holds %s, so this is a guess. The fields are %s%s. If the guess is wrong, set another path.", key, w.sample.names(), w.sample.exportHint())
+	}
+	for _, other := range c.others {
+		path := w.path(other.path)
+		if key == keyID { // each element of a list is a delivery
+			path = strings.TrimSuffix(path, ".-1")
+		}
+		w.askPath(key, "Or is it %s, such as %s? If so, set that path as %s.", path, examples(other), key)
+	}
+}
+
+// doubtID asks whether the chosen ID is that of one delivery.
+func (w *writer) doubtID(repeats bool) {
+	switch r := w.roles; {
+	case r.delivery.given:
+	case r.idPart != nil:
+		w.askPath(keyID, "The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s.", w.path(r.delivery.path), w.path(r.idPart.path))
+	case strings.HasPrefix(r.delivery.path, "$key"):
+		w.askPath(keyID, "Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
+	case !repeats && r.delivery.name != "_delivery_id_":
+		w.askPath(keyID, "Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
+	}
+}
+
+var questionLine = regexp.MustCompile(`(?m)^ *# \? (.*)\n`)
+
+// withFirstQuestions returns text with only the questions about the ID and the status, if there are any. The other
+// questions may be meaningless until those are answered.
+func (w *writer) withFirstQuestions(text string) string {
+	if len(w.first) == 0 {
+		return text
+	}
+	return questionLine.ReplaceAllStringFunc(text, func(line string) string {
+		if slices.Contains(w.first, questionLine.FindStringSubmatch(line)[1]) {
+			return line
+		}
+		return ""
+	})
+}

@@ -1,0 +1,175 @@
+package proposal
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"deliverystat/codecs"
+)
+
+// The keys of the section event on which all other decisions depend.
+const (
+	keyID     = "delivery_id"
+	keyStatus = "status"
+	keyTime   = "occurred_at"
+)
+
+// rerun ends each question whose answer changes other decisions.
+const rerun = "Then run profile propose again, with --profile and this file."
+
+// given is the section event of the profile that a proposal starts from, by key.
+type given map[string]yaml.Node
+
+// Keep makes the proposal keep the paths in the section event of a profile, which may be incomplete.
+func (s *Sample) Keep(profile []byte) error {
+	var sections struct{ Event given }
+	if err := yaml.Unmarshal(profile, &sections); err != nil {
+		return errors.New(oneLine(err.Error()))
+	}
+	if len(strings.TrimSpace(string(profile))) == 0 {
+		return errors.New("the profile is empty; write the new proposal to another file")
+	}
+	s.given = sections.Event
+	settings := timeFormat{zone: s.given["zone"].Value, dates: s.given["dates"].Value}
+	_, err := settings.decoder("p")
+	if invalid, ok := errors.AsType[*codecs.ProfileError](err); ok {
+		return errors.New(invalid.Faults[0].Text)
+	}
+	return err
+}
+
+// paths returns the paths of fields in the value of a key. $commit and $record name no field.
+func (g given) paths(key string) []string {
+	return slices.DeleteFunc(scalarsIn(new(g[key])), func(path string) bool { return path == "$commit" || path == "$record" })
+}
+
+func (g given) has(key string) bool { return len(g.paths(key)) > 0 }
+
+// hasParts reports whether the value of a key joins several fields.
+func (g given) hasParts(key string) bool { return g[key].Kind == yaml.MappingNode }
+
+// text returns the value of a key on one line.
+func (g given) text(key string) string { return flow(new(g[key])) }
+
+// settings returns t with the given zone and order of dates in place of its guesses. The name of a zone also replaces a proven
+// offset, because only a name covers daylight saving time.
+func (g given) settings(t timeFormat) timeFormat {
+	if zone := g["zone"].Value; zone != "" && t.zone != "" && (!t.proven || strings.Contains(zone, "/")) {
+		t.zone = zone
+	}
+	if t.ambiguous && g["dates"].Value == "month-first" {
+		t.dates, t.ambiguous = "month-first", false
+	}
+	return t
+}
+
+var listIndex = regexp.MustCompile(`\.0(\.|$)`)
+
+// givenFields returns the fields of the sample that the value of a key names.
+func (s *Sample) givenFields(key string) (fields []*field) {
+	for _, path := range s.given.paths(key) {
+		newest := listIndex.ReplaceAllString(path, ".-1$1")
+		for _, at := range []string{s.given["events"].Value + ".-1." + newest, path, newest, newest + ".-1"} {
+			if f := s.byPath[at]; f != nil && f.n > 0 {
+				fields = append(fields, f)
+				break
+			}
+		}
+	}
+	return fields
+}
+
+// givenField returns one field with the values that the given profile reads for a key, or nil. Of a joined status, it
+// returns the first part, because the other parts only change the meaning of some statuses.
+func (s *Sample) givenField(key string) *field {
+	fields := s.givenFields(key)
+	switch {
+	case len(fields) == 0:
+		return nil
+	case !s.given.hasParts(key):
+		for _, other := range fields[1:] {
+			s.merge(fields[0], other)
+		}
+	case key != keyStatus:
+		return s.concatenate(fields)
+	}
+	return fields[0]
+}
+
+// concatenate derives a field from the values of several, with the name of the last.
+func (s *Sample) concatenate(parts []*field) *field {
+	f := s.derive(func(one *row) string {
+		var texts []string
+		for _, part := range parts {
+			if one.text(part) == "" {
+				return ""
+			}
+			texts = append(texts, one.text(part))
+		}
+		return strings.Join(texts, " ")
+	})
+	if f.n == 0 {
+		return nil
+	}
+	last := parts[len(parts)-1]
+	f.path, f.name, f.parent = last.path, last.name, last.parent
+	return f
+}
+
+// checkGiven returns an error if the sample lacks a field on which the other decisions depend.
+func (s *Sample) checkGiven() error {
+	for _, key := range []string{keyID, keyStatus, keyTime} {
+		found := len(s.givenFields(key))
+		if s.given.has(key) && found == 0 || s.given.hasParts(key) && found < len(s.given.paths(key)) {
+			return fmt.Errorf("the profile has %s: %s, but no record has a value there; the fields are %s", key, s.given.text(key), s.names())
+		}
+	}
+	return nil
+}
+
+// keep writes an optional key. If the given profile has another value than derive writes, the given value replaces all that
+// derive has written. Otherwise the evidence and the questions stay.
+func (w *writer) keep(key string, derive func()) {
+	s, before, format := w.sample, w.String(), w.format
+	w.written = append(w.written, key)
+	derive()
+	var derived given
+	_ = yaml.Unmarshal([]byte(w.String()[len(before):]), &derived) // the replay reports invalid YAML
+	if !s.given.has(key) || derived.text(key) == s.given.text(key) {
+		return
+	}
+	entry := fmt.Sprintf("  # From the given profile.\n  %s: %s\n", key, s.given.text(key))
+	proposed := w.String()
+	w.replace(before)
+	if _, err := codecs.ParseProfile([]byte(w.profile(entry))); err != nil {
+		w.replace(proposed)
+		w.ask("The given %s: %s was not kept, because it is invalid in this profile. Do you still need it? Then correct it.", key, s.given.text(key))
+		return
+	}
+	w.replace(before + entry)
+	w.format = format
+	for _, f := range s.givenFields(key) {
+		if !slices.Contains(otherTimeKeys(), key) || !w.roles.found() {
+			break
+		}
+		if x := s.readingOf(w.roles, f); x != nil {
+			w.needs(x.format)
+		}
+	}
+}
+
+func otherTimeKeys() []string { return []string{"closed_at", "promised_by", "starts_at"} }
+
+// keepRest writes the given optional keys that a built-in profile would otherwise decide.
+func (w *writer) keepRest() {
+	for _, key := range append([]string{"event_id", "sequence", "order_id", "store_id", "region", "service"}, otherTimeKeys()...) {
+		if !slices.Contains(w.written, key) {
+			w.keep(key, func() {})
+		}
+	}
+}

@@ -1,0 +1,309 @@
+package proposal
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
+)
+
+// anySet is the entry of removed that matches any value that is set.
+const anySet = "$set"
+
+// removal is an entry of removed.
+type removal struct {
+	path     string
+	listed   []string // as YAML
+	evidence string
+	unsure   bool // the entry is written with a question
+	offered  bool // the entry is not written, and a question offers it
+	unusable bool // no entry tells the marked records from the others
+
+	marks func(*row) bool
+}
+
+// dropRemovals finds the records that remove their delivery, and drops their rows, which say nothing about statuses.
+// It reports whether it dropped any.
+func (s *Sample) dropRemovals(r *roles) bool {
+	if found := cmp.Or(s.deleteOperation(r), s.missingRow(r)); found != nil {
+		s.findIDOfRemovals(r, found.marks)
+		s.removals = append(s.removals, found)
+	}
+	for _, f := range slices.Concat(s.fields, s.alwaysNull()) {
+		if found := s.softDelete(r, f); found != nil {
+			s.removals = append(s.removals, found)
+		}
+	}
+	dropped := func(one *row) bool {
+		return slices.ContainsFunc(s.removals, func(found *removal) bool { return !found.offered && found.marks(one) })
+	}
+	if !slices.ContainsFunc(s.rows, func(one row) bool {
+		return !dropped(&one) && one.text(r.status.field) != "" && one.text(r.delivery.field) != ""
+	}) {
+		s.removals = nil
+	}
+	size := len(s.rows)
+	if len(s.removals) > 0 {
+		s.drop(dropped)
+	}
+	return len(s.rows) < size
+}
+
+// deleteOperation looks for the operation of an unknown envelope, such as DynamoDB's eventName.
+func (s *Sample) deleteOperation(r *roles) *removal {
+	n := vocabulary()
+	for _, f := range s.fields {
+		if r.inRows || f == r.status.field || f.inList || len(f.values) > fewValues || !n.operation.MatchString(f.name) {
+			continue
+		}
+		values := slices.DeleteFunc(slices.Clone(f.order), func(text string) bool { return !n.deletion.MatchString(words(text)) })
+		if len(values) == 0 {
+			continue
+		}
+		found := &removal{path: f.path, marks: func(one *row) bool { return slices.Contains(values, one.text(f)) }}
+		marked, last := s.countRemovals(r, found.marks)
+		if marked == 0 || 2*last < marked {
+			continue
+		}
+		for _, text := range values {
+			found.listed = append(found.listed, scalar(text))
+		}
+		found.unsure = !slices.ContainsFunc(f.order, func(text string) bool { return n.write.MatchString(words(text)) })
+		found.evidence = fmt.Sprintf("%d records name a delivery, and have %s as their %s.", marked, strings.Join(values, " or "), f.path)
+		return found
+	}
+	return nil
+}
+
+// missingRow looks for records that name a delivery, and lack the object in which the other records have their row.
+func (s *Sample) missingRow(r *roles) *removal {
+	object := r.status.path
+	for object != "" && !vocabulary().newRow.MatchString(words(object[strings.LastIndexByte(object, '.')+1:])) {
+		object = parentOf(object)
+	}
+	if r.inRows || object == "" || len(r.status.also) > 0 {
+		return nil
+	}
+	copies := s.copiesOf(r.delivery.field)
+	inRow := func(v value) bool { // the ID may be from its other path
+		return strings.HasPrefix(v.field.path, object+".") && v.field != r.delivery.field
+	}
+	found := &removal{path: object, listed: []string{"null"}}
+	found.marks = func(one *row) bool { // a heartbeat has no row either, but names no delivery
+		return !slices.ContainsFunc(one.values, inRow) && one.firstText(copies) != ""
+	}
+	marked, last := s.countRemovals(r, found.marks)
+	if marked == 0 || 10*last < 8*marked {
+		return nil
+	}
+	found.unsure = !strings.Contains(words(object), "_after_") && !strings.Contains(words(object), "_new_")
+	found.evidence = fmt.Sprintf("%d records name a delivery, and have no %s.", marked, object)
+	return found
+}
+
+// countRemovals returns how many marked rows name a delivery, and after how many of those it has no unmarked row.
+func (s *Sample) countRemovals(r *roles, marks func(*row) bool) (marked, last int) {
+	copies := s.copiesOf(r.delivery.field)
+	for i := range s.rows {
+		id := s.rows[i].firstText(copies)
+		if id == "" || !marks(&s.rows[i]) {
+			continue
+		}
+		marked++
+		if !slices.ContainsFunc(r.groups[id], func(other int) bool { return other > i && !marks(&s.rows[other]) }) {
+			last++
+		}
+	}
+	return marked, last
+}
+
+// copiesOf returns id, and the fields that have the same values, such as the key and the ID of the previous row.
+func (s *Sample) copiesOf(id *field) []*field {
+	copies := []*field{id}
+	for _, f := range s.fields {
+		differs := func(one row) bool { return one.text(f) != "" && one.text(id) != "" && one.text(f) != one.text(id) }
+		if f != id && overlap(f, id) > 0 && !slices.ContainsFunc(s.rows, differs) {
+			copies = append(copies, f)
+		}
+	}
+	return copies
+}
+
+// findIDOfRemovals adds a path to the delivery ID for the marked records that have it neither at its path nor as their key.
+func (s *Sample) findIDOfRemovals(r *roles, marks func(*row) bool) {
+	id := r.delivery.field
+	for _, f := range s.copiesOf(id)[1:] {
+		if slices.ContainsFunc(s.rows, func(one row) bool {
+			return marks(&one) && one.text(id) == "" && one.text(f) != "" && one.soleKey() != one.text(f)
+		}) {
+			s.merge(id, f)
+		}
+	}
+}
+
+// alwaysNull returns the columns for soft deletes that no row of the sample has set.
+func (s *Sample) alwaysNull() []*field {
+	return slices.DeleteFunc(slices.Clone(s.nulls), func(f *field) bool { return s.byPath[f.path] != nil })
+}
+
+// softDelete returns the entry for a column that marks its row as deleted, or nil if f is none. The name of such a column is
+// enough if it says deleted. A name such as archived or active needs a delivery that the mark has left unfinished.
+func (s *Sample) softDelete(r *roles, f *field) *removal {
+	n := vocabulary()
+	named := best(n.softDelete, f.name)
+	isOfTool := s.tool == changeevent.Flattened && f.path == "__deleted"
+	if named == 0 || isOfTool || !isBeside(f, r.status.field) || f == r.status.field || f == r.delivery.field {
+		return nil
+	}
+	isMark := func(text string) bool { return text != "" && n.unset.MatchString(text) == (named < 0) }
+	found := &removal{path: f.path, marks: func(one *row) bool { return isMark(one.text(f)) }}
+	alone, withEnd := r.countMarks(s, found.marks)
+	certain := named >= 1
+	if alone == 0 && (!certain || withEnd > 0) || !certain && r.kind == historyTable {
+		return nil
+	}
+	found.listed = marksOf(f, isMark)
+	found.unusable = found.listed[0] == anySet && slices.ContainsFunc(f.order, func(text string) bool { return !isMark(text) && isSet(f, text) })
+	found.unsure = !certain || withEnd > 0
+	found.offered = found.unusable || r.kind == historyTable || withEnd > 0 && (!certain || withEnd > alone)
+	found.evidence = fmt.Sprintf("%s looks like the mark of a deleted row. %d unfinished deliveries get it.", f.path, alone)
+	if withEnd > 0 {
+		found.evidence += fmt.Sprintf(" %d get it with their last status, and would not count as closed.", withEnd)
+	}
+	if found.offered && alone == 0 {
+		return nil
+	}
+	return found
+}
+
+// isBeside reports whether f is in the object that has other, or in an object around that. A mark elsewhere is about something else,
+// such as a customer.
+func isBeside(f, other *field) bool {
+	object := parentPath(f)
+	if isTypeTag(f.path) {
+		object = parentOf(object)
+	}
+	return !f.outer && (object == "" || strings.HasPrefix(other.path, object+"."))
+}
+
+// countMarks returns how many deliveries end with a mark while their status is no end, and how many get the mark together with
+// a status that may be an end.
+func (r *roles) countMarks(s *Sample, marks func(*row) bool) (alone, withEnd int) {
+	for _, rows := range r.groups {
+		first := len(rows)
+		for first > 0 && marks(&s.rows[rows[first-1]]) {
+			first--
+		}
+		if first == len(rows) {
+			continue
+		}
+		status := s.rows[rows[first]].text(r.status.field)
+		stage := stageOf(status)
+		changed := first > 0 && status != "" && status != s.rows[rows[first-1]].text(r.status.field)
+		switch {
+		case changed && (stage.terminal || !stage.known()):
+			withEnd++
+		case !stage.terminal && (first > 0 || stage.known()):
+			alone++
+		}
+	}
+	return alone, withEnd
+}
+
+// marksOf returns the list of an entry for a flag or a time, even if no row of the sample is marked.
+func marksOf(f *field, isMark func(string) bool) (listed []string) {
+	n := vocabulary()
+	marks := slices.DeleteFunc(slices.Clone(f.order), func(text string) bool { return !isMark(text) })
+	if len(marks) == 0 && !n.dated.MatchString(f.name) {
+		opposites := map[string]string{"false": "true", "False": "True", "FALSE": "TRUE", "f": "t", "F": "T", "0": "1", "n": "y", "N": "Y", "no": "yes", "No": "Yes", "NO": "YES", "AA==": "AQ=="}
+		for _, text := range f.order {
+			if opposites[text] != "" {
+				marks = append(marks, opposites[text])
+			}
+		}
+	}
+	if len(marks) == 0 || slices.ContainsFunc(marks, func(text string) bool { return !n.flag.MatchString(text) }) {
+		return []string{anySet}
+	}
+	for _, text := range marks {
+		if f.texts > 0 {
+			text = scalar(text)
+		}
+		listed = append(listed, text)
+	}
+	return listed
+}
+
+// isSet reports whether the entry $set matches a value of f.
+func isSet(f *field, text string) bool {
+	p, err := codecs.ParseProfile([]byte("name: marks\nevent: {delivery_id: i, status: s, occurred_at: t, removed: {m: [" + anySet + "]}}"))
+	if err != nil {
+		return true
+	}
+	d, _ := p.NewDecoder(codecs.FormatNative) // the format is valid
+	if f.texts > 0 || !gjson.Valid(text) {
+		text = string(quoted(text))
+	}
+	const at = 1_800_000_000_000_000_000
+	var out codecs.Decoded
+	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%d,"m":%s}`, int64(at), text), Timestamp: at}, &out)
+	return out.Event.Correction.FromStream()
+}
+
+// deleteWithoutCommit returns the entry for the deletes of a known envelope, or nil. Unlike deleted, it leaves the commit time unused.
+func (s *Sample) deleteWithoutCommit() *removal {
+	entry, known := map[changeevent.Tool][2]string{
+		changeevent.Debezium:  {"op", "d"},
+		changeevent.Flattened: {"__deleted", "true"},
+		changeevent.Maxwell:   {"type", "delete"},
+		changeevent.Canal:     {"type", "DELETE"},
+		changeevent.DMS:       {"metadata.operation", "delete"},
+		changeevent.MongoDB:   {"operationType", "delete"},
+		changeevent.Webhook:   {"type", "DELETE"},
+	}[s.tool]
+	if !known {
+		return nil
+	}
+	path := entry[0]
+	if s.tool != changeevent.Flattened && s.byPath[path] != nil { // a column has the same name
+		path = "$value." + path
+	}
+	return &removal{path: path, listed: entry[1:], evidence: "A deleted row leaves the counts. The key deleted would use the commit times."}
+}
+
+// removed writes the entries of removed, and offers those for which the evidence is too weak.
+func (w *writer) removed() {
+	all := w.sample.removals
+	if w.sample.shift != 0 && w.roles.inRows && w.roles.kind != historyTable {
+		if found := w.sample.deleteWithoutCommit(); found != nil {
+			all = append(slices.Clip(all), found)
+		}
+	}
+	header := "  removed:\n"
+	var questions []string
+	for _, found := range all {
+		entry := fmt.Sprintf("%s: [%s]", w.paths(found.path), strings.Join(found.listed, ", "))
+		switch {
+		case found.unusable:
+			questions = append(questions, found.evidence+" Do such rows leave the counts? The other rows have a value there too, so no entry of removed fits: send null in those rows.")
+			continue
+		case found.offered:
+			questions = append(questions, fmt.Sprintf("%s Does such a record take its delivery out of the counts? If so, add removed: {%s}", found.evidence, entry))
+			continue
+		case found.unsure:
+			w.line("%s    # ? %s Does such a record take its delivery out of the counts? If not, remove this entry.", header, oneLine(found.evidence))
+		default:
+			w.line("%s    # %s", header, oneLine(found.evidence))
+		}
+		w.line("    %s", entry)
+		header = ""
+	}
+	for _, question := range questions {
+		w.ask("%s", question)
+	}
+}
