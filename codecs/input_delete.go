@@ -191,8 +191,16 @@ func (s *scope) isOfOutbox() bool {
 	if !columns.aggregateID.Absent() || columns.hasPayload && !c.keyed || !f.eventID.Absent() && !c.keyed {
 		return true
 	}
-	return strings.Contains(strings.ToLower(gjson.Get(c.Envelope, c.TablePath).Str+" "+s.original(HeaderSampleTopic, s.r.Topic)), "outbox")
+	return namesOutbox(gjson.Get(c.Envelope, c.TablePath).Str) || namesOutbox(s.original(HeaderSampleTopic, s.r.Topic))
 }
+
+// isRouted reports whether a tombstone comes from an outbox router, which sends one for an event without a payload.
+func (s *scope) isRouted() bool {
+	_, hasEventID := s.header("id")
+	return hasEventID || s.d.format == FormatOutbox || namesOutbox(s.original(HeaderSampleTopic, s.r.Topic))
+}
+
+func namesOutbox(name string) bool { return strings.Contains(strings.ToLower(name), "outbox") }
 
 // applyDelete turns a deleted row into an event, and returns false if the record is ignored.
 func (s *scope) applyDelete() bool {

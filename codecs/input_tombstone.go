@@ -21,20 +21,20 @@ func (d *Decoder) decodeTombstone(r *Record, out *Decoded) {
 	}
 	followsDelete := r.Trace != nil && r.Trace.NoteTombstone(r.Key)
 	f := fields{semantics: d.semantics, mapping: d.mapping, seen: changes}
+	s := scope{d: d, f: &f, r: r}
 	switch {
 	case !d.mapping.followsDeletes():
 		if r.Trace != nil && followsDelete {
 			r.Trace.Deletes = false // its delete has raised any doubt
 		}
 		return
-	case d.excludesRecord(r, &f):
+	case d.excludesRecord(r, &f), d.tracesDeletes && s.isRouted():
 		return
 	case followsDelete && (d.anyKey || d.sampled): // what a record of the input means must not depend on another
 		return
 	}
 	// Tool only selects the layouts of keys that are tried, and Field makes paths from the envelope find their columns.
 	f.change = &change{Change: changeevent.Change{Tool: changeevent.MongoDB, Op: changeevent.Delete, Field: d.mapping.rowField()}, inRow: true}
-	s := scope{d: d, f: &f, r: r}
 	id, inKey := s.idOfKey(), s.idWithKey(s.key())
 	if r.Trace != nil && r.Trace.OtherKeys && inKey.Absent() {
 		id = inKey

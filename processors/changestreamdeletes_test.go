@@ -175,14 +175,17 @@ func TestDeletesThatNeedNoSetting(t *testing.T) {
 	const serial = `{"serial":4}`
 	live := parcel("PICKED_UP", 1)
 	outbox := columns{"serial": 4, "aggregateid": "P1", "payload": live}
+	routed := tombstone("P1")
+	routed.headers = map[string][]byte{"id": []byte("e2")}
 	for name, log := range map[string][]fakeRecord{
-		"a cleanup":           {debezium(byID, "c", 1, parcel("DELIVERED", 1)), debezium(byID, "d", 2, columns{"id": "P1"}), tombstone(byID)},
-		"an unknown delivery": {debezium(byID, "d", 2, live)},
-		"a move":              {debezium(byID, "c", 1, live), debezium(byID, "d", 2, live), tombstone(byID), debezium(byID, "c", 2, live)},
-		"the insert first":    {debezium(serial, "c", 3, live), debezium(`{"serial":3}`, "d", 2, live)},
-		"an outbox":           {debezium(serial, "c", 1, outbox), debezium(serial, "d", 1, outbox), tombstone(serial)},
-		"keyed by the ID":     {debezium("P1", "c", 1, outbox), debezium("P1", "d", 1, outbox), tombstone("P1")},
-		"with plain columns":  {debezium(serial, "c", 1, parcel("CREATED", 1, "event", "e1")), debezium(serial, "d", 2, parcel("CREATED", 1, "event", "e1"))},
+		"a cleanup":                        {debezium(byID, "c", 1, parcel("DELIVERED", 1)), debezium(byID, "d", 2, columns{"id": "P1"}), tombstone(byID)},
+		"an unknown delivery":              {debezium(byID, "d", 2, live)},
+		"a move":                           {debezium(byID, "c", 1, live), debezium(byID, "d", 2, live), tombstone(byID), debezium(byID, "c", 2, live)},
+		"the insert first":                 {debezium(serial, "c", 3, live), debezium(`{"serial":3}`, "d", 2, live)},
+		"an outbox":                        {debezium(serial, "c", 1, outbox), debezium(serial, "d", 1, outbox), tombstone(serial)},
+		"keyed by the ID":                  {debezium("P1", "c", 1, outbox), debezium("P1", "d", 1, outbox), tombstone("P1")},
+		"a routed event without a payload": {flat("P1", "CREATED", 1), routed},
+		"with plain columns":               {debezium(serial, "c", 1, parcel("CREATED", 1, "event", "e1")), debezium(serial, "d", 2, parcel("CREATED", 1, "event", "e1"))},
 	} {
 		s := newStream(t, "occurred_at: changed, event_id: event", false)
 		s.send(log...)

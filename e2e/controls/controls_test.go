@@ -61,6 +61,26 @@ const (
 
 var controls = []control{
 	{
+		"a change is ordered by its own time",
+		[]edit{{rules + "reports.go", "\tif len(h.reports) == 0 {\n", "\tif true {\n"}},
+		"TestTheLogOrTheReportOrdersAndTheTruestTimeDates", "Not equal",
+	},
+	{
+		"a tombstone wins over the insert that follows it",
+		[]edit{{rules + "history.go", "\t\th.dropUndatedDeletes(e)\n", ""}},
+		"TestADeleteWhoseKeyIsTheIDReachesTheTable", "Not equal",
+	},
+	{
+		"any later event ends a soft delete",
+		[]edit{{rules + "deletes.go", "return c.Marked() && h.unmarked <= c.OccurredAt", "return false"}},
+		"TestAMarkRemovesItsDeliveryInAnyOrder", "without",
+	},
+	{
+		"a delete without the setting deleted stays silent",
+		[]edit{{counts + "recovery.go", "Table: d.partition, IgnoresDeletes: ignoresDeletes,", `Table: d.partition, IgnoresDeletes: map[string]bool{"": true},`}},
+		"TestADeleteWithoutTheSettingWarnsWhileItsDeliveryIsLive", "delete_ignored",
+	},
+	{
 		"settings change without the agreement of all owners",
 		[]edit{{counts + "rollout.go", "p.Proposed != a.hash || ", ""}},
 		"TestSettingsChangeOnceAllOwnersHaveThem", `"2 1m0s"`,

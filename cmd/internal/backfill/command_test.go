@@ -126,3 +126,20 @@ func TestImportLeavesOutADeliveryThatEndsAsRemoved(t *testing.T) {
 	require.Contains(t, got.Stdout, "2 marked as removed")
 	s.AwaitCounts(t, map[string]int{"ASSIGNED": 1})
 }
+
+func TestAnImportedClosingIsOrderedByItsReport(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	profile := "--profile=" + clitest.ProfileWithEvent(t, "closed_at: done")
+	s := clitest.ServeAt(t, clitest.StartBroker(t), "1", profile)
+	ago := func(d time.Duration) string { return time.Now().Add(-d).UTC().Format(time.RFC3339) }
+	file := "delivery_id,status,occurred_at,done\n" +
+		"a,DELIVERING," + ago(2*time.Hour) + ",\n" +
+		"a,DELIVERED," + ago(time.Hour) + "," + ago(3*time.Hour) + "\n"
+
+	got := clitest.InvokeWithInput(t, file, "import", "-", s.Broker, profile)
+
+	require.Zero(t, got.Code, got.Stderr)
+	require.Contains(t, got.Stdout, "0 live, 1 closed")
+	s.AwaitCounts(t, map[string]int{"DELIVERED": 1})
+}

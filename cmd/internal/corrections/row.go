@@ -9,7 +9,7 @@ import (
 
 // Row is a valid row of a file. It is a third of the size of a codecs.Event.
 type Row struct {
-	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule, if there is one
+	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule and the time of the report, if it has one of them
 	OccurredAt int64
 	ClosedAt   int64 // the column closed_at, if the status is terminal; 0 if there is none. It is not after OccurredAt
 	Sequence   int64
@@ -30,9 +30,13 @@ func NewRow(block *strings.Builder, e *codecs.Event, line int64) Row {
 			block.WriteString(part)
 		}
 	}
-	if e.PromisedBy != 0 || e.StartsAt != 0 { // in the text, so that other rows need no memory for it
-		var buffer [1 + 2*8]byte
-		block.Write(binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(buffer[:1], uint64(e.PromisedBy)), uint64(e.StartsAt)))
+	if e.PromisedBy != 0 || e.StartsAt != 0 || e.ReportedAt != 0 { // in the text, so that other rows need no memory for them
+		var buffer [1 + 3*8]byte
+		times := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(buffer[:1], uint64(e.PromisedBy)), uint64(e.StartsAt))
+		if e.ReportedAt != 0 {
+			times = binary.LittleEndian.AppendUint64(times, uint64(e.ReportedAt))
+		}
+		block.Write(times)
 	}
 	return Row{text: block.String()[start:], OccurredAt: e.OccurredAt, Sequence: e.Sequence, Line: int32(line), Status: e.Status, Sequenced: e.Sequenced}
 }
@@ -66,7 +70,10 @@ func (r *Row) Event() codecs.Event {
 		e.Attributes[a] = next()
 	}
 	if rest != "" {
-		e.PromisedBy, e.StartsAt = int64(binary.LittleEndian.Uint64([]byte(rest[:8]))), int64(binary.LittleEndian.Uint64([]byte(rest[8:])))
+		e.PromisedBy, e.StartsAt = int64(binary.LittleEndian.Uint64([]byte(rest[:8]))), int64(binary.LittleEndian.Uint64([]byte(rest[8:16])))
+	}
+	if len(rest) > 16 {
+		e.ReportedAt = int64(binary.LittleEndian.Uint64([]byte(rest[16:])))
 	}
 	return e
 }

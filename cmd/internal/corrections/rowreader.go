@@ -301,6 +301,9 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 		f.texts.Reset()
 		f.texts.Grow(blockBytes)
 	}
+	if !f.format.Import {
+		e.ReportedAt = 0 // reconcile places its corrections itself
+	}
 	row := NewRow(&f.texts, e, line)
 	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
 	if v := f.columns.values[columnClosedAt]; v.String() != "" && f.settings.Lifecycle.Terminal(e.Status) {

@@ -36,12 +36,16 @@ func ShiftOfEvent(e Event, at int64) (shift codecs.Shift, checked bool) {
 	if e.Outcome != codecs.IsEvent {
 		return shift, false
 	}
+	if e.Times.Commit == 0 { // nearly every event
+		if e.Zoneless {
+			shift = ShiftOf(Millis(e.Event.OccurredAt), at)
+		}
+		return shift, e.Zoneless
+	}
 	eventTime, commit, row := Millis(e.Event.OccurredAt), Millis(e.Times.Commit), Millis(e.Times.Row)
 	near := func(a, b int64) bool { return max(a-b, b-a) <= shiftAccuracy }
 	ofCommit, ofRow := ShiftOf(commit, at), ShiftOf(row, commit)
 	switch commitDates := near(eventTime, commit); {
-	case commit == 0:
-		return ShiftOf(eventTime, at), e.Zoneless
 	case ofCommit.Events > 0 && near(row, at) && !commitDates:
 		return shift, e.Zoneless
 	case ofCommit.Events > 0 && near(row, at):
