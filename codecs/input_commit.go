@@ -52,6 +52,9 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 		return f.checkTime(r, out)
 	}
 	commit, committed := f.commitTime()
+	if f.deleted && !ordered && !f.mapping.readsCommit() && c.removal == rowDeleted {
+		committed = false // the setting removed has chosen the delete, and the profile dates no change by its commit
+	}
 	if !committed && ordered {
 		c.orderByRecord(r)
 	}
@@ -169,7 +172,7 @@ func (f *fields) deleteTime(r *Record, own int64, out *Decoded) (int64, bool) {
 		out.Cause = CauseDeleteWithoutTime
 	}
 	// Kafka Connect keeps the changes of a key in the order of the log.
-	c.undated = c.Tool == changeevent.Flattened && c.keyed && c.reportedAt == 0
+	c.undated = (c.Tool == changeevent.Flattened || !f.mapping.followsDeletes()) && c.keyed && c.reportedAt == 0
 	return max(own, r.Timestamp), true
 }
 

@@ -3,6 +3,7 @@ package codecs
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -51,9 +52,11 @@ func (s *scope) findMark() (state markState) {
 	return state
 }
 
-// isSet reports whether v is more than what a column holds until it is set: null, false, or an empty or zero time.
+// isSet reports whether v is more than what a column holds until it is set: null, false, or an empty, zero or endless time.
 func isSet(v jsonvalue.Value) bool {
-	return !v.Absent() && v.Kind != gjson.False && v.Text != "false" && v.Text != "f" && !isUnset(v)
+	const zeroBit = "aa==" // MySQL's BIT(1), in base64
+	isFalse := slices.Contains([]string{"false", "f", "n", "no", "null", zeroBit}, strings.ToLower(v.Text))
+	return !v.Absent() && !isFalse && !isUnset(v) && !strings.HasPrefix(v.Text, "9999-")
 }
 
 // has reports whether the event or an object around it has a member at p, even if that is null.

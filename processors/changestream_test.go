@@ -113,7 +113,7 @@ func lagging(key string, value columns) fakeRecord {
 }
 
 func debezium(key, op string, committed int, row columns) fakeRecord {
-	value := columns{"op": op, "after": row, "source": columns{"connector": "postgresql", "table": "parcels", "ts_ms": minute(committed).UnixMilli(), "lsn": 100 + committed}}
+	value := columns{"op": op, "after": row, "source": columns{"connector": "postgresql", "table": "parcels", "ts_ms": minute(committed).UnixMilli(), "lsn": 1000 + committed}}
 	if op == "d" {
 		value["before"], value["after"] = row, nil
 	}

@@ -234,6 +234,7 @@ func TestAMarkRemovesItsDeliveryInAnyOrder(t *testing.T) {
 		"a time":                     {timed, []fakeRecord{live, marked}, "[]"},
 		"that changes no other time": {timed, []fakeRecord{live, event("PICKED_UP", 1, minute(2))}, "[]"},
 		"an empty time":              {timed, []fakeRecord{live, event("DELIVERING", 2, "0000-00-00 00:00:00")}, "[DELIVERING 1]"},
+		"an endless time":            {timed, []fakeRecord{live, event("DELIVERING", 2, "9999-12-31")}, "[DELIVERING 1]"},
 		"a flag":                     {flagged, []fakeRecord{debezium("P1", "c", 1, row("CREATED", 1, 0)), debezium("P1", "u", 2, row("CREATED", 1, 1))}, "[]"},
 		"a snapshot":                 {flagged, []fakeRecord{debezium("P1", "r", 9, row("CREATED", 1, true))}, "[]"},
 		"a cleanup":                  {timed, []fakeRecord{live, event("DELIVERED", 2, nil), event("DELIVERED", 3, minute(3))}, "[DELIVERED 1]"},
@@ -259,6 +260,19 @@ func TestAMarkRemovesItsDeliveryInAnyOrder(t *testing.T) {
 				}
 				slices.Reverse(c.log)
 			}
+		}
+	}
+}
+
+func TestADeleteThatTheProfileMarksIgnoresItsCommitTime(t *testing.T) {
+	const hours = 60
+	for _, committed := range []int{-5 * hours, 20 * hours} {
+		for _, row := range []columns{parcel("PICKED_UP", 1), {"id": "P1"}} {
+			s := newStream(t, "occurred_at: changed, removed: {op: [d]}", false)
+			deleted := debezium(byID, "d", committed+1, row)
+			s.send(debezium(byID, "c", committed, parcel("PICKED_UP", 1)), deleted, tombstone(byID))
+			require.Equal(t, "[]", s.counts(), "%s", deleted.value)
+			require.Empty(t, s.causesAfter(time.Hour))
 		}
 	}
 }

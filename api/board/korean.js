@@ -138,7 +138,7 @@ export const causes = {
   unknown_statuses: "프로파일에 없는 상태의 배달이 많습니다.", source_unavailable: "소스 토픽을 읽지 못하고 있습니다.",
   source_unverified: "권한이 없어 소스 토픽의 최신 여부를 확인할 수 없습니다.", input_repartitioned: "입력 토픽에 파티션이 추가되어 집계가 멈췄습니다.",
   events_ignored: "토픽의 모든 레코드가 무시되고 있습니다. 프로파일의 only와 except를 확인하세요.",
-  event_time_shifted: "이벤트 시각이 레코드 시각과 일정한 시차만큼 다릅니다. 프로파일의 zone을 확인하세요.",
+  event_time_shifted: "이벤트 시각이 레코드 시각과 일정한 시차만큼 다릅니다. 프로파일의 zone과 unix_times, 커넥터의 시간대를 확인하세요.",
   profile_changed: "프로파일이나 설정이 바뀌었지만 이전 이벤트에는 아직 반영되지 않았습니다. deliverystat reread를 실행하세요.",
   settings_differ: "레플리카마다 설정이 다릅니다. 배포가 끝나면 해소됩니다.",
   closed_inexact: "배포가 끝날 때까지 종료 건수가 실제보다 많을 수 있습니다.",
@@ -146,7 +146,7 @@ export const causes = {
 
 /** remedies say what to do about rejected events, by reason. The server says it in English. */
 export const remedies = {
-  unreadable: "값의 형식을 알 수 없습니다. --events-format으로 형식을, --profile로 필드 위치를 지정하세요.",
+  unreadable: "값을 읽을 수 없습니다. deliverystat dead-letters list로 원인을 확인하세요. Avro나 Protobuf라면 --schema-registry-url을 지정하세요. 그 밖에는 --events-format으로 형식을, --profile로 필드 위치를 지정하세요.",
   wrong_type: "필드가 예상한 위치에 없습니다. --profile로 필드 위치를 지정하세요.",
   missing_field: "필드가 예상한 위치에 없습니다. --profile로 필드 위치를 지정하세요.",
   invalid_id: "배달 ID를 사용할 수 없습니다. --profile로 다른 필드를 지정하세요.",
