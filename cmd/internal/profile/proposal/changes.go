@@ -227,7 +227,8 @@ func (s *Sample) dropInvented(r *roles) (found invention) {
 	for i := 0; i < len(s.rows) && !s.rows[i].afterGap; i++ {
 		one := &s.rows[i]
 		id := one.text(r.delivery.field)
-		if id == "" || one.sent < lastSent[id] { // a replay repeats old versions
+		id += one.key                                 // several rows may have one ID
+		if id == one.key || one.sent < lastSent[id] { // a replay repeats old versions
 			continue
 		}
 		if lastValues[id] == nil {
@@ -295,7 +296,7 @@ func (w *writer) doubtStream() {
 		return
 	}
 	if s.byConnector {
-		w.line("  # The changes have no commit time, so the row's time orders and dates them. To have it sent, see docs/reference/change-streams.md.")
+		w.line("  # The changes have no commit time, so the connector's clock orders them, and the row's time dates them. To have it sent, see docs/reference/change-streams.md.")
 	}
 	if s.truncated {
 		w.ask("A table was truncated. If it is this one, its former rows are still counted, and responses will have a warning.")

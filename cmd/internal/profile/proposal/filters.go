@@ -25,6 +25,10 @@ func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.
 func (s *Sample) narrow() (r *roles, filters []filter) {
 	s.correctCommits()
 	r = s.findRoles()
+	if r.found() && r.namesSeveral(s) && r.repeatsKey(s) {
+		s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f == r.delivery.field })
+		r = s.findRoles()
+	}
 	if r.found() && r.namesSeveral(s) {
 		all := &Sample{given: s.given, each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
 		for i := range s.examined {
@@ -65,6 +69,12 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 // namesSeveral reports whether each element of a list names a delivery. A given path may select one element instead.
 func (r *roles) namesSeveral(s *Sample) bool {
 	return r.delivery.inList && (!r.delivery.given || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1"))
+}
+
+// repeatsKey reports whether the chosen list only repeats the record key and a column, as CockroachDB's key_in_value does.
+func (r *roles) repeatsKey(s *Sample) bool {
+	isColumn := func(f *field) bool { return !f.inList && !f.outer }
+	return !r.delivery.given && s.isKeyedBy(r.delivery.field) && slices.ContainsFunc(s.copiesOf(r.delivery.field), isColumn)
 }
 
 func (r *roles) found() bool { return r.status.field != nil && r.delivery.field != nil }

@@ -97,11 +97,11 @@ func (s *Sample) missingRow(r *roles) *removal {
 	found.marks = func(one *row) bool { // a heartbeat has no row either, but names no delivery
 		return !slices.ContainsFunc(one.values, inRow) && one.firstText(copies) != ""
 	}
+	found.unsure = !strings.Contains(words(object), "_after_") && !strings.Contains(words(object), "_new_")
 	marked, last := s.countRemovals(r, found.marks)
-	if marked == 0 || 10*last < 8*marked {
+	if marked == 0 || found.unsure && 10*last < 8*marked { // a deleted row may be inserted again
 		return nil
 	}
-	found.unsure = !strings.Contains(words(object), "_after_") && !strings.Contains(words(object), "_new_")
 	found.evidence = fmt.Sprintf("%d records name a delivery, and have no %s.", marked, object)
 	return found
 }

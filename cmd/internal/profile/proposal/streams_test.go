@@ -133,9 +133,10 @@ func TestDeletesInAnUnknownEnvelopeAreFound(t *testing.T) {
 	const row = `{"id":#D,"status":"#S","updated_at":"#T"}`
 	const image = `{"id":{"N":"#D"},"status":{"S":"#S"},"updatedAt":{"S":"#T"}}`
 	for name, c := range map[string]struct{ key, write, remove, entry string }{
-		"CockroachDB":           {`[#D]`, `{"after":` + row + `}`, `{"after":null}`, "after: [null]"},
-		"with the previous row": {``, `{"after":` + row + `}`, `{"after":null,"before":` + row + `}`, "after: [null]"},
-		"an operation":          {``, `{"action":"upsert","row":` + row + `}`, `{"action":"delete","row":` + row + `}`, "action: [delete]"},
+		"CockroachDB":               {`[#D]`, `{"after":` + row + `}`, `{"after":null}`, "after: [null]"},
+		"with the previous row":     {``, `{"after":` + row + `}`, `{"after":null,"before":` + row + `}`, "after: [null]"},
+		"with the key in the value": {`["#D"]`, `{"after":` + row + `,"key":["#D"]}`, `{"after":null,"key":["#D"]}`, "after: [null]"},
+		"an operation":              {``, `{"action":"upsert","row":` + row + `}`, `{"action":"delete","row":` + row + `}`, "action: [delete]"},
 		"DynamoDB": {
 			``, `{"eventName":"MODIFY","dynamodb":{"Keys":{"id":{"N":"#D"}},"NewImage":` + image + `}}`,
 			`{"eventName":"REMOVE","dynamodb":{"Keys":{"id":{"N":"#D"}},"OldImage":` + image + `}}`, "eventName: [REMOVE]",
@@ -145,6 +146,12 @@ func TestDeletesInAnUnknownEnvelopeAreFound(t *testing.T) {
 			requireProposal(t, exported(parcelChanges(), c.key, c.write)+exported(laterChanges(), c.key, c.remove), withoutRemoved+"\n", "    "+c.entry+"\n")
 		})
 	}
+}
+
+func TestDeletesAreFoundAlthoughTheirRowsAreInsertedAgain(t *testing.T) {
+	const row = `{"after":{"id":#D,"status":"#S","updated_at":"#T"}}`
+	file := exported(laterChanges(), `[#D]`, `{"after":null}`) + exported(parcelChanges(), `[#D]`, row) + exported(laterChanges(), `[#D]`, `{"after":null}`)
+	require.Contains(t, proposeForFile(t, file), "    after: [null]\n")
 }
 
 func TestAHeartbeatWithoutARowIsNoDelete(t *testing.T) {
