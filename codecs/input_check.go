@@ -176,7 +176,7 @@ func (f *fields) keyIsID(key string) bool {
 func (f *fields) checkStatus(out *Decoded) (string, bool) {
 	switch {
 	case f.status.Absent() && f.semantics >= Rules4 && f.change != nil && f.change.Op == changeevent.Update:
-		out.reject(MissingField, "status is missing in an update of promised_by or starts_at: "+
+		out.reject(MissingField, "status is missing in an update of promised_by, starts_at or a field of removed: "+
 			"have the database log all columns of updates, or the connector send the full document")
 	case f.status.Absent(), f.status.Kind == gjson.String && f.status.Text == "":
 		out.reject(MissingField, f.missing("status"))

@@ -57,6 +57,7 @@ func (d *Decoder) dateClosing(r *Record, f *fields, out *Decoded) {
 	case at < MinEventTime || time.Duration(e.OccurredAt-at) > maxReportDelay:
 		out.drop(closedAtBits, v, "is more than 30 days before the event time")
 	case at < e.OccurredAt:
-		e.OccurredAt, e.ReportedAt = at, max(e.ReportedAt, e.OccurredAt)
+		e.setReport(e.OccurredAt, r.Topic)
+		e.OccurredAt = at
 	}
 }

@@ -2,8 +2,10 @@ package codecs
 
 import (
 	"cmp"
+	"strconv"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
@@ -106,18 +108,22 @@ func (f *fields) changeTime(r *Record, closed bool, out *Decoded) (at int64, ok 
 // checkReport adds to e what orders it apart from its event time, and passes the times of a change to the trace.
 func (f *fields) checkReport(r *Record, e *Event) {
 	e.Unmarked = f.unmarked || f.unmarkedFlag.Kind == gjson.True
-	if !f.reportedAt.Absent() {
-		e.ReportedAt, _ = timeparse.ParseRFC3339(f.reportedAt.Text)
-	}
-	if f.change != nil {
-		e.ReportedAt = f.change.reportedAt
-	}
-	if e.ReportedAt != 0 {
-		e.ReportedAt = max(e.ReportedAt, e.OccurredAt)
+	switch {
+	case f.change != nil && f.change.reportedAt != 0:
+		e.setReport(f.change.reportedAt, r.Topic)
+	case !f.reportedAt.Absent():
+		at, _ := timeparse.ParseRFC3339(f.reportedAt.Text)
+		topic, _ := strconv.ParseUint(f.reportedIn.Text, 10, 16)
+		e.ReportedAt, e.ReportedIn = max(at, e.OccurredAt), uint16(topic)
 	}
 	if c := cmp.Or(f.change, f.logged); c != nil && r.Trace != nil {
 		r.Trace.Times = f.timesOf(c)
 	}
+}
+
+// setReport records that a topic has reported e at some time, unless e has a later report.
+func (e *Event) setReport(at int64, topic string) {
+	e.ReportedAt, e.ReportedIn = max(e.ReportedAt, e.OccurredAt, at), uint16(xxhash.Sum64String(topic))
 }
 
 // timesOf returns the times by which a wrong zone of a change is recognized.

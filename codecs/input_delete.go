@@ -191,13 +191,13 @@ func (s *scope) isOfOutbox() bool {
 	if !columns.aggregateID.Absent() || columns.hasPayload && !c.keyed || !f.eventID.Absent() && !c.keyed {
 		return true
 	}
-	return namesOutbox(gjson.Get(c.Envelope, c.TablePath).Str) || namesOutbox(s.original(HeaderSampleTopic, s.r.Topic))
+	return namesOutbox(gjson.Get(c.Envelope, c.TablePath).Str)
 }
 
 // isRouted reports whether a tombstone comes from an outbox router, which sends one for an event without a payload.
 func (s *scope) isRouted() bool {
 	_, hasEventID := s.header("id")
-	return hasEventID || s.d.format == FormatOutbox || namesOutbox(s.original(HeaderSampleTopic, s.r.Topic))
+	return hasEventID || s.d.format == FormatOutbox
 }
 
 func namesOutbox(name string) bool { return strings.Contains(strings.ToLower(name), "outbox") }

@@ -218,6 +218,7 @@ func (f *fields) override(inner *fields) {
 	add(&f.promisedBy, inner.promisedBy)
 	add(&f.startsAt, inner.startsAt)
 	add(&f.reportedAt, inner.reportedAt)
+	add(&f.reportedIn, inner.reportedIn)
 	add(&f.unmarkedFlag, inner.unmarkedFlag)
 	for a := range inner.attributes {
 		add(&f.attributes[a], inner.attributes[a])

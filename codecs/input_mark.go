@@ -125,12 +125,13 @@ func (s *scope) idOfMarked() jsonvalue.Value {
 	return s.idWithKey(s.key())
 }
 
-// applyMark makes e the removal of its delivery. Setting a mark need not change the row's time, so e must win a tie.
+// applyMark makes e the removal of its delivery. Setting a mark need not change the row's time or version, so e must win a tie.
 func (f *fields) applyMark(e *Event) {
-	if _, logged := sequenceOf(f.position); !logged && f.sequence.Absent() {
+	_, logged := sequenceOf(f.position)
+	if !logged || !f.sequence.Absent() {
 		e.Sequence, e.Sequenced = e.Sequence+1, true
 	}
-	f.mark.reportedAt, e.ReportedAt = e.ReportedAt, 0
+	f.mark.reportedAt, e.ReportedAt, e.ReportedIn = e.ReportedAt, 0, 0
 	e.Correction = f.mark.correction(e.OccurredAt)
 }
 

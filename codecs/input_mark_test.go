@@ -85,3 +85,14 @@ func TestInventedColumnsOfAnUpdateCountNothing(t *testing.T) {
 		"a real empty string":    {regional, "", update("postgresql", "CREATED", "CREATED", ""), nil, "P1 CREATED 10:00:00 north"},
 	})
 }
+
+func TestAnUpdateThatOnlyClearsAMarkIsRejected(t *testing.T) {
+	update := func(before, after string) string {
+		return `{"table":"T","op_type":"U","before":` + before + `,"after":` + after + `}`
+	}
+	const flagged = ofColumns + ", removed: {gone: [1]}}"
+	requireRead(t, map[string]reading{
+		"cleared":   {flagged, "", update(`{"id":"P1","gone":1}`, `{"gone":0}`), nil, "missing_field: status is missing in an update of"},
+		"unchanged": {flagged, "", update(`{"id":"P1","gone":0}`, `{"note":"x"}`), nil, "ignored"},
+	})
+}

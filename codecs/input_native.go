@@ -52,11 +52,12 @@ type fields struct {
 // The members of a native event that only deliverystat writes.
 const (
 	memberReportedAt = "deliverystat_reported_at"
+	memberReportedIn = "deliverystat_reported_in"
 	memberUnmarked   = "deliverystat_unmarked"
 )
 
 // extra holds the members of a native event that are no fields of a profile.
-type extra struct{ reportedAt, unmarkedFlag, deletedFlag jsonvalue.Value }
+type extra struct{ reportedAt, reportedIn, unmarkedFlag, deletedFlag jsonvalue.Value }
 
 // hasDeletedFlag reports whether the event is a deleted row that Debezium has flattened.
 func (e *extra) hasDeletedFlag() bool { return e.deletedFlag.Text == "true" }
@@ -206,6 +207,8 @@ func (f *fields) named(key string) *jsonvalue.Value {
 		return &f.attributes[Service]
 	case memberReportedAt:
 		return &f.reportedAt
+	case memberReportedIn:
+		return &f.reportedIn
 	case memberUnmarked:
 		return &f.unmarkedFlag
 	case "__deleted":

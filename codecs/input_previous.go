@@ -112,7 +112,8 @@ func (s *scope) previousStatus() Status {
 func (s *scope) changesNothing() bool {
 	c := s.f.change
 	if s.f.status.Absent() {
-		return !s.f.revisesSchedule() // that update is rejected, so that it is not lost unnoticed
+		clearsMark := s.f.unmarked && (c.Previous() == "" || s.wasMarked())
+		return !s.f.revisesSchedule() && !clearsMark // those updates are rejected, so that they are not lost unnoticed
 	}
 	status, _ := s.d.resolveStatus(s.f.status.Text)
 	if !s.d.lifecycle.Terminal(status) {

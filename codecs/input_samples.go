@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
+	"deliverystat/internal/plural"
 )
 
 // A record of a file is keyed by its delivery ID before the demo puts it into the input. These
@@ -56,6 +57,7 @@ type Usage struct {
 	mapping  *mapping
 	used     map[string]bool // fields, filters, "deleted", "removed", "truncated" and "events"
 	keyedIDs int
+	deletes  int // that had no effect, because the profile does not set deleted
 }
 
 // Observed returns a decoder like d that records its usage. Only one goroutine may use it.
@@ -96,6 +98,10 @@ func (u *Usage) Notes() (notes []string) {
 	if u.keyedIDs > 0 {
 		notes = append(notes, fmt.Sprintf("%d records have no delivery ID in their value, so their key was used. "+
 			`For serve, confirm that in a profile, with "delivery_id: $key" under "event"`, u.keyedIDs))
+	}
+	if u.deletes > 0 {
+		notes = append(notes, "the profile does not set deleted, so "+plural.Count(u.deletes, "delete")+" had no effect: "+
+			"set deleted: remove under event, or deleted: ignore if a delete does not end a delivery")
 	}
 	m := u.mapping
 	if m == nil {

@@ -33,7 +33,8 @@ func (d *Decoder) decodeTombstone(r *Record, out *Decoded) {
 	case followsDelete && (d.anyKey || d.sampled): // what a record of the input means must not depend on another
 		return
 	}
-	// Tool only selects the layouts of keys that are tried, and Field makes paths from the envelope find their columns.
+	// A tombstone does not name its tool. With MongoDB, the column id of a key is also tried as _id.
+	// Field makes paths from the envelope find their columns.
 	f.change = &change{Change: changeevent.Change{Tool: changeevent.MongoDB, Op: changeevent.Delete, Field: d.mapping.rowField()}, inRow: true}
 	id, inKey := s.idOfKey(), s.idWithKey(s.key())
 	if r.Trace != nil && r.Trace.OtherKeys && inKey.Absent() {
@@ -42,6 +43,9 @@ func (d *Decoder) decodeTombstone(r *Record, out *Decoded) {
 	switch {
 	case ValidID(id.Text) && !slices.ContainsFunc(d.mapping.filters, needsEnvelope):
 		d.applyTombstone(r, id.Text, out)
+		if r.Trace != nil && inKey.Absent() {
+			r.Trace.AssumeID(id.Text)
+		}
 	case followsDelete:
 	case !ValidID(id.Text) && !ValidID(inKey.Text):
 		out.Cause = CauseDeleteAsTombstone
@@ -103,6 +107,9 @@ func (d *Decoder) traceDeletes(r *Record) {
 	if r.Trace == nil || !r.Trace.Deletes || d.semantics < Rules4 || d.mapping.followsDeletes() || d.ignoresDeletes {
 		return
 	}
+	if namesOutbox((&scope{d: d, r: r}).original(HeaderSampleTopic, r.Topic)) {
+		return
+	}
 	removing := *d.AnyKey()
 	removing.mapping, removing.usage, removing.tracesDeletes = d.mapping.inherit(), nil, true
 	removing.mapping.removesDeleted = true
@@ -113,6 +120,9 @@ func (d *Decoder) traceDeletes(r *Record) {
 		c := out.Event.Correction
 		if c != nil && c.DeletedRow != "" && c.Requires != RequiresClosed && !c.Marked() {
 			r.Trace.Doubts = append(r.Trace.Doubts, doubtOf(out.Event.DeliveryID, CauseDeleteIgnored, &out.Event))
+			if d.usage != nil && !d.mapping.hasMarks() {
+				d.usage.deletes++
+			}
 		}
 	})
 	for _, doubt := range record.Trace.Doubts {
@@ -125,7 +135,7 @@ func (d *Decoder) traceDeletes(r *Record) {
 
 // doubtOf returns the doubt about a delete. e is the event that it has become, or empty.
 func doubtOf(id string, cause Cause, e *Event) changeevent.Doubt {
-	doubt := changeevent.Doubt{DeliveryID: id, Cause: string(cause)}
+	doubt := changeevent.Doubt{DeliveryID: id, Cause: string(cause), Applied: cause == CauseDeleteUndecided && e.Correction != nil}
 	if e.Correction != nil && !e.Correction.Undated {
 		doubt.At, doubt.Position = e.OccurredAt, e.Sequence
 	}
@@ -135,10 +145,9 @@ func doubtOf(id string, cause Cause, e *Event) changeevent.Doubt {
 // IgnoresDeletes reports whether the profile of d has deleted: ignore.
 func (d *Decoder) IgnoresDeletes() bool { return d.ignoresDeletes }
 
-// noteKey records whether the key of an event is its delivery ID, which decides what the key of a tombstone means.
-// A key that a converter has wrapped only needs to contain the ID.
+// noteKey passes the key of an event to the trace, which may then find that tombstones have ended the wrong deliveries.
 func noteKey(t *changeevent.Trace, key, id string) {
-	if key != id && key != "" && (!strings.ContainsAny(key[:1], "\"[{\x00") || !strings.Contains(key, id)) {
-		t.OtherKeys = true
+	for _, mistaken := range t.NoteKey(key, id) {
+		t.Doubts = append(t.Doubts, changeevent.Doubt{DeliveryID: mistaken, Cause: string(CauseDeleteUndecided), Applied: true})
 	}
 }

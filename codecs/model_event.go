@@ -25,6 +25,7 @@ type Event struct {
 	// ReportedAt, unless it is 0, orders the event among the others of its delivery, and OccurredAt only dates it. It is
 	// the time of the report of a closing with closed_at, or the time at which a change was logged. The hash does not cover it.
 	ReportedAt int64
+	ReportedIn uint16 // a hash of the topic of that report. The clocks of different topics are not compared
 	// Unmarked says that the record has a field of the profile's setting removed, without a value that removes the delivery.
 	// The hash does not cover it.
 	Unmarked bool

@@ -27,7 +27,10 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 		}
 	}
 	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
-	b = times.appendOptional(b, memberReportedAt, e.ReportedAt)
+	if e.ReportedAt != 0 {
+		b = times.appendMember(b, memberReportedAt, e.ReportedAt)
+		b = append(strconv.AppendUint(append(b, `"`+memberReportedIn+`":`...), uint64(e.ReportedIn), 10), ',')
+	}
 	if e.Unmarked {
 		b = append(b, `"`+memberUnmarked+`":true,`...)
 	}

@@ -23,6 +23,7 @@ type History struct {
 type EventReport struct {
 	Event int // an index
 	At    int64
+	In    uint16 // as [Event.ReportedIn]
 }
 
 // CarriedAttribute is the value of an attribute in one of [History.Events].
@@ -85,10 +86,10 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 		b = append(binary.AppendUvarint(b, uint64(len(a.Value))), a.Value...)
 	}
 	for _, r := range h.Reports {
-		b = appendHistoryTime(b, uint64(r.Event)<<attributeBits|historyReport, r.At-h.Events[r.Event].OccurredAt)
+		b = appendHistoryNumbers(b, uint64(r.Event)<<attributeBits|historyReport, r.At-h.Events[r.Event].OccurredAt, int64(r.In))
 	}
 	if h.UnmarkedAt != 0 {
-		b = appendHistoryTime(b, historyUnmarked, h.UnmarkedAt-h.Events[0].OccurredAt)
+		b = appendHistoryNumbers(b, historyUnmarked, h.UnmarkedAt-h.Events[0].OccurredAt)
 	}
 	if len(h.Schedule) > 0 {
 		var buffer [64]byte
@@ -101,10 +102,12 @@ func (l *Lifecycle) AppendHistory(b []byte, h *History) []byte {
 	return b
 }
 
-// appendHistoryTime appends a difference of times in the form of an attribute, which older releases skip.
-func appendHistoryTime(b []byte, place uint64, difference int64) []byte {
-	var buffer [binary.MaxVarintLen64]byte
-	value := binary.AppendVarint(buffer[:0], difference)
+// appendHistoryNumbers appends one or two numbers in the form of an attribute, which older releases skip.
+func appendHistoryNumbers(b []byte, place uint64, numbers ...int64) []byte {
+	value := make([]byte, 0, 2*binary.MaxVarintLen64)
+	for _, n := range numbers {
+		value = binary.AppendVarint(value, n)
+	}
 	return append(append(binary.AppendUvarint(b, place), byte(len(value))), value...)
 }
 
@@ -151,7 +154,8 @@ func (l *Lifecycle) ReadHistory(b string, h *History) error {
 		case place == historyUnmarked:
 			h.UnmarkedAt = h.Events[0].OccurredAt + (&historyReader{rest: value}).varint()
 		case a == historyReport:
-			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + (&historyReader{rest: value}).varint()})
+			numbers := historyReader{rest: value}
+			h.Reports = append(h.Reports, EventReport{event, h.Events[event].OccurredAt + numbers.varint(), uint16(numbers.varint())})
 		case a < NumAttributes: // else of a newer release
 			h.Attributes = append(h.Attributes, CarriedAttribute{a, event, value})
 		}

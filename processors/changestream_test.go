@@ -186,6 +186,22 @@ func TestABacklogOvertakesNoEventOfAnotherSource(t *testing.T) {
 	require.Equal(t, "[PICKED_UP 1]", s.counts())
 }
 
+func TestABacklogReopensNothingThatAnotherSourceHasReported(t *testing.T) {
+	for _, reversed := range []bool{false, true} {
+		s := newStream(t, "occurred_at: [$commit, changed]", false)
+		closing := wire("P1", "DELIVERED", 20*60)
+		closing.value = fmt.Appendf(nil, `{"deliverystat_reported_at":%q,"deliverystat_reported_in":7,%s`, minute(21).Format(time.RFC3339), closing.value[1:])
+		steps := []func(){func() { s.produce(closing) }, func() { s.send(dms("update", 50, parcel("PICKED_UP", 0))) }}
+		if reversed {
+			slices.Reverse(steps)
+		}
+		steps[0]()
+		steps[1]()
+		s.drain()
+		require.Equal(t, "[DELIVERED 1]", s.counts())
+	}
+}
+
 func TestAClosingWinsOverAStepThatArrivesAfterItsEviction(t *testing.T) {
 	const days = 24 * 60
 	at := func(r fakeRecord, n int) fakeRecord {
@@ -197,4 +213,15 @@ func TestAClosingWinsOverAStepThatArrivesAfterItsEviction(t *testing.T) {
 	require.NotContains(t, s.rowKeys(), "P1")
 	s.send(at(lagging("P1", parcel("DELIVERING", 2*days)), 5*days))
 	require.Equal(t, "[CREATED 1]", s.counts())
+}
+
+func TestAnInsertThatAnOlderSourceHasSentFollowsItsDelete(t *testing.T) {
+	s := newStream(t, "occurred_at: [$commit, changed], deleted: remove", false)
+	s.send(dms("insert", 1, parcel("PICKED_UP", 0)), dms("delete", 30, parcel("PICKED_UP", 0)))
+	again := s.input.records[0]
+	again.more = nil
+	again.value = fmt.Appendf(nil, `{"delivery_id":"P1","status":"PICKED_UP","occurred_at":%q,"sequence":%d}`, minute(0).Format(time.RFC3339), minute(31).UnixNano())
+	s.produce(again)
+	s.drain()
+	require.Equal(t, "[PICKED_UP 1]", s.counts())
 }

@@ -233,6 +233,7 @@ func TestAMarkRemovesItsDeliveryInAnyOrder(t *testing.T) {
 	}{
 		"a time":                     {timed, []fakeRecord{live, marked}, "[]"},
 		"that changes no other time": {timed, []fakeRecord{live, event("PICKED_UP", 1, minute(2))}, "[]"},
+		"nor the version":            {timed + ", sequence: v", []fakeRecord{lagging("P1", parcel("CREATED", 1, "v", 3)), lagging("P1", parcel("CREATED", 1, "v", 3, "gone", 1))}, "[]"},
 		"an empty time":              {timed, []fakeRecord{live, event("DELIVERING", 2, "0000-00-00 00:00:00")}, "[DELIVERING 1]"},
 		"an endless time":            {timed, []fakeRecord{live, event("DELIVERING", 2, "9999-12-31")}, "[DELIVERING 1]"},
 		"a flag":                     {flagged, []fakeRecord{debezium("P1", "c", 1, row("CREATED", 1, 0)), debezium("P1", "u", 2, row("CREATED", 1, 1))}, "[]"},
@@ -275,4 +276,32 @@ func TestADeleteThatTheProfileMarksIgnoresItsCommitTime(t *testing.T) {
 			require.Empty(t, s.causesAfter(time.Hour))
 		}
 	}
+}
+
+func TestATombstoneWhoseKeyWasMistakenAfterARestartWarns(t *testing.T) {
+	for key, want := range map[string][]codecs.Cause{"P1": {codecs.CauseDeleteUndecided}, "8": nil} {
+		s := newStream(t, removing, false)
+		s.send(flat("7", "CREATED", 1))
+		s.source.crash()
+		s.send(tombstone(key), lagging("9", parcel("CREATED", 2, "id", "P2")))
+		require.Equal(t, want, s.causesAfter(time.Minute), key)
+	}
+}
+
+func TestAnUndecidedDeleteThatYieldsWarnsOfNothing(t *testing.T) {
+	const key = `{"id":"P1","line":1}`
+	s := newStream(t, removing+onlyParcels, false)
+	s.send(debezium(key, "c", 1, parcel("CREATED", 1, "kind", "parcel")), debezium(key, "u", 2, parcel("DELIVERED", 2, "kind", "parcel")))
+	s.send(lagging(key, columns{"op": "d", "before": columns{"id": "P1", "line": 1, "state": ""}, "source": columns{"ts_ms": minute(2).UnixMilli(), "lsn": 2000}}))
+	require.Equal(t, "[DELIVERED 1]", s.counts())
+	require.Empty(t, s.causesAfter(time.Hour))
+}
+
+func TestAnOlderRowThatIsInsertedAfterATombstoneIsLive(t *testing.T) {
+	committed := func(state string, changed, commit int) fakeRecord {
+		return lagging("P1", parcel(state, changed, "__deleted", "false", "__source_ts_ms", minute(commit).UnixMilli()))
+	}
+	s := newStream(t, "occurred_at: changed, deleted: remove", false)
+	s.send(committed("PICKED_UP", 30, 30), tombstone("P1"), committed("CREATED", 0, 40))
+	require.Equal(t, "[CREATED 1]", s.counts())
 }

@@ -20,44 +20,72 @@ func (s *Settings) DependsOnRow(e *codecs.Event) bool {
 // of old rows would otherwise fill the table. AdmitDelete gives an undated delete its place after the events of row.
 func (s *Settings) AdmitDelete(row *codecs.Row, e *codecs.Event) bool {
 	c := e.Correction
-	switch {
-	case row == nil:
+	if row == nil {
 		return c.Requires == ""
-	case c.Requires != "" && removed(row):
+	}
+	closed := s.Lifecycle.Terminal(row.Winner.Status)
+	if c.Requires != "" && removed(row) || c.Requires == codecs.RequiresClosed && (!closed || s.closedAt(row) > e.OccurredAt) {
 		return false
-	case !s.Lifecycle.Terminal(row.Winner.Status):
-		if c.Requires == codecs.RequiresClosed {
-			return false
-		}
-	case c.Undated:
-		e.OccurredAt = codecs.None // a cleanup needs no time, and must not move stream time past the backlog of a connector
 	}
 	if c.Undated {
+		if closed {
+			e.OccurredAt = codecs.None // a cleanup needs no time, and must not move stream time past the backlog of a connector
+		}
 		e.OccurredAt, e.Sequence, e.Sequenced = max(e.OccurredAt, MaxEventTime(row)+1), max(e.Sequence, row.Winner.Sequence), true
 		e.Attributes = [codecs.NumAttributes]string{} // they would hide the earlier ones after the delete is dropped
 	}
 	return true
 }
 
-// dropUndatedDeletes drops the undated deletes if e, which follows them in the log, shows that the row exists. Their time is that
-// of their record, which is after the next commits if the connector lags.
+// Undoes reports whether e, which follows the delete c in the log, shows that the row exists. latest is the latest time of the
+// events before e, without undated deletes.
 //
 // A duplicate of the latest event shows that too: the row may have been inserted as it was, and a restarted connector
 // repeats both the delete and the insert.
+func Undoes(e *codecs.Event, c *codecs.Correction, latest int64) bool {
+	return c.Undated && e.Correction == nil && (e.Unmarked || !c.Marked()) && max(e.OccurredAt, e.ReportedAt) >= latest
+}
+
+// EndedByDelete reports whether the latest event of row is a delete that has ended a live delivery.
+func (s *Settings) EndedByDelete(row *codecs.Row) bool {
+	if row.History == "" {
+		return false
+	}
+	h := &history{settings: s}
+	h.addRow(row)
+	c := h.correctionOf(&row.Winner)
+	return c != nil && isDelete(&c.Correction) && row.OpenedAt() < c.OccurredAt
+}
+
+// CleanedUp reports whether row is closed, and a delete has followed that. No count shows the delete, but reconcile
+// then expects no export to have the row.
+func (s *Settings) CleanedUp(row *codecs.Row) bool {
+	var h codecs.History
+	if !s.Lifecycle.Terminal(row.Winner.Status) || s.Lifecycle.ReadHistory(row.History, &h) != nil {
+		return false
+	}
+	return slices.ContainsFunc(h.Corrections.All(), func(c codecs.CorrectedEvent) bool {
+		return isDelete(&c.Correction) && c.OccurredAt >= row.Winner.OccurredAt
+	})
+}
+
+// dropUndatedDeletes drops the deletes that e undoes. Their time is that of their record, which is after the next commits if the connector lags.
 func (h *history) dropUndatedDeletes(e *codecs.Event) {
-	isDropped := func(c codecs.CorrectedEvent) bool { return c.Undated && (e.Unmarked || !c.Marked()) }
-	if e.Correction != nil || !slices.ContainsFunc(h.corrections, isDropped) {
+	if !slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return c.Undated }) {
 		return
 	}
-	isDroppedEvent := func(key codecs.OrderKey) bool {
+	latest := int64(codecs.None)
+	for i := range h.events {
+		c := h.correctionOf(&h.events[i])
+		if c == nil || !c.Undated {
+			latest = max(latest, h.events[i].OccurredAt)
+		}
+	}
+	h.removeEvents(func(key codecs.OrderKey) bool {
 		c := h.correctionOf(&key)
-		return c != nil && isDropped(*c)
-	}
-	if slices.ContainsFunc(h.events, func(key codecs.OrderKey) bool { return key.OccurredAt > e.OccurredAt && !isDroppedEvent(key) }) {
-		return
-	}
-	h.removeEvents(isDroppedEvent)
-	h.corrections = slices.DeleteFunc(h.corrections, isDropped)
+		return c != nil && Undoes(e, &c.Correction, latest)
+	})
+	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return Undoes(e, &c.Correction, latest) })
 }
 
 // noteUnmarked records that e can end a removal by a mark. A correction can, because an operator has compared with the database.

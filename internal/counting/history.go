@@ -159,7 +159,7 @@ func (h *history) addStored(encoded string) error {
 	}
 	h.events, h.schedule = append(h.events, h.stored.Events...), append(h.schedule, h.stored.Schedule...)
 	for _, r := range h.stored.Reports {
-		h.addReport(&h.stored.Events[r.Event], r.At)
+		h.addReport(report{h.stored.Events[r.Event], r.At, r.In})
 	}
 	h.unmarked = max(h.unmarked, h.stored.UnmarkedAt)
 	for _, a := range h.stored.Attributes {
@@ -198,7 +198,7 @@ func (h *history) addEvent(e *codecs.Event) {
 	key := KeyOf(e)
 	h.events = append(h.events, key)
 	if e.ReportedAt != 0 {
-		h.addReport(&key, e.ReportedAt)
+		h.addReport(report{key, e.ReportedAt, e.ReportedIn})
 	}
 	h.noteUnmarked(e)
 	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
@@ -236,12 +236,8 @@ func (h *history) compare(a, b codecs.OrderKey) int {
 	if c := cmp.Compare(h.orderTime(&a), h.orderTime(&b)); c != 0 {
 		return c
 	}
-	if len(h.placements) > 0 {
-		_, reportedA := h.placedAt(&a)
-		_, reportedB := h.placedAt(&b)
-		if reportedA != reportedB {
-			return cmp.Compare(reportedA, reportedB)
-		}
+	if c := h.breakTie(&a, &b); c != 0 {
+		return c
 	}
 	if c := cmp.Compare(a.Status, b.Status); c != 0 {
 		return c

@@ -20,7 +20,7 @@ type Replacement struct {
 // changed is false if they can stay as they are. No event of r is late: its sender has compared it with the table.
 func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
 	withEvents := func(to *codecs.Row) *codecs.Row {
-		merge := func(e *codecs.Event) { to = s.mergeWith(to, e, at, &MergeBuffer{replacing: true}).Row }
+		merge := func(e *codecs.Event) { to = s.mergeReplaced(to, *e, at) }
 		for _, last := range []bool{false, true} { // a delete that depends on the row needs the other events first
 			for i := range r.Add {
 				if s.DependsOnRow(&r.Add[i]) == last {
@@ -73,12 +73,27 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 	return next, true
 }
 
+// mergeReplaced is Merge for an event of a replacement. Its sender has placed the undated deletes by the log of their
+// partition, so any event that is stamped after one has also arrived after it.
+func (s *Settings) mergeReplaced(row *codecs.Row, e codecs.Event, at StreamTime) *codecs.Row {
+	switch {
+	case !s.DependsOnRow(&e):
+	case !e.Correction.Undated || row == nil || MaxEventTime(row) < e.OccurredAt:
+		if !s.AdmitDelete(row, &e) {
+			return row
+		}
+	case !e.Correction.Marked() || removed(row):
+		return row
+	}
+	return s.MergeInto(row, &e, s.CompareToLatest(row, &e), at, &MergeBuffer{replacing: true}).Row
+}
+
 // sameRow reports whether the current deliveries of two rows look the same, and have the same latest event.
 func (s *Settings) sameRow(a, b *codecs.Row) bool {
 	// A latest event that was recalled from an ending has lost its hash.
 	sameEvent := a.Winner.Hash == b.Winner.Hash || a.Winner.Hash == 0 && a.Winner.Sequence == b.Winner.Sequence
 	return sameEvent && sameDelivery(a, b) && a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times() &&
-		(a.History == "" && b.History == "" || slices.Equal(s.statusChanges(a), s.statusChanges(b)))
+		(a.History == "" && b.History == "" || slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b))
 }
 
 // statusChanges returns the events of the current delivery that change its status. Unlike its stays, they do not depend on

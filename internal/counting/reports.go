@@ -18,6 +18,7 @@ import (
 type report struct {
 	event codecs.OrderKey
 	at    int64
+	in    uint16 // as codecs.Event.ReportedIn
 }
 
 // placement is the place of an event that has a report or a correction.
@@ -27,16 +28,17 @@ type placement struct {
 	time       int64                  // replaces the event time in comparisons
 }
 
-func (h *history) addReport(e *codecs.OrderKey, at int64) {
-	i := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, e) })
+func (h *history) addReport(added report) {
+	i := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, &added.event) })
 	if i < 0 {
-		h.reports = append(h.reports, report{*e, at})
-	} else if at > h.reports[i].at {
-		h.reports[i] = report{*e, at}
+		h.reports = append(h.reports, added)
+	} else if added.at > h.reports[i].at {
+		h.reports[i] = added
 	}
 }
 
-// place derives the placements from the reports. A delete or a correction counts as reported at its as_of.
+// place derives the placements from the reports. An event follows the earlier reports of its own topic, and the earlier
+// deletes. A delete or a correction counts as reported at its as_of, and follows the earlier reports of all topics.
 func (h *history) place() {
 	h.placements = h.placements[:0]
 	if len(h.reports) == 0 {
@@ -46,38 +48,63 @@ func (h *history) place() {
 		h.placements = append(h.placements, placement{report: r})
 	}
 	for _, c := range h.corrections {
-		h.placements = append(h.placements, placement{report: report{h.keyOf(&c), max(c.OccurredAt, c.AsOf.UnixNano())}, correction: &c})
+		h.placements = append(h.placements, placement{report: report{event: h.keyOf(&c), at: max(c.OccurredAt, c.AsOf.UnixNano())}, correction: &c})
 	}
 	slices.SortFunc(h.placements, func(a, b placement) int { return h.compareReports(a.report, b.report) })
-	latest := int64(codecs.None)
 	for i := range h.placements {
 		p := &h.placements[i]
-		p.time = max(p.event.OccurredAt, latest)
+		p.time = p.event.OccurredAt
+		for n := range h.placements[:i] {
+			if p.follows(&h.placements[n]) {
+				p.time = max(p.time, h.placements[n].time)
+			}
+		}
 		if p.correction == nil && h.settings.Lifecycle.Terminal(p.event.Status) {
-			p.time = max(p.time, h.lastUnreportedBefore(p.report))
+			p.time = max(p.time, h.lastOfOthersBefore(p.report))
 		}
-		// An operator has decided on a correction, so a change that is merely reported later must not undo that.
-		if p.correction == nil || isDelete(&p.correction.Correction) {
-			latest = p.time
-		}
+	}
+	if !slices.ContainsFunc(h.placements, h.affectsOrder) { // the usual case, which is much faster to sort
+		h.placements = h.placements[:0]
 	}
 }
 
-func (h *history) compareReports(a, b report) int {
-	a.event.OccurredAt, b.event.OccurredAt = a.at, b.at
-	return h.unskewed().compareOccurrence(&a.event, &b.event)
+// follows reports whether p must be placed after an earlier report. An operator has decided on a correction, so a change
+// that is merely reported later need not follow that.
+func (p *placement) follows(earlier *placement) bool {
+	if earlier.correction != nil {
+		return isDelete(&earlier.correction.Correction)
+	}
+	return p.correction != nil || p.in == earlier.in
 }
 
-// lastUnreportedBefore returns the latest time of the events that precede a report, and have no other time than that of
-// their own report. The steps before a closing with closed_at are such events.
-func (h *history) lastUnreportedBefore(r report) int64 {
+// affectsOrder reports whether p moves its event, or may break a tie.
+func (h *history) affectsOrder(p placement) bool {
+	return p.time != p.event.OccurredAt || p.correction != nil ||
+		slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return e.OccurredAt == p.time && e.Status != p.event.Status })
+}
+
+// lastOfOthersBefore returns the latest time of the events that precede a report by their event times, and have no report of the
+// same topic. The steps before a closing with closed_at are such events.
+func (h *history) lastOfOthersBefore(r report) int64 {
 	last := int64(codecs.None)
-	for _, e := range h.events {
-		if e.OccurredAt > last && h.placementOf(&e) == nil && h.compareReports(report{e, e.OccurredAt}, r) < 0 {
+	for _, e := range slices.Backward(h.events) {
+		if e.OccurredAt <= last || h.compareReports(report{event: e, at: e.OccurredAt}, r) >= 0 {
+			continue
+		}
+		p := h.placementOf(&e)
+		if p == nil || p.correction == nil && p.in != r.in {
 			last = e.OccurredAt
 		}
 	}
 	return last
+}
+
+func (h *history) compareReports(a, b report) int {
+	if a.at != b.at {
+		return cmp.Compare(a.at, b.at)
+	}
+	a.event.OccurredAt, b.event.OccurredAt = a.at, b.at
+	return h.unskewed().compareOccurrence(&a.event, &b.event)
 }
 
 // placementOf returns nil for an event that has its own place. A delete may have the time and the status of another event.
@@ -94,34 +121,42 @@ func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
 	return found
 }
 
-// placedAt returns the event time by which e is compared, and the time of its report.
-func (h *history) placedAt(e *codecs.OrderKey) (time, reported int64) {
+// placedAt returns the event time by which e is compared.
+func (h *history) placedAt(e *codecs.OrderKey) int64 {
 	if p := h.placementOf(e); p != nil {
-		return p.time, p.at
+		return p.time
 	}
-	return e.OccurredAt, e.OccurredAt
+	return e.OccurredAt
 }
 
-func (h *history) placedTogether(a, b *codecs.OrderKey) bool {
-	timeA, _ := h.placedAt(a)
-	timeB, _ := h.placedAt(b)
-	return timeA == timeB
+// breakTie orders two events that are placed at the same time by their reports. If both have that time themselves, their
+// sequences decide as usual: a source of release 0.5.0 may have sent one of them, without a report.
+func (h *history) breakTie(a, b *codecs.OrderKey) int {
+	if len(h.placements) == 0 || a.OccurredAt == b.OccurredAt && a.Sequenced() && b.Sequenced() && a.Sequence != b.Sequence {
+		return 0
+	}
+	reported := func(e *codecs.OrderKey) int64 {
+		if p := h.placementOf(e); p != nil {
+			return p.at
+		}
+		return e.OccurredAt
+	}
+	return cmp.Compare(reported(a), reported(b))
 }
 
 func (h *history) orderTime(e *codecs.OrderKey) int64 {
-	time, _ := h.placedAt(e)
-	return h.settings.OrderTime(time, e.Status)
+	return h.settings.OrderTime(h.placedAt(e), e.Status)
 }
 
 // comparePlaced is [Settings.compareOccurrence] for events in their places.
 func (h *history) comparePlaced(s *Settings, a, b codecs.OrderKey) int {
-	var reportedA, reportedB int64
-	a.OccurredAt, reportedA = h.placedAt(&a)
-	b.OccurredAt, reportedB = h.placedAt(&b)
-	if len(h.placements) > 0 && s.OrderBy != BySequence && reportedA != reportedB {
-		return cmp.Or(cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)), cmp.Compare(reportedA, reportedB))
+	placedA, placedB := a, b
+	placedA.OccurredAt, placedB.OccurredAt = h.placedAt(&a), h.placedAt(&b)
+	order := s.compareOccurrence(&placedA, &placedB)
+	if s.OrderBy != BySequence && s.OrderTime(placedA.OccurredAt, a.Status) == s.OrderTime(placedB.OccurredAt, b.Status) {
+		return cmp.Or(h.breakTie(&a, &b), order)
 	}
-	return s.compareOccurrence(&a, &b)
+	return order
 }
 
 // compareRanked is [Settings.Compare] for events in their places.
@@ -145,7 +180,7 @@ func (h *history) unskewed() *Settings {
 func (h *history) storedReports(all []codecs.EventReport) []codecs.EventReport {
 	for i := 0; i < len(h.events) && len(h.reports) > 0; i++ {
 		if n := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, &h.events[i]) }); n >= 0 {
-			all = append(all, codecs.EventReport{Event: i, At: h.reports[n].at})
+			all = append(all, codecs.EventReport{Event: i, At: h.reports[n].at, In: h.reports[n].in})
 		}
 	}
 	return all

@@ -96,17 +96,13 @@ func (s *Settings) LateVerdict(row *codecs.Row, e *codecs.Event, at StreamTime) 
 // partition's eviction watermark like any other row, so other late events of the same delivery are
 // still rejected.
 func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transition {
-	return s.mergeWith(row, e, at, &MergeBuffer{})
-}
-
-func (s *Settings) mergeWith(row *codecs.Row, e *codecs.Event, at StreamTime, buffer *MergeBuffer) Transition {
 	if s.DependsOnRow(e) {
 		e = new(*e)
 		if !s.AdmitDelete(row, e) {
 			return Transition{Ignored, row}
 		}
 	}
-	return s.MergeInto(row, e, s.CompareToLatest(row, e), at, buffer)
+	return s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is

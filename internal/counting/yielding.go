@@ -122,7 +122,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		isLater := func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 }
 		before := slices.DeleteFunc(slices.Clone(events), isLater)
 		// A row that moves to another partition of its table is inserted again in the same transaction.
-		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return h.placedTogether(&e, &key) && isLater(e) })
+		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return h.placedAt(&e) == h.placedAt(&key) && isLater(e) })
 		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey // the row may have been filtered out, or closed long ago
 		if moved || unknown && len(events) > 0 && !h.staysRemoved(&c) || len(before) > 0 && h.hasEnded(before) {
 			continue

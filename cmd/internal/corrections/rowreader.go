@@ -291,7 +291,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 		f.Invalid.addFault(line, "removed is %.64s: want true, false, 1, 0, a time, or nothing", f.columns.values[columnRemoved].Raw)
 		return
 	}
-	if !f.columns.has(columnRemoved) && f.looksDeleted(e) {
+	if !f.columns.has(columnRemoved) && !e.Correction.Marked() && f.looksDeleted(e) {
 		f.deleted++
 	}
 	if len(f.Rows) == blockRows {

@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -28,11 +29,17 @@ func TestACleanupIsNoDifferenceHoweverItIsSent(t *testing.T) {
 		p.source.Decode(&r, &out)
 		require.Equal(t, codecs.IsEvent, out.Outcome)
 		p.publish(t, &out.Event)
-		delete(p.rows, "a")
 		p.now += int64(time.Hour)
+		x := p.export()
+		i := slices.IndexFunc(x.rows, func(row corrections.Row) bool { return row.ID() == "a" })
+		if rapid.Bool().Draw(t, "the export has the row as removed") {
+			x.rows[i].Removed = true
+		} else {
+			x.rows = slices.Delete(x.rows, i, i+1)
+		}
 
-		c := p.comparer(p.export())
-		c.removeMissing, c.deleted = true, nil
+		c := p.comparer(x)
+		c.removeMissing = true
 
 		require.Empty(t, c.report(codecs.Position{}).Differences)
 		require.Equal(t, "DELIVERED", p.settings.Lifecycle.Name(p.table.Row("a").Winner.Status))

@@ -129,7 +129,7 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 		return notCompared
 	case !st.Closed:
 		return liveOnlyHere
-	case !c.counts(st.ClosedAt), d.marked == nil && (d.deleted || c.whyAbsent(d) != ""):
+	case !c.counts(st.ClosedAt), d.deleted, d.marked == nil && c.whyAbsent(d) != "":
 		return notCompared
 	}
 	return closedOnlyHere

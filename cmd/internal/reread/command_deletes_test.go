@@ -22,19 +22,23 @@ func TestRereadAppliesTombstonesAndMarksInTheOrderOfTheLog(t *testing.T) {
 	tombstone := func(id string) clitest.Record { return clitest.Record{Key: id, Value: "null", Ago: time.Minute} }
 	marked := row("marked", "CREATED", 50*time.Minute)
 	marked.Value = `{"gone":true,` + marked.Value[1:]
-	s := correctedShop(t, "{delivery_id: parcel, status: state, occurred_at: at, zone: UTC, region: depot, deleted: remove, removed: {gone: [true]}}", 3,
+	s := correctedShop(t, "{delivery_id: parcel, status: state, occurred_at: at, zone: UTC, region: depot, deleted: remove, removed: {gone: [true]}}", 4,
 		row("deleted", "CREATED", time.Hour), tombstone("deleted"),
 		row("again", "CREATED", time.Hour), tombstone("again"), row("again", "ASSIGNED", 50*time.Minute),
-		row("closed", "DELIVERED", time.Hour), tombstone("closed"), tombstone("unknown"),
-		row("marked", "CREATED", time.Hour), marked)
+		row("older", "DELIVERED", 2*time.Hour), row("closed", "DELIVERED", time.Hour), tombstone("closed"), tombstone("unknown"),
+		row("marked", "CREATED", time.Hour), marked,
+		row("stale", "ASSIGNED", 50*time.Minute), tombstone("stale"), row("stale", "CREATED", time.Hour))
 
-	got := s.repair(s.awaitState(3, 0, profileChanged))
+	got := s.repair(s.awaitState(4, 0, profileChanged))
 
 	require.Zero(t, got.Code, got.Stderr)
 	counts := s.awaitState(1, 0)
 	require.EqualValues(t, 1, counts.Get("counts.ASSIGNED").Int(), counts.Raw)
-	require.EqualValues(t, 1, counts.Get("closed.DELIVERED").Int(), counts.Raw)
+	require.EqualValues(t, 2, counts.Get("closed.DELIVERED").Int(), counts.Raw)
 	s.RequireVerified(t, s.flags...)
+	export := clitest.ExportHeader + clitest.ExportRow("again", "ASSIGNED", 50*time.Minute) + clitest.ExportRow("older", "DELIVERED", 2*time.Hour)
+	compared := clitest.InvokeWithInput(t, export, append([]string{"reconcile", "-", "--as-of=now", s.Broker}, s.flags...)...)
+	require.Zero(t, compared.Code, "the cleanup of closed is no difference: %s%s", compared.Stdout, compared.Stderr)
 	ends := s.ends("delivery-events")
 	require.Zero(t, clitest.Invoke(t, append([]string{"reread", s.Broker}, s.flags...)...).Code)
 	s.awaitState(1, 0)

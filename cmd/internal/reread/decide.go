@@ -132,7 +132,7 @@ func overtaken(entries []entry) []entry {
 
 // withEvents gives r the events in order of time. Of the duplicates in a topic, it takes the one whose record is retained longest.
 func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record {
-	events = withoutUndoneDeletes(r, events)
+	events = placeUndatedDeletes(r, events)
 	slices.SortFunc(events, func(a, b tracedEvent) int {
 		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(a.origin.topic, b.origin.topic),
 			cmp.Compare(b.origin.offset, a.origin.offset))
@@ -141,27 +141,6 @@ func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record
 		r.Add, r.Origins = append(r.Add, e.Event), append(r.Origins, e.origin.String())
 	}
 	return r
-}
-
-// withoutUndoneDeletes retracts the undated deletes that a later record of their partition has undone. A replacement
-// orders its events by time, so the processor cannot tell.
-func withoutUndoneDeletes(r *replacement.Record, events []tracedEvent) []tracedEvent {
-	last := map[topicPartition]int64{} // the offset of the last event that is no delete
-	for i := range events {
-		if e := &events[i]; e.Correction == nil {
-			last[e.origin.topicPartition] = max(last[e.origin.topicPartition], e.origin.offset)
-		}
-	}
-	events = slices.DeleteFunc(events, func(e tracedEvent) bool {
-		undone := e.Correction != nil && e.Correction.Undated && e.origin.offset < last[e.origin.topicPartition]
-		if undone {
-			r.Retract = append(r.Retract, e.OccurredAt)
-		}
-		return undone
-	})
-	slices.Sort(r.Retract)
-	r.Retract = slices.Compact(r.Retract)
-	return events
 }
 
 // decision is what a run does about a delivery.
@@ -182,6 +161,9 @@ func (c *collection) decide(d *delivery, s *scope, correcting *processors.Settin
 	}
 	x.before = cmp.Or(row, ending)
 	x.Record = d.record(s, s.whole || x.before == nil && len(d.fresh) > 0) // what the table has forgotten may have closed it
+	if x.before != nil && c.settings.EndedByDelete(x.before) {
+		retractCleanups(x.Record)
+	}
 	x.former = c.phases[d.partition].Current().Settings
 	if row == nil && ending != nil && s.changed() {
 		for _, then := range c.phases[d.partition] { // its last summary may be from any of them
@@ -253,7 +235,8 @@ func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
 			return true
 		}
 	}
-	if x.after.Corrections != "" && len(x.Retract) > 0 { // if its events have gone to another ID, that lacks the correction
+	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool { return !e.FromStream() })
+	if corrected && len(x.Retract) > 0 { // if its events have gone to another ID, that lacks the correction
 		return counted || !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() })
 	}
 	// An event that the input has lost keeps its old reading, also beside a new one.

@@ -8,7 +8,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/changeevent"
-	"deliverystat/internal/plural"
 )
 
 // AsWritten returns r as input for a decoder. A missing timestamp becomes the current time.
@@ -28,10 +27,9 @@ func (r *Record) AsWritten() codecs.Record {
 type Feed struct {
 	Summary
 
-	decoder        *codecs.Decoder
-	usage          *codecs.Usage
-	trace          changeevent.Trace
-	ignoredDeletes int
+	decoder *codecs.Decoder
+	usage   *codecs.Usage
+	trace   changeevent.Trace
 	// stamps are the last record timestamps, by hash of the delivery ID. One for the whole file
 	// would run minutes ahead of the clock, and one for each delivery needs memory without bound.
 	stamps [4096]int64
@@ -59,9 +57,6 @@ func (f *Feed) Decode(r *Record) (out codecs.Decoded) {
 	record.Trace = &f.trace
 	f.trace.Begin()
 	f.decoder.Decode(&record, &out)
-	if slices.ContainsFunc(f.trace.Doubts, func(d changeevent.Doubt) bool { return d.Cause == string(codecs.CauseDeleteIgnored) }) {
-		f.ignoredDeletes++
-	}
 	if out.Outcome != codecs.IsEvent {
 		return out
 	}
@@ -110,11 +105,4 @@ func (f *Feed) Rekey(r *Record, out *codecs.Decoded) {
 }
 
 // Notes returns a sentence for each setting of the profile that had no effect on the file, or that it lacks.
-func (f *Feed) Notes() []string {
-	notes := f.usage.Notes()
-	if f.ignoredDeletes > 0 {
-		notes = append(notes, "the profile does not set deleted, so "+plural.Count(f.ignoredDeletes, "delete")+" had no effect: "+
-			"set deleted: remove under event, or deleted: ignore if a delete does not end a delivery")
-	}
-	return notes
-}
+func (f *Feed) Notes() []string { return f.usage.Notes() }

@@ -103,7 +103,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
 		"and its key does not tell which delivery that was, so the delivery stays live: " +
 		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, Text: "deleted rows of ${topic} may lack the columns of only or except, and their key is not the delivery ID (${offsets}), " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, Text: "deletes of ${topic} have a key that is not the delivery ID, and too little of their rows to tell which delivery they concern (near ${offsets}), " +
 		"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), and list a time column that is never null in occurred_at, " + removeDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteIgnored, Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, because the profile does not set deleted: " +

@@ -64,7 +64,7 @@ func (m *Monitor) ObserveDeletes(r *kafka.Record, in *records.Decoded, v *counti
 	return m.addDoubt(doubt, origin)
 }
 
-// addDoubt follows a delete if it concerns a live delivery. in has the place of its record.
+// addDoubt follows a delete if it has ended a live delivery, or has left one live. in has the place of its record.
 func (m *Monitor) addDoubt(doubt changeevent.Doubt, in codecs.Incident) error {
 	row, err := m.cfg.Table.Row(doubt.DeliveryID)
 	if row == nil || err != nil {
@@ -73,8 +73,11 @@ func (m *Monitor) addDoubt(doubt changeevent.Doubt, in codecs.Incident) error {
 	in.Cause, in.To, in.Count = codecs.Cause(doubt.Cause), in.From+1, 1
 	latest := &row.Winner
 	moved := doubt.At != 0 && latest.OccurredAt > doubt.At || doubt.Position != 0 && latest.Sequence > doubt.Position
-	ended := in.Cause == codecs.CauseDeleteUndecided && latest.OccurredAt == doubt.At && row.OpenedAt() < doubt.At // by that very delete
-	if !moved && (ended || m.cfg.Table.IsLive(doubt.DeliveryID)) {
+	affected := m.cfg.Table.IsLive(doubt.DeliveryID)
+	if doubt.Applied {
+		affected = m.cfg.Settings.EndedByDelete(row)
+	}
+	if affected && !moved {
 		in.Delivery, in.At = strings.Clone(doubt.DeliveryID), m.cfg.Now().UnixNano()
 		m.deletes.add(in)
 	}
