@@ -42,6 +42,9 @@ PREVIOUS ?= 63e04dbb
 # The last release that stores no endings.
 WITHOUT_ENDINGS := 3375c1c
 
+# The releases with which make upgrade compares the counts of change streams: 0.4.0 and 0.5.0.
+COMPARED := bin/5e38299 bin/63e04dbb
+
 # Flags of go test for the targets that .ci/run calls.
 TESTFLAGS ?=
 
@@ -155,13 +158,20 @@ capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=
 	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e -capture=$(RELEASE)
 
 .PHONY: upgrade
-upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous release and back, under load (BINARY=its path, else built from git)
+upgrade: compare-releases rolling-upgrade ## The comparison with earlier releases, and the rolling upgrade from the previous one
+
+.PHONY: compare-releases
+compare-releases: $(COMPARED) ## Count change streams with this release and earlier ones, which may differ only as the test lists
+	E2E_RELEASES=$(abspath bin) go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^TestChangeStreamsDiffer' $(E2EFLAGS) ./e2e
+
+.PHONY: rolling-upgrade
+rolling-upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous release and back, under load (BINARY=its path, else built from git)
 	E2E_PREVIOUS=$(abspath $(or $(BINARY),$<)) go test -tags e2e -count=1 -timeout 30m -run '^TestARollingUpgrade' $(E2EFLAGS) ./e2e
 
-upgrade-%: ## The same upgrade from an older release, such as upgrade-3375c1c
-	$(MAKE) upgrade PREVIOUS=$* BINARY=
+upgrade-%: ## The rolling upgrade from an older release, such as upgrade-3375c1c
+	$(MAKE) rolling-upgrade PREVIOUS=$* BINARY=
 
-$(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS)):
+$(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS) $(COMPARED)):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(@F) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat

@@ -66,18 +66,24 @@ func TestDebeziumChangeEventsGiveTheFinalStatusesAsSources(t *testing.T) {
 			waitReady(t, r)
 			d.produce(asCaptured(f, source)...)
 			d.awaitSources(map[string]int32{source: partitions})
-			want := maps.Clone(f.Want)
-			if f.Name == "mariadb-f-resnapshot.subset" {
-				// Somebody had changed a row of its outbox to CANCELLED. Such a row is immutable: what the log said of
-				// it takes precedence over a snapshot.
-				want["dlv-0018"] = "DELIVERING"
-			}
+			want := finalStatuses(&f)
 			d.requireExact(tally(want), r)
 			for id, status := range want {
 				d.requireStatus(r, id, status)
 			}
 		})
 	}
+}
+
+// finalStatuses returns the status in which each delivery of a fixture is counted.
+func finalStatuses(f *codecstest.Fixture) map[string]string {
+	want := maps.Clone(f.Want)
+	if f.Name == "mariadb-f-resnapshot.subset" {
+		// Somebody had changed a row of its outbox to CANCELLED. Such a row is immutable: what the log said of
+		// it takes precedence over a snapshot.
+		want["dlv-0018"] = "DELIVERING"
+	}
+	return want
 }
 
 func replay(t *testing.T, f codecstest.Fixture, want map[string]string, flags ...string) {

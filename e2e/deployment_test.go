@@ -114,6 +114,14 @@ func (d *deployment) createTopics(flags ...string) {
 	d.mustRun([]string{"topics", "create"}, append(flags, "--replication-factor=1", "--allow-unsafe")...)
 }
 
+// writeFile writes a file in the folder of the installation, and returns its path.
+func (d *deployment) writeFile(name, content string) string {
+	d.t.Helper()
+	file := filepath.Join(d.dir, name)
+	require.NoError(d.t, os.WriteFile(file, []byte(content), 0o600))
+	return file
+}
+
 // truth is what simulate says the service has to serve in the end.
 type truth struct {
 	Counts    map[string]int64 `json:"counts"`
