@@ -23,7 +23,7 @@ import (
 func TestARollingUpgradeRepairsTheDeletesOfAChangeStream(t *testing.T) {
 	beforeRelease(t, "TestDeletesAndGuessesAfterAnEviction in processors")
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
-	if filepath.Base(string(previous)) != "5e38299" {
+	if filepath.Base(string(previous)) != release040 {
 		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	for topic, withSource := range map[string]bool{"source": true, "input": false} {
@@ -128,17 +128,9 @@ func newChangeLog(t *testing.T, withSource bool, deleted string) *changeLog {
 	return c
 }
 
-// deploy gives each replica its release, and waits until each processes one partition.
 func (c *changeLog) deploy(releases ...replica.Binary) {
 	c.t.Helper()
-	for i, r := range c.replicas {
-		if running, _ := os.Readlink(filepath.Join(c.dir, r.Name, "deliverystat")); running != string(releases[i]) {
-			c.replace(r, releases[i])
-		}
-	}
-	for _, r := range c.replicas {
-		c.waitOwns(r, 1)
-	}
+	c.deployEach(c.replicas, releases)
 }
 
 // changes returns a change of each of n rows. op is Debezium's: c, u or d.

@@ -343,7 +343,7 @@ func TestALostRowClearsNoNotification(t *testing.T) {
 func TestARollingUpgradeAfterARollbackResumesNotifications(t *testing.T) {
 	beforeRelease(t, notifyInCI)
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
-	if filepath.Base(string(previous)) != "5e38299" {
+	if filepath.Base(string(previous)) != release040 {
 		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
 	}
 	n := newNotifying(newFeed(t, true))

@@ -348,13 +348,15 @@ func TestIgnoredRecordsAreNoSignOfLife(t *testing.T) {
 	})
 }
 
-// Release 0.4.0 knows nothing of the record. The feed goes on while it runs, so the record is outdated afterwards.
+// The feed goes on while the previous release runs. Release 0.5.0 continues the record of its past. Release 0.4.0 knows
+// nothing of the record, which is therefore outdated afterwards.
 func TestARollingUpgradeAfterARollbackRaisesNoFalseSilence(t *testing.T) {
 	const instead = "TestAfterARollbackThePastIsLearnedAnew"
 	beforeRelease(t, instead)
 	previous := replica.Binary(os.Getenv("E2E_PREVIOUS"))
-	if filepath.Base(string(previous)) != "5e38299" {
-		t.Skip("make upgrade-5e38299 runs it, with the binary of release 0.4.0")
+	release := filepath.Base(string(previous))
+	if release != release040 && release != release050 {
+		t.Skip("make upgrade and make upgrade-5e38299 run it, with the binaries of releases 0.5.0 and 0.4.0")
 	}
 	onSourceAndInput(t, "", instead, func(t *testing.T, f *feed) {
 		t.Helper()
@@ -376,7 +378,13 @@ func TestARollingUpgradeAfterARollbackRaisesNoFalseSilence(t *testing.T) {
 		requireVerifiedByPrevious()
 
 		f.replace(f.replica, previous)
-		f.expect()
+		gauge := map[string]int64{} // a topic whose past is unknown has none
+		if release == release050 {
+			gauge[f.name] = 0
+			f.expect(f.silent(f.name, rolledBack))
+		} else {
+			f.expect()
+		}
 		after := f.settled()
 		require.Equal(t, []any{int64(25), before.Counts, before.Closed}, []any{after.Live, after.Counts, after.Closed})
 		f.sent(between(events, rolledBack-time.Second, 0))
@@ -388,7 +396,7 @@ func TestARollingUpgradeAfterARollbackRaisesNoFalseSilence(t *testing.T) {
 		f.expect()
 		f.sent(orders("new", 4, 0, 0, ""))
 		f.expect()
-		f.awaitSilenceGauge(f.replica, map[string]int64{})
+		f.awaitSilenceGauge(f.replica, gauge)
 		responses := seen.stop()
 		require.NotEmpty(t, responses)
 		for _, c := range responses {

@@ -122,6 +122,19 @@ func (d *deployment) replace(r *replica.Replica, with replica.Binary) {
 	waitReady(d.t, r)
 }
 
+// deployEach gives each replaceable replica its release, and waits until each processes one partition.
+func (d *deployment) deployEach(replicas []*replica.Replica, releases []replica.Binary) {
+	d.t.Helper()
+	for i, r := range replicas {
+		if running, _ := os.Readlink(filepath.Join(d.dir, r.Name, "deliverystat")); running != string(releases[i]) {
+			d.replace(r, releases[i])
+		}
+	}
+	for _, r := range replicas {
+		d.waitOwns(r, 1)
+	}
+}
+
 // upgradeLoad writes a source and collects responses.
 type upgradeLoad struct {
 	d         *deployment
