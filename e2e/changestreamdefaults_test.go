@@ -51,6 +51,12 @@ INSERT INTO truncated SELECT * FROM batch('old-', 'PICKED_UP', '3 hours');
 INSERT INTO numbered (delivery_id, kind, status, updated_at, promised_by)
   SELECT delivery_id::bigint, kind, status, updated_at, promised_by FROM batch('700', 'PICKED_UP', '3 hours');`
 
+// shopMarks is [shopDatabase.marks] for shopSchema.
+const shopMarks = `
+INSERT INTO deliveries (delivery_id, depot) VALUES ('%[1]s in the east', 'east'), ('%[1]s in the west', 'west');
+INSERT INTO truncated (delivery_id) VALUES ('%[1]s');
+INSERT INTO numbered (delivery_id, depot) VALUES (%[2]d, '%[1]s');`
+
 // shopCounts selects what /v1/counts must say about the parcels among some rows.
 const shopCounts = `WITH d AS (SELECT *, status IN ('DELIVERED', 'CANCELLED') AS closed FROM (%s) r WHERE kind = 'parcel'),
 s AS (SELECT status, closed, count(*) AS n FROM d GROUP BY 1, 2)
@@ -75,7 +81,7 @@ SELECT delivery_id, depot, kind, CASE status WHEN 'DELIVERED' THEN status ELSE '
 func TestAChangeStreamWithDefaultSettingsCountsLikeItsTable(t *testing.T) {
 	beforeRelease(t, "TestDeletesRemovalsAndGuessesInAnyOrderOfArrival in processors")
 	t.Parallel()
-	s := &shopDatabase{outbox: newOutbox(t, "postgres", database.PostgreSQL), tables: map[string][]string{}}
+	s := &shopDatabase{outbox: newOutbox(t, "postgres", database.PostgreSQL), tables: map[string][]string{}, marks: shopMarks, undecided: true}
 	s.sql(t, shopSchema)
 	s.startWorker(t)
 	s.publish(t, "envelope", nil, "east", "west", "numbered")
@@ -139,6 +145,9 @@ UPDATE deliveries SET depot = 'west', status = 'DELIVERED', updated_at = now() W
 	for _, r := range readers {
 		t.Run("verify/"+r.name, func(t *testing.T) { r.in(t).mustRun([]string{"verify", "--from=events"}) })
 	}
+	t.Run("deletes that the filter cannot judge are reported", func(t *testing.T) {
+		readers[0].awaitWarnings(t, "a warning has the reason delete_undecided", func(all []replica.Warning) bool { return slices.ContainsFunc(all, isUndecided) })
+	})
 
 	t.Run("a delivery ID outside the key is reported, and the printed setting and repair work", s.deleteWithoutID)
 	t.Run("a truncation is reported, and the printed repair works", s.truncate)
@@ -198,7 +207,11 @@ func settingsIn(t *testing.T, text string) map[string]string {
 type shopDatabase struct {
 	*outbox
 	tables  map[string][]string // by connector
+	marks   string              // inserts a letter into each table; its arguments are a text for that row and the number of the change
 	changes int
+	// undecided means that deleted rows lack the column of the filter, and that their key is more than the delivery ID.
+	// The warning about that comes a minute later, during any step.
+	undecided bool
 }
 
 func (s *shopDatabase) topicOf(connector, table string) string {
@@ -257,10 +270,7 @@ func (s *shopDatabase) change(t *testing.T, script string) {
 	t.Helper()
 	s.changes++
 	mark := fmt.Sprint("end of change ", s.changes)
-	s.sql(t, script+fmt.Sprintf(`
-INSERT INTO deliveries (delivery_id, depot) VALUES ('%[1]s in the east', 'east'), ('%[1]s in the west', 'west');
-INSERT INTO truncated (delivery_id) VALUES ('%[1]s');
-INSERT INTO numbered (delivery_id, depot) VALUES (%[2]d, '%[1]s');`, mark, s.changes))
+	s.sql(t, script+fmt.Sprintf(s.marks, mark, s.changes))
 	for connector, tables := range s.tables {
 		for _, table := range tables {
 			eventually(t, "connector "+connector+" has sent the changes of "+table, func() (string, bool) {
@@ -288,18 +298,26 @@ type tableReader struct {
 // reader starts a deployment with the manual's profile, extended by a zone, a promise and a filter.
 func (s *shopDatabase) reader(t *testing.T, connector, deleted, rows string, tables ...string) *tableReader {
 	t.Helper()
-	r := &tableReader{deployment: newDeployment(t), name: connector + " " + deleted, shop: s, rows: rows, sources: map[string]int32{}}
+	return s.readerWith(t, connector+"-"+deleted, connector, []string{"deleted: " + deleted}, rows, tables...)
+}
+
+// readerWith is reader with other settings of the profile, as for tableProfile.
+func (s *shopDatabase) readerWith(t *testing.T, name, connector string, settings []string, rows string, tables ...string) *tableReader {
+	t.Helper()
+	r := &tableReader{deployment: newDeployment(t), name: name, shop: s, rows: rows, sources: map[string]int32{}}
 	for _, table := range tables {
 		r.sources[s.topicOf(connector, table)] = 1
 	}
-	profile := strings.Replace(outboxExample(t, "change-streams.md", "table"), "deleted: remove", "deleted: "+deleted, 1) +
-		"  promised_by: promised_by\n  zone: Asia/Seoul\n  only: {kind: [parcel]}\n"
-	file := filepath.Join(r.dir, "table.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(profile), 0o600))
+	file := r.writeProfile(t, settings...)
 	r.flags = []string{"--profile=" + file, "--sources=" + strings.Join(slices.Sorted(maps.Keys(r.sources)), ",")}
 	r.createTopics("--partitions=2")
-	r.replica = r.serve(connector + "-" + deleted)
+	r.replica = r.serve(name)
 	return r
+}
+
+func (r *tableReader) writeProfile(t *testing.T, settings ...string) (file string) {
+	t.Helper()
+	return r.in(t).writeFile("table.yaml", tableProfile(t, append([]string{"store_id:", "zone: Asia/Seoul", "only: {kind: [parcel]}"}, settings...)...))
 }
 
 // in returns the deployment for a subtest, so that one failure does not hide the results of the other readers.
@@ -318,6 +336,31 @@ func (r *tableReader) settled(t *testing.T) replica.Counts {
 
 // requireEqual requires the counts of the database, without a warning or an unexpected dead letter.
 func (r *tableReader) requireEqual(t *testing.T) {
+	require.Empty(t, r.unexpected(r.requireCounts(t).Warnings))
+	require.Equal(t, r.rejected, sum(r.in(t).deadLetters()))
+}
+
+// unexpected returns the warnings other than that of [shopDatabase.undecided].
+func (r *tableReader) unexpected(warnings []replica.Warning) []replica.Warning {
+	return slices.DeleteFunc(warnings, func(w replica.Warning) bool { return r.shop.undecided && isUndecided(w) })
+}
+
+func isUndecided(w replica.Warning) bool { return w.Reason == "delete_undecided" }
+
+// awaitWarnings waits until the warnings satisfy a condition, and returns them.
+func (r *tableReader) awaitWarnings(t *testing.T, what string, holds func([]replica.Warning) bool) (warnings []replica.Warning) {
+	t.Helper()
+	eventually(t, what, func() (string, bool) {
+		counts, err := r.replica.Counts(t.Context(), "")
+		warnings = counts.Warnings
+		return fmt.Sprintf("%+v %v", warnings, err), err == nil && holds(slices.Clone(warnings))
+	})
+	return warnings
+}
+
+// requireCounts requires the counts of the database, and returns the response.
+func (r *tableReader) requireCounts(t *testing.T) replica.Counts {
+	t.Helper()
 	counts := r.settled(t)
 	read := func(body []byte) (numbers struct{ Counts, Closed, Promises map[string]int64 }) {
 		require.NoError(t, json.Unmarshal(body, &numbers), "%s", body)
@@ -328,20 +371,19 @@ func (r *tableReader) requireEqual(t *testing.T) {
 	want := read([]byte(r.shop.sql(t, fmt.Sprintf(shopCounts, r.rows))))
 	require.NotEmpty(t, want.Counts)
 	require.Equal(t, want, read(awaitResponse(t, r.replica, "counts?promises=true")), "with the warnings %+v", counts.Warnings)
-	require.Empty(t, counts.Warnings)
-	require.Equal(t, r.rejected, sum(r.in(t).deadLetters()))
+	return counts
 }
 
-// requireWarning requires warnings of lost events for only that reason, and returns the text of the first. Each
+// requireWarning waits for warnings of lost events for only that reason, and returns the text of the first. Each
 // source has its own.
 func (r *tableReader) requireWarning(t *testing.T, reason string) string {
 	t.Helper()
-	counts := r.settled(t)
-	require.NotEmpty(t, counts.Warnings, "%+v", counts)
-	for _, w := range counts.Warnings {
+	r.settled(t)
+	warnings := r.unexpected(r.awaitWarnings(t, "a warning has the reason "+reason, func(all []replica.Warning) bool { return len(r.unexpected(all)) > 0 }))
+	for _, w := range warnings {
 		require.Equal(t, []string{"events_lost", reason}, []string{w.Type, w.Reason}, w.Detail)
 	}
-	return counts.Warnings[0].Detail
+	return warnings[0].Detail
 }
 
 // repair runs the commands of a warning as printed, with a current export, and waits for the end of the warning.
@@ -360,5 +402,5 @@ func (r *tableReader) repair(t *testing.T, detail string) {
 		return result.Stdout, !strings.Contains(result.Stdout, "left to the next run")
 	})
 	d.mustRun(strings.Fields(printed[2]))
-	awaitWarningTypes(t, r.replica)
+	r.awaitWarnings(t, "the warning has ended", func(all []replica.Warning) bool { return len(r.unexpected(all)) == 0 })
 }

@@ -17,7 +17,8 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// In each case, one record says that something has left the table, but not that it is the delivery "gone".
+// In each case, one record says that something has left the table, but not that it is the delivery "gone". A tombstone
+// has that key, but cannot pass the filter by table.
 func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ reason, inCI, id, change string }{
@@ -33,7 +34,7 @@ func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 				send := func(id string, ago time.Duration, change string) {
 					r := kafka.Record{Topic: f.written, Partition: kafka.JavaPartition([]byte(id), agedPartitions), Key: []byte(id)}
 					if change != "" {
-						r.Value = fmt.Appendf(nil, `{%s,"source":{"ts_ms":%d}}`, change, f.now.Add(-ago).UnixMilli())
+						r.Value = fmt.Appendf(nil, `{%s,"source":{"table":"deliveries","ts_ms":%d}}`, change, f.now.Add(-ago).UnixMilli())
 					}
 					f.produce(r)
 				}
@@ -45,7 +46,7 @@ func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 				send("deleted", 50*time.Minute, `"op":"d","before":{"delivery_id":"deleted"}`)
 				send("deleted", 0, "")
 				insert("gone")
-				f.startWith("event: {delivery_id: delivery_id, status: status, occurred_at: [$commit, updated_at], deleted: remove}")
+				f.startWith("event: {delivery_id: delivery_id, status: status, occurred_at: [$commit, updated_at], deleted: remove, only: {source.table: [deliveries]}}")
 				f.expect()
 				live := view{"", "[live]"}
 				f.requireView(live, "[2]")
