@@ -5,6 +5,7 @@ package e2e_test
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -53,7 +54,7 @@ func (c *rowChange) named(insert, update, deleted, snapshot string) string {
 
 // source returns Debezium's source block. A snapshot has the time at which it was taken.
 func (c *rowChange) source(connector string) columns {
-	source := columns{"connector": connector, "table": c.table, "ts_ms": c.committed.UnixMilli(), "snapshot": fmt.Sprint(c.op == opSnapshot)}
+	source := columns{"connector": connector, "table": c.table, "ts_ms": c.committed.UnixMilli(), "snapshot": strconv.FormatBool(c.op == opSnapshot)}
 	if c.op == opSnapshot {
 		source["ts_ms"] = c.read.UnixMilli()
 	}
@@ -126,7 +127,7 @@ func flattenedRows(c *rowChange) []kafka.Record {
 		row = filled(c.before, c.key)
 	}
 	source := c.source("postgresql")
-	return c.message(row.with(columns{"__deleted": fmt.Sprint(c.op == opDelete), "__op": c.op, "__source_ts_ms": source["ts_ms"], "__source_lsn": source["lsn"]}))
+	return c.message(row.with(columns{"__deleted": strconv.FormatBool(c.op == opDelete), "__op": c.op, "__source_ts_ms": source["ts_ms"], "__source_lsn": source["lsn"]}))
 }
 
 // flattenedDefault has the defaults of ExtractNewRecordState: bare rows, and a tombstone for a delete.
