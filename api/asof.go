@@ -69,6 +69,7 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 	if f.counts != nil {
 		b = appendRejected(b, f.counts.Rejected)
 	}
+	b = a.appendComparison(b)
 	if len(f.sources) > 0 {
 		b = append(b, `,"sources":[`...)
 		for i := range f.sources {

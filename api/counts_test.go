@@ -21,7 +21,7 @@ func TestCountsHaveEveryStatusInLifecycleOrder(t *testing.T) {
 	require.Equal(t, `{"counts":{"UNKNOWN":0,"CREATED":3,"ASSIGNED":0,"PICKUP_REQUESTED":0,"PICKED_UP":1,"DELIVERING":0,"RETURNING":0},`+
 		`"live":4,"closed":{"DELIVERED":10,"CANCELLED":1,"RETURNED":0,"FAILED":0,"ABANDONED":0},"closed_window_seconds":86400,"closed_since":null,`+
 		`"as_of":{"position":"0:1042,1:998,2:17","event_time":"2026-11-30T01:00:00.123456Z","lag_records":0,"staleness_seconds":0.04,`+
-		`"stale":false,"replica":"deliverystat-0","rejected_events":0}}`+"\n", string(a.body))
+		`"stale":false,"replica":"deliverystat-0","rejected_events":0,"compared_at":null}}`+"\n", string(a.body))
 	require.Equal(t, "application/json", a.Header.Get("Content-Type"))
 	require.Equal(t, "0.04", a.Header.Get("Deliverystat-Staleness-Seconds"))
 	require.Equal(t, "no-cache", a.Header.Get("Cache-Control"))
@@ -184,7 +184,7 @@ func TestAsOf(t *testing.T) {
 		s.EventTime = tt.eventTime
 		w.counts.set(s)
 		a := get(t, w.api(t), "/v1/counts/CREATED")
-		require.Equal(t, `{"status":"CREATED","count":3,"as_of":{"position":"0:1042,1:998,2:17","event_time":`+tt.want+`,"replica":"deliverystat-0","rejected_events":0}}`+"\n", string(a.body))
+		require.Equal(t, `{"status":"CREATED","count":3,"as_of":{"position":"0:1042,1:998,2:17","event_time":`+tt.want+`,"replica":"deliverystat-0","rejected_events":0,"compared_at":null}}`+"\n", string(a.body))
 		require.Equal(t, tt.header, a.Header.Get("Deliverystat-Staleness-Seconds"))
 	}
 }
@@ -250,7 +250,7 @@ func TestCountsOfSeveralDimensionsAtOnce(t *testing.T) {
 	//nolint:testifylint // the bytes: statuses keep the order of the lifecycle
 	require.Equal(t, `{"counts":{"UNKNOWN":0,"CREATED":0,"ASSIGNED":0,"PICKUP_REQUESTED":0,"PICKED_UP":3,"DELIVERING":0,"RETURNING":0},`+
 		`"live":3,"closed":{},"closed_window_seconds":86400,"closed_since":null,"as_of":{"position":"0:1042,1:998,2:17","event_time":"2026-11-30T01:00:01.123456Z",`+
-		`"lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0","rejected_events":0}}`+"\n", string(got.body))
+		`"lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0","rejected_events":0,"compared_at":null}}`+"\n", string(got.body))
 	both := append(where(codecs.Region, "a"), where(codecs.Service, "b")...)
 	require.Equal(t, &codecs.LiveQuery{Where: both}, w.deliveries.asked)
 	require.Equal(t, http.StatusNotModified, get(t, a, "/v1/counts?service=b&region=a&min_position=2:17", "If-None-Match", got.Header.Get("ETag")).StatusCode)

@@ -45,7 +45,7 @@ func TestDelivery(t *testing.T) {
 		`"order_id":"O-77","store_id":"S-9","dimensions":{"region":"seoul","service":"","store_id":"S-9"},"closed":false,"closed_at":null,"stuck_after_seconds":null,`+
 		`"last_event_at":"2026-11-30T01:00:00.123456Z","stuck_at":null,"stays":[{"status":"CREATED","since":"2026-11-30T00:00:00.123456Z","seconds":3540},`+
 		`{"status":"PICKED_UP","since":"2026-11-30T00:59:00.123456Z"}],`+
-		`"as_of":{"position":"2:17","event_time":"2026-11-30T01:00:01.123456Z","lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0","rejected_events":0}}`+"\n",
+		`"as_of":{"position":"2:17","event_time":"2026-11-30T01:00:01.123456Z","lag_records":0,"staleness_seconds":0.04,"stale":false,"replica":"deliverystat-0","rejected_events":0,"compared_at":null}}`+"\n",
 		string(a.body))
 	require.Equal(t, "0.04", a.Header.Get("Deliverystat-Staleness-Seconds"))
 }

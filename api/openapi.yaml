@@ -1367,7 +1367,7 @@ components:
     AsOf:
       type: object
       description: The input position that a response reflects, and its staleness.
-      required: [position, event_time, lag_records, staleness_seconds, stale, replica]
+      required: [position, event_time, lag_records, staleness_seconds, stale, replica, compared_at]
       properties:
         position:
           type: string
@@ -1408,6 +1408,21 @@ components:
               source: {type: string, description: Absent for the input itself.}
               reason: {type: string, description: The reason of the dead letters.}
               count: {type: integer, minimum: 1}
+        compared_at:
+          type: [string, "null"]
+          format: date-time
+          description: The time of the database export that `deliverystat reconcile --record` last compared with the counts; null if it never has.
+        comparison:
+          type: object
+          description: The result of that comparison. Absent if `compared_at` is null.
+          required: [differences, overdue]
+          properties:
+            differences: {type: integer, minimum: 0, description: "The deliveries that differed, without those that are abandoned or that the desk has closed or removed."}
+            overdue: {type: boolean, description: Three promised comparisons in a row are missing.}
+            not_proved:
+              type: array
+              description: "The counts that the export does not prove in full: `closed`, `stuck`, `overdue`, `on_time`, or a dimension. Absent if there are none."
+              items: {type: string}
         sources:
           type: array
           description: One element for each source. Absent without sources, and in responses from the history.
@@ -1520,9 +1535,10 @@ components:
           type:
             type: string
             description: >-
+              `differs_from_database`: two recorded comparisons in a row have found that deliveries differ from the database, or that its times are shifted by a zone.
               `source_silent`: a source, or the input, has no recent events, although it usually has at this time.
               `field_missing`: new deliveries lack the `field` that most used to have (`absent`), or its values cannot be read (`unreadable`).
-              `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events.
+              `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events, or could not correct all (`deliveries_in_doubt`).
               `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
               and are not counted yet. `events_skipped`: an offset reset skipped records, or a source with unread records was removed.
               `events_lost`: Kafka lost records or rows, or the deletes of a change stream are not counted. `event_time_shifted`: event times are a time zone away from their record timestamps or commit times.
@@ -1539,12 +1555,13 @@ components:
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `zone`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
           event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}
+          causes: {type: object, additionalProperties: {type: integer}, description: "With `differs_from_database`: the number of deliveries for each cause."}
           detail: {type: string, description: A human-readable description of the cause and the fix.}
     History:
       type: object

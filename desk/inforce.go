@@ -52,5 +52,6 @@ func earlier(a, b time.Time) time.Time {
 // Holds reports whether f is still up to date for state at now.
 func (f *InForce) Holds(state *State, now time.Time) bool {
 	return f.State.versions() == state.versions() && f.State.TakenVersion == state.TakenVersion &&
-		f.State.acknowledgedVersion == state.acknowledgedVersion && (f.ends.IsZero() || now.Before(f.ends))
+		f.State.acknowledgedVersion == state.acknowledgedVersion && f.State.comparison == state.comparison &&
+		(f.ends.IsZero() || now.Before(f.ends))
 }

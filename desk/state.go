@@ -7,6 +7,8 @@ import (
 	"maps"
 	"strings"
 	"time"
+
+	"deliverystat/internal/health/comparison"
 )
 
 // The record keys are text, so that operators can read the topic with Kafka's own tools.
@@ -36,6 +38,7 @@ type State struct {
 	bytes               int // of the records in Taken
 	acknowledged        []Acknowledgment
 	acknowledgedVersion int64 // the offset after the acknowledgments record
+	comparison          *comparison.Record
 }
 
 // Apply returns the state after further records, up to the offset next. It skips invalid records, and
@@ -58,6 +61,8 @@ func (s *State) Apply(records []Record, next int64) (*State, error) {
 			err = after.setWorkingDays(r.Value)
 		case r.Key == acknowledgedKey:
 			err = after.setAcknowledged(r)
+		case r.Key == comparisonKey:
+			err = after.readComparison(r.Value)
 		case isClaim:
 			if !copied {
 				after.Taken, copied = make(map[string]Taken, len(s.Taken)), true

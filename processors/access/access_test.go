@@ -63,7 +63,11 @@ DescribeConfigs on topic x-counts-history
 Read on topic x-delivery-endings
 Write on topic x-delivery-endings
 DescribeConfigs on topic x-delivery-endings`, names(works))
-	require.Equal(t, "Read on topic x-delivery-endings", names(access.Optional(access.Deployment{Topics: topics, Corrections: true})))
+	require.Equal(t, `Read on topic x-delivery-endings
+Read on topic shared-desk
+Write on topic shared-desk
+DescribeConfigs on topic shared-desk
+Write on transactional IDs shared-desk/*`, names(access.Optional(access.Deployment{Topics: topics, Corrections: true})))
 }
 
 func TestArchiveReadsOneTopic(t *testing.T) {

@@ -109,7 +109,7 @@ func Optional(d Deployment) []Permission {
 	if d.Corrections { // only a table of semantics version 4 has endings
 		l.topic(d.Topics.Endings, sarama.AclOperationRead)
 	}
-	if d.API {
+	if d.API || d.Corrections { // reconcile --record stores its verdict there
 		l.topic(d.Topics.Desk, sarama.AclOperationRead, sarama.AclOperationWrite, sarama.AclOperationDescribeConfigs)
 		l.add(Resource{sarama.AclResourceTransactionalID, d.Topics.Desk + "/"}, sarama.AclOperationWrite)
 	}

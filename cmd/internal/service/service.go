@@ -162,6 +162,7 @@ func (s *Service) readers() (err error) {
 		return err
 	}
 	s.warningMetrics()
+	s.comparisonMetrics()
 	if s.o.Notify && s.o.Has(config.RoleProcessors) {
 		s.notifier = s.newNotifier()
 	}

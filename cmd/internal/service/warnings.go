@@ -35,6 +35,7 @@ func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 	}
 	rules := s.desk.InForce()
 	f.Calendar, f.Acknowledged = warnings.GeneralCalendar(rules.Limits), func(in *codecs.Incident) bool { return rules.State.Acknowledgment(in) != nil }
+	f.Comparison = rules.State.Comparison()
 	if d := s.views.Deliveries; d != nil {
 		// The rows may be ahead of the counts, and are served before the first counts, which have no position.
 		f.OtherSettings = f.OtherSettings && len(counts.Position.Next) > 0 || d.SettingsDiffer()

@@ -34,7 +34,7 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	facts, err := recordedFacts(ctx, cluster, c.Topics())
+	facts, err := RecordedFacts(ctx, cluster, c.Topics())
 	if err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	facts.Calendar = calendarOf(state)
+	addDesk(facts, state)
 	incidents := warnings.Incidents(facts)
 	if len(incidents) == 0 {
 		p.Printf("no recorded warnings\n")
@@ -68,7 +68,7 @@ func printRewind(p *command.Process, incidents []codecs.Incident, input string) 
 type acknowledgeCommand struct {
 	command.DeskFlags
 
-	Type  string `arg:"" help:"events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
+	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
 	Note  string `help:"What was done about it." placeholder:"TEXT"`
 	By    string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
@@ -95,13 +95,13 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	if err != nil {
 		return err
 	}
-	facts, err := recordedFacts(ctx, cluster, c.Topics())
+	facts, err := RecordedFacts(ctx, cluster, c.Topics())
 	if err != nil {
 		return err
 	}
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
-		facts.Calendar = calendarOf(state)
+		addDesk(facts, state)
 		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
 			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
 		})

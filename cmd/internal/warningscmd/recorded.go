@@ -17,8 +17,8 @@ import (
 	"deliverystat/views"
 )
 
-// recordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
-func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
+// RecordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
+func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
 	rows, err := brokers.CheckpointRows(ctx, cluster, topics.DeliveryTable)
 	if err == nil {
 		err = cluster.Require(topics.CountsTable)
@@ -42,21 +42,25 @@ func recordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	return facts, nil
 }
 
-// calendarOf returns the working days, which do not depend on the lifecycle.
-func calendarOf(state *desk.State) *codecs.Calendar {
-	return warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
+// addDesk adds the facts that the desk topic holds. The working days do not depend on the lifecycle.
+func addDesk(facts *warnings.Facts, state *desk.State) {
+	facts.Calendar = warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
+	facts.Comparison = state.Comparison()
 }
 
 // Active returns the recorded warnings that are not acknowledged.
 func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment) ([]codecs.Warning, error) {
-	facts, err := recordedFacts(ctx, cluster, d.Topics())
-	if err != nil || len(warnings.Incidents(facts)) == 0 {
+	facts, err := RecordedFacts(ctx, cluster, d.Topics())
+	if err != nil {
 		return nil, err
 	}
 	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
 	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
-		facts.Calendar = calendarOf(state)
+		addDesk(facts, state)
 		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
+	}
+	if len(warnings.Incidents(facts)) == 0 {
+		return nil, nil
 	}
 	return warnings.Of(facts), nil
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
 )
 
@@ -18,8 +19,10 @@ type Cause struct {
 	Merge  Merge
 	Expiry Expiry
 	Repair Repair
-	Unread bool   // records never reached the table, so verify cannot have compared them
-	Text   string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
+	// DisprovedBy is the coverage with which two comparisons without differences end the warning. With CoversLittle, none do.
+	DisprovedBy comparison.Coverage
+	Unread      bool   // records never reached the table, so verify cannot have compared them
+	Text        string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
 }
 
 // Merge says how another occurrence changes the incident of the same cause, topic and partition.
@@ -37,12 +40,13 @@ type Expiry uint8
 
 // The expiries.
 const (
-	WithEvents    Expiry = iota // when no affected delivery is counted any more
-	WithEndings                 // --remember-endings after that, because a lost ending matters for so long
-	WithSilence                 // when the topic has recent events again
-	Never                       // unless the cause is undone
-	WithCondition               // as soon as its condition does
-	WithRequest                 // it concerns one request, and has no metric
+	WithEvents     Expiry = iota // when no affected delivery is counted any more
+	WithEndings                  // --remember-endings after that, because a lost ending matters for so long
+	WithSilence                  // when the topic has recent events again
+	WithComparison               // when a recorded comparison finds few enough differences
+	Never                        // unless the cause is undone
+	WithCondition                // as soon as its condition does
+	WithRequest                  // it concerns one request, and has no metric
 )
 
 // Repair says how reread ends a warning.
@@ -62,11 +66,14 @@ const (
 // CauseProfileChanged is the cause of an incident whose offsets, those of the input, were counted under another profile.
 const CauseProfileChanged codecs.Cause = ProfileChanged
 
+// CauseInDoubt is the cause of the incident that reread leaves in place of [CauseProfileChanged], if it could not correct all deliveries.
+const CauseInDoubt codecs.Cause = "deliveries_in_doubt"
+
 const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
-	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + ", then " + acknowledge
-	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export, then " + acknowledge
+	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + "${afterwards}"
+	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export${afterwards}"
 	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
 		", which corrects the live deliveries, then ${acknowledge}"
 	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
@@ -74,42 +81,42 @@ const (
 
 // causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
 var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
-	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, Unread: true, Repair: RereadOffsets, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
+	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, DisprovedBy: comparison.CoversCounts, Unread: true, Repair: RereadOffsets, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
 	{Type: EventsSkipped, Reason: codecs.CauseSourceRemoved, Unread: true, Expiry: Never, Text: "no processor consumes ${topic} any more, and ${unread}: " +
 		"add it to --sources again, or, if it is retired, run " + acknowledge},
-	{Type: EventsSkipped, Reason: codecs.CauseLate, Unread: true, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
-		"run " + reconcile + ", then " + acknowledge},
-	{Type: EventsSkipped, Reason: codecs.CauseDelayed, Unread: true, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
-		"when it has caught up, run " + reconcile + ", then " + acknowledge},
+	{Type: EventsSkipped, Reason: codecs.CauseLate, DisprovedBy: comparison.CoversCounts, Unread: true, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
+		"run " + reconcile + "${afterwards}"},
+	{Type: EventsSkipped, Reason: codecs.CauseDelayed, DisprovedBy: comparison.CoversCounts, Unread: true, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
+		"when it has caught up, run " + reconcile + "${afterwards}"},
 
-	{Type: EventsLost, Reason: codecs.CauseRetention, Unread: true, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
-		"publish the current status of the affected deliveries again, then run " + acknowledge},
-	{Type: EventsLost, Reason: codecs.CauseTopicReplaced, Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
-		"if there were some, publish them again; then run " + acknowledge},
-	{Type: EventsLost, Reason: codecs.CauseTableRebuilt, Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
-		"if live deliveries are older than its retention, publish their status again; then run " + acknowledge},
-	{Type: EventsLost, Reason: codecs.CauseRowsMissing, Merge: MergeCounts, Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
+	{Type: EventsLost, Reason: codecs.CauseRetention, DisprovedBy: comparison.CoversCounts, Unread: true, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
+		"publish the current status of the affected deliveries again, or run " + reconcile + "${afterwards}"},
+	{Type: EventsLost, Reason: codecs.CauseTopicReplaced, DisprovedBy: comparison.CoversCounts, Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
+		"if there were some, publish them again, or run " + reconcile + "${afterwards}"},
+	{Type: EventsLost, Reason: codecs.CauseTableRebuilt, DisprovedBy: comparison.CoversCounts, Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
+		"if live deliveries are older than its retention, publish their status again, or run " + reconcile + "${afterwards}"},
+	{Type: EventsLost, Reason: codecs.CauseRowsMissing, DisprovedBy: comparison.CoversCounts, Merge: MergeCounts, Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
 		"as when Kafka deletes its records: set its cleanup.policy to compact, and run " + reconcile + "${afterwards}"},
 	{Type: EventsLost, Reason: codecs.CauseEndingsMissing, Merge: MergeCounts, Expiry: WithEndings, Text: "the table has lost its endings (partition ${partitions}), " +
 		"so a delivery that ended or was removed may be counted again: set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
 		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
-	{Type: EventsLost, Reason: codecs.CauseTransactionLost, Unread: true, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
-	{Type: EventsLost, Reason: codecs.CauseTruncated, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
+	{Type: EventsLost, Reason: codecs.CauseTransactionLost, DisprovedBy: comparison.CoversCounts, Unread: true, Repair: RereadOffsets, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
+	{Type: EventsLost, Reason: codecs.CauseTruncated, DisprovedBy: comparison.CoversCounts, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
 		removeDeleted + ". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile"},
-	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, DisprovedBy: comparison.CoversCounts, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, DisprovedBy: comparison.CoversCounts, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
 		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, DisprovedBy: comparison.CoversCounts, Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
 		"and its key does not tell which delivery that was, so the delivery stays live: " +
 		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, Text: "deletes of ${topic} have a key that is not the delivery ID, and too little of their rows to tell which delivery they concern (near ${offsets}), " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, DisprovedBy: comparison.CoversCounts, Text: "deletes of ${topic} have a key that is not the delivery ID, and too little of their rows to tell which delivery they concern (near ${offsets}), " +
 		"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), and list a time column that is never null in occurred_at, " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteIgnored, Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, because the profile does not set deleted: " +
+	{Type: EventsLost, Reason: codecs.CauseDeleteIgnored, DisprovedBy: comparison.CoversCounts, Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, because the profile does not set deleted: " +
 		"set deleted: remove, or deleted: STATUS, under event in the profile, restart, and run deliverystat reread; " +
 		"or, if a delete does not end a delivery, set deleted: ignore, and restart"},
-	{Type: EventsLost, Reason: codecs.CauseIDChanged, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
+	{Type: EventsLost, Reason: codecs.CauseIDChanged, DisprovedBy: comparison.CoversCounts, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
 		"read this topic with --sources under a new --topic-prefix; or " + removeDeleted},
 
 	{Type: EventsMisplaced, Reason: codecs.CauseWrongPartition, Repair: RereadMisplaced, Text: "rejected ${records} because a producer uses " +
@@ -126,6 +133,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Text: "the profile or the settings with which ${topic} is counted have changed, " +
 		"and earlier events are still counted as they were read then: run deliverystat reread"},
+	{Type: ProfileChanged, Reason: CauseInDoubt, Merge: MergeCounts, DisprovedBy: comparison.CoversTimes, Text: "reread could not read all events again, " +
+		"so some deliveries may still be counted as an earlier profile read them: " + removeDeleted},
 
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
@@ -146,6 +155,12 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
 		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
 		"or, if none of them is a delivery event, run ${acknowledge}"},
+
+	{Type: DiffersFromDatabase, Reason: reasonDeliveries, Expiry: WithComparison, Text: "${count} deliveries differ from the database export of ${exported} (${causes}), " +
+		"and the previous export showed differences too: deliverystat reconcile FILE --as-of=now lists them; " +
+		"run deliverystat reconcile FILE --as-of=now ${options} with a current export, and the next recorded comparison ends this warning"},
+	{Type: DiffersFromDatabase, Reason: reasonZone, Expiry: WithComparison, Text: "two database exports in a row could not be compared, because ${refusal}; " +
+		"if the profile is wrong, correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning"},
 
 	{Type: UnknownStatuses, Expiry: WithCondition, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
 		"their statuses${names}, and some may have ended: add the statuses to the profile"},
@@ -199,6 +214,7 @@ func Described(w codecs.Warning, values map[string]string) codecs.Warning {
 	if all["records"] = all["count"] + " records of " + all["topic"]; w.Count == 1 {
 		all["records"] = "1 record of " + all["topic"]
 	}
+	all["afterwards"] = ", then deliverystat warnings acknowledge " + w.Type
 	maps.Copy(all, values)
 	w.Detail = os.Expand(Describing(&w).Text, func(name string) string { return all[name] })
 	return w

@@ -13,6 +13,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 )
 
 // documented is a row of a table of warnings in the manual.
@@ -100,7 +101,7 @@ func TestTheManualAndTheAPIDescribeEachCause(t *testing.T) {
 			return names
 		}
 		require.ElementsMatch(t, slices.Compact(types), named(regexp.MustCompile("`([a-z_]+)`:"), "type"))
-		require.ElementsMatch(t, slices.DeleteFunc(reasons, func(r string) bool { return r == "" }), named(quoted, "reason"))
+		require.ElementsMatch(t, slices.Compact(slices.Sorted(slices.Values(reasons)))[1:], named(quoted, "reason"))
 	})
 }
 
@@ -121,6 +122,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		switch {
 		case c.Type == SourceUnavailable, c.Type == SourceUnverified:
 			f.Sources = append(f.Sources, codecs.SourceStatus{Topic: "orders", State: codecs.SourceState(c.Reason), Partitions: []int32{1}})
+		case c.Expiry == WithComparison:
 		case c.Expiry <= Never && c.Reason != "":
 			f.Counts.Incidents = append(f.Counts.Incidents, codecs.Incident{Cause: c.Reason, To: 2, Count: 2, At: now.UnixNano(), Field: "region"})
 		}
@@ -131,6 +133,13 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	}
 	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []codecs.TopicLedger{{Source: "orders", Feed: dead}}
 	all := Of(f)
+	for _, r := range []comparison.Record{
+		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}}},
+		{Refusal: &comparison.Refusal{Reason: "the times differ"}},
+	} {
+		r.Warning = &comparison.Warning{Lasting: r.Causes}
+		all = append(all, Of(&Facts{Counts: &codecs.Counts{}, Comparison: &r})...)
+	}
 	for _, c := range causes {
 		if c.Expiry == WithRequest {
 			continue // the tests of the API have their texts

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
 )
 
@@ -18,7 +19,7 @@ func Incidents(f *Facts) []codecs.Incident { return IncidentsOf(f, IncidentTypes
 // IncidentsOf returns the incidents in f that raise a warning of one of the types.
 func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 	all := slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
-	for in, w := range ofTopics(f) {
+	for in, w := range ofState(f) {
 		if slices.Contains(types, w.Type) {
 			all = append(all, in)
 		}
@@ -39,8 +40,8 @@ func ofRecords(f *Facts) []codecs.Incident {
 	return slices.DeleteFunc(all, func(in codecs.Incident) bool { return in.Rewound })
 }
 
-// ofTopics yields the incidents that are derived from the state of a topic, each with its warning.
-func ofTopics(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
+// ofState yields the incidents that are derived from the state of a topic or of the comparison, each with its warning.
+func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 	return func(yield func(codecs.Incident, codecs.Warning) bool) {
 		for _, r := range f.Counts.Refusals {
 			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
@@ -52,6 +53,10 @@ func ofTopics(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 			if !yield(codecs.Incident{Cause: SourceSilent, Source: w.Source, At: topicOf(f.Counts, w.Source).Feed.Current}, w) {
 				return
 			}
+		}
+		in, w, holds := OfComparison(f.Comparison)
+		if holds {
+			yield(in, w)
 		}
 	}
 }
@@ -69,16 +74,16 @@ func areDeletesWithoutID(f *Facts, r *codecs.Refusal) bool {
 
 // Recorded returns the warnings about the incidents in f that chosen selects.
 func Recorded(f *Facts, chosen func(*codecs.Incident) bool) (all []codecs.Warning) {
-	for in, w := range ofTopics(f) {
+	for in, w := range ofState(f) {
 		if chosen(&in) {
 			all = append(all, w)
 		}
 	}
-	return append(all, OfIncidents(slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !chosen(&in) }))...)
+	return append(all, OfIncidents(f, slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !chosen(&in) }))...)
 }
 
 // OfIncidents returns one warning for each topic, cause and field.
-func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
+func OfIncidents(f *Facts, incidents []codecs.Incident) []codecs.Warning {
 	rest := slices.DeleteFunc(slices.Clone(incidents), func(in codecs.Incident) bool { return in.Rewound })
 	slices.SortFunc(rest, func(a, b codecs.Incident) int {
 		return cmp.Or(cmp.Compare(a.Source, b.Source), cmp.Compare(a.Cause, b.Cause), cmp.Compare(a.Field, b.Field), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.At, b.At))
@@ -90,23 +95,28 @@ func OfIncidents(incidents []codecs.Incident) []codecs.Warning {
 		for ; n < len(rest) && rest[n].Source == first.Source && rest[n].Cause == first.Cause && rest[n].Field == first.Field; n++ {
 			w.Count += rest[n].Count
 		}
-		all, rest = append(all, Described(w, incidentValues(&w, rest[:n]))), rest[n:]
+		all, rest = append(all, Described(w, incidentValues(f, &w, rest[:n]))), rest[n:]
 	}
 	return all
 }
 
 // incidentValues returns what the text of w may say about its incidents, which have one topic and cause.
-func incidentValues(w *codecs.Warning, incidents []codecs.Incident) map[string]string {
+func incidentValues(f *Facts, w *codecs.Warning, incidents []codecs.Incident) map[string]string {
 	values := map[string]string{
 		"offsets": list(incidents, offsets), "partitions": list(incidents, partition), "future": list(incidents, futureRecord), "shift": shift(incidents[0].To),
-		"unread": fmt.Sprintf("it has up to %d unread records", w.Count), "afterwards": ", then deliverystat warnings acknowledge " + w.Type,
-		"field": w.Field, "since": time.Unix(0, incidents[0].At).UTC().Format(time.RFC3339), "effect": effect(w.Field),
+		"unread": fmt.Sprintf("it has up to %d unread records", w.Count),
+		"field":  w.Field, "since": time.Unix(0, incidents[0].At).UTC().Format(time.RFC3339), "effect": effect(w.Field),
 		"problem": cmp.Or(incidents[len(incidents)-1].Problem, "is not a text or a number"),
 	}
 	if w.Count == 0 {
 		values["unread"] = "ACLs or errors hide whether it has unread records"
 	}
-	if !slices.ContainsFunc(incidents, func(in codecs.Incident) bool { return in.At != 0 }) { // a view has found them, and no processor
+	needed := Describing(w).DisprovedBy
+	if needed != comparison.CoversLittle && f.Comparison.Scheduled(needed, f.Now) {
+		values["afterwards"] = "; two recorded comparisons without differences then end this warning"
+	}
+	recorded := slices.ContainsFunc(incidents, func(in codecs.Incident) bool { return in.At != 0 })
+	if incidents[0].Cause == codecs.CauseRowsMissing && !recorded { // a view has found them, and no processor
 		values["afterwards"] = "; the counts are right, but this replica lacks those deliveries until they change or are evicted"
 	}
 	return values

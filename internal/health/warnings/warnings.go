@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 )
 
 // The types of warnings.
@@ -37,6 +38,8 @@ const (
 	TooManyValues      = "too_many_values"
 	UnknownValue       = "unknown_value"
 	ValuesLeftOut      = "values_left_out"
+
+	DiffersFromDatabase = "differs_from_database"
 )
 
 // Facts are the inputs from which a replica derives its warnings. Only Counts is required.
@@ -48,9 +51,10 @@ type Facts struct {
 	// called only for a topic that seems silent, and nil means Now.
 	ReadUntil     func(source string) time.Time
 	Sources       []codecs.SourceStatus
-	Removed       []codecs.Incident // sources that no processor consumes any more
-	Repartitioned error             // with the repair, if partitions were added to the input
-	OtherSettings bool              // the table has other settings than the replica
+	Removed       []codecs.Incident  // sources that no processor consumes any more
+	Repartitioned error              // with the repair, if partitions were added to the input
+	OtherSettings bool               // the table has other settings than the replica
+	Comparison    *comparison.Record // nil if none was recorded
 	Now           time.Time
 	Cache         *Cache // may be nil
 }

@@ -33,7 +33,7 @@ func TestANotableShareOfUnknownIsAWarning(t *testing.T) {
 }
 
 func TestIncidentsAreGroupedByTopicAndCause(t *testing.T) {
-	all := warnings.OfIncidents([]codecs.Incident{
+	all := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{
 		{Cause: codecs.CauseOffsetReset, Source: "orders", Partition: 3, From: 7, To: 8, Count: 1},
 		{Cause: codecs.CauseWrongPartition, Partition: 1, From: 2, To: 90, Count: 5},
 		{Cause: codecs.CauseOffsetReset, Source: "orders", Partition: 0, From: 10, To: 20, Count: 10},
@@ -111,7 +111,7 @@ func TestTheRepairOfLateEventsIsToReconcile(t *testing.T) {
 }
 
 func TestTheLogGetsNoDeliveryID(t *testing.T) {
-	w := warnings.OfIncidents([]codecs.Incident{{Cause: codecs.CauseFutureEvent, To: 1, Count: 1, Delivery: "D-4711"}})[0]
+	w := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{{Cause: codecs.CauseFutureEvent, To: 1, Count: 1, Delivery: "D-4711"}})[0]
 	require.Contains(t, w.Detail, "D-4711")
 	require.NotContains(t, warnings.ForLog(&w), "D-4711")
 }
@@ -131,7 +131,7 @@ func TestTheRepairOfRejectedIgnoredAndSkippedEventsIsToReread(t *testing.T) {
 }
 
 func TestMissingEndingsAreLostEvents(t *testing.T) {
-	all := warnings.OfIncidents([]codecs.Incident{{Cause: codecs.CauseEndingsMissing, Partition: 4}, {Cause: codecs.CauseEndingsMissing, Partition: 1}})
+	all := warnings.OfIncidents(&warnings.Facts{}, []codecs.Incident{{Cause: codecs.CauseEndingsMissing, Partition: 4}, {Cause: codecs.CauseEndingsMissing, Partition: 1}})
 	require.Len(t, all, 1)
 	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail}, all[0])
 	require.Contains(t, all[0].Detail, "the table has lost its endings (partition 1, 4)")

@@ -1,0 +1,87 @@
+// Package comparison has the verdict that reconcile --record stores in the desk topic, and the rules by which
+// successive runs raise and end the warning differs_from_database. It does no I/O.
+package comparison
+
+import "time"
+
+// missedRuns is how many promised runs may be missing before the comparison is overdue.
+const missedRuns = 3
+
+// Record is the stored verdict of the recorded runs. It has no delivery IDs. A Record is immutable.
+type Record struct {
+	// RecordedAt is when a run last compared a new export. The promise of the next run counts from then.
+	RecordedAt time.Time `json:"recorded_at"`
+	// IntervalSeconds is the promised time between two runs, or 0 if no further run is promised.
+	IntervalSeconds int64 `json:"interval_seconds"`
+
+	Result
+	// Sample has the smallest keys of the differences, in ascending order. The next run looks for them.
+	Sample []uint32 `json:"sample,omitempty"`
+
+	// Refusal is set if the guard zone has refused the latest run. Result is then that of an earlier run.
+	Refusal *Refusal `json:"refusal,omitempty"`
+	// Warning is set while the warning differs_from_database holds.
+	Warning *Warning `json:"warning,omitempty"`
+}
+
+// Result is what one comparison has found.
+type Result struct {
+	// ComparedAt is the time of the export. It is zero if no run has compared anything yet.
+	ComparedAt time.Time `json:"compared_at,omitzero"`
+	// Live is the number of live deliveries, on the side that has more.
+	Live int64 `json:"live"`
+	// Causes counts the differences by cause. It leaves out what the desk has closed or removed, and what is abandoned.
+	Causes map[string]int64 `json:"causes,omitempty"`
+	// Absent is how many of the differences are deliveries that the export lacks.
+	Absent int64 `json:"absent,omitempty"`
+	// NotProved names the counts that the export does not prove in full: closed, stuck, overdue, on_time, or a dimension.
+	NotProved []string `json:"not_proved,omitempty"`
+	Coverage  Coverage `json:"coverage"`
+}
+
+// Coverage says which faults a comparison would have found. Each value includes the ones before it.
+type Coverage uint8
+
+// The coverages.
+const (
+	CoversLittle Coverage = iota // the export lacks closed deliveries or a dimension
+	CoversCounts                 // a missing delivery, or a wrong status or dimension
+	CoversTimes                  // a wrong event time or promise
+)
+
+// Refusal is a run that the guard zone has refused.
+type Refusal struct {
+	ExportTime time.Time `json:"export_time"`
+	Reason     string    `json:"reason"`
+}
+
+// Warning is the state of the warning differs_from_database.
+type Warning struct {
+	// Since identifies the occurrence that an operator acknowledges.
+	Since time.Time `json:"since"`
+	// Lasting counts the differences that had raised the warning at that time, by cause. It is empty if refusals had.
+	Lasting map[string]int64 `json:"lasting,omitempty"`
+}
+
+// Differences returns the number of deliveries that differ.
+func (r *Result) Differences() int64 { return sum(r.Causes) }
+
+// Interval returns the promised time between two runs, or 0.
+func (r *Record) Interval() time.Duration { return time.Duration(r.IntervalSeconds) * time.Second }
+
+// Overdue reports whether three promised runs in a row are missing.
+func (r *Record) Overdue(now time.Time) bool {
+	return r.IntervalSeconds > 0 && now.Sub(r.RecordedAt)/missedRuns > r.Interval()
+}
+
+// Scheduled reports whether a job keeps its promise, and its exports have at least this coverage. It is false for nil.
+func (r *Record) Scheduled(needed Coverage, now time.Time) bool {
+	return r != nil && r.IntervalSeconds > 0 && !r.Overdue(now) && r.Coverage >= needed
+}
+
+func sum(counts map[string]int64) (total int64) {
+	for _, n := range counts {
+		total += n
+	}
+	return total
+}

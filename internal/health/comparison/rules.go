@@ -1,0 +1,129 @@
+package comparison
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	// A few lost events are usual, and would otherwise stand in every response and notification.
+	minDifferences = 3
+	perMilleOfLive = 1
+
+	// A fault that affects each delivery only briefly never repeats a difference, but keeps a large share different.
+	minLargeShare     = 10
+	largeSharePercent = 5
+
+	// maxSample bounds a record to about 11 kB.
+	maxSample = 1000
+)
+
+// Run is one run of reconcile --record.
+type Run struct {
+	Result
+	// Keys has the differences, by cause. Two runs have the same key for a delivery that differs in the same way.
+	Keys map[string][]uint32
+	// Refused is the reason why the guard zone has refused the export, or "". Result then has only ComparedAt.
+	Refused string
+
+	// Saved is when the export was saved, if ComparedAt is only the time of its newest row. On a quiet system, new exports repeat that time.
+	Saved    time.Time
+	Interval time.Duration
+	Now      time.Time
+}
+
+// Threshold returns the number of differences from which the warning can hold.
+func (r *Result) Threshold() int64 { return max(minDifferences, r.Live*perMilleOfLive/1000) }
+
+func (r *Result) largeShare() bool {
+	n := r.Differences()
+	return n >= minLargeShare && 100*n >= largeSharePercent*r.Live
+}
+
+// Next returns the record after a run. previous may be nil. It is returned as it is if it has a newer export than the run.
+func Next(previous *Record, run *Run) *Record {
+	if previous == nil {
+		previous = &Record{RecordedAt: run.Now}
+	}
+	if run.ComparedAt.Before(previous.ComparedAt) {
+		return previous
+	}
+	next := *previous
+	next.IntervalSeconds = int64(run.Interval / time.Second)
+	if run.Refused != "" {
+		next.refuse(run)
+		return &next
+	}
+	second := run.ComparedAt.After(previous.ComparedAt)
+	if second || run.Saved.After(previous.RecordedAt) {
+		next.RecordedAt = run.Now
+	}
+	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
+	switch {
+	case run.Differences() < run.Threshold():
+		next.Warning = nil
+	case second:
+		next.warnAbout(run.lasting(previous), run)
+	}
+	return &next
+}
+
+// refuse records a refusal. Only the second in a row is a warning, because one export may have had a wrong session zone.
+func (r *Record) refuse(run *Run) {
+	again := r.Refusal != nil && run.ComparedAt.After(r.Refusal.ExportTime)
+	if again && (r.Warning == nil || len(r.Warning.Lasting) > 0) {
+		r.Warning = &Warning{Since: run.Now}
+	}
+	r.Refusal = &Refusal{run.ComparedAt, run.Refused}
+}
+
+// warnAbout raises the warning if enough differences last. It raises the warning anew if those of a cause have more than doubled,
+// so that an acknowledgment does not cover a new fault.
+func (r *Record) warnAbout(lasting map[string]int64, run *Run) {
+	raise := r.Warning == nil || len(r.Warning.Lasting) == 0
+	for cause, n := range lasting {
+		raise = raise || n >= 2*r.Warning.Lasting[cause]+run.Threshold()
+	}
+	if raise && sum(lasting) >= run.Threshold() {
+		r.Warning = &Warning{Since: run.Now, Lasting: lasting}
+	}
+}
+
+// lasting counts the differences that the previous run confirms, by cause. Beyond the size of its sample, that is an estimate.
+func (run *Run) lasting(previous *Record) map[string]int64 {
+	if run.largeShare() && previous.largeShare() {
+		return run.Causes
+	}
+	lasting := map[string]int64{}
+	for cause, keys := range run.Keys {
+		var repeated int64
+		for _, key := range keys {
+			_, found := slices.BinarySearch(previous.Sample, key)
+			if found {
+				repeated++
+			}
+		}
+		if repeated > 0 {
+			lasting[cause] = min(int64(len(keys)), repeated*previous.Differences()/int64(len(previous.Sample)))
+		}
+	}
+	return lasting
+}
+
+func (run *Run) sample() []uint32 {
+	var all []uint32
+	for _, keys := range run.Keys {
+		all = append(all, keys...)
+	}
+	slices.Sort(all)
+	return slices.Clone(all[:min(len(all), maxSample)])
+}
+
+// Disproved returns what two successive records disprove: the faults of that coverage which happened before a time. One
+// comparison is not enough, because it leaves the latest changes to the next. previous may be nil.
+func Disproved(previous, next *Record) (coverage Coverage, before time.Time) {
+	if previous == nil || !next.ComparedAt.After(previous.ComparedAt) || previous.Differences()+next.Differences() > 0 {
+		return CoversLittle, time.Time{}
+	}
+	return min(previous.Coverage, next.Coverage), previous.ComparedAt
+}

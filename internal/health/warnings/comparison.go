@@ -1,0 +1,54 @@
+package warnings
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
+)
+
+// The reasons of differs_from_database.
+const (
+	reasonDeliveries codecs.Cause = "deliveries"
+	reasonZone       codecs.Cause = "zone"
+)
+
+// OfComparison returns the warning about the recorded comparisons, and the incident that an operator acknowledges. r may be nil.
+func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, holds bool) {
+	if r == nil || r.Warning == nil {
+		return in, w, false
+	}
+	in = codecs.Incident{Cause: DiffersFromDatabase, At: r.Warning.Since.UnixNano()}
+	if r.Refusal != nil && len(r.Warning.Lasting) == 0 {
+		w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonZone)}
+		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
+	}
+	options := "--apply"
+	if r.Absent > 0 {
+		options += " --remove-missing"
+	}
+	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
+	return in, Described(w, map[string]string{"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "options": options}), true
+}
+
+// byCause lists the counts of causes, the largest first.
+func byCause(counts map[string]int64) string {
+	var parts []string
+	for _, cause := range slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(cmp.Compare(counts[b], counts[a]), cmp.Compare(a, b)) }) {
+		parts = append(parts, fmt.Sprintf("%d %s", counts[cause], cause))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Disproved returns the incidents in f that clean comparisons of a coverage disprove, if the first export was taken at a time.
+func Disproved(f *Facts, coverage comparison.Coverage, exported time.Time) []codecs.Incident {
+	return slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool {
+		needed := CauseOf(&in).DisprovedBy
+		return needed == comparison.CoversLittle || coverage < needed || in.At >= exported.UnixNano()
+	})
+}
