@@ -1745,6 +1745,7 @@ components:
         as_of: {type: string, format: date-time, description: "The time of the export, or of the request to close or remove."}
         closed_at: {type: string, format: date-time, description: Present if the correction has set the closing time.}
         estimated: {type: boolean, description: Present and true if the system of record has not given that time.}
+        since: {type: string, format: date-time, description: Present if the correction has set the time at which the live status began.}
         last_event_at: {type: string, format: date-time, description: "Present if the correction only keeps the delivery from being abandoned: its last known event time."}
     Row:
       type: object

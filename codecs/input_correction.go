@@ -46,9 +46,9 @@ func (d *Decoder) decodeCorrection(r *Record, out *Decoded) {
 			correctionMember, MaxCorrectionText))
 		return
 	}
-	for _, stated := range []time.Time{c.ClosedAt, c.LastEventAt} {
+	for _, stated := range []time.Time{c.ClosedAt, c.LastEventAt, c.Since} {
 		if !stated.IsZero() && (stated.Before(time.Unix(0, MinEventTime)) || stated.After(time.Unix(0, out.Event.OccurredAt))) {
-			out.reject(InvalidTime, "closed_at or last_event_at of "+correctionMember+" is before 2015, or after occurred_at")
+			out.reject(InvalidTime, "closed_at, last_event_at or since of "+correctionMember+" is before 2015, or after occurred_at")
 			return
 		}
 	}
@@ -72,7 +72,7 @@ func readCorrection(object string) (*Correction, bool) {
 	if c.Requires != "" && c.Requires != RequiresClosed {
 		c.Requires = RequiresKnown
 	}
-	c.AsOf, c.ClosedAt, c.LastEventAt = c.AsOf.UTC(), c.ClosedAt.UTC(), c.LastEventAt.UTC()
+	c.AsOf, c.ClosedAt, c.LastEventAt, c.Since = c.AsOf.UTC(), c.ClosedAt.UTC(), c.LastEventAt.UTC(), c.Since.UTC()
 	return c, c.AsOf.Equal(time.Unix(0, c.AsOf.UnixNano())) // rows store nanoseconds
 }
 
@@ -89,6 +89,9 @@ func appendCorrection(b []byte, name string, c *Correction) []byte {
 	}
 	if !c.LastEventAt.IsZero() {
 		b = c.LastEventAt.UTC().AppendFormat(append(b, `","last_event_at":"`...), time.RFC3339Nano)
+	}
+	if !c.Since.IsZero() {
+		b = c.Since.UTC().AppendFormat(append(b, `","since":"`...), time.RFC3339Nano)
 	}
 	if c.DeletedRow != "" {
 		b = append(append(b, `","deleted_row":"`...), c.DeletedRow...)

@@ -52,8 +52,11 @@ type Correction struct {
 	// Estimated means that the system of record has not given ClosedAt, so the delivery is neither on time nor late.
 	Estimated bool `json:"estimated,omitempty"`
 	// LastEventAt, unless it is zero, is the last known event time of a delivery whose live status the correction
-	// repeats. Its silence still counts from then. It is not after the event time.
+	// repeats. Its silence still counts from then, and the correction yields to a later event of another status. It is not after the event time.
 	LastEventAt time.Time `json:"last_event_at,omitzero"`
+	// Since, unless it is zero, is when the delivery got the event's live status. It replaces the time that the events give,
+	// until another status follows. It is not after the event time.
+	Since time.Time `json:"since,omitzero"`
 	// DeletedRow, unless it is empty, makes the event the delete of a change stream, and says how much of the row that had.
 	// A delete yields to an earlier closing.
 	DeletedRow string `json:"deleted_row,omitempty"`
@@ -144,6 +147,7 @@ func (e *CorrectedEvent) fields(c *wire.Coder) {
 	c.Bool(13, &e.Sequenced)
 	c.Text(14, &e.DeletedRow)
 	c.Bool(15, &e.Undated)
+	optional(16, &e.Since)
 	e.AsOf = time.Unix(0, asOf).UTC()
 }
 

@@ -93,8 +93,14 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 }
 
 // StatusSince returns when the current status began: its earliest event time
-// after which no other status occurred. It is never after the latest event's event time.
+// after which no other status occurred, or the time that a correction has stated since then. It is never after the latest event's event time.
 func (r *Row) StatusSince() int64 {
+	for _, c := range r.Corrections.All() {
+		interrupts := func(t StatusTimes) bool { return t.Status != r.Winner.Status && t.Last >= c.OccurredAt }
+		if !c.Since.IsZero() && !c.Terminal && (c.Hash == r.Winner.Hash || !slices.ContainsFunc(r.Timeline, interrupts)) {
+			return min(c.Since.UnixNano(), r.Winner.OccurredAt)
+		}
+	}
 	if r.History != "" {
 		return r.Since
 	}

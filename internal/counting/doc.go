@@ -9,7 +9,7 @@
 //	history.go      derives any other row from a list of its events
 //	reports.go      the place of an event that was reported later than it happened
 //	deletes.go      which deletes concern a row, and which events undo them
-//	yielding.go     when a delete or a guessed closing has no effect
+//	yielding.go     when a delete, a guessed closing or a repeated status has no effect
 //	reuse.go        when an event starts a new delivery under the same ID
 //	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
 //	ending.go       what remains of an evicted row

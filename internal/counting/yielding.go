@@ -7,8 +7,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// Two kinds of events yield to others: the delete of a change stream to an earlier closing, and a closing that reconcile
-// has guessed to the real one. A history keeps them even then, because a late event can change that.
+// Three kinds of events yield to others: the delete of a change stream to an earlier closing, a closing that reconcile
+// has guessed to the real one, and a status that reconcile has repeated to a delayed change. A history keeps them even then, because a late event can change that.
 
 const (
 	// maxYielding bounds them in a history. It is more than a row moves between the partitions of a table.
@@ -23,6 +23,15 @@ func isGuess(c *codecs.Correction) bool {
 	return c != nil && c.Kind == codecs.CorrectionReconcile && (c.ClosedAt.IsZero() || c.Estimated)
 }
 
+// isRepeat reports whether c repeats a live status later than any event had it.
+func isRepeat(c *codecs.Correction) bool { return c != nil && !c.LastEventAt.IsZero() }
+
+// overtakes reports whether the repeat c is stamped after an event that its author did not know, and that has another status.
+func (s *Settings) overtakes(c *codecs.CorrectedEvent, status codecs.Status, occurredAt int64) bool {
+	repeated, _ := s.Lifecycle.Parse(c.Status)
+	return isRepeat(&c.Correction) && status != repeated && c.LastEventAt.UnixNano() < occurredAt && occurredAt <= c.OccurredAt
+}
+
 // mayYield reports whether e may yield to an event of row, or the other way round. row may be nil.
 func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
 	switch {
@@ -30,6 +39,10 @@ func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
 		return true
 	case row == nil:
 		return false
+	case isRepeat(e.Correction):
+		return true
+	case row.Corrections != "" && slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool { return s.overtakes(&c, e.Status, e.OccurredAt) }):
+		return true
 	case isGuess(e.Correction) && s.Lifecycle.Terminal(e.Status) && (e.OccurredAt < MaxEventTime(row) || s.Lifecycle.Terminal(row.Winner.Status)):
 		return true
 	}
@@ -111,7 +124,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	for _, c := range h.corrections {
 		switch {
 		case isDelete(&c.Correction):
-		case c.Terminal && isGuess(&c.Correction) && h.refutes(&c, deletes):
+		case c.Terminal && isGuess(&c.Correction) && h.refutes(&c, deletes), isRepeat(&c.Correction) && h.changedBefore(&c, deletes):
 			events = slices.DeleteFunc(events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
 		default:
 			shown = append(shown, c)
@@ -165,6 +178,20 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	return slices.MaxFunc(events, h.compareRanked)
 }
 
+// changedBefore reports whether a real event or a delete has changed the status between the last event that a repeat knew and the repeat.
+func (h *history) changedBefore(repeat *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
+	changes := func(e codecs.OrderKey) bool {
+		return h.settings.overtakes(repeat, e.Status, e.OccurredAt) && h.correctionOf(&e) == nil
+	}
+	if slices.ContainsFunc(h.events, changes) {
+		return true
+	}
+	// If the last known event is a delete, the correction restores the row, and its author has seen the further deletes too.
+	known := repeat.LastEventAt.UnixNano()
+	first := slices.IndexFunc(deletes, func(d codecs.CorrectedEvent) bool { return d.OccurredAt >= known })
+	return first >= 0 && known < deletes[first].OccurredAt && deletes[first].OccurredAt < repeat.OccurredAt
+}
+
 // refutes reports whether a real event that the export of a guess reflects shows when the delivery really closed: it is
 // the closing or a delete, or is so much later that the guess would make it another delivery.
 func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
@@ -207,7 +234,7 @@ func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.Correct
 // refutableUntil returns the latest time of an event that can change whether c yields.
 func refutableUntil(c *codecs.CorrectedEvent) int64 {
 	switch {
-	case isDelete(&c.Correction):
+	case isDelete(&c.Correction), isRepeat(&c.Correction):
 		return c.OccurredAt
 	case !c.Terminal || !isGuess(&c.Correction):
 		return codecs.None

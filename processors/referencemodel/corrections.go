@@ -19,7 +19,7 @@ func (r *Rules) removed(events []codecs.Event) bool {
 	return r.hasEndings() && (isRemoval(r.newest(events, every)) || isRemoval(&last) && !last.Correction.FromStream())
 }
 
-// withoutYielding replays events, and leaves out the guessed closings that a real event refutes, and the deletes of
+// withoutYielding replays events, and leaves out the guessed closings and the repeats that a real event refutes, and the deletes of
 // deliveries that had ended.
 func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 	if !r.hasEndings() || !slices.ContainsFunc(all, func(e codecs.Event) bool { return e.Correction != nil }) {
@@ -39,12 +39,24 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 		case c.DeletedRow == codecs.DeletedKey && kept == nil:
 			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
 		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)),
-			r.isGuess(&e) && r.refuted(&e, all):
+			r.isGuess(&e) && r.refuted(&e, all), outdated(&e, all[:i]):
 			continue
 		}
 		kept = append(kept, e)
 	}
 	return kept
+}
+
+// outdated reports whether a correction repeats a status that one of the earlier events has changed without its author's knowledge.
+func outdated(repeat *codecs.Event, earlier []codecs.Event) bool {
+	known := repeat.Correction.LastEventAt
+	restores := slices.ContainsFunc(earlier, func(e codecs.Event) bool { return e.Correction.FromStream() && e.OccurredAt == known.UnixNano() })
+	return !known.IsZero() && slices.ContainsFunc(earlier, func(e codecs.Event) bool {
+		if e.Correction.FromStream() {
+			return !restores && e.OccurredAt > known.UnixNano() && e.OccurredAt < repeat.OccurredAt
+		}
+		return e.OccurredAt > known.UnixNano() && !e.Correction.Recorded() && e.Status != repeat.Status
+	})
 }
 
 func (r *Rules) isGuess(e *codecs.Event) bool {

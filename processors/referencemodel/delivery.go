@@ -123,13 +123,19 @@ func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since
 }
 
 // since is the time from which the delivery has been in its status without interruption: that
-// of the earliest event of this status which no competing event follows.
+// of the earliest event of this status which no competing event follows, unless a correction has stated it since.
 func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
 	start := newest.OccurredAt
 	for _, e := range events {
 		if e.Status == newest.Status && !slices.ContainsFunc(events, func(o codecs.Event) bool { return r.interrupts(&o, &e) }) {
 			start = min(start, e.OccurredAt)
 		}
+	}
+	corrected := r.newest(events, func(e *codecs.Event) bool {
+		return e.Status == newest.Status && e.OccurredAt >= start && e.Correction.Recorded()
+	})
+	if corrected != nil && !corrected.Correction.Since.IsZero() && !r.Lifecycle.Terminal(newest.Status) {
+		return corrected.Correction.Since.UnixNano()
 	}
 	return start
 }

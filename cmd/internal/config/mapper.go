@@ -54,13 +54,20 @@ type collectingBool struct{ collecting }
 // IsBool implements kong.BoolMapper.
 func (collectingBool) IsBool() bool { return true }
 
+// repeatable is the tag of a list whose flag adds to the list when it is given again. Other flags replace their value.
+const repeatable = "repeatable"
+
 // list reads "a, b,c".
 func list(ctx *kong.DecodeContext, target reflect.Value) error {
 	var value string
 	if err := ctx.Scan.PopValueInto("list", &value); err != nil {
 		return err
 	}
-	target.Set(reflect.ValueOf(splitList(value)))
+	items := splitList(value)
+	if ctx.Value.Tag.Has(repeatable) {
+		items = slices.Concat(values(target), items)
+	}
+	target.Set(reflect.ValueOf(items))
 	return nil
 }
 

@@ -23,7 +23,7 @@ type FileFlags struct {
 	FileProfile string `help:"Profile that maps the file's columns, if it differs from the deployment's --profile." placeholder:"FILE|NAME"`
 	Zone        string `help:"Time zone of times without one, such as UTC or Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
 
-	Override []string `help:"Guards to switch off, comma-separated, if one rejects a correct file: ids, question-marks, and for reconcile age, zone, mass-change, mass-close, missing-region." placeholder:"GUARD"`
+	Override []string `help:"Guards to switch off, comma-separated or repeated, if one rejects a correct file: ids, question-marks, and for reconcile age, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
 }
 
 // CheckFile validates the flags. Commands call it from their own Check.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -28,11 +29,12 @@ type rowReader struct {
 
 	decoded  codecs.Decoded
 	columns  columns
-	zoneless bool     // a time had no zone
-	deleted  int      // rows that look soft-deleted, and have no column removed
-	unclear  Problems // closed_at that is no time
-	dropped  Problems // promised_by or starts_at that is invalid
-	unused   int      // rows with a schedule that the table cannot keep
+	zoneless bool                  // a time had no zone
+	deleted  int                   // rows that look soft-deleted, and have no column removed
+	unclear  Problems              // closed_at that is no time
+	dropped  Problems              // promised_by or starts_at that is invalid
+	reopened map[codecs.Status]int // live rows that have a closed_at
+	unused   int                   // rows with a schedule that the table cannot keep
 
 	readable   [numColumns]bool  // an optional column has had a value
 	unreadable [numColumns]error // the first that could not be read
@@ -67,7 +69,8 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 	p := format.Profile
 	f := &rowReader{
 		File: &File{Unread: map[string][]string{}, damaged: map[string]int32{}}, settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
-		own: decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
+		reopened: map[codecs.Status]int{},
+		own:      decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
 	}
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
@@ -90,6 +93,10 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 	}
 	if f.deleted > 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("a column marks %s as deleted, which has no effect on the counts: to remove such rows, export that column AS removed", plural.Count(f.deleted, "row")))
+	}
+	for _, status := range slices.Sorted(maps.Keys(f.reopened)) {
+		f.Notes = append(f.Notes, fmt.Sprintf("closed_at is set in %s with the live status %s: unless those deliveries were reopened, check the aliases of the profile",
+			plural.Count(f.reopened[status], "row"), f.settings.Lifecycle.Name(status)))
 	}
 	if f.unclear.Count > 0 {
 		f.Notes = append(f.Notes, fmt.Sprintf("closed_at was ignored in %s, such as %s", plural.Count(f.unclear.Count, "row"), strings.TrimSpace(f.unclear.first[0])))
@@ -306,15 +313,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 	}
 	row := NewRow(&f.texts, e, line)
 	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
-	if v := f.columns.values[columnClosedAt]; v.String() != "" && f.settings.Lifecycle.Terminal(e.Status) {
-		row.ClosedAt = f.time(v, e)
-		if row.ClosedAt == 0 {
-			why := fmt.Sprintf("%.64s is no past date with a time of day, or has no zone (--zone)", v.Raw)
-			f.unclear.Add(line, "%s", why)
-			f.noteUnread(&row, columnClosedAt, why)
-		}
-		row.OccurredAt = max(row.OccurredAt, row.ClosedAt)
-	}
+	f.readClosedAt(&row, e)
 	f.checkOptional(d, &row)
 	f.Rows, f.completed = append(f.Rows, row), append(f.completed, completed)
 	if !row.Removed && looksDamaged(row.text) {
@@ -323,6 +322,26 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 				f.damaged[strings.Clone(text)] = row.Line
 			}
 		}
+	}
+}
+
+// readClosedAt reads the column closed_at. A live row may have one because its delivery was reopened, but a wrong alias looks the same.
+func (f *rowReader) readClosedAt(row *Row, e *codecs.Event) {
+	v := f.columns.values[columnClosedAt]
+	if v.String() == "" {
+		return
+	}
+	at := f.time(v, e)
+	switch live := !f.settings.Lifecycle.Terminal(e.Status); {
+	case live && at != 0 && !row.Removed && !f.format.Import:
+		f.reopened[e.Status]++
+	case live:
+	case at == 0:
+		why := fmt.Sprintf("%.64s is no past date with a time of day, or has no zone (--zone)", v.Raw)
+		f.unclear.Add(int64(row.Line), "%s", why)
+		f.noteUnread(row, columnClosedAt, why)
+	default:
+		row.ClosedAt, row.OccurredAt = at, max(row.OccurredAt, at)
 	}
 }
 

@@ -22,10 +22,10 @@ func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
 	case f.format.Import: // its rows are events, unless the name of their time says otherwise
 		return aliased && f.timeField == "occurredat" || strings.HasPrefix(f.timeField, "updat") || strings.Contains(f.timeField, "modif")
 	}
-	return !f.settings.Lifecycle.Terminal(e.Status) || !f.datesStatus(f.columns.object, e, aliased, false)
+	return !f.datesStatus(f.columns.object, e, aliased, false)
 }
 
-// datesStatus reports whether v has the time of the closed row e under a name which says that it is the time of its status.
+// datesStatus reports whether v has the time of the row e under a name which says that it is the time of its status.
 // The values decide, because a profile may fall back from such a field to another. A nested field must be the one that
 // the profile reads, because its object may be about a payment or a rating.
 func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested bool) (found bool) {

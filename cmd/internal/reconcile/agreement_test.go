@@ -94,13 +94,14 @@ func drawShop(t *rapid.T) *shop {
 	return p
 }
 
+// export has updated_at. With closed_at, it also has the time at which each live status began.
 func (p *shop) export(withClosedAt bool) *export {
 	x := &export{at: p.now}
 	for i, r := range p.rows {
 		e := codecs.Event{DeliveryID: r.id, Status: r.status, OccurredAt: r.updated}
 		e.Attributes[codecs.Region] = r.region
 		row := corrections.NewRow(new(strings.Builder), &e, int64(i+2))
-		if row.Updated, row.Removed = true, r.softDeleted; withClosedAt && p.settings.Lifecycle.Terminal(r.status) {
+		if row.Updated, row.Removed = !withClosedAt || p.settings.Lifecycle.Terminal(r.status), r.softDeleted; withClosedAt && p.settings.Lifecycle.Terminal(r.status) {
 			row.ClosedAt = r.changed
 		}
 		if !r.hardDeleted {
@@ -160,7 +161,7 @@ func TestWithoutDifferencesTheCountsEqualThoseOfTheDatabase(t *testing.T) {
 	testtier.Check(t, func(t *rapid.T) {
 		p := drawShop(t)
 		x := p.export(true)
-		if report := p.comparer(x).report(codecs.Position{}); len(report.Differences)+len(report.NotProved) == 0 {
+		if report := p.comparer(x).report(codecs.Position{}); len(report.Differences)+len(report.harmless)+len(report.NotProved) == 0 {
 			require.Equal(t, p.selected(), p.board())
 		}
 
@@ -170,8 +171,14 @@ func TestWithoutDifferencesTheCountsEqualThoseOfTheDatabase(t *testing.T) {
 			require.Equal(t, c.Table, c.Export+c.Moved+c.Difference)
 		}
 		require.Empty(t, after.Differences)
-		require.Empty(t, after.NotProved)
+		require.Empty(t, after.harmless)
 		require.Equal(t, p.selected(), p.board())
+		for _, r := range p.rows {
+			if p.liveStatus(r.id) != "" && p.table.Row(r.id).StatusSince() != r.changed {
+				require.Equal(t, []string{stuckCounts}, after.unproved, "the status of %s has another start", r.id)
+			}
+		}
+		require.Subset(t, []string{stuckCounts}, after.unproved)
 	})
 }
 

@@ -12,23 +12,32 @@ import (
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/desk/store"
 	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
+
+// defaultReason is the reason of corrections without --reason.
+const defaultReason = "differed from the database export"
 
 // Command reads an export instead of the database, so it needs no driver or credentials.
 type Command struct {
 	corrections.Flags
 	corrections.FileFlags
 
-	AsOf           string        `help:"When the export was taken: now, a time in RFC 3339, or a duration ago (default: the time of its newest row)." placeholder:"TIME"`
+	AsOf           string        `help:"When the export's query began: a time in RFC 3339, a duration ago, or now, which for a file is when it was saved (default: the time of its newest row)." placeholder:"TIME"`
 	InFlight       time.Duration `help:"How long an event may take from its event time to Kafka. Differences are reported only after this wait." default:"10s"`
 	Partial        bool          `help:"The export has only some deliveries: do not report those that it lacks."`
+	Record         string        `help:"Store the verdict, which responses then show, and promise the next run within this time; once promises none. The exit code is then 1 only while the warning differs_from_database holds." placeholder:"INTERVAL"`
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
 	Apply          bool          `help:"Publish corrections, and wait until they are counted."`
 	CloseMissing   string        `help:"With --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
 	RemoveMissing  bool          `help:"With --apply, remove the live and closed deliveries that the export lacks from all counts."`
 	AllowMassClose bool          `help:"Same as --override=mass-close: let --close-missing or --remove-missing change a large share of the deliveries."`
+
+	TimeZone   string `help:"As for serve: the zone whose midnight starts a day. A closing on another day is a difference." default:"UTC" placeholder:"ZONE"`
+	StuckAfter string `help:"As for serve: the default stuck threshold. A status that began at another time is a difference if that changes what is stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
 }
 
 // Check implements config.Checker.
@@ -39,6 +48,16 @@ func (c *Command) Check(problems *config.Problems) {
 	problems.AddError("as-of", err)
 	if c.InFlight < 0 {
 		problems.Add("in-flight", "%v is negative", c.InFlight)
+	}
+	if codecs.Zone(cmp.Or(c.TimeZone, "UTC")) == nil {
+		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", c.TimeZone)
+	}
+	if c.Record != "" {
+		_, err = parseInterval(c.Record)
+		problems.AddError("record", err)
+	}
+	if c.Record != "" && c.Partial {
+		problems.Add("record", "needs a complete export: remove --partial")
 	}
 	flag := "close-missing"
 	if c.RemoveMissing {
@@ -57,9 +76,44 @@ func (c *Command) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *Command) Run(ctx context.Context, p *command.Process) error {
-	mark := c.Mark(codecs.CorrectionReconcile, "differed from the database export")
+	o := c.options(p)
+	return c.WithTable(ctx, p, "reconcile", nil, func(ctx context.Context, table *corrections.Table) error {
+		defer o.Progress.Clear()
+		err := c.addTableOptions(ctx, &o, table)
+		if err != nil {
+			return err
+		}
+		recorder, err := c.openRecorder(ctx, p)
+		if err != nil {
+			return err
+		}
+		export, err := c.readExport(ctx, p, table)
+		if err != nil {
+			return err
+		}
+		o.Finished = cmp.Or(o.Finished, time.Now())
+		report, err := Run(ctx, table, export, o)
+		o.Progress.Clear()
+		switch {
+		case report == nil && recorder != nil:
+			return recorder.recordRefusal(ctx, err)
+		case report == nil:
+			return err
+		case err != nil:
+		case recorder != nil:
+			err = recorder.record(ctx, report, &o)
+		default:
+			err = report.Err()
+		}
+		return cmp.Or(report.Write(p.Stdout, p.Stderr, c.Output), err)
+	})
+}
+
+// options returns those that need no connection. It is called first, because its time dates a pipe.
+func (c *Command) options(p *command.Process) Options {
+	mark := c.Mark(codecs.CorrectionReconcile, defaultReason)
 	o := Options{
-		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial,
+		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: codecs.Zone(c.TimeZone),
 		Apply: c.Apply, RemoveMissing: c.RemoveMissing, Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
 	}
 	if c.AllowMassClose {
@@ -73,36 +127,55 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		o.Saved, o.Finished = info.ModTime(), info.ModTime()
 	}
 	o.AsOf, _ = ParseAsOf(c.AsOf, mark.AsOf, o.Saved) // Check has parsed it
-	return c.WithTable(ctx, p, "reconcile", nil, func(ctx context.Context, table *corrections.Table) error {
-		defer o.Progress.Clear()
-		if c.CloseMissing != "" {
-			status, err := table.Settings.Lifecycle.FindTerminal(c.CloseMissing)
-			if err != nil {
-				return exit.With(exit.Usage, fmt.Errorf("--close-missing: %w", err))
-			}
-			o.CloseMissing = &status
-		}
-		if err := table.CheckRemovable(); err != nil && c.RemoveMissing {
-			return fmt.Errorf("--remove-missing: %w", err)
-		}
-		settings := *table.Settings
-		settings.OrderBy = processors.ByEventTime // an export needs no sequence
-		export, err := c.ReadFile(ctx, p, c.Profile, false, &settings, &table.Deployment)
+	return o
+}
+
+// addTableOptions adds the options that depend on the table's lifecycle.
+func (c *Command) addTableOptions(ctx context.Context, o *Options, table *corrections.Table) error {
+	lifecycle := table.Settings.Lifecycle
+	if c.CloseMissing != "" {
+		status, err := lifecycle.FindTerminal(c.CloseMissing)
 		if err != nil {
-			return err
+			return exit.With(exit.Usage, fmt.Errorf("--close-missing: %w", err))
 		}
-		if export.Invalid.Count > 0 {
-			return exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: fix the causes above, or exclude such rows from the export",
-				plural.Count(export.Invalid.Count, "invalid row")))
-		}
-		o.Finished = cmp.Or(o.Finished, time.Now())
-		c.addProfiles(&o, table.Settings.Lifecycle)
-		report, err := Run(ctx, table, export, o)
-		if o.Progress.Clear(); report == nil {
-			return err
-		}
-		return cmp.Or(report.Write(p.Stdout, p.Stderr, c.Output), err, report.Err())
-	})
+		o.CloseMissing = &status
+	}
+	if err := table.CheckRemovable(); err != nil && c.RemoveMissing {
+		return fmt.Errorf("--remove-missing: %w", err)
+	}
+	defaults, err := (&config.Serve{StuckAfter: c.StuckAfter}).Stuck(lifecycle)
+	if err != nil {
+		return exit.With(exit.Usage, fmt.Errorf("--stuck-after: %w", err))
+	}
+	state, err := (&store.Topic{Name: table.Topics.Desk}).Read(ctx, table.Client)
+	if err != nil { // without the optional desk topic, or its ACL, the defaults apply
+		state = &desk.State{}
+	}
+	o.Limits = state.InForce(lifecycle, defaults, time.Now()).Limits
+	c.addProfiles(o, lifecycle)
+	return nil
+}
+
+// openRecorder returns nil without --record.
+func (c *Command) openRecorder(ctx context.Context, p *command.Process) (r *recorder, err error) {
+	if c.Record == "" {
+		return r, nil
+	}
+	r = &recorder{topics: c.Topics()}
+	r.interval, _ = parseInterval(c.Record) // Check has parsed it
+	r.topic, r.cluster, err = (&command.DeskFlags{Deployment: c.Deployment}).OpenDesk(ctx, p)
+	return r, err
+}
+
+func (c *Command) readExport(ctx context.Context, p *command.Process, table *corrections.Table) (*corrections.File, error) {
+	settings := *table.Settings
+	settings.OrderBy = processors.ByEventTime // an export needs no sequence
+	export, err := c.ReadFile(ctx, p, c.Profile, false, &settings, &table.Deployment)
+	if err == nil && export.Invalid.Count > 0 {
+		err = exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: fix the causes above, or exclude such rows from the export",
+			plural.Count(export.Invalid.Count, "invalid row")))
+	}
+	return export, err
 }
 
 // addProfiles sets what o needs from the profiles of the input and the sources. Errors are ignored: without

@@ -40,7 +40,7 @@ func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
 		`the closing times of 1 rows that the table lacks.*; counts by region \(no column was read as that: export one AS region\)\n`, got.Stdout)
 	s.AwaitCounts(t, map[string]int{"CREATED": 2, "DELIVERED": 3, "CANCELLED": 1})
 
-	got = s.Reconcile(t, full, "--as-of=now", "--output=json")
+	got = s.Reconcile(t, full, "--as-of=now", "--output=json", midnightAgo(5*time.Hour))
 	require.Equal(t, map[string]string{
 		"settled": "other_closed_at event_time", "early": "other_closed_at event_time", "deleted": "closed_only_here not_exported",
 		"soft": "live_only_here marked_removed", "nowhere": "other_attributes event_attributes", "unseen": "missing never_seen",
@@ -51,7 +51,7 @@ func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
 	got = s.Reconcile(t, full, "--as-of=now", "--apply", "--remove-missing", "--output=json")
 
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
-	require.Equal(t, "[]", gjson.Get(got.Stdout, "not_proved").Raw)
+	require.Regexp(t, onlyStuckUnproved, gjson.Get(got.Stdout, "not_proved").Raw)
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "DELIVERED": 2})
 	require.Equal(t, "seoul", s.DeliveryField(t, "nowhere", "dimensions.region"))
 	require.Equal(t, rows["early"][1], s.DeliveryField(t, "early", "closed_at"))

@@ -47,7 +47,7 @@ func TestMappingATimeColumnDoesNotMakeItTheTimeOfAClosing(t *testing.T) {
 
 	got := s.Reconcile(t, "no,state,upd_dt,closed_at\n"+stated, "--apply", "--output=json", mapping("upd_dt"))
 	require.Zero(t, got.Code, got.Stderr)
-	require.Equal(t, "[]", gjson.Get(got.Stdout, "not_proved").Raw)
+	require.Regexp(t, onlyStuckUnproved, gjson.Get(got.Stdout, "not_proved").Raw)
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "DELIVERED": 6})
 }
 

@@ -89,8 +89,8 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		code   int
 		says   string
 	}{
-		"no output":     {"", 2, "would close 13 of 13 live deliveries"},
-		"only a header": {clitest.ExportHeader, 2, "would close 13 of 13 live deliveries"},
+		"no output":     {"", 2, "the export is empty, but the table has 13 live deliveries"},
+		"only a header": {clitest.ExportHeader, 2, "the export is empty, but the table has 13 live deliveries"},
 		"cut off":       {clitest.ExportHeader + last, 2, "would close 12 of 13 live deliveries"},
 		"too old":       {clitest.ExportHeader + clitest.ExportRow("x", "CREATED", 2*clitest.Day), 2, "the export is too old"},
 		"leading zeros": {clitest.ExportHeader + clitest.ExportRow("11", "CREATED", time.Hour), 2, `line 2 has the delivery ID "11", but the table has "0011"`},

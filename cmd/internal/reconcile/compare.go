@@ -18,7 +18,8 @@ const (
 	notCompared            // too long ago to be known or counted, or absent from an export that need not have it
 	undatedClosing         // closed in the export, absent here, and possibly updated long after it ended
 	moved                  // changed after the export was taken
-	tooRecent              // changed so shortly before that the export may not have seen the commit
+	tooRecent              // changed so shortly before or after that the export may not have seen the commit
+	sameCounts             // has another closing time, which --apply corrects although no count depends on it
 	missing                // the first of the verdicts that are differences
 	liveOnlyHere
 	closedOnlyHere
@@ -26,9 +27,12 @@ const (
 	otherClosing
 	otherAttributes
 	otherSchedule
+	otherSince
 )
 
 func (v verdict) differs() bool { return v >= missing }
+
+func (v verdict) correctable() bool { return v >= sameCounts }
 
 // comparer compares deliveries at one position of the table.
 type comparer struct {
@@ -108,16 +112,21 @@ func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
 	case st.Status != e.Status || st.Status == codecs.Unknown && d.rawStatus != checksum(e.Event().RawStatus):
 		return otherStatus
 	}
+	var closing bool
 	if st.Closed {
-		if differs, _ := c.compareClosing(d); differs {
-			return otherClosing
-		}
+		closing, _ = c.compareClosing(d)
 	}
-	if len(c.otherAttributes(d)) > 0 {
+	switch {
+	case closing && c.closingChangesCounts(d):
+		return otherClosing
+	case len(c.otherAttributes(d)) > 0:
 		return otherAttributes
-	}
-	if !st.Closed && len(c.otherSchedule(d)) > 0 {
+	case len(c.otherSchedule(d)) > 0:
 		return otherSchedule
+	case !st.Closed && c.compareSince(d) == sinceDiffers:
+		return otherSince
+	case closing:
+		return sameCounts
 	}
 	return equal
 }
@@ -129,7 +138,11 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 		return notCompared
 	case !st.Closed:
 		return liveOnlyHere
-	case !c.counts(st.ClosedAt), d.deleted, d.marked == nil && c.whyAbsent(d) != "":
+	case !c.counts(st.ClosedAt), d.deleted:
+		return notCompared
+	}
+	why, _ := c.whyAbsent(d)
+	if d.marked == nil && why != "" {
 		return notCompared
 	}
 	return closedOnlyHere
@@ -138,32 +151,48 @@ func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	st := c.state(&d.tableRow)
 	difference := c.difference(d, st)
-	if !difference.differs() || st.Forgotten {
+	if !difference.correctable() || st.Forgotten {
 		return difference, st
 	}
+	switch later := c.laterChange(d, st); {
+	case later == equal:
+		return difference, st
+	case difference == sameCounts:
+		return equal, st
+	default:
+		return later, st
+	}
+}
+
+// laterChange returns moved or tooRecent if the table has a change that the export cannot have or may lack, and otherwise equal.
+func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
 	// The time of the delete decides, because a final status hides that the row has changed in between.
 	deleted := d.origin == byDelete || (d.deleted && st.Removed && !c.missedClosing(d))
 	switch {
 	case deleted && d.removedAt > c.asOf:
-		return moved, st
-	// The query may have read the row before its delete, unless the export has a later change.
-	case deleted && d.removedAt > max(c.newest, c.asOf-int64(c.inFlight)):
-		return tooRecent, st
+		return moved
+	// The query may have read the row before its delete, unless the export has a later change. If only
+	// the end of the query is known, it may have begun at any time since its newest row.
+	case deleted && d.removedAt > c.newest && (c.finished || d.removedAt > c.asOf-int64(c.inFlight)):
+		return tooRecent
 	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:
 		if d.correctedAsOf > c.asOf {
-			return moved, st
+			return moved
 		}
 	case d.occurredAt > c.asOf:
-		return moved, st
+		return moved
 	// An event time precedes its commit. Without any later event, nothing was being committed.
 	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
-		return tooRecent, st
+		return tooRecent
 	// It may have been created while the query ran, however quiet the system is.
 	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):
-		return tooRecent, st
+		return tooRecent
 	}
-	return difference, st
+	if c.changedLater[d.id] && d.correctedAsOf == 0 {
+		return tooRecent
+	}
+	return equal
 }
 
 // missedClosing reports whether the export has an outcome that is newer than the table's row. A later delete yields to it.

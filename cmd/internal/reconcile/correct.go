@@ -25,6 +25,7 @@ const (
 	causeEventTime     = "event_time"
 	causeAttributes    = "event_attributes"
 	causeSchedule      = "event_schedule"
+	causeSince         = "status_time"
 	causeOldSemantics  = "old_semantics"
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
@@ -33,8 +34,9 @@ const (
 
 // cause returns the likely cause of a difference, as far as the table shows.
 func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string {
+	closing := v == otherClosing || v == sameCounts
 	switch {
-	case (d.marked != nil || v == otherClosing) && counting.Legacy(c.settings.Rules):
+	case (d.marked != nil || closing) && counting.Legacy(c.settings.Rules):
 		return causeOldSemantics
 	case d.marked != nil:
 		return causeMarked
@@ -46,9 +48,11 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeAttributes
 	case v == otherSchedule:
 		return causeSchedule
-	case v == otherClosing && d.realOther > d.export.OccurredAt+c.tolerance():
+	case v == otherSince:
+		return causeSince
+	case closing && d.realOther > d.export.OccurredAt+c.tolerance():
 		return causeNewerEvent
-	case v == otherClosing:
+	case closing:
 		return causeEventTime
 	case d.export.Status == codecs.Unknown:
 		return causeUnknownStatus
@@ -83,7 +87,7 @@ func (c *comparer) abandoned(last, at int64) bool {
 // published. closeAs is the status for deliveries that the export lacks; nil leaves them alone.
 func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correction) []codecs.Event {
 	v, st := c.compare(d)
-	if !v.differs() {
+	if !v.correctable() {
 		return nil
 	}
 	switch c.cause(d, v, st) {
@@ -105,7 +109,7 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	events := c.replace(d, st, mark)
 	switch e := events[len(events)-1]; {
 	case !c.nearlyAbandoned(e.Status, e.OccurredAt):
-		return events
+		return append(c.replacePromise(d, mark), events...)
 	case c.replacesClosing(d): // on its own, the repeat would start a new delivery
 		return append(events, c.repeat(e))
 	case !st.Forgotten && d.status == e.Status:
@@ -140,7 +144,14 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 		return nil
 	}
 	if len(events) == 1 && !terminal && d.status == e.Status && !st.Forgotten && d.lastEvent != 0 {
-		c.stateLastEvent(&events[0], d.lastEvent)
+		lastEvent := d.lastEvent
+		if c.compareSince(d) == sinceDiffers {
+			lastEvent = max(lastEvent, d.export.OccurredAt)
+		}
+		c.stateLastEvent(&events[0], lastEvent)
+	}
+	if !terminal && len(events) > 0 {
+		c.stateSince(d, &events[len(events)-1])
 	}
 	// The event alone closes the delivery at its own time, unless the table has had an outcome before. An exported
 	// time is stated anyway, because only then does it count against a promise.
@@ -210,6 +221,7 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
 	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // those of the table may be more precise
 	c.stateLastEvent(&e, d.lastEvent)
+	c.stateSince(d, &e)
 	return []codecs.Event{c.repeat(e)}
 }
 
@@ -247,6 +259,16 @@ func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
 	}
 }
 
+// stateSince makes e, a correction to the exported live status, state when that status began, if the events would give another time.
+func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
+	since := c.sinceToState(d, e.OccurredAt)
+	if since != 0 && e.Correction != nil {
+		e.Correction = new(*e.Correction)
+		e.Correction.Since = time.Unix(0, since)
+		e.OccurredAt = max(e.OccurredAt, since)
+	}
+}
+
 // corrections yields all events to publish, each with its difference, or nil if it only keeps a delivery live.
 func (c *comparer) corrections(r *Report, closeAs *codecs.Status, mark *codecs.Correction) iter.Seq2[codecs.Event, *Difference] {
 	return func(yield func(codecs.Event, *Difference) bool) {
@@ -257,9 +279,9 @@ func (c *comparer) corrections(r *Report, closeAs *codecs.Status, mark *codecs.C
 				}
 			}
 		}
-		for i := range r.Differences {
-			for _, e := range c.correct(new(c.lookup(r.Differences[i].ID)), closeAs, mark) {
-				if !yield(e, &r.Differences[i]) {
+		for difference := range r.correctable() {
+			for _, e := range c.correct(new(c.lookup(difference.ID)), closeAs, mark) {
+				if !yield(e, difference) {
 					return
 				}
 			}

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/plural"
 )
 
 // checkAge rejects an outdated export, as of a job whose query has stopped: nearly all deliveries would have moved
@@ -29,6 +30,25 @@ func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 	}
 	return corrections.GuardAge.Refuse("the export is too old: %s, the newest event is from %s, and %s; %s",
 		basis, corrections.Instant(c.eventTime), why, fix)
+}
+
+// checkEmpty rejects an export without rows while deliveries are live, because a query that fails leaves one. Whoever allows
+// closing all deliveries has expected that.
+func (c *comparer) checkEmpty(overrides corrections.Overrides) *corrections.Refusal {
+	if len(c.exported) > 0 || c.partial || slices.Contains(overrides, corrections.GuardMassClose) {
+		return nil
+	}
+	var live int
+	for d := range c.all() {
+		st := c.state(&d.tableRow)
+		if !st.Forgotten && !st.Closed {
+			live++
+		}
+	}
+	if live == 0 {
+		return nil
+	}
+	return corrections.GuardEmpty.Refuse("the export is empty, but the table has %s: check that the query has succeeded", plural.Count(live, "live delivery"))
 }
 
 // checkZone rejects an export whose times are off by a time zone. Recent changes would then count as moved, and
@@ -182,15 +202,20 @@ func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 // attributes empty; they rarely undo what real events have said.
 func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 	l := c.settings.Lifecycle
-	var backwards, outcomes, closings, replaced, rescheduled, marked int
-	for i := range r.Differences {
-		diff := &r.Differences[i]
+	var backwards, outcomes, closings, replaced, rescheduled, repromised, restarted, marked int
+	for diff := range r.correctable() {
 		switch d := c.lookup(diff.ID); {
 		case diff.Cause == causeMarked:
 			marked++
 		case diff.Cause == causeAttributes && d.correctedAsOf == 0:
 			if slices.ContainsFunc(c.otherAttributes(&d), func(a codecs.Attribute) bool { return d.attributes[a] != "" }) {
 				replaced++
+			}
+		case diff.Cause == causeSince && d.correctedAsOf == 0:
+			restarted++
+		case diff.Cause == causeSchedule && l.Terminal(d.status):
+			if d.schedule[promisedBy] != 0 && d.correctedAsOf == 0 {
+				repromised++
 			}
 		case diff.Cause == causeSchedule && d.correctedAsOf == 0:
 			if slices.ContainsFunc(c.otherSchedule(&d), func(i int) bool { return d.schedule[i] != 0 }) {
@@ -220,6 +245,11 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
 	case rescheduled >= few/2 && 2*rescheduled > r.live || rescheduled > few && 10*rescheduled > r.live:
 		return refuse("%d of %d live deliveries would get another promised or start time than their events have: check those columns of the export", rescheduled, r.live)
+	case most(repromised):
+		return refuse("%d of %d closed deliveries would get another promise than their events have: check that column of the export", repromised, r.closed)
+	case restarted > few && 2*restarted > r.live:
+		return refuse("the status of %d of %d live deliveries would begin at another time than their events say: "+
+			"if the time of a row also changes without its status, export that time AS updated_at", restarted, r.live)
 	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }):
 		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)
 	}

@@ -47,6 +47,11 @@ type ledger struct {
 	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is the end of the export's query, not its snapshot.
 	finished bool
+	// changedLater has the differing deliveries that an event has changed which reached Kafka after the export.
+	changedLater map[string]bool
+
+	zone   *time.Location // whose midnight starts the day
+	limits *codecs.Limits // the stuck thresholds
 }
 
 // other is a row of the table that the export lacks.
@@ -73,6 +78,7 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]other{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
+		zone: time.UTC, limits: &codecs.Limits{},
 	}
 	l.index = corrections.NewIndex(len(file.Rows), func(i int32) *corrections.Row { return &l.exported[i] })
 	l.texts = corrections.NewTextCheck(file, l.index)
@@ -235,6 +241,9 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 		return l.settings.Compare(new(processors.KeyOf(new(a.Event()))), new(processors.KeyOf(new(b.Event()))))
 	})
 	e := &l.exported[i]
+	if !l.settings.Lifecycle.Terminal(e.Status) && slices.ContainsFunc(rows, func(r corrections.Row) bool { return r.Status == e.Status && r.Line != e.Line }) {
+		e.Updated = true // a history repeats the status, so the latest row need not have its start
+	}
 	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool { return exportedClosing(&r) <= l.reuse.ReusableAfter(exportedClosing(e)) })
 	if delete(l.later, e.ID()); len(rows) > 0 && l.settings.Lifecycle.Terminal(e.Status) && !counting.Legacy(l.settings.Rules) {
 		l.later[e.ID()] = rows

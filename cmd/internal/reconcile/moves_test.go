@@ -164,22 +164,23 @@ func TestALostInsertAfterADeleteIsFoundOnAQuietSystem(t *testing.T) {
 	})
 }
 
-// The newest row of a quiet system says little about when the query began. If it decided, the repair
-// would leave moved rows deleted for a quarter of an hour, and their warning would be acknowledged meanwhile.
-func TestAMoveIsRepairedSoonAfterTheNewestRowOfASavedFile(t *testing.T) {
-	testtier.Check(t, func(t *rapid.T) {
-		p := newPartitionedTable(t)
-		p.write(t, "a", "CREATED")
-		moved := p.rows["a"]
-		p.now += int64(time.Minute)
-		p.delete(t, "a")
-		p.rows["a"] = moved
-		p.now += int64(time.Minute)
-		x := p.export()
-		x.saved = true
+// A saved file does not say when its query began, so the row may have been deleted while the query ran.
+func TestADeleteAfterEveryRowIsUndoneOnlyIfTheTimeOfTheExportIsKnown(t *testing.T) {
+	for saved, want := range map[bool]string{false: "CREATED", true: ""} {
+		testtier.Check(t, func(t *rapid.T) {
+			p := newPartitionedTable(t)
+			p.write(t, "a", "CREATED")
+			moved := p.rows["a"]
+			p.now += int64(time.Minute)
+			p.delete(t, "a")
+			p.rows["a"] = moved
+			p.now += int64(time.Minute)
+			x := p.export()
+			x.saved = saved
 
-		p.repair(t, x)
+			p.repair(t, x)
 
-		require.Equal(t, "CREATED", p.liveStatus("a"))
-	})
+			require.Equal(t, want, p.liveStatus("a"))
+		})
+	}
 }

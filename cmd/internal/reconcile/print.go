@@ -16,32 +16,35 @@ import (
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/plural"
 )
 
 func (v verdict) name() string {
 	return map[verdict]string{
 		missing: "missing", liveOnlyHere: "live_only_here", closedOnlyHere: "closed_only_here",
 		otherStatus: "other_status", otherClosing: "other_closed_at", otherAttributes: "other_attributes", otherSchedule: "other_schedule",
+		otherSince: "other_since",
 	}[v]
 }
 
 // advice returns what a cause means and how to resolve it.
 func advice(cause string) string {
 	return map[string]string{
-		causeNeverSeen:     "no event has arrived; the topic may begin after it",
+		causeNeverSeen:     "no event of the delivery is counted",
 		causeAbandoned:     "no event within --abandon-after; raise that if deliveries are silent for longer",
-		causeMissedEvent:   "the event of the last change has not arrived",
+		causeMissedEvent:   "no counted event has the exported status, or ends a delivery that the export lacks",
 		causeDeadLetter:    "an event was rejected; see deliverystat dead-letters list",
 		causeClosedByHand:  "closed here but not in the database; --apply restores the exported status",
 		causeClosedMissing: "closed by an earlier run; --apply restores the exported status",
 		causeRemoved:       "removed here but not in the database; --apply restores the exported status",
 		causeMarked:        "the export marks the row as removed; --apply removes it from all counts",
-		causeNotExported:   "deleted from the database, or ended earlier than its events say; export older closed rows, or use --remove-missing",
-		causeEventTime:     "the closing here has another time, such as that of a settlement or a correction; --apply sets the exported one",
+		causeNotExported:   "closed here, but not in the export; export older closed rows, or use --remove-missing",
+		causeEventTime:     "the closing here has another time; --apply sets the exported one",
 		causeAttributes:    "the events lack the exported value, or have another; --apply sets it",
 		causeSchedule:      "the events lack the exported promised or start time, or have another; --apply sets it",
+		causeSince:         "the status began at another time here; --apply sets the exported one",
 		causeOldSemantics:  "the table's semantics version is older than 4, and cannot correct this; " + corrections.UpgradeStep,
-		causeNewerEvent:    "the table has a newer event than the row, and keeps it; the export may be older than --as-of says",
+		causeNewerEvent:    "the table has an event that is dated after the row, and keeps it",
 		causeFinalStatus:   "the profile declares the table's status final, so no correction can replace it",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
 	}[cause]
@@ -81,6 +84,7 @@ func (r *Report) writeSummary(w io.Writer) error {
 	unlessZero(", %d with another closing time", r.count(otherClosing))
 	unlessZero(", %d with other attributes", r.count(otherAttributes))
 	unlessZero(", %d with another promised or start time", r.count(otherSchedule))
+	unlessZero(", %d with another start of their status", r.count(otherSince))
 	b.WriteString("\n")
 	causes := map[string]int{}
 	for i := range r.Differences {
@@ -89,12 +93,18 @@ func (r *Report) writeSummary(w io.Writer) error {
 	for _, cause := range slices.Sorted(maps.Keys(causes)) {
 		fmt.Fprintf(&b, "  %d %s: %s\n", causes[cause], cause, advice(cause))
 	}
-	unlessZero("%d changed within --in-flight before the export, and are left to the next run\n", r.TooRecent)
+	if len(r.Differences) > 0 {
+		b.WriteString("  deliverystat explain DELIVERY shows the events of a delivery, and what each has changed\n")
+	}
+	unlessZero("%d may have changed after the export's query began, and are left to the next run\n", r.TooRecent)
 	unlessZero("%d closed rows not compared, because they may have ended too long ago for the table to know\n", r.NotCompared)
 	if r.Applied {
 		fmt.Fprintf(&b, "%d corrected, %d remaining\n", len(r.Differences)-r.Remaining(), r.Remaining())
 	}
 	unlessZero("%d kept live, which were about to be abandoned\n", r.KeptLive)
+	if len(r.Aliases) > 0 {
+		fmt.Fprintf(&b, "aliases applied to the export and the events alike, so check them yourself: %s\n", describeAliases(r.Aliases))
+	}
 	if len(r.NotProved) > 0 {
 		fmt.Fprintf(&b, "not proved by this export: %s\n", strings.Join(r.NotProved, "; "))
 	}
@@ -103,6 +113,14 @@ func (r *Report) writeSummary(w io.Writer) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+func describeAliases(all []Alias) string {
+	var parts []string
+	for _, a := range all {
+		parts = append(parts, fmt.Sprintf("%q as %s in %s", a.Name, a.Status, plural.Count(a.Rows, "row")))
+	}
+	return strings.Join(parts, ", ")
 }
 
 func signed(n int) string {

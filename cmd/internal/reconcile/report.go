@@ -3,12 +3,16 @@ package reconcile
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 	"time"
 
 	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
 
@@ -25,11 +29,20 @@ type Report struct {
 	NotCompared int     `json:"not_compared"` // rows of deliveries that ended too long ago for the table to know
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that would be abandoned before the next night
 
+	// Aliases has the names of the export that the profile has read as another status. The events pass through the same profile,
+	// so a comparison cannot find a wrong alias.
+	Aliases []Alias `json:"aliases"`
 	// NotProved lists the parts of the counts that this export says nothing about.
 	NotProved   []string     `json:"not_proved"`
 	Notes       []string     `json:"notes"`
 	Differences []Difference `json:"-"` // ordered by ID
 
+	harmless []Difference // the closing times that change no count
+	unproved []string     // the names of the counts in NotProved
+	coverage comparison.Coverage
+
+	asOf         time.Time
+	exportedLive int
 	live, closed int // in the table; the closed ones as far as they were compared
 	matched      int // of those, the deliveries that the export has
 	endsMissing  bool
@@ -45,6 +58,13 @@ type Count struct {
 	Difference int    `json:"difference"`
 }
 
+// Alias counts the rows of an export that have one name of a status.
+type Alias struct {
+	Name   string `json:"name"`
+	Status string `json:"status"`
+	Rows   int    `json:"rows"`
+}
+
 // Difference is a delivery on which the export and the table disagree.
 type Difference struct {
 	ID        string
@@ -53,6 +73,7 @@ type Difference struct {
 	Corrected bool
 
 	kind                      verdict
+	intended                  bool // by the desk, or by --abandon-after
 	line                      int32
 	exportStatus, tableStatus string
 	exportTime, tableTime     int64
@@ -70,6 +91,19 @@ func (r *Report) Err() error {
 		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --remove-missing removes the deliveries that it lacks", n)
 	default:
 		return fmt.Errorf("differences remaining: %d", n)
+	}
+}
+
+// correctable yields the differences, and then the closing times that change no count.
+func (r *Report) correctable() iter.Seq[*Difference] {
+	return func(yield func(*Difference) bool) {
+		for _, list := range [][]Difference{r.Differences, r.harmless} {
+			for i := range list {
+				if !yield(&list[i]) {
+					return
+				}
+			}
+		}
 	}
 }
 
@@ -97,14 +131,17 @@ func (r *Report) absent(kind verdict) int {
 
 func (c *comparer) report(at codecs.Position) *Report {
 	lifecycle := c.settings.Lifecycle
-	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len())}
-	unproved, unseen := gaps{}, int64(codecs.None)
+	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len()), Aliases: c.aliases(), asOf: time.Unix(0, c.asOf)}
+	unproved, unseen := newGaps(c), int64(codecs.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
 		if !st.Forgotten && !st.Closed {
 			r.live++
 		}
-		unproved.add(c, &d, v, st)
+		if d.export != nil && !lifecycle.Terminal(d.export.Status) {
+			r.exportedLive++
+		}
+		unproved.add(&d, v, st)
 		switch v {
 		case notCompared, undatedClosing:
 			if d.export != nil {
@@ -113,6 +150,9 @@ func (c *comparer) report(at codecs.Position) *Report {
 			continue
 		case equal:
 			r.Equal++
+		case sameCounts:
+			r.Equal++
+			r.harmless = append(r.harmless, c.describe(&d, v, st))
 		case moved:
 			r.Moved++
 		case tooRecent:
@@ -144,7 +184,18 @@ func (c *comparer) report(at codecs.Position) *Report {
 	}
 	r.Counts = slices.DeleteFunc(r.Counts, func(c Count) bool { return c.Export == 0 && c.Table == 0 })
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
-	if r.NotProved = unproved.list(c); c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
+	unproved.addTo(r)
+	c.addNotes(r, unseen)
+	return r
+}
+
+// addNotes adds the notes of a comparison. unseen is the latest time of a change that the table lacks.
+func (c *comparer) addNotes(r *Report, unseen int64) {
+	if len(r.harmless) > 0 {
+		r.Notes = append(r.Notes, fmt.Sprintf("another closing time changes no count for %s, such as %q, if days begin at midnight in %s (--time-zone); --apply sets the exported time",
+			plural.Count(len(r.harmless), "delivery"), r.harmless[0].ID, c.zone))
+	}
+	if c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
 	}
@@ -154,7 +205,25 @@ func (c *comparer) report(at codecs.Position) *Report {
 	if len(c.exported) == 0 {
 		r.Notes = append(r.Notes, "the export has no rows")
 	}
-	return r
+}
+
+// aliases counts the exported rows by their name of a status, unless that is only another spelling of the status.
+func (l *ledger) aliases() []Alias {
+	rows := map[Alias]int{}
+	for i := range l.exported {
+		e := l.exported[i].Event()
+		if e.RawStatus != "" && e.Status != codecs.Unknown {
+			rows[Alias{Name: e.RawStatus, Status: l.settings.Lifecycle.Name(e.Status)}]++
+		}
+	}
+	all := []Alias{}
+	for alias, n := range rows {
+		if samples.Fold(alias.Name) != samples.Fold(alias.Status) {
+			all = append(all, Alias{alias.Name, alias.Status, n})
+		}
+	}
+	slices.SortFunc(all, func(a, b Alias) int { return cmp.Or(b.Rows-a.Rows, cmp.Compare(a.Name, b.Name)) })
+	return all
 }
 
 func (c *Count) add(v verdict, export, table int) {
@@ -170,6 +239,7 @@ func (c *Count) add(v verdict, export, table int) {
 func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Difference {
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
+	out.intended = d.origin == byHand || d.removedByHand || out.Cause == causeAbandoned
 	if e := d.export; e != nil {
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
 		if e.Status == codecs.Unknown {
@@ -183,9 +253,13 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 		out.tableStatus, out.tableTime = lifecycle.Name(st.Status), d.occurredAt
 	}
 	var details []string
-	if v == otherClosing {
+	if v == otherClosing || v == sameCounts {
 		out.exportTime, out.tableTime = exportedClosing(d.export), d.closedAt
 		details = append(details, "closed at "+corrections.Instant(out.exportTime)+", here "+corrections.Instant(out.tableTime))
+	}
+	if v == otherSince {
+		out.tableTime = d.since
+		details = append(details, "since "+corrections.Instant(out.exportTime)+", here "+corrections.Instant(out.tableTime))
 	}
 	if v >= otherClosing {
 		for _, a := range c.otherAttributes(d) {

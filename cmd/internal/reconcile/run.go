@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,6 +40,11 @@ type Options struct {
 	Overrides     corrections.Overrides
 	By, Reason    string
 
+	// Zone starts the days by which closed deliveries are counted, and Limits has the stuck thresholds. They decide
+	// whether another time changes a count. nil means UTC, and no thresholds.
+	Zone   *time.Location
+	Limits *codecs.Limits
+
 	// Deleted are the outcomes that the profiles give to deleted rows.
 	Deleted []codecs.Status
 	// Decoders find the delivery IDs in dead letters.
@@ -54,11 +60,20 @@ type run struct {
 	asOf   int64
 }
 
+// refusedError is the refusal of an export by a guard, before any comparison.
+type refusedError struct {
+	error
+	asOf time.Time
+}
+
+func (e *refusedError) Unwrap() error { return e.error }
+
 // Run compares an export with the table, and corrects the differences if o says so. It takes ownership of the
 // rows of export. If it fails after the comparison, it returns the report too.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
 	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export)}
 	r.ledger.partial, r.ledger.removeMissing, r.ledger.deleted, r.ledger.finished = o.Partial, o.RemoveMissing, o.Deleted, o.AsOf.Equal(o.Finished)
+	r.ledger.zone, r.ledger.limits = cmp.Or(o.Zone, r.ledger.zone), cmp.Or(o.Limits, r.ledger.limits)
 	r.asOf = o.asOf(r.ledger.newest)
 	o.Progress.Show("reading the table")
 	if err := r.catchUp(ctx); err != nil {
@@ -67,16 +82,23 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	r.ledger.inputStart = table.InputStart()
 	c, texts := r.comparer(), r.ledger.texts
 	inTable := func(i int32) bool { return r.ledger.tableRow[i].present }
-	if err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkZone(), c.checkAge(!o.AsOf.IsZero())); err != nil {
-		return nil, err
+	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkEmpty(o.Overrides), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
+	if err != nil {
+		return nil, &refusedError{err, time.Unix(0, r.asOf)}
 	}
 	if err := r.awaitInFlight(ctx); err != nil {
+		return nil, err
+	}
+	if err := r.findLaterChanges(ctx); err != nil {
 		return nil, err
 	}
 	report := r.comparer().report(table.Position())
 	report.Notes = slices.Concat(export.Notes, table.Notes, report.Notes)
 	if age := o.Saved.Sub(time.Unix(0, r.asOf)); o.AsOf.IsZero() && report.Moved > 0 && age > maxQueryDuration {
 		report.Notes = append(report.Notes, fmt.Sprintf("the newest row is %v old, and later changes were not compared; if the export is more recent, pass --as-of", age.Round(time.Minute)))
+	}
+	if r.ledger.finished && report.TooRecent > 0 {
+		report.Notes = append(report.Notes, "a file is saved after its query began, so fewer changes are left to the next run if you pass that beginning as --as-of, or use a pipe")
 	}
 	if export.Ignored > 0 {
 		report.Notes = append(report.Notes, fmt.Sprintf("the profile excludes %d rows", export.Ignored))
@@ -145,6 +167,26 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 		})
 	}
 	return nil
+}
+
+// fileClockLag is how far the modification time of a file can be behind the clock.
+const fileClockLag = 10 * time.Millisecond
+
+// findLaterChanges looks for differences that stem from a commit after the export. Their event times do not show that if a phone
+// was offline, or a transaction was slow.
+func (r *run) findLaterChanges(ctx context.Context) (err error) {
+	c := r.comparer()
+	var ids []string
+	for d := range c.all() {
+		v, _ := c.compare(&d)
+		if v.differs() && d.present {
+			ids = append(ids, d.id)
+		}
+	}
+	taken := cmp.Or(r.AsOf, r.Saved) // the newest row may be much older than the export
+	r.Progress.Show("looking for changes after the export")
+	r.ledger.changedLater, err = r.table.ChangedSince(ctx, taken.Add(fileClockLag), ids)
+	return err
 }
 
 // apply publishes the corrections, waits until they are counted, and marks what they have resolved.

@@ -3,12 +3,12 @@ package reconcile
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/processors"
 )
 
 // schedule is the latest promised time and start time of a delivery; 0 for none.
@@ -23,16 +23,17 @@ func scheduleOf(r *corrections.Row) schedule {
 
 func scheduleColumn(i int) string { return [...]string{"promised_by", "starts_at"}[i] }
 
-// otherSchedule returns the times of a live delivery that the export proves wrong. An empty cell proves
+// otherSchedule returns the times of a counted delivery that the export proves wrong. An empty cell proves
 // nothing, because no event can clear a time.
 func (c *comparer) otherSchedule(d *delivery) (wrong []int) {
-	if c.settings.Lifecycle.Terminal(d.status) {
+	closed := c.settings.Lifecycle.Terminal(d.status)
+	if closed && (d.ended || !c.counts(d.closedAt)) {
 		return nil
 	}
 	for i, exported := range scheduleOf(d.export) {
 		// A distant start is trimmed, so it depends on the time of the row or event that has it.
 		trimmed := i == startsAt && exported-d.export.OccurredAt == int64(codecs.MaxStartAhead) && d.schedule[i] >= exported
-		if exported != 0 && !trimmed && !sameTime(exported, d.schedule[i]) {
+		if exported != 0 && !trimmed && (!closed || i == promisedBy) && !sameTime(exported, d.schedule[i]) {
 			wrong = append(wrong, i)
 		}
 	}
@@ -57,11 +58,49 @@ func (c *comparer) describeSchedule(d *delivery) (details []string) {
 	return details
 }
 
-// addSchedule notes the times that a live delivery has only in the table. A start that has passed matters no more.
-func (g gaps) addSchedule(c *comparer, d *delivery) {
-	for i, here := range d.schedule {
-		if here != 0 && scheduleOf(d.export)[i] == 0 && (i == promisedBy || here > c.asOf) && !slices.Contains(c.unread[d.id], scheduleColumn(i)) {
-			g[scheduleColumn(i)+" of %d live deliveries (it has no value)"]++
+// firstPromise is the promise by which a delivery is on time or late.
+type firstPromise struct {
+	at int64 // 0 for none
+
+	// These describe the first event that had it.
+	occurredAt, sequence int64
+	status               codecs.Status
+	sequenced            bool
+
+	revised   bool // a later event had another one
+	atClosing bool // the closing had it too
+	judged    bool // the delivery has closed at a known time
+}
+
+func firstPromiseOf(s *processors.Settings, row *codecs.Row) (p firstPromise) {
+	for _, e := range row.Schedule {
+		if e.PromisedBy == 0 {
+			continue
 		}
+		if p.at == 0 {
+			key := e.Key()
+			p = firstPromise{at: e.PromisedBy, occurredAt: e.OccurredAt, sequence: e.Sequence, status: e.Status, sequenced: key.Sequenced()}
+		}
+		p.revised, p.atClosing = p.revised || e.PromisedBy != p.at, s.Lifecycle.Terminal(e.Status)
 	}
+	if p.at != 0 && s.Lifecycle.Terminal(row.Winner.Status) {
+		_, p.judged = s.Lifecycle.Delay(row, codecs.Closing{Status: row.Winner.Status, ClosedAt: s.ClosedAt(row)})
+	}
+	return p
+}
+
+// replacePromise returns the event that makes the exported promise the first one of a closed delivery, or nil. An export has only
+// the latest promise. If the events had a single one, that was wrong, unless the event that postponed it can have been lost.
+func (c *comparer) replacePromise(d *delivery, mark *codecs.Correction) []codecs.Event {
+	p, exported := d.promise, scheduleOf(d.export)[promisedBy]
+	if !c.settings.Lifecycle.Terminal(d.status) || d.status != d.export.Status || len(c.otherSchedule(d)) == 0 ||
+		p.at == 0 || p.revised || exported > p.at && !p.atClosing {
+		return nil
+	}
+	e := codecs.Event{DeliveryID: d.id, Status: p.status, OccurredAt: p.occurredAt - 1, Sequence: p.sequence, Sequenced: p.sequenced, PromisedBy: exported}
+	if mark != nil { // an import counts like a real event, and so keeps its place before the reports of a change stream
+		e.Correction = new(*mark)
+		e.Correction.Kind = codecs.CorrectionImport
+	}
+	return []codecs.Event{e}
 }

@@ -17,6 +17,8 @@ type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
 	lastEvent            int64 // from which its silence counts
+	since                int64 // when the status began
+	statedSince          bool  // a correction has set that time
 	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
 	correctedAsOf        int64 // 0 unless the latest event is a correction
 	// closedAt is when it got its terminal status. For a live status it is 0, unless the row has recorded an
@@ -32,17 +34,19 @@ type tableRow struct {
 	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event follows that.
 	undo []codecs.OrderKey
 
-	schedule   schedule
-	partition  int32
-	rawStatus  uint32 // checksum, if the status is UNKNOWN
-	status     codecs.Status
-	realStatus codecs.Status // of the event at realAt
-	present    bool
-	ended      bool // the delivery was evicted, and this is its ending
-	sequenced  bool
-	removed    bool
-	deleted    bool   // a change stream has deleted the row since its latest event, so no export has it
-	origin     origin // of the status
+	schedule      schedule
+	promise       firstPromise
+	partition     int32
+	rawStatus     uint32 // checksum, if the status is UNKNOWN
+	status        codecs.Status
+	realStatus    codecs.Status // of the event at realAt
+	present       bool
+	ended         bool // the delivery was evicted, and this is its ending
+	sequenced     bool
+	removed       bool
+	removedByHand bool
+	deleted       bool   // a change stream has deleted the row since its latest event, so no export has it
+	origin        origin // of the status
 }
 
 // origin says what has given a delivery its status.
@@ -62,6 +66,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
 	h.schedule, h.lastEvent = schedule{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
+	h.since, h.promise = row.StatusSince(), firstPromiseOf(s, row)
 	var previous, first int64 // the last event time of other statuses, and the first of the current one
 	for _, t := range row.Timeline {
 		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
@@ -105,6 +110,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if h.removed = s.RowState(row, processors.NewStreamTime()).Removed; h.removed {
 		h.removedAt, h.removedSequence = max(h.removedAt, w.OccurredAt), max(h.removedSequence, w.Sequence)
 	}
+	h.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool { return c.Since.Equal(time.Unix(0, h.since)) })
 	h.findRealEvent(l, row, &history)
 	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
 	// A mark that is dated in the future must not hide its delivery until then.
@@ -112,6 +118,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if c == nil || time.Until(c.AsOf) >= time.Minute {
 		return h
 	}
+	h.removedByHand = h.removed && !c.FromStream() && c.Reason != defaultReason
 	// A closing that no export has dated has the time of the event before it.
 	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
 	switch h.correctedAsOf = c.AsOf.UnixNano(); {

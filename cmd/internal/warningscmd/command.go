@@ -42,7 +42,7 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	addDesk(facts, state)
+	AddDesk(facts, state)
 	incidents := warnings.Incidents(facts)
 	if len(incidents) == 0 {
 		p.Printf("no recorded warnings\n")
@@ -101,7 +101,7 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	}
 	var chosen []codecs.Incident
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
-		addDesk(facts, state)
+		AddDesk(facts, state)
 		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
 			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
 		})

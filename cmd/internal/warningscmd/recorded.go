@@ -42,8 +42,8 @@ func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	return facts, nil
 }
 
-// addDesk adds the facts that the desk topic holds. The working days do not depend on the lifecycle.
-func addDesk(facts *warnings.Facts, state *desk.State) {
+// AddDesk adds the facts that the desk topic holds. The working days do not depend on the lifecycle.
+func AddDesk(facts *warnings.Facts, state *desk.State) {
 	facts.Calendar = warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
 	facts.Comparison = state.Comparison()
 }
@@ -56,7 +56,7 @@ func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment)
 	}
 	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
 	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
-		addDesk(facts, state)
+		AddDesk(facts, state)
 		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
 	}
 	if len(warnings.Incidents(facts)) == 0 {

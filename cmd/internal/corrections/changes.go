@@ -1,0 +1,129 @@
+package corrections
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/internal/replacement"
+	"deliverystat/internal/table"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// ChangedSince returns those of some deliveries that an event has changed which reached Kafka after a time.
+//
+// The timestamp of a record may be its event time, so its place decides: it has arrived after the time if it follows a record
+// that is stamped later. The row must have been written since then too, because a duplicate or an ignored record changes nothing.
+func (t *Table) ChangedSince(ctx context.Context, since time.Time, ids []string) (map[string]bool, error) {
+	tail := &logTails{client: t.Client, since: since, first: map[topicPartition]int64{}}
+	wanted := map[int32]map[string]bool{}
+	for _, id := range ids {
+		p := t.PartitionOf(id)
+		if wanted[p] == nil {
+			wanted[p] = map[string]bool{}
+		}
+		wanted[p][id] = true
+	}
+	changed := map[string]bool{}
+	for p, ids := range wanted {
+		written := map[string]string{} // IDs by their key in the input
+		err := tail.read(ctx, topicPartition{t.Topics.DeliveryTable, p}, func(r *kafka.Record) error {
+			if ids[string(r.Key)] {
+				written[string(t.Key(string(r.Key)))] = string(r.Key)
+			}
+			return nil
+		})
+		if err == nil && len(written) > 0 {
+			err = tail.findEvents(ctx, topicPartition{t.Topics.Events, p}, written, changed)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("looking for changes after the export: %w", err)
+		}
+	}
+	return changed, nil
+}
+
+type topicPartition struct {
+	topic     string
+	partition int32
+}
+
+// logTails knows which records of partitions have arrived after a time.
+type logTails struct {
+	client sarama.Client
+	since  time.Time
+	first  map[topicPartition]int64
+}
+
+// noRecord is the start of a tail without records.
+const noRecord = math.MaxInt64
+
+func (l *logTails) start(ctx context.Context, at topicPartition) (int64, error) {
+	first, known := l.first[at]
+	if known {
+		return first, nil
+	}
+	first, _, err := l.log(at).OffsetAt(ctx, l.since.UnixMilli()+1, sarama.ReadUncommitted)
+	if first < 0 {
+		first = noRecord
+	}
+	l.first[at] = first
+	return first, err
+}
+
+func (l *logTails) log(at topicPartition) *kafka.Log {
+	return &kafka.Log{Client: l.client, Topic: at.topic, Partition: at.partition}
+}
+
+func (l *logTails) read(ctx context.Context, at topicPartition, visit func(*kafka.Record) error) error {
+	first, err := l.start(ctx, at)
+	if err != nil || first == noRecord {
+		return err
+	}
+	_, end, err := l.log(at).VisibleBounds(ctx, 0)
+	if err != nil {
+		return err
+	}
+	for r, err := range kafka.Records(ctx, l.client, at.topic, at.partition, min(first, end), end) {
+		if err == nil {
+			err = visit(r)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// findEvents adds those of the IDs to found that have an event of a producer in the tail of a partition of the input.
+func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found map[string]bool) error {
+	return l.read(ctx, input, func(r *kafka.Record) error {
+		id, wanted := idsByKey[string(r.Key)]
+		if !wanted || replacement.Is(r.Value) || table.Header(r, HeaderCorrection) != nil || table.Header(r, processors.HeaderReread) != nil {
+			return nil
+		}
+		recent, err := l.hasOriginal(ctx, r)
+		if recent {
+			found[id] = true
+		}
+		return err
+	})
+}
+
+// hasOriginal reports whether a record of the input was also in the tail of its source, if it has one. A backlog is republished
+// long after it has reached Kafka.
+func (l *logTails) hasOriginal(ctx context.Context, r *kafka.Record) (bool, error) {
+	source := table.Header(r, processors.HeaderSourceTopic)
+	partition, partitionErr := strconv.ParseInt(string(table.Header(r, processors.HeaderSourcePartition)), 10, 32)
+	offset, offsetErr := strconv.ParseInt(string(table.Header(r, processors.HeaderSourceOffset)), 10, 64)
+	if source == nil || partitionErr != nil || offsetErr != nil {
+		return true, nil //nolint:nilerr // a producer has written the record itself
+	}
+	first, err := l.start(ctx, topicPartition{string(source), int32(partition)})
+	return offset >= first, err
+}

@@ -1,0 +1,170 @@
+package reconcile
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"deliverystat/internal/health/comparison"
+	"deliverystat/processors"
+)
+
+// The names of the counts in as_of.comparison.not_proved, beside those of the dimensions.
+const (
+	closedCounts  = "closed"
+	stuckCounts   = "stuck"
+	overdueCounts = "overdue"
+	onTimeCounts  = "on_time"
+)
+
+const (
+	howToDate  = " (a row's time may be that of a later update; add closed_at, or if that time is the closing's, export it once more AS closed_at)"
+	undatedGap = "the closing times of %d deliveries" + howToDate
+	onTimeGap  = "the on-time and late counts of %d deliveries "
+	stuckGap   = "the stuck counts of %d live deliveries "
+)
+
+// gaps collects what an export has not proved.
+type gaps struct {
+	*comparer
+	deliveries map[string]int  // by the format of their description
+	names      map[string]bool // of the affected counts
+	coverage   comparison.Coverage
+}
+
+func newGaps(c *comparer) *gaps {
+	return &gaps{c, map[string]int{}, map[string]bool{}, comparison.CoversTimes}
+}
+
+// note counts a delivery. name is that of the affected count, or "" if no export could prove more. With such a gap, an export
+// has at most this coverage.
+func (g *gaps) note(format, name string, coverage comparison.Coverage) {
+	g.deliveries[format]++
+	g.coverage = min(g.coverage, coverage)
+	if name != "" {
+		g.names[name] = true
+	}
+}
+
+// add notes what is not proved about a delivery.
+func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
+	if d.export == nil {
+		g.addAbsent(d, v, st)
+		return
+	}
+	closed, agrees := g.settings.Lifecycle.Terminal(d.export.Status), v == equal || v == sameCounts
+	switch {
+	case v == undatedClosing && g.counts(d.export.OccurredAt):
+		g.note("the closing times of %d rows that the table lacks, so they were not added"+howToDate, closedCounts, comparison.CoversLittle)
+	case v == notCompared && g.counts(exportedClosing(d.export)):
+		g.note("%d closed rows that the table lacks, and may have evicted", closedCounts, comparison.CoversLittle)
+	case v.differs() && d.status != d.export.Status && closed && undated(d.export):
+		g.note(undatedGap, closedCounts, comparison.CoversCounts)
+	case agrees && closed:
+		g.addClosed(d)
+	case agrees && !st.Closed:
+		g.addLive(d)
+	}
+	if !closed || g.counts(exportedClosing(d.export)) {
+		g.addUnread(d)
+	}
+	if agrees && g.later[d.id] != nil {
+		g.note("whether %d IDs were used again (a row follows a final status, but none has the first status)", "", comparison.CoversTimes)
+	}
+	if agrees && (!closed || g.counts(d.closedAt)) {
+		g.addDimensions(d)
+	}
+}
+
+func (g *gaps) addAbsent(d *delivery, v verdict, st processors.RowState) {
+	if v != notCompared || g.partial || !st.Closed || st.Removed || st.Forgotten || !g.counts(st.ClosedAt) || st.ClosedAt > g.asOf {
+		return
+	}
+	why, omitted := g.whyAbsent(d)
+	if omitted {
+		g.note("%d closings "+why, closedCounts, comparison.CoversLittle)
+	} else {
+		g.note("%d closings "+why, "", comparison.CoversTimes)
+	}
+}
+
+// timeCoverage is that of a row whose time proves nothing about its status. If the latest event has that time, the events are at least read in the right zone.
+func (g *gaps) timeCoverage(d *delivery) comparison.Coverage {
+	if g.hasLatestTime(d) {
+		return comparison.CoversTimes
+	}
+	return comparison.CoversCounts
+}
+
+func (g *gaps) addClosed(d *delivery) {
+	_, dated := g.compareClosing(d)
+	if !dated {
+		g.note(undatedGap, closedCounts, g.timeCoverage(d))
+	}
+	if d.promise.at == 0 || !g.settings.Lifecycle.Successful(d.status) || !g.counts(d.closedAt) {
+		return
+	}
+	switch {
+	case scheduleOf(d.export)[promisedBy] == 0:
+		g.note(onTimeGap+"(promised_by has no value)", onTimeCounts, comparison.CoversCounts)
+	case d.promise.revised && !sameTime(d.promise.at, d.schedule[promisedBy]):
+		g.note(onTimeGap+"(their promises were revised, and an export has only the latest)", onTimeCounts, comparison.CoversTimes)
+	case !dated || !d.promise.judged:
+		g.note(onTimeGap+"(closed_at has no value)", onTimeCounts, comparison.CoversTimes)
+	}
+}
+
+func (g *gaps) addLive(d *delivery) {
+	switch result := g.compareSince(d); {
+	case result == sinceHarmless:
+		g.note(stuckGap+"(their status began up to an hour earlier or later, which changes no count yet)", stuckCounts, comparison.CoversTimes)
+	case result == sinceUnknown && d.export.Updated:
+		g.note(stuckGap+"(a row's time may be that of a later update; export the time of the last status change AS occurred_at)", stuckCounts, g.timeCoverage(d))
+	case result == sinceUnknown:
+		g.note(stuckGap+"(a row's time may be that of an event that has repeated the status)", stuckCounts, g.timeCoverage(d))
+	}
+	for i, here := range d.schedule { // a start that has passed matters no more
+		column := scheduleColumn(i)
+		if here != 0 && scheduleOf(d.export)[i] == 0 && (i == promisedBy || here > g.asOf) && !slices.Contains(g.unread[d.id], column) {
+			g.note(column+" of %d live deliveries (it has no value)", countOf(column), comparison.CoversCounts)
+		}
+	}
+}
+
+func (g *gaps) addUnread(d *delivery) {
+	for _, column := range slices.Compact(slices.Sorted(slices.Values(g.unread[d.id]))) {
+		g.note(column+" of %d deliveries (the value cannot be read)", countOf(column), comparison.CoversCounts)
+	}
+}
+
+func (g *gaps) addDimensions(d *delivery) {
+	for _, a := range g.settings.Dimensions {
+		if g.columns[a] && d.export.Event().Attributes[a] == "" && !slices.Contains(g.unread[d.id], a.String()) {
+			g.note(a.String()+" of %d deliveries (the cell is empty)", a.String(), comparison.CoversTimes)
+		}
+	}
+}
+
+// countOf returns the name of the count that depends on a column.
+func countOf(column string) string {
+	return cmp.Or(map[string]string{"promised_by": overdueCounts, "starts_at": stuckCounts, "closed_at": closedCounts}[column], column)
+}
+
+// addTo writes all that the export has not proved into a report.
+func (g *gaps) addTo(r *Report) {
+	r.NotProved = []string{}
+	if g.partial {
+		r.NotProved = append(r.NotProved, "the deliveries that it lacks (--partial)")
+	}
+	for _, format := range slices.Sorted(maps.Keys(g.deliveries)) {
+		r.NotProved = append(r.NotProved, fmt.Sprintf(format, g.deliveries[format]))
+	}
+	for _, a := range g.settings.Dimensions {
+		if g.carried[a] && !g.columns[a] {
+			r.NotProved = append(r.NotProved, fmt.Sprintf("counts by %s (no column was read as that: export one AS %[1]s)", a))
+			g.names[a.String()], g.coverage = true, comparison.CoversLittle
+		}
+	}
+	r.unproved, r.coverage = slices.Sorted(maps.Keys(g.names)), g.coverage
+}

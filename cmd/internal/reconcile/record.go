@@ -1,0 +1,171 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/desk/store"
+	"deliverystat/internal/duration"
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/plural"
+	"deliverystat/processors"
+)
+
+// parseInterval reads the flag --record. It returns 0 for a run that promises no other.
+func parseInterval(text string) (time.Duration, error) {
+	if text == "once" {
+		return 0, nil
+	}
+	interval, err := duration.Parse(text)
+	if err != nil || interval < time.Second {
+		return 0, fmt.Errorf("want the time until the next run, such as 15m or 1d, or once, got %.64q", text)
+	}
+	return interval, nil
+}
+
+// recorder stores the verdicts of runs in the desk topic.
+type recorder struct {
+	topic    *store.Topic
+	cluster  *brokers.Cluster
+	topics   processors.Topics
+	interval time.Duration
+}
+
+// verdict returns the run to record. It has the differences that remain, and that nobody has intended.
+func (r *Report) verdict() *comparison.Run {
+	run := &comparison.Run{Keys: map[string][]uint32{}, Result: comparison.Result{
+		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
+	}}
+	for i := range r.Differences {
+		d := &r.Differences[i]
+		if d.Corrected || d.intended {
+			continue
+		}
+		run.Causes[d.Cause]++
+		run.Keys[d.Cause] = append(run.Keys[d.Cause], d.key())
+		if d.line == 0 {
+			run.Absent++
+		}
+	}
+	return run
+}
+
+// key is equal in two runs if a delivery differs in the same way. A wrong attribute or time stays the same fault while the status moves on.
+func (d *Difference) key() uint32 {
+	way := d.kind.name()
+	if d.kind == otherStatus || d.kind == liveOnlyHere {
+		way += " " + d.exportStatus + " " + d.tableStatus
+	}
+	return uint32(xxhash.Sum64String(d.ID + "\x00" + way))
+}
+
+// recordRefusal records that the guard zone has refused an export, if that is the cause of err. It returns the error of the command.
+func (r *recorder) recordRefusal(ctx context.Context, err error) error {
+	refused, byGuard := errors.AsType[*refusedError](err)
+	refusal, _ := errors.AsType[*corrections.Refusal](err)
+	if !byGuard || refusal.Guard != corrections.GuardZone {
+		return err
+	}
+	_, recordErr := r.store(ctx, &comparison.Run{Result: comparison.Result{ComparedAt: refused.asOf.UTC()}, Refused: refusal.Reason}, &Options{})
+	if recordErr != nil {
+		return errors.Join(err, recordErr)
+	}
+	return fmt.Errorf("%w; only this refusal was recorded", err)
+}
+
+// record stores the verdict of a report, and adds notes about that. It returns an error while responses have the warning.
+func (r *recorder) record(ctx context.Context, report *Report, o *Options) error {
+	run := report.verdict()
+	if o.AsOf.IsZero() {
+		run.Saved = o.Saved
+	}
+	stored, err := r.store(ctx, run, o)
+	if err != nil {
+		return err
+	}
+	verdict := stored.state.Comparison()
+	if verdict.ComparedAt.Equal(run.ComparedAt) {
+		report.Notes = append(report.Notes, describeVerdict(run, report.Remaining()))
+	} else {
+		report.Notes = append(report.Notes, "nothing was recorded, because the recorded export is newer: "+verdict.ComparedAt.Format(time.RFC3339))
+	}
+	if len(stored.ended) > 0 {
+		report.Notes = append(report.Notes, "two comparisons without differences have ended the warnings "+strings.Join(stored.ended, ", "))
+	}
+	incident, w, holds := warnings.OfComparison(verdict)
+	switch {
+	case !holds:
+		return nil
+	case stored.state.Acknowledgment(&incident) != nil:
+		report.Notes = append(report.Notes, "the warning "+w.Type+" is acknowledged")
+		return nil
+	}
+	return errors.New(warningscmd.Line(&w))
+}
+
+func describeVerdict(run *comparison.Run, remaining int) string {
+	text := "recorded " + plural.Count(run.Differences(), "difference")
+	if intended := int64(remaining) - run.Differences(); intended > 0 {
+		text += fmt.Sprintf(", without the %d that are abandoned, or closed or removed by hand", intended)
+	}
+	if run.Differences() > 0 {
+		text += fmt.Sprintf("; responses warn if %d or more last for two runs", run.Threshold())
+	}
+	return text
+}
+
+// stored is the result of a change of the desk topic.
+type stored struct {
+	state *desk.State
+	ended []string // the types of the warnings that the change has acknowledged
+}
+
+// store commits the record after a run, together with the acknowledgment of the warnings that it disproves.
+func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (result stored, err error) {
+	facts, err := warningscmd.RecordedFacts(ctx, r.cluster, r.topics)
+	if err != nil {
+		return result, fmt.Errorf("reading the warnings: %w", err)
+	}
+	run.Interval, run.Now = r.interval, time.Now().UTC()
+	result.state, err = r.topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
+		next := comparison.Next(state.Comparison(), run)
+		warningscmd.AddDesk(facts, state)
+		coverage, before := comparison.Disproved(state.Comparison(), next)
+		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in codecs.Incident) bool { return state.Acknowledgment(&in) != nil })
+		result.ended = typesOf(disproved)
+		if len(disproved) == 0 {
+			return state.SetComparison(next), nil
+		}
+		acknowledgment := desk.Acknowledgment{By: o.By, At: run.Now, Note: "two comparisons with the database found no differences"}
+		return append(state.SetComparison(next), state.Acknowledge(acknowledgment, disproved, warnings.Incidents(facts))...), nil
+	})
+	if kafkaapi.Forbidden(err) {
+		return result, exit.With(exit.Usage, fmt.Errorf("recording the verdict needs the ACLs of deliverystat topics acls --roles=corrections: %w", err))
+	}
+	if err != nil {
+		return result, fmt.Errorf("recording the verdict: %w", err)
+	}
+	return result, nil
+}
+
+func typesOf(incidents []codecs.Incident) (types []string) {
+	for i := range incidents {
+		types = append(types, warnings.CauseOf(&incidents[i]).Type)
+	}
+	slices.Sort(types)
+	return slices.Compact(types)
+}

@@ -1,0 +1,90 @@
+package comparison_test
+
+import (
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/health/comparison"
+)
+
+func minute(n int) time.Time { return time.Date(2026, 12, 30, 8, n, 0, 0, time.UTC) }
+
+// run has an export of a minute, in which the deliveries from first on differ.
+func run(exported int, live, first, differences int64) *comparison.Run {
+	r := &comparison.Run{Now: minute(exported + 1), Interval: 15 * time.Minute, Keys: map[string][]uint32{}}
+	r.Result = comparison.Result{ComparedAt: minute(exported), Live: live, Causes: map[string]int64{"missed_event": differences}}
+	for i := range differences {
+		r.Keys["missed_event"] = append(r.Keys["missed_event"], uint32(first+i)*2654435761)
+	}
+	return r
+}
+
+func refused(exported int) *comparison.Run {
+	r := run(exported, 0, 0, 0)
+	r.Refused = "the times differ"
+	return r
+}
+
+func after(runs ...*comparison.Run) (r *comparison.Record) {
+	for _, next := range runs {
+		r = comparison.Next(r, next)
+	}
+	return r
+}
+
+func TestWhenTheWarningHolds(t *testing.T) {
+	for name, c := range map[string]struct {
+		runs []*comparison.Run
+		want bool
+	}{
+		"one run":                              {[]*comparison.Run{run(0, 100, 0, 50)}, false},
+		"one export twice":                     {[]*comparison.Run{run(0, 100, 0, 50), run(0, 100, 0, 50)}, false},
+		"an older export":                      {[]*comparison.Run{run(15, 100, 0, 50), run(0, 100, 0, 50)}, false},
+		"two repeated":                         {[]*comparison.Run{run(0, 100, 0, 2), run(15, 100, 0, 9)}, false},
+		"three repeated":                       {[]*comparison.Run{run(0, 100, 0, 3), run(15, 100, 0, 3)}, true},
+		"less than 0.1% repeated":              {[]*comparison.Run{run(0, 50_000, 0, 49), run(15, 50_000, 0, 49)}, false},
+		"0.1% repeated":                        {[]*comparison.Run{run(0, 50_000, 0, 50), run(15, 50_000, 0, 50)}, true},
+		"more repeated than the record keeps":  {[]*comparison.Run{run(0, 2_000_000, 0, 5000), run(15, 2_000_000, 0, 5000)}, true},
+		"other deliveries each time":           {[]*comparison.Run{run(0, 1000, 0, 49), run(15, 1000, 100, 49)}, false},
+		"5% each time":                         {[]*comparison.Run{run(0, 1000, 0, 50), run(15, 1000, 100, 50)}, true},
+		"a large share of few deliveries":      {[]*comparison.Run{run(0, 20, 0, 9), run(15, 20, 100, 9)}, false},
+		"a clean run in between":               {[]*comparison.Run{run(0, 100, 0, 5), run(15, 100, 0, 0), run(30, 100, 0, 5)}, false},
+		"then a run below the threshold":       {[]*comparison.Run{run(0, 100, 0, 5), run(15, 100, 0, 5), run(30, 100, 0, 2)}, false},
+		"then the same export after a repair":  {[]*comparison.Run{run(0, 100, 0, 5), run(15, 100, 0, 5), run(15, 100, 0, 0)}, false},
+		"then a refusal":                       {[]*comparison.Run{run(0, 100, 0, 5), run(15, 100, 0, 5), refused(30)}, true},
+		"two refusals":                         {[]*comparison.Run{refused(0), refused(15)}, true},
+		"two refusals of one export":           {[]*comparison.Run{refused(0), refused(0)}, false},
+		"two refusals with a run between them": {[]*comparison.Run{refused(0), run(15, 100, 0, 0), refused(30)}, false},
+	} {
+		require.Equal(t, c.want, after(c.runs...).Warning != nil, name)
+	}
+}
+
+func TestOnlyANewExportKeepsThePromise(t *testing.T) {
+	stale, quiet := run(0, 10, 0, 0), run(0, 10, 0, 0)
+	stale.Now, quiet.Now, quiet.Saved = minute(31), minute(31), minute(30)
+	for name, c := range map[string]struct {
+		second *comparison.Run
+		due    int
+	}{
+		"a new export":                  {run(30, 10, 0, 0), 76},
+		"the same export":               {stale, 46},
+		"a new file with the same rows": {quiet, 76},
+		"a refusal":                     {refused(30), 46},
+	} {
+		r := after(run(0, 10, 0, 0), c.second)
+
+		require.False(t, r.Overdue(minute(c.due)), name)
+		require.True(t, r.Overdue(minute(c.due+1)), name)
+	}
+}
+
+func TestARecordStaysSmall(t *testing.T) {
+	stored, err := json.Marshal(after(run(0, 1_000_000, 0, 500_000)))
+
+	require.NoError(t, err)
+	require.Less(t, len(stored), 12_000)
+}
