@@ -138,7 +138,11 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 				completed = f.complete(d)
 			}
 			f.checkSchedule(d, r.Place.Line())
-			f.keep(d, r.Place.Line(), f.updated(&d.Event, native, aliased), completed)
+			updated := f.updated(&d.Event, native, aliased)
+			if updated && !aliased {
+				updated = !f.takeStatusTime(&d.Event)
+			}
+			f.keep(d, r.Place.Line(), updated, completed)
 		}
 	})
 }

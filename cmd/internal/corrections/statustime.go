@@ -40,3 +40,16 @@ func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested
 	})
 	return found
 }
+
+// takeStatusTime gives a live row of an export the time in its column occurred_at, and reports whether it has one. The profile
+// of a change stream reads another column, which does not say since when the delivery has its status.
+func (f *rowReader) takeStatusTime(e *codecs.Event) bool {
+	if f.format.Import || f.settings.Lifecycle.Terminal(e.Status) || !f.columns.has(columnOccurredAt) {
+		return false
+	}
+	at := f.time(f.columns.values[columnOccurredAt], e)
+	if at != 0 {
+		e.OccurredAt = at
+	}
+	return at != 0
+}

@@ -161,7 +161,8 @@ func TestTwoCleanComparisonsEndTheWarningThatTheyDisprove(t *testing.T) {
 	t.Parallel()
 	broker := clitest.StartBroker(t)
 	clitest.MakeTopic(t, broker, "orders", 1, nil)
-	s := clitest.ServeAt(t, broker, "1", "--sources=orders")
+	profile := profileFile(t, "event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: remove}")
+	s := clitest.ServeAt(t, broker, "1", "--sources=orders="+profile)
 	change := func(id, status string) clitest.Record {
 		return clitest.Record{Key: id, Value: `{"op":"c","source":{"table":"deliveries"},"before":null,"after":` + clitest.Event(id, status, time.Hour).Value + `}`}
 	}
@@ -171,7 +172,7 @@ func TestTwoCleanComparisonsEndTheWarningThatTheyDisprove(t *testing.T) {
 	record(t, s, whole, 0)
 	clitest.SendTo(t, broker, "orders", change("gone", "CREATED"), clitest.Record{Value: `{"op":"t","source":{"table":"deliveries"},"before":null,"after":null}`})
 	awaitWarnings(t, s, `["events_lost"]`)
-	require.True(t, strings.Contains(member(t, s, "/v1/counts", "warnings.0.detail"), "export; two recorded comparisons without differences then end this warning"))
+	require.Contains(t, member(t, s, "/v1/counts", "warnings.0.detail"), "export; two recorded comparisons without differences then end this warning")
 	isActive := func() bool {
 		return strings.Contains(clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "events_lost (active)")
 	}

@@ -2,7 +2,6 @@ package reconcile_test
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -95,7 +94,7 @@ func TestReconcileProvesAndRepairsTheOnTimeCounts(t *testing.T) {
 	got = s.Reconcile(t, export, "--as-of=now", "--apply")
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
 	for id, want := range map[string]string{"too-generous": "late", "too-strict": "on_time", "postponed": "late", "without": "late", "right": "on_time"} {
-		awaitMember(t, s, "/v1/deliveries/"+id, "punctuality", want)
+		awaitMember(t, s, "/v1/deliveries/"+id, "promise", want)
 	}
 	got = s.Reconcile(t, export, "--as-of=now")
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
@@ -163,8 +162,7 @@ func TestABacklogThatIsReadAfterTheExportHidesNoDifference(t *testing.T) {
 func TestReconcileShowsWhatAWrongAliasWouldHide(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	path := filepath.Join(t.TempDir(), "profile.yaml")
-	clitest.WriteFile(t, path, "name: mine\nstatuses:\n- {name: CREATED}\n- {name: DELIVERING, aliases: [handed_over]}\n- {name: DELIVERED, terminal: true}\n")
+	path := profileFile(t, "aliases: {handed_over: DELIVERING}")
 	s := clitest.ServeFor(t, "1", "--profile="+path)
 	export := "delivery_id,status,occurred_at,closed_at\n"
 	for id, status := range map[string]string{"a": "handed_over", "b": "handed_over", "c": "created"} {
