@@ -130,6 +130,10 @@ bench-outbox: ## One Debezium connector: events/s, and the delay from commit to 
 bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1 and 10 million rows
 	go run ./e2e/bench/reconcile 1000000 10000000
 
+.PHONY: bench-comparison
+bench-comparison: ## What reconcile --record costs at a million deliveries a day (DAYS=30 of them)
+	go run ./e2e/bench/reconcile -days $(or $(DAYS),30) 1000000
+
 .PHONY: bench-endings
 bench-endings: $(if $(BINARY),,bin/$(WITHOUT_ENDINGS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
 	go run ./e2e/bench endings -baseline=$(abspath $(or $(BINARY),$<)) $(BENCHFLAGS)

@@ -82,7 +82,7 @@ func TestAnOutboxIsReconciled(t *testing.T) {
 		defer o.load(t)()
 		o.awaitChanges(t, 100)
 		for run := range 10 {
-			require.Regexp(t, ` [1-9]\d* moved after the export`, o.firstDay(t, "nightly", 0).Stderr, "run %d had no load", run)
+			require.Regexp(t, ` [1-9]\d* moved after the export`, o.firstDay(t, "compare", 0).Stderr, "run %d had no load", run)
 		}
 	})
 	t.Run("the output of psql is read as it is", func(t *testing.T) {
@@ -158,7 +158,7 @@ func (o *outbox) csv(t *testing.T, name string) [][]string {
 
 // named compares the report with the export and the topic, read by another client.
 func (o *outbox) named(t *testing.T) {
-	o.firstDay(t, "nightly", 1)
+	o.firstDay(t, "compare", 1)
 	type event struct {
 		Status string
 		At     time.Time `json:"occurred_at"`

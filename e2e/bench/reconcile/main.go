@@ -2,6 +2,8 @@
 // verify and reconcile alternate on the same table, so that their ratio does not depend on the machine.
 //
 //	go run ./e2e/bench/reconcile [-rounds N] 1000000 10000000
+//
+// With -days, each number is that of the deliveries a day, and it measures the scheduled comparison after that many days.
 package main
 
 import (
@@ -25,14 +27,15 @@ import (
 
 func main() {
 	rounds := flag.Int("rounds", 3, "alternating runs of each command")
+	days := flag.Int("days", 0, "measure reconcile --record on a deployment of this age")
 	flag.Parse()
-	if err := run(flag.Args(), *rounds); err != nil {
+	if err := run(flag.Args(), *days, *rounds); err != nil {
 		fmt.Fprintln(os.Stderr, "reconcile:", err)
 		os.Exit(1)
 	}
 }
 
-func run(sizes []string, rounds int) (err error) {
+func run(sizes []string, days, rounds int) (err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	dir, err := os.MkdirTemp("", "deliverystat-reconcile-")
@@ -55,7 +58,12 @@ func run(sizes []string, rounds int) (err error) {
 		if b.rows, err = strconv.Atoi(size); err != nil {
 			return fmt.Errorf("reading the number of rows: %w", err)
 		}
-		if err := b.measure(ctx, rounds); err != nil {
+		if days > 0 {
+			err = b.measureDays(ctx, days, rounds)
+		} else {
+			err = b.measure(ctx, rounds)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -87,13 +95,8 @@ func (b *bench) measure(ctx context.Context, rounds int) (err error) {
 	if err != nil {
 		return err
 	}
-	service, err := replica.New(replica.Options{
-		Binary: b.binary, Brokers: b.brokers, Prefix: b.prefix, Name: b.prefix + "one", Dir: b.dir, Flags: []string{"--allow-unsafe", "--roles=processors"},
-	})
+	service, err := b.serve()
 	if err != nil {
-		return err
-	}
-	if err := service.Start(); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, service.Kill()) }()
@@ -102,31 +105,51 @@ func (b *bench) measure(ctx context.Context, rounds int) (err error) {
 			return err
 		}
 	}
-	commands := []struct {
-		name string
-		exit int
-		args []string
-		runs []usage
-	}{
+	verify, err := b.alternate(ctx, []measured{
 		{name: "verify", args: []string{"verify"}},
 		{name: "reconcile, all equal", args: []string{"reconcile", equal}},
 		{name: "reconcile, 1 % different", exit: 1, args: []string{"reconcile", different, "--in-flight=0s"}},
+	}, rounds)
+	if err == nil {
+		b.print("import", imported, verify)
 	}
+	return err
+}
+
+func (b *bench) serve() (*replica.Replica, error) {
+	service, err := replica.New(replica.Options{
+		Binary: b.binary, Brokers: b.brokers, Prefix: b.prefix, Name: b.prefix + "one", Dir: b.dir, Flags: []string{"--allow-unsafe", "--roles=processors"},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return service, service.Start()
+}
+
+// measured is a command and the usage of its runs.
+type measured struct {
+	name string
+	exit int
+	args []string
+	runs []usage
+}
+
+// alternate runs commands in turn, and prints their usage beside that of the first, which it returns.
+func (b *bench) alternate(ctx context.Context, commands []measured, rounds int) (usage, error) {
 	for range rounds {
 		for i, c := range commands {
 			u, err := b.command(ctx, c.exit, c.args...)
 			if err != nil {
-				return err
+				return usage{}, err
 			}
 			commands[i].runs = append(c.runs, u)
 		}
 	}
-	verify := median(commands[0].runs)
-	b.print("import", imported, verify)
+	first := median(commands[0].runs)
 	for _, c := range commands {
-		b.print(c.name, median(c.runs), verify)
+		b.print(c.name, median(c.runs), first)
 	}
-	return nil
+	return first, nil
 }
 
 // median returns the run of median duration, with the greatest memory use of all.
