@@ -76,9 +76,12 @@ func (a *acme) open() {
 		}
 	}
 	a.do("deliverystat topics create --partitions=2")
-	// Eviction begins a day after the first record of an input partition, which these date back.
+	// Eviction begins a day after the first record of an input partition, which these date back. The header tells them from tombstones.
 	for partition := range int32(2) {
-		a.pending = append(a.pending, &kgo.Record{Topic: "delivery-events", Partition: partition, Key: []byte("start"), Timestamp: a.now.Add(-74 * time.Hour)})
+		a.pending = append(a.pending, &kgo.Record{
+			Topic: "delivery-events", Partition: partition, Key: []byte("start"), Timestamp: a.now.Add(-74 * time.Hour),
+			Headers: []kgo.RecordHeader{{Key: "deliverystat.start"}},
+		})
 	}
 	a.flush()
 	a.do(acmeServe)

@@ -53,7 +53,11 @@ func TestGuideCompareWithTheDatabase(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/compare-with-the-database.md")
 	a.loseEvents()
-	a.follow("export-postgres", "compare", "apply", "check")
+	a.follow("export-postgres", "compare", "apply", "check", "job")
+	clitest.Eventually(t, "responses have the verdict", func() (string, bool) {
+		asOf := a.current("8080", "").Get("as_of")
+		return asOf.Raw, asOf.Get("comparison.differences").Raw == "0"
+	})
 	a.requireCountsOfTheTable()
 	a.finish()
 }
