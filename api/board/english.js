@@ -98,6 +98,13 @@ export const english = {
   lagging: "the service is behind Kafka", noKafka: "no recent response from Kafka", sourceTrouble: "a source is not being read",
   noConnection: "no connection", noAnswer: "no response", recovering: "the service is recovering", noToken: "no valid token", unproved: "age unknown",
 
+  notProved: "Not proved by this comparison: {counts}", on_time: "On time",
+  comparison_line: "Compared with the database {age} ago: {result}",
+  comparison_none: "no differences",
+  comparison_one: "1 differs",
+  comparison_some: "{n} differ",
+  comparison_missed: "later comparisons are missing",
+
   details: "Details", forPlatform: "Send this to your platform team:", fromSource: " from {source}", moreWarnings: { one: "{n} more warning", other: "{n} more warnings" },
   warning_source_silent: "No events{from} for {age}. Stuck and overdue may be too high",
   warning_source_unavailable: "Events{from} are not being read. Stuck and overdue may be too high",
@@ -116,6 +123,9 @@ export const english = {
   warning_event_time_shifted: "Times{from} may be in the wrong time zone. Stuck and overdue may be wrong",
   warning_stream_time_ahead: "An event is dated in the future. Live and closed may be wrong",
   warning_profile_changed: "Settings have changed. Earlier deliveries may be counted wrongly",
+  warning_profile_changed_deliveries_in_doubt: "Not all deliveries could be corrected after a change of settings. Earlier deliveries may be counted wrongly",
+  warning_differs_from_database: "{n} deliveries differ from the database. The counts may be wrong",
+  warning_differs_from_database_zone: "Times differ from the database by a time zone. Stuck and overdue may be wrong",
   warning_settings_differ: "Servers have different settings. Their numbers may differ",
   warning_input_repartitioned: "Counting has stopped. Deliveries are missing or out of date",
   warning_closed_inexact: "An upgrade is in progress. Closed may be too high",

@@ -1,5 +1,6 @@
 // The first line, which says whether the numbers are current, and why not.
 
+import { drawComparison } from "./comparison.js";
 import { at, put, unbroken } from "./dom.js";
 import { judge, listTolerance, whyOld } from "./freshness.js";
 import { lastEvent } from "./warnings.js";
@@ -45,6 +46,7 @@ export class Head {
     at("last-event").title = last === null ? "" : w.time(last, now);
     put(at("rejected"), asOf?.rejected_events ? "· " + w.count("rejected", asOf.rejected_events) : "");
     at("rejected").title = (asOf?.rejected ?? []).map(({ source, reason, count }) => [source, reason, w.number(count)].filter(Boolean).join(" · ")).join("\n");
+    drawComparison(asOf ?? {}, w, now);
     put(at("clock"), w.minute(now));
     const news = [w.language, state, ...warnings.active.map(({ type, source, field }) => [type, source, field])].join();
     if (this.said !== news) { // each change of an age or a count would be too much to listen to

@@ -97,6 +97,13 @@ export const korean = {
   lagging: "서비스가 Kafka보다 뒤처져 있음", noKafka: "Kafka의 최근 응답 없음", sourceTrouble: "읽지 못하는 소스가 있음",
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
 
+  notProved: "이 비교로 확인되지 않은 수치: {counts}", on_time: "정시율",
+  comparison_line: "{age} 전 데이터베이스와 비교: {result}",
+  comparison_none: "차이 없음",
+  comparison_one: "1건 불일치",
+  comparison_some: "{n}건 불일치",
+  comparison_missed: "이후 비교 누락",
+
   details: "자세히", forPlatform: "아래 내용을 플랫폼 팀에 전달하세요.", fromSource: "{source}의 ", moreWarnings: { other: "그 외 경고 {n}건" },
   warning_source_silent: "{age}째 {from}이벤트가 없습니다. 정체와 지연이 실제보다 많을 수 있습니다",
   warning_source_unavailable: "{from}이벤트를 읽지 못하고 있습니다. 정체와 지연이 실제보다 많을 수 있습니다",
@@ -115,6 +122,9 @@ export const korean = {
   warning_event_time_shifted: "{from}이벤트 시간대가 잘못된 것 같습니다. 정체와 지연이 부정확할 수 있습니다",
   warning_stream_time_ahead: "미래 시각의 이벤트가 있습니다. 진행 중과 종료가 부정확할 수 있습니다",
   warning_profile_changed: "설정이 바뀌었습니다. 이전 배달이 잘못 집계되었을 수 있습니다",
+  warning_profile_changed_deliveries_in_doubt: "설정 변경 후 일부 배달을 정정하지 못했습니다. 이전 배달이 잘못 집계되었을 수 있습니다",
+  warning_differs_from_database: "배달 {n}건이 데이터베이스와 다릅니다. 숫자가 부정확할 수 있습니다",
+  warning_differs_from_database_zone: "시각이 데이터베이스와 시차만큼 다릅니다. 정체와 지연이 부정확할 수 있습니다",
   warning_settings_differ: "서버마다 설정이 다릅니다. 숫자가 서로 다를 수 있습니다",
   warning_input_repartitioned: "집계가 멈췄습니다. 배달이 빠졌거나 이전 상태입니다",
   warning_closed_inexact: "업그레이드 중입니다. 종료가 실제보다 많을 수 있습니다",
@@ -129,7 +139,7 @@ export const refusals = {
   holidays: "휴일은 한 줄에 하나씩 2026-12-25 또는 2027-02-06~2027-02-09처럼 1,000일까지 입력하세요",
 };
 
-/** causes summarize a warning for the platform team, by its type. The service's English detail, with the records and commands, follows them. */
+/** causes summarize a warning for the platform team, by its type, or by its type and reason. The service's English detail, with the records and commands, follows them. */
 export const causes = {
   source_silent: "평소와 달리 최근 이벤트가 없습니다. 프로듀서와 커넥터를 확인하세요.",
   field_missing: "필드가 없거나 값을 읽을 수 없습니다. 프로파일을 고친 뒤 deliverystat reread를 실행하세요.",
@@ -140,6 +150,9 @@ export const causes = {
   events_ignored: "토픽의 모든 레코드가 무시되고 있습니다. 프로파일의 only와 except를 확인하세요.",
   event_time_shifted: "이벤트 시각이 레코드 시각과 일정한 시차만큼 다릅니다. 프로파일의 zone과 unix_times, 커넥터의 시간대를 확인하세요.",
   profile_changed: "프로파일이나 설정이 바뀌었지만 이전 이벤트에는 아직 반영되지 않았습니다. deliverystat reread를 실행하세요.",
+  profile_changed_deliveries_in_doubt: "reread가 모든 이벤트를 다시 읽지는 못했습니다. 데이터베이스 내보내기 파일로 deliverystat reconcile을 실행하세요.",
+  differs_from_database: "연속된 두 번의 비교에서 데이터베이스와 다른 배달이 발견되었습니다. deliverystat reconcile로 목록을 확인하세요.",
+  differs_from_database_zone: "내보내기 파일의 시각이 이벤트와 시차만큼 달라 비교하지 못했습니다. 내보내기와 프로파일의 시간대를 확인하세요.",
   settings_differ: "레플리카마다 설정이 다릅니다. 배포가 끝나면 해소됩니다.",
   closed_inexact: "배포가 끝날 때까지 종료 건수가 실제보다 많을 수 있습니다.",
 };

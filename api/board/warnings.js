@@ -33,14 +33,14 @@ export function aboutCounts(all = []) {
  * @param {number} now by the clock of the server
  * @returns {string}
  */
-export function meaning({ type, source, field = "", count, event_time: newest }, w, now) {
+export function meaning({ type, source, reason = "", field = "", count, event_time: newest }, w, now) {
   const values = {
     from: source ? w.text("fromSource", { source }) : "",
     age: newest && w.age((now - Date.parse(newest)) / 1000),
     field: w.has(field) ? w.text(field) : field,
     n: w.number(count),
   };
-  const names = [`warning_${type}_${field}`, `warning_${type}${count === 1 ? "_one" : ""}`, `warning_${type}`];
+  const names = [`warning_${type}_${field}`, `warning_${type}_${reason}`, `warning_${type}${count === 1 ? "_one" : ""}`, `warning_${type}`];
   return w.text(names.find((name) => w.has(name)) ?? "warning_other", values);
 }
 

@@ -46,7 +46,8 @@ export class Words {
 
   /** repair writes the cause and the fix of a warning, for the platform team. */
   repair({ type, source = "", reason = "", count = 0, detail }) {
-    if (this.language === "ko" && type in causes) return `${causes[type]} ${detail}`;
+    const cause = causes[`${type}_${reason}`] ?? causes[type];
+    if (this.language === "ko" && cause) return `${cause} ${detail}`;
     if (this.language !== "ko" || type !== "events_refused" || !(reason in remedies)) return detail;
     return (source ? `소스 ${source}` : "입력") + `의 이벤트 ${this.number(count)}건이 거부되었습니다(${reason}). ${remedies[reason]} ${detail}`;
   }
