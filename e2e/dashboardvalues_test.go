@@ -289,3 +289,49 @@ func requireStates(t *testing.T, at time.Time) {
 		require.Equal(t, []string{want}, valuesOf(rendered[healthView+"source"][title]))
 	}
 }
+
+// The samples are backfilled, because a real comparison is overdue only after three intervals.
+func TestTheDashboardShowsTheComparison(t *testing.T) {
+	beforeRelease(t, "TestDashboardsFollowTheRulesOfTheLinter")
+	t.Parallel()
+	const compared = "Compared with the database "
+	cases := map[string]struct {
+		age                           time.Duration // 0 if no comparison was recorded
+		differences, overdue, warning int
+		want                          []string
+	}{
+		"never":  {want: []string{"none " + grey}},
+		"clean":  {12 * time.Minute, 0, 0, 0, []string{"none " + grey, compared + "12 min ago: no differences " + grey}},
+		"missed": {50 * time.Hour, 1, 1, 0, []string{"none " + grey, compared + "50 h ago: 1 differs · later comparisons are missing orange"}},
+		"warned": {time.Minute, 10, 0, 1, []string{"Some deliveries differ from the database. The counts may be wrong orange", compared + "1 min ago: 10 differ " + grey}},
+	}
+	at := time.Now().Truncate(time.Second)
+	var samples strings.Builder
+	var views []string
+	for namespace, c := range cases {
+		views = append(views, deliveriesView+namespace)
+		for replica := range 2 {
+			add := func(metric, labels string, value any) {
+				fmt.Fprintf(&samples, "deliverystat_%s{namespace=%q,job=\"deliverystat\",instance=\"r%d\"%s} %v %d\n", metric, namespace, replica, labels, value, at.Unix()-10)
+			}
+			add("staleness_seconds", "", 1+replica)
+			add("deliveries", `,status="CREATED"`, 100)
+			add("warnings", `,type="differs_from_database"`, c.warning)
+			if c.age > 0 {
+				add("comparison_timestamp_seconds", "", at.Add(-c.age).Unix())
+				add("comparison_differences", "", c.differences)
+				add("comparison_overdue", "", c.overdue)
+			}
+		}
+	}
+
+	rendered := backfill(t, samples.String()).render(t, at, views...)
+
+	for namespace, c := range cases {
+		var shown []string
+		for _, v := range rendered[deliveriesView+namespace]["Warnings"] {
+			shown = append(shown, v.Name+" "+v.Color)
+		}
+		require.Equal(t, c.want, shown, namespace)
+	}
+}

@@ -11,7 +11,7 @@ import (
 
 // deliveries is the dashboard for the operations desk. Its UID is that of the single dashboard of earlier
 // releases.
-func deliveries(meanings []meaning) *dashboard.DashboardBuilder {
+func deliveries(meanings map[string][]meaning) *dashboard.DashboardBuilder {
 	b := base("deliverystat", "Deliveries", "How many deliveries are live, stuck, overdue and delivered, where, and how long they take.").
 		WithVariable(anyOrOne("region", "label_values(deliverystat_deliveries_by_region{"+installs+`,region!="_other"}, region)`)).
 		WithVariable(anyOrOne("service", "label_values(deliverystat_deliveries_by_service{"+installs+`,service!="_other"}, service)`)).
@@ -27,7 +27,7 @@ func deliveries(meanings []meaning) *dashboard.DashboardBuilder {
 }
 
 // wall is the first screen. Its 22 grid rows of 38 pixels leave room for Grafana's own bars in 1,080.
-func wall(meanings []meaning) []cog.Builder[dashboard.Panel] {
+func wall(meanings map[string][]meaning) []cog.Builder[dashboard.Panel] {
 	live, stuck := selected("deliveries", ""), selected("stuck_deliveries", "")
 	large := func(name float64) *common.VizTextDisplayOptionsBuilder {
 		return common.NewVizTextDisplayOptionsBuilder().TitleSize(name)
