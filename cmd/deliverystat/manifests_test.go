@@ -109,12 +109,13 @@ type podSpec struct {
 		RunAsUser      int                   `yaml:"runAsUser"`
 		SeccompProfile struct{ Type string } `yaml:"seccompProfile"`
 	} `yaml:"securityContext"`
-	Containers []container
-	Volumes    []named
+	InitContainers []container `yaml:"initContainers"`
+	Containers     []container
+	Volumes        []named
 }
 
 type container struct {
-	Args            []string
+	Command, Args   []string
 	Env             []struct{ Name, Value string }
 	Ports           []containerPort
 	StartupProbe    probe `yaml:"startupProbe"`
@@ -173,20 +174,24 @@ func forEachManifest(t *testing.T, check func(t *testing.T, m manifest)) {
 	require.Len(t, files, 3)
 	for name, text := range files {
 		t.Run(name, func(t *testing.T) {
-			var m manifest
-			decoder := yaml.NewDecoder(strings.NewReader(text))
-			for {
-				var o object
-				if decoder.Decode(&o) != nil {
-					break
-				}
-				m = append(m, o)
-			}
-			require.Len(t, m, strings.Count("\n"+text, "\nkind: "), "every document was read")
-			require.NotEmpty(t, m.workloads())
-			check(t, m)
+			check(t, readManifest(t, text))
 		})
 	}
+}
+
+func readManifest(t *testing.T, text string) (m manifest) {
+	t.Helper()
+	decoder := yaml.NewDecoder(strings.NewReader(text))
+	for {
+		var o object
+		if decoder.Decode(&o) != nil {
+			break
+		}
+		m = append(m, o)
+	}
+	require.Len(t, m, strings.Count("\n"+text, "\nkind: "), "every document was read")
+	require.NotEmpty(t, m.workloads())
+	return m
 }
 
 // labels reads a selector, with or without matchLabels.
@@ -219,15 +224,18 @@ func podCommand(t *testing.T, m manifest, w object) *serve.Command {
 	return &podCommands(t, m, w).Serve
 }
 
-func podCommands(t *testing.T, m manifest, w object) *cli.Grammar {
+// mountFiles writes the ConfigMaps that a pod mounts, and something for each secret that they name.
+// here translates the pod's paths.
+func mountFiles(t *testing.T, m manifest, pod podSpec, here *strings.Replacer) {
 	t.Helper()
-	dir := t.TempDir()
-	here := strings.NewReplacer("/etc/deliverystat", dir, "$(POD_NAME)", w.Metadata.Name+"-0")
-	pod := w.Spec.Template.Spec
 	example := httptest.NewTLSServer(http.NotFoundHandler())
 	example.Close()
 	_, pair := clitest.Certificate(t, example)
-	for _, mount := range pod.Containers[0].VolumeMounts {
+	mounts := slices.Clone(pod.Containers[0].VolumeMounts)
+	for _, c := range pod.InitContainers {
+		mounts = append(mounts, c.VolumeMounts...)
+	}
+	for _, mount := range mounts {
 		for _, volume := range pod.Volumes {
 			if volume.Name != mount.Name || volume.ConfigMap.Name == "" {
 				continue
@@ -247,6 +255,13 @@ func podCommands(t *testing.T, m manifest, w object) *cli.Grammar {
 			}
 		}
 	}
+}
+
+func podCommands(t *testing.T, m manifest, w object) *cli.Grammar {
+	t.Helper()
+	here := strings.NewReplacer("/etc/deliverystat", t.TempDir(), "$(POD_NAME)", w.Metadata.Name+"-0")
+	pod := w.Spec.Template.Spec
+	mountFiles(t, m, pod, here)
 	args := make([]string, 0, len(pod.Containers[0].Args))
 	for _, arg := range pod.Containers[0].Args {
 		args = append(args, here.Replace(arg))
@@ -368,7 +383,7 @@ func TestEachPodHasOneDisruptionBudget(t *testing.T) {
 			}
 			require.Equal(t, 1, matching, w.Metadata.Name)
 			for _, p := range m.kind("NetworkPolicy") {
-				require.True(t, selects(labels(t, p.Spec.PodSelector), w.Spec.Template.Metadata.Labels))
+				require.Equal(t, p.Metadata.Name != comparisonJob, selects(labels(t, p.Spec.PodSelector), w.Spec.Template.Metadata.Labels), p.Metadata.Name)
 			}
 		}
 	})
@@ -381,6 +396,9 @@ func TestHelmTestGetsAResponse(t *testing.T) {
 	limited := 0
 	forEachManifest(t, func(t *testing.T, m manifest) {
 		for _, p := range m.kind("NetworkPolicy") {
+			if p.Metadata.Name == comparisonJob {
+				continue
+			}
 			require.Equal(t, "http", p.Spec.Ingress[0].Ports[0].Port)
 			admitted := len(p.Spec.Ingress[0].From) == 0 // everybody is
 			if !admitted {
@@ -603,6 +621,9 @@ func TestTheArchivesJobFitsTheBinary(t *testing.T) {
 	targets := map[string]bool{}
 	forEachManifest(t, func(t *testing.T, m manifest) {
 		for _, job := range m.kind("CronJob") {
+			if job.Metadata.Name == comparisonJob {
+				continue
+			}
 			job.Spec.Template = job.Spec.JobTemplate.Spec.Template
 			c := podCommands(t, m, job).Archive
 			targets[c.To] = true

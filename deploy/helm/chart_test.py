@@ -14,6 +14,8 @@ import yaml
 HERE = pathlib.Path(__file__).resolve().parent
 CHART = HERE / "deliverystat"
 DEFAULT, EVERYTHING, PLATFORM = (HERE / "examples" / f"{name}.yaml" for name in ("default", "everything", "platform"))
+POSTGRES = HERE / "examples" / "compare-postgres.yaml"
+COMPARISON = "deliverystat-database-comparison"
 IDS = {"runAsUser", "runAsGroup", "fsGroup"}
 
 
@@ -27,11 +29,13 @@ def render(*files, chart=CHART, **values):
 
 
 def pods(objects):
-    """Returns the pod or pod template of each kind that has one."""
+    """Returns the pod or pod template of each kind that has one. "CronJob" is the archive."""
     found = {}
-    for (kind, _), o in objects.items():
+    for (kind, name), o in objects.items():
         if kind == "Pod":
             found[kind] = o
+        elif (kind, name) == ("CronJob", COMPARISON):
+            found["comparison"] = o["spec"]["jobTemplate"]["spec"]["template"]
         elif kind in ("StatefulSet", "Deployment", "CronJob"):
             found[kind] = o["spec"].get("jobTemplate", o)["spec"]["template"]
     return found
@@ -111,7 +115,7 @@ class ChartTest(unittest.TestCase):
         nodes = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": []}}
         affinity = {"nodeAffinity": nodes, "podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": []}}
         found = pods(render(EVERYTHING, affinity=affinity, tests={"podAnnotations": {"example.com/owner": "test"}}))
-        self.assertEqual(4, len(found))
+        self.assertEqual(5, len(found))
         for kind, pod in found.items():
             with self.subTest(kind):
                 spec = pod["spec"]
@@ -119,7 +123,7 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual({"kubernetes.io/arch": "amd64"}, spec["nodeSelector"])
                 self.assertEqual("dedicated", spec["tolerations"][0]["key"])
                 self.assertEqual("operations", spec["priorityClassName"])
-                self.assertEqual({"nodeAffinity": nodes} if kind in ("Pod", "CronJob") else affinity, spec["affinity"])
+                self.assertEqual({"nodeAffinity": nodes} if kind in ("Pod", "CronJob", "comparison") else affinity, spec["affinity"])
                 self.assertEqual("delivery", pod["metadata"]["labels"]["team"])
                 self.assertEqual("test" if kind == "Pod" else "delivery", pod["metadata"]["annotations"]["example.com/owner"])
 
@@ -154,6 +158,68 @@ class ChartTest(unittest.TestCase):
         self.assertEqual([shared[0], {"name": "AWS_REGION", "value": "us-east-1"}], container["env"])
         self.assertEqual([{"configMapRef": {"name": "proxy"}}, {"secretRef": {"name": "bucket"}}], container["envFrom"])
         self.assertRegex(objects["ServiceAccount", "deliverystat-summaries-archive"]["metadata"]["annotations"]["eks.amazonaws.com/role-arn"], "/books$")
+
+    def test_the_schedule_of_the_comparison_is_its_recorded_interval(self):
+        schedules = {
+            ("15m", "00:00"): "0-59/15 * * * *",
+            ("20m", "09:47"): "7-59/20 * * * *",
+            ("1h", "08:09"): "9 0-23/1 * * *",
+            ("6h", "08:30"): "30 2-23/6 * * *",
+            ("1d", "18:05"): "5 18 * * *",
+            ("once", "00:00"): "0 0 * * *",
+        }
+        for (interval, at), schedule in schedules.items():
+            with self.subTest(interval):
+                objects = render(POSTGRES, comparison={"interval": interval, "at": at})
+                spec = objects["CronJob", COMPARISON]["spec"]
+                self.assertEqual((schedule, interval == "once"), (spec["schedule"], spec["suspend"]))
+                self.assertEqual(("Forbid", 0), (spec["concurrencyPolicy"], spec["jobTemplate"]["spec"]["backoffLimit"]))
+                self.assertIn(f"--record={interval}", pods(objects)["comparison"]["spec"]["containers"][0]["args"])
+
+    def test_comparisons_that_would_not_work_are_refused(self):
+        database = [{"ports": [{"port": 5432}]}]
+        refused = {
+            "an interval that cron cannot keep": {"comparison": {"interval": "45m"}},
+            "a schedule of its own": {"comparison": {"schedule": "0 0 * * *"}},
+            "another recorded interval": {"comparison": {"flags": {"record": "1d"}}},
+            "apply as a flag": {"comparison": {"flags": {"apply": True}}},
+            "apply as a setting": {"config": {"apply": True}},
+            "no client": {"comparison": {"client": {"image": ""}}},
+            "no egress to the database": {"networkPolicy": {"egress": [{"ports": [{"port": 9092}]}]}},
+            "no egress to Kafka": {"comparison": {"egress": database}},
+        }
+        for name, values in refused.items():
+            with self.subTest(name), self.assertRaises(subprocess.CalledProcessError):
+                render(POSTGRES, **values)
+
+    def test_the_query_stays_text(self):
+        query = "  SELECT '$(HOME) $$ `id` {{ .Release.Name }}', \"배달\" <> '\\n'\n\t-- ---\n---\n"
+        self.assertEqual(query, render(POSTGRES, comparison={"query": query})["ConfigMap", COMPARISON]["data"]["query.sql"])
+
+    def test_only_the_client_reaches_the_database(self):
+        objects = render(PLATFORM, EVERYTHING)
+        spec = pods(objects)["comparison"]["spec"]
+        self.assertEqual(["renew-token", "export"], names(spec["initContainers"]))
+        client, reconcile = spec["initContainers"][1], spec["containers"][0]
+        self.assertEqual(["config", "comparison", "export", "client-tmp", "database"], names(client["volumeMounts"]))
+        self.assertEqual([{"secretRef": {"name": "orders-database"}}], client["envFrom"])
+        self.assertEqual(reconcile["securityContext"], client["securityContext"])
+        self.assertEqual([{"configMapRef": {"name": "proxy"}}], reconcile["envFrom"])
+        self.assertEqual({"config", "export"}, set(names(reconcile["volumeMounts"])) & set(names(client["volumeMounts"])))
+
+        def ports(name):
+            return [port["port"] for rule in objects["NetworkPolicy", name]["spec"]["egress"] for port in rule["ports"]]
+
+        self.assertEqual([53, 53, 9093], ports("deliverystat"))
+        self.assertEqual([53, 53, 9093, 5432], ports(COMPARISON))
+
+    def test_a_comparison_can_be_added_to_reused_values(self):
+        reused = shutil.copytree(CHART, self.work / "reused")
+        defaults = yaml.safe_load((CHART / "values.yaml").read_text())
+        del defaults["comparison"]
+        (reused / "values.yaml").write_text(yaml.safe_dump(defaults))
+        least = {"query": "SELECT 1", "client": {"image": "postgres", "command": ["psql"]}}
+        self.assertEqual(render(DEFAULT, comparison=least), render(DEFAULT, chart=reused, comparison=least))
 
     def test_ids_can_be_left_to_openshift(self):
         for values in ({"openshift": True}, {"podSecurityContext": dict.fromkeys(IDS)}):

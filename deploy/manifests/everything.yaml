@@ -1,4 +1,41 @@
 ---
+# Source: deliverystat/templates/comparison.yaml
+# A separate policy, so that the replicas cannot reach the database.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: deliverystat-database-comparison
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.6.0-dev
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: deliverystat-comparison
+      app.kubernetes.io/instance: deliverystat
+  policyTypes: [Ingress, Egress]
+  egress:
+    - ports:
+      - port: 53
+        protocol: UDP
+      - port: 53
+        protocol: TCP
+    - ports:
+      - port: 9093
+      to:
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: kafka
+    - ports:
+      - port: 5432
+      to:
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: shop
+---
 # Source: deliverystat/templates/networkpolicy.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -103,6 +140,20 @@ metadata:
     eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books
 automountServiceAccountToken: false
 ---
+# Source: deliverystat/templates/comparison.yaml
+# A separate service account, so that no other pod needs a role for the database.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: deliverystat-database-comparison
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.6.0-dev
+automountServiceAccountToken: false
+---
 # Source: deliverystat/templates/serviceaccount.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -115,6 +166,43 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: deliverystat-0.6.0-dev
 automountServiceAccountToken: false
+---
+# Source: deliverystat/templates/comparison.yaml
+# The query is a file, because Kubernetes expands variables in arguments.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: deliverystat-database-comparison
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.6.0-dev
+data:
+  export.sh: |
+    #!/bin/sh
+    # Runs the user's database client, and leaves what reconcile needs in a directory: the rows, and the
+    # settings of serve with the time of the export. The image of deliverystat has no shell that could pass
+    # that time as an argument. Any failure ends the pod before reconcile starts.
+    #
+    # usage: export.sh SETTINGS QUERY DIRECTORY LAG_SECONDS CLIENT [ARGUMENT...]
+    set -eu
+    settings=$1
+    query=$2
+    directory=$3
+    lag=$4
+    shift 4
+    
+    # The rows show the database at the start of the query, or earlier on a read replica.
+    began=$(date +%s)
+    as_of=$(date -u -d "@$((began - lag))" +%Y-%m-%dT%H:%M:%SZ)
+    
+    "$@" <"$query" >"$directory/rows"
+    
+    cat "$settings" >"$directory/deliverystat.yaml"
+    printf '\nas-of: "%s"\n' "$as_of" >>"$directory/deliverystat.yaml"
+  query.sql: "SELECT delivery_id, status, status_changed_at AS occurred_at, closed_at, region, service FROM deliveries\nWHERE status \u003c\u003e 'DONE' OR closed_at \u003e now() - interval '8 days'\n"
 ---
 # Source: deliverystat/templates/config.yaml
 apiVersion: v1
@@ -619,7 +707,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace((max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\",type!=\"source_silent\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0), \"text\", \"Events are not being read. Stuck and overdue may be too high\", \"type\", \"source_unavailable\"), \"text\", \"Events may be delayed. Stuck and overdue may be too high\", \"type\", \"source_unverified\"), \"text\", \"Events are being ignored. Deliveries may be missing or out of date\", \"type\", \"events_ignored\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_refused\"), \"text\", \"An event was rejected. A delivery may be missing or out of date\", \"type\", \"events_refused_one\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_misplaced\"), \"text\", \"Some events were skipped. Deliveries may be missing or out of date\", \"type\", \"events_skipped\"), \"text\", \"Some events may be lost. Deliveries may be missing or out of date\", \"type\", \"events_lost\"), \"text\", \"A field is missing in events. Overdue, stuck or regions may be wrong\", \"type\", \"field_missing\"), \"text\", \"Promised times are missing. Overdue and at risk may be too low\", \"type\", \"field_missing_promised_by\"), \"text\", \"Scheduled starts are missing. Stuck may be too high\", \"type\", \"field_missing_starts_at\"), \"text\", \"Some deliveries have an unknown status. Live and stuck may be too high\", \"type\", \"unknown_statuses\"), \"text\", \"Times may be in the wrong time zone. Stuck and overdue may be wrong\", \"type\", \"event_time_shifted\"), \"text\", \"An event is dated in the future. Live and closed may be wrong\", \"type\", \"stream_time_ahead\"), \"text\", \"Settings have changed. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed\"), \"text\", \"Servers have different settings. Their numbers may differ\", \"type\", \"settings_differ\"), \"text\", \"Counting has stopped. Deliveries are missing or out of date\", \"type\", \"input_repartitioned\"), \"text\", \"An upgrade is in progress. Closed may be too high\", \"type\", \"closed_inexact\"), \"text\", \"The service reports a problem. Tell your platform team\", \"text\", \"\")",
+              "expr": "label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace((max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\",type!=\"source_silent\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0), \"text\", \"Events are not being read. Stuck and overdue may be too high\", \"type\", \"source_unavailable\"), \"text\", \"Events may be delayed. Stuck and overdue may be too high\", \"type\", \"source_unverified\"), \"text\", \"Events are being ignored. Deliveries may be missing or out of date\", \"type\", \"events_ignored\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_refused\"), \"text\", \"An event was rejected. A delivery may be missing or out of date\", \"type\", \"events_refused_one\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_misplaced\"), \"text\", \"Some events were skipped. Deliveries may be missing or out of date\", \"type\", \"events_skipped\"), \"text\", \"Some events may be lost. Deliveries may be missing or out of date\", \"type\", \"events_lost\"), \"text\", \"A field is missing in events. Overdue, stuck or regions may be wrong\", \"type\", \"field_missing\"), \"text\", \"Promised times are missing. Overdue and at risk may be too low\", \"type\", \"field_missing_promised_by\"), \"text\", \"Scheduled starts are missing. Stuck may be too high\", \"type\", \"field_missing_starts_at\"), \"text\", \"Closing times cannot be read. Late may be too high\", \"type\", \"field_missing_closed_at\"), \"text\", \"Some deliveries have an unknown status. Live and stuck may be too high\", \"type\", \"unknown_statuses\"), \"text\", \"Times may be in the wrong time zone. Stuck and overdue may be wrong\", \"type\", \"event_time_shifted\"), \"text\", \"An event is dated in the future. Live and closed may be wrong\", \"type\", \"stream_time_ahead\"), \"text\", \"Settings have changed. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed\"), \"text\", \"Not all deliveries could be corrected after a change of settings. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed_deliveries_in_doubt\"), \"text\", \"Some deliveries differ from the database. The counts may be wrong\", \"type\", \"differs_from_database\"), \"text\", \"Times differ from the database by a time zone. Stuck and overdue may be wrong\", \"type\", \"differs_from_database_zone\"), \"text\", \"Servers have different settings. Their numbers may differ\", \"type\", \"settings_differ\"), \"text\", \"Counting has stopped. Deliveries are missing or out of date\", \"type\", \"input_repartitioned\"), \"text\", \"An upgrade is in progress. Closed may be too high\", \"type\", \"closed_inexact\"), \"text\", \"The service reports a problem. Tell your platform team\", \"text\", \"\")",
               "instant": true,
               "legendFormat": "{{text}}",
               "range": false,
@@ -646,10 +734,32 @@ data:
               "legendFormat": "unknown",
               "range": false,
               "refId": "F"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 60) \u003c 120), \"age\", \"$1 min\", \"age\", \"(.+)\") or label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 3600) \u003e= 2), \"age\", \"$1 h\", \"age\", \"(.+)\")) == 0",
+              "instant": true,
+              "legendFormat": "Compared with the database {{age}} ago: {{result}}",
+              "range": false,
+              "refId": "G"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 60) \u003c 120), \"age\", \"$1 min\", \"age\", \"(.+)\") or label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 3600) \u003e= 2), \"age\", \"$1 h\", \"age\", \"(.+)\")) == 1",
+              "instant": true,
+              "legendFormat": "Compared with the database {{age}} ago: {{result}} · later comparisons are missing",
+              "range": false,
+              "refId": "H"
             }
           ],
           "title": "Warnings",
-          "description": "What the warnings of the replica that supplied these counts mean. The board has the cause and the fix under Details.",
+          "description": "What the warnings of the replica that supplied these counts mean. The board has the cause and the fix under Details. If comparisons with the database are recorded, the last one follows. It is orange after three missed runs.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -4707,6 +4817,176 @@ spec:
             - name: schema-registry-client
               secret: {secretName: "schemas-client", defaultMode: 0440}
 ---
+# Source: deliverystat/templates/comparison.yaml
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: deliverystat-database-comparison # the alert looks for the end of it
+  labels:
+    app.kubernetes.io/name: deliverystat
+    app.kubernetes.io/instance: deliverystat
+    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: deliverystat-0.6.0-dev
+spec:
+  schedule: "20 0-23/1 * * *"
+  timeZone: Etc/UTC # which has no daylight saving time, so all intervals are equal
+  suspend: false
+  concurrencyPolicy: Forbid # each run continues the verdict of the previous one
+  startingDeadlineSeconds: 3600
+  successfulJobsHistoryLimit: 1
+  failedJobsHistoryLimit: 3
+  jobTemplate:
+    spec:
+      backoffLimit: 0 # a retry would confirm differences too soon, and add load to a database in trouble
+      activeDeadlineSeconds: 3600 # a run that hangs must not block all later ones
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/name: deliverystat-comparison
+            app.kubernetes.io/instance: deliverystat
+            team: delivery
+          annotations:
+            example.com/owner: delivery
+        spec:
+          serviceAccountName: deliverystat-database-comparison
+          automountServiceAccountToken: false
+          enableServiceLinks: false
+          imagePullSecrets:
+          - name: registry
+          nodeSelector:
+            kubernetes.io/arch: amd64
+          priorityClassName: operations
+          restartPolicy: Never
+          securityContext:
+            fsGroup: 65532
+            fsGroupChangePolicy: OnRootMismatch
+            runAsGroup: 65532
+            runAsNonRoot: true
+            runAsUser: 65532
+            seccompProfile:
+              type: RuntimeDefault
+          tolerations:
+          - effect: NoSchedule
+            key: dedicated
+            operator: Equal
+            value: streams
+          initContainers:
+            - name: export # has the credentials of the database, and none of Kafka
+              image: "postgres:17-alpine"
+              command:
+                - sh
+                - /etc/deliverystat/comparison/export.sh
+                - /etc/deliverystat/config/deliverystat.yaml
+                - /etc/deliverystat/comparison/query.sql
+                - /export
+                - "120"
+              args:
+                - psql
+                - --no-psqlrc
+                - --no-password
+                - --quiet
+                - --csv
+                - --set=ON_ERROR_STOP=1
+              env:
+                - {name: "HOME", value: "/tmp"}
+                - {name: "PGDATABASE", value: "shop"}
+                - {name: "PGHOST", value: "orders-replica.shop"}
+                - {name: "PGSSLMODE", value: "verify-full"}
+                - {name: "PGSSLROOTCERT", value: "/etc/database/ca.crt"}
+              envFrom:
+                - secretRef: {name: "orders-database"}
+              resources:
+                limits:
+                  memory: 2Gi
+                requests:
+                  cpu: 250m
+                  memory: 1Gi
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              volumeMounts:
+                - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
+                - {name: comparison, mountPath: /etc/deliverystat/comparison, readOnly: true}
+                - {name: export, mountPath: /export}
+                - {name: client-tmp, mountPath: /tmp}
+                - {name: database, mountPath: /etc/database, readOnly: true}
+          containers:
+            - name: reconcile
+              image: "registry.example/deliverystat@sha256:0000000000000000000000000000000000000000000000000000000000000000"
+              imagePullPolicy: IfNotPresent
+              args:
+                - reconcile
+                - /export/rows
+                - --config=/export/deliverystat.yaml
+                - "--in-flight=30s"
+                - --record=1h
+                - --apply=false # an argument overrides every variable and setting
+              env:
+                - name: GOMEMLIMIT
+                  value: 1843MiB
+                - name: DELIVERYSTAT_AS_OF
+                  value: ""
+              resources:
+                limits:
+                  memory: 2Gi
+                requests:
+                  cpu: 250m
+                  memory: 1Gi
+              securityContext:
+                allowPrivilegeEscalation: false
+                capabilities:
+                  drop:
+                  - ALL
+                readOnlyRootFilesystem: true
+              volumeMounts:
+                - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
+                - {name: tmp, mountPath: /tmp}
+                - {name: profiles, mountPath: /etc/deliverystat/profiles, readOnly: true}
+                - {name: api-tls, mountPath: /etc/deliverystat/secrets/api-tls, readOnly: true}
+                - {name: api-tokens, mountPath: /etc/deliverystat/secrets/api-tokens, readOnly: true}
+                - {name: kafka-ca, mountPath: /etc/deliverystat/secrets/kafka-ca, readOnly: true}
+                - {name: kafka-client, mountPath: /etc/deliverystat/secrets/kafka-client, readOnly: true}
+                - {name: kafka-sasl, mountPath: /etc/deliverystat/secrets/kafka-sasl, readOnly: true}
+                - {name: schema-registry, mountPath: /etc/deliverystat/secrets/schema-registry, readOnly: true}
+                - {name: schema-registry-ca, mountPath: /etc/deliverystat/secrets/schema-registry-ca, readOnly: true}
+                - {name: schema-registry-client, mountPath: /etc/deliverystat/secrets/schema-registry-client, readOnly: true}
+                - {name: export, mountPath: /export, readOnly: true}
+          volumes:
+            - name: config
+              configMap: {name: deliverystat}
+            - name: tmp
+              emptyDir: {}
+            - name: profiles
+              configMap: {name: deliverystat-profiles}
+            - name: api-tls
+              secret: {secretName: "deliverystat-tls", defaultMode: 0440}
+            - name: api-tokens
+              secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
+            - name: kafka-ca
+              secret: {secretName: "main-cluster-ca-cert", defaultMode: 0440}
+            - name: kafka-client
+              secret: {secretName: "deliverystat-client", defaultMode: 0440}
+            - name: kafka-sasl
+              secret: {secretName: "deliverystat", defaultMode: 0440}
+            - name: schema-registry
+              secret: {secretName: "schema-registry", defaultMode: 0440}
+            - name: schema-registry-ca
+              secret: {secretName: "schemas-ca", defaultMode: 0440}
+            - name: schema-registry-client
+              secret: {secretName: "schemas-client", defaultMode: 0440}
+            - name: comparison
+              configMap: {name: deliverystat-database-comparison}
+            - name: export
+              emptyDir: {}
+            - name: client-tmp
+              emptyDir: {}
+            - name: database
+              secret: {secretName: "orders-database", defaultMode: 0440}
+---
 # Source: deliverystat/templates/strimzi.yaml
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaTopic
@@ -5527,6 +5807,31 @@ spec:
               or on (namespace, cronjob) kube_cronjob_created{cronjob=~".+-summaries-archive"}
           ) > 2 * 86400
         for: 10m
+        labels:
+          severity: warning
+      - alert: DeliverystatComparisonOverdue
+        annotations:
+          description: Three runs of reconcile --record in a row are missing, so lost
+            events would go unnoticed.
+          runbook_url: https://runbooks.example/DeliverystatComparisonOverdue.md
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} are not being compared with the database
+        expr: min by (namespace, job) (deliverystat_comparison_overdue) == 1
+        for: 5m
+        labels:
+          severity: warning
+      - alert: DeliverystatComparisonNeverRecorded
+        annotations:
+          description: Its first run started over an hour ago, and no run has recorded
+            a comparison with the database.
+          runbook_url: https://runbooks.example/DeliverystatComparisonNeverRecorded.md
+          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }}
+            has never succeeded'
+        expr: |
+          group by (namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-database-comparison"} > 0)
+            unless on (namespace, cronjob) kube_cronjob_status_last_successful_time > 0
+            unless on (namespace) last_over_time(deliverystat_warnings{type="differs_from_database"}[10m]) > 0
+        for: 1h
         labels:
           severity: warning
     - name: deliverystat-operations

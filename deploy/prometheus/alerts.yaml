@@ -341,3 +341,26 @@ groups:
           summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days"
           description: The last successful run was {{ $value | humanizeDuration }} ago. Kafka deletes summaries after 7 days.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatArchiveBehind.md
+      - alert: DeliverystatComparisonOverdue
+        # The gauge exists only after a recorded comparison, and has already waited for three intervals.
+        # One replica that knows a newer run is enough: the others then cannot read the desk topic.
+        expr: min by (namespace, job) (deliverystat_comparison_overdue) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not being compared with the database
+          description: Three runs of reconcile --record in a row are missing, so lost events would go unnoticed.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatComparisonOverdue.md
+      - alert: DeliverystatComparisonNeverRecorded
+        # The service learns of the job only from its first verdict, so this uses kube-state-metrics.
+        # While differs_from_database holds, a run records its verdict and still exits with 1.
+        expr: |
+          group by (namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-database-comparison"} > 0)
+            unless on (namespace, cronjob) kube_cronjob_status_last_successful_time > 0
+            unless on (namespace) last_over_time(deliverystat_warnings{type="differs_from_database"}[10m]) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has never succeeded"
+          description: Its first run started over an hour ago, and no run has recorded a comparison with the database.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatComparisonNeverRecorded.md

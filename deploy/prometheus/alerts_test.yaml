@@ -945,3 +945,63 @@ tests:
       - expr: ALERTS{alertname="DeliverystatNotificationsBehind"}
         eval_time: 40m
         exp_samples: []
+  - name: 'DeliverystatCountsUnreliable fires: the counts differ from the database'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="differs_from_database"}', values: '1x10'}
+    alert_rule_test:
+      - alertname: DeliverystatCountsUnreliable
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {namespace: shop, job: d, severity: warning, type: differs_from_database}
+            exp_annotations:
+              summary: Counts of shop/d may be wrong
+              description: Responses include the warning differs_from_database. Its detail in /v1/counts gives the cause and the fix.
+              runbook_url: https://deliverystat.example/runbooks/DeliverystatCountsUnreliable.md
+  - name: 'DeliverystatComparisonOverdue fires: three runs are missing, until the next one'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_comparison_overdue{namespace="shop",job="d",instance="a"}', values: '0x4 1x9 0x5'}
+      - {series: 'deliverystat_comparison_overdue{namespace="shop",job="d",instance="b"}', values: '0x4 1x9 0x5'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatComparisonOverdue",alertstate="firing"}
+        eval_time: 11m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatComparisonOverdue",alertstate="firing",job="d",namespace="shop",severity="warning"}', value: 1}]
+      - expr: ALERTS{alertname="DeliverystatComparisonOverdue"}
+        eval_time: 16m
+        exp_samples: []
+  - name: 'DeliverystatComparisonOverdue is quiet: one replica lacks the latest run, and a deployment never records'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_comparison_overdue{namespace="shop",job="d",instance="a"}', values: '0x20'}
+      - {series: 'deliverystat_comparison_overdue{namespace="shop",job="d",instance="b"}', values: '1x20'}
+      - {series: 'deliverystat_build_info{namespace="shop",job="never",instance="a"}', values: '1x20'}
+    promql_expr_test:
+      - expr: ALERTS{alertname=~"DeliverystatComparison.+"}
+        eval_time: 20m
+        exp_samples: []
+  - name: 'DeliverystatComparisonNeverRecorded fires: every run has failed, although another release has succeeded'
+    interval: 1m
+    input_series:
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="shop",cronjob="d-database-comparison"}', values: '_x15 900x14 1800x14 2700x14 3600x20'}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="shop",cronjob="e-database-comparison"}', values: '_x15 900x65'}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="shop",cronjob="e-database-comparison"}', values: '_x16 960x64'}
+      - {series: 'deliverystat_warnings{namespace="shop",job="d",instance="a",type="differs_from_database"}', values: '0x80'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatComparisonNeverRecorded",alertstate="firing"}
+        eval_time: 74m
+        exp_samples: []
+      - expr: ALERTS{alertname="DeliverystatComparisonNeverRecorded",alertstate="firing"}
+        eval_time: 76m
+        exp_samples: [{labels: 'ALERTS{alertname="DeliverystatComparisonNeverRecorded",alertstate="firing",cronjob="d-database-comparison",namespace="shop",severity="warning"}', value: 1}]
+  - name: 'DeliverystatComparisonNeverRecorded is quiet: a nightly job is not due yet, a job fails because of the warning, and another job is not ours'
+    interval: 1m
+    input_series:
+      - {series: 'kube_cronjob_created{namespace="nightly",cronjob="d-database-comparison"}', values: '0x80'}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="warned",cronjob="d-database-comparison"}', values: '_ 60x79'}
+      - {series: 'deliverystat_warnings{namespace="warned",job="d",instance="a",type="differs_from_database"}', values: '1x80'}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="shop",cronjob="backup"}', values: '_ 60x79'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeliverystatComparisonNeverRecorded"}
+        eval_time: 80m
+        exp_samples: []

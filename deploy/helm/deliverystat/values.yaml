@@ -199,6 +199,37 @@ archive:
     requests: {cpu: 250m, memory: 256Mi}
     limits: {memory: 512Mi}
 
+comparison:
+  # -- Query that exports the deliveries from your database, for a CronJob that runs `reconcile --record`. The client reads it
+  # unchanged from standard input. Empty disables the job. See `examples/compare-postgres.yaml` and `examples/compare-mysql.yaml`.
+  query: ""
+  # -- Time between two runs, which sets both the schedule and `--record`: minutes that divide an hour, hours that divide a day, or `1d`.
+  # `once` suspends the CronJob, and a run that you start promises no further one.
+  interval: 15m
+  # -- Time of one run in UTC. The other runs follow at the interval.
+  at: "00:00"
+  # -- Longest lag of the read replica that the client queries. The export is dated that long before the start of the query.
+  replicaLag: 0s
+  client:
+    # -- Image with your database client, `sh`, `date` and `cat`. It runs with the chart's security contexts.
+    image: ""
+    # -- The client and its arguments. It must print the rows with a header, and exit with an error if the query fails.
+    command: []
+    # -- Secret for the client only. Its keys become environment variables, and files in `/etc/database`.
+    secret: ""
+    # -- Environment variables of the client, such as `PGHOST`.
+    env: {}
+  # -- Flags of `reconcile` without the leading hyphens: `zone`, `file-profile`, `in-flight`, `override`, `timeout`, `output`.
+  flags: {}
+  # -- Egress rules for the database. Required if `networkPolicy.egress` is set, whose rules the job gets too.
+  egress: []
+  # -- Annotations of the job's own ServiceAccount. Defaults to `serviceAccount.annotations`. With MSK IAM, its role needs Kafka too.
+  serviceAccountAnnotations: {}
+  # -- Resources of the client, and then of `reconcile`, which needs about 500 MB per million rows of the export or of the table.
+  resources:
+    requests: {cpu: 250m, memory: 1Gi}
+    limits: {memory: 2Gi}
+
 monitoring:
   # -- Create a ServiceMonitor. Requires Prometheus Operator 0.78 or later.
   enabled: false

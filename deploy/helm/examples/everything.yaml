@@ -1,5 +1,5 @@
 # Every option: Strimzi, SCRAM over TLS, separate API pods, TLS
-# and tokens, profiles, sources, notifications, an archive in S3, monitoring.
+# and tokens, profiles, sources, notifications, an archive in S3, a comparison with the database, monitoring.
 config:
   kafka-brokers: [main-kafka-bootstrap.kafka:9093]
   topic-prefix: parcel-
@@ -54,6 +54,23 @@ archive:
   secret: deliverystat-bucket
   env: {AWS_REGION: eu-central-1}
   serviceAccountAnnotations: {eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books}
+comparison:
+  interval: 1h
+  at: "00:20"
+  replicaLag: 2m
+  client:
+    image: postgres:17-alpine
+    command: [psql, --no-psqlrc, --no-password, --quiet, --csv, --set=ON_ERROR_STOP=1]
+    secret: orders-database
+    env: {PGHOST: orders-replica.shop, PGDATABASE: shop, PGSSLMODE: verify-full, PGSSLROOTCERT: /etc/database/ca.crt}
+  query: |
+    SELECT delivery_id, status, status_changed_at AS occurred_at, closed_at, region, service FROM deliveries
+    WHERE status <> 'DONE' OR closed_at > now() - interval '8 days'
+  flags: {in-flight: 30s}
+  egress:
+    - ports: [{port: 5432}]
+      to:
+        - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: shop}}
 monitoring:
   enabled: true
   dashboard: true

@@ -115,7 +115,7 @@ are here and not in values.yaml, because `helm upgrade --reuse-values` from an o
 {{- include "deliverystat.overlay" (list $defaults (.Values.securityContext | default dict)) -}}
 {{- end }}
 
-{{- /* The part of the pod spec that replicas, the archive job and `helm test` share. */ -}}
+{{- /* The part of the pod spec that replicas, jobs and `helm test` share. */ -}}
 {{- define "deliverystat.everyPod" -}}
 automountServiceAccountToken: false
 # The variables of a service named deliverystat would look like settings.
