@@ -267,6 +267,7 @@ func TestADayInKubernetes(t *testing.T) {
 			require.True(t, statuses.CountsOnly)
 		}
 	})
+	day("compare with the database", 4, func(t *testing.T) { requireComparisons(t, l) })
 }
 
 // requireManifests requires that the API server accepts all rendered manifests that need no operator, and that

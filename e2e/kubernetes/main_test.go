@@ -57,7 +57,7 @@ func enter(ctx context.Context) (err error) {
 		return err
 	}
 	bin := filepath.Join(dir, "bin") + string(filepath.Separator)
-	if _, err := output(ctx, "env", "CGO_ENABLED=0", "go", "build", "-trimpath", "-o", bin, "../../cmd/deliverystat", "./pause"); err != nil {
+	if _, err := output(ctx, "env", "CGO_ENABLED=0", "go", "build", "-trimpath", "-o", bin, "../../cmd/deliverystat", "./pause", "./dbclient"); err != nil {
 		return err
 	}
 	if _, err := output(ctx, "./previous", filepath.Join(dir, "previous")); err != nil {
