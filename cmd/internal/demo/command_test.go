@@ -137,6 +137,7 @@ func TestDemoReportsTheResultsOfYourEvents(t *testing.T) {
 	require.Equal(t, http.StatusOK, taken.StatusCode)
 	_, body := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries?taken_by=kim")
 	require.Contains(t, body, `"by":"Kim"`, "found in any letter case, and shown as it was given")
+	require.Contains(t, body, `"compared_at":null`, "a file has no database")
 	require.NotContains(t, out.String(), "simulated")
 	require.Equal(t, 0, stop().Code)
 }

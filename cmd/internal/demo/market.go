@@ -1,7 +1,6 @@
 package demo
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -10,7 +9,6 @@ import (
 
 	"deliverystat/cmd/internal/service"
 	"deliverystat/cmd/internal/simulate"
-	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 )
@@ -25,16 +23,10 @@ const (
 )
 
 type market struct {
-	live   *simulator.Live
-	newest string              // a delivery to follow
-	last   map[string]delivery // each delivery of the past
-	until  time.Time           // when the past ends
-}
-
-// delivery is the last event of a delivery, and its first promise.
-type delivery struct {
-	codecs.Event
-	firstPromise int64
+	live     *simulator.Live
+	database *database
+	newest   string    // a delivery to follow
+	until    time.Time // when the past ends
 }
 
 // openMarket produces the past events of a market and a week of its history before the service starts,
@@ -53,7 +45,7 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*m
 		return nil, err
 	}
 	now := time.Now()
-	m := &market{live: live, last: map[string]delivery{}, until: now}
+	m := &market{live: live, database: &database{lifecycle: o.Lifecycle(), rows: map[string]delivery{}}, until: now}
 	err = simulate.ProducePast(ctx, live, producer, now.Add(-age), now.Add(-busy), quietRate, m.observe)
 	if err == nil {
 		err = simulate.ProducePast(ctx, live, producer, now.Add(-busy), now, busyRate, m.observe)
@@ -61,34 +53,37 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*m
 	if err = errors.Join(err, producer.Close()); err != nil {
 		return nil, err
 	}
-	defer func() { m.last = nil }() // frees the memory
-	return m, o.writeWeek(ctx, client, m.last, now)
+	rows, _ := m.database.snapshot()
+	return m, o.writeWeek(ctx, client, rows, now)
 }
 
-// observe tracks a produced record.
+// observe tracks a record of the past.
 func (m *market) observe(r *simulator.Record) {
 	if r.Kind == simulator.InOrder && r.Event.Sequence == 1 {
 		m.newest = r.Key
 	}
-	if d := m.last[r.Key]; r.Event.DeliveryID != "" && r.Event.OccurredAt >= d.OccurredAt {
-		m.last[r.Key] = delivery{r.Event, cmp.Or(d.firstPromise, r.Event.PromisedBy)}
-	}
+	m.database.observe(r)
 }
 
-// produceLive produces events until ctx ends.
+// produceLive produces events, and compares the counts with the database, until ctx ends.
 func (m *market) produceLive(ctx context.Context, o *Options, s *service.Service, client kafka.ClientConfig) error {
 	producer, err := simulate.NewProducer(client, o.Topics().Events, nil)
 	if err != nil {
 		return err
 	}
 	// Fill the gap while the service was starting.
-	err = simulate.ProducePast(ctx, m.live, producer, m.until, time.Now(), busyRate, func(*simulator.Record) {})
+	err = simulate.ProducePast(ctx, m.live, producer, m.until, time.Now(), busyRate, m.database.observe)
 	if err != nil {
 		return errors.Join(err, producer.Close())
 	}
-	next := func() (simulator.Record, bool) { return m.live.Next(time.Now()), true }
+	next := func() (simulator.Record, bool) {
+		r := m.live.Next(time.Now())
+		m.database.observe(&r)
+		return r, true
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return simulate.Produce(ctx, next, producer, o.Rate) })
 	group.Go(func() error { return o.printDelivery(ctx, s, m.newest) })
+	group.Go(func() error { return o.compareRegularly(ctx, m.database, client.Brokers) })
 	return errors.Join(group.Wait(), producer.Close())
 }
