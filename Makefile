@@ -182,7 +182,7 @@ $(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS) $(COMPARED)):
 
 .PHONY: outbox
 outbox: ## The outbox on PostgreSQL and MySQL 8.4, a failover of PostgreSQL 17, and change streams
-	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox|^TestAChangeStream' $(E2EFLAGS) ./e2e
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox|^TestAChangeStream|^TestTheChartsExamples' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos
 chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
