@@ -133,8 +133,9 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 
 	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Text: "the profile or the settings with which ${topic} is counted have changed, " +
 		"and earlier events are still counted as they were read then: run deliverystat reread"},
-	{Type: ProfileChanged, Reason: CauseInDoubt, Merge: MergeCounts, DisprovedBy: comparison.CoversTimes, Text: "reread could not read all events again, " +
-		"so some deliveries may still be counted as an earlier profile read them: " + removeDeleted},
+	{Type: ProfileChanged, Reason: CauseInDoubt, Merge: MergeCounts, DisprovedBy: comparison.CoversTimes, Text: "reread could not correct everything, " +
+		"so some deliveries may be missing, or still be counted as an earlier profile read them: " +
+		"run deliverystat reconcile FILE --as-of=now --apply --remove-missing --override=mass-close,mass-change with a current export${afterwards}"},
 
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +

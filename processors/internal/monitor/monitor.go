@@ -100,6 +100,7 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	}
 	if first && (c != nil || r.Value == nil || replacement.Is(r.Value)) {
 		m.compareReadings(r)
+		m.readDoubt(r)
 		m.readReport(r)
 	}
 	ticket := m.account(r, in, v, gained, first)

@@ -29,3 +29,18 @@ func (m *Monitor) compareReadings(r *kafka.Record) {
 		}
 	}
 }
+
+// readDoubt records that reread has left deliveries in doubt, if a record says so. The time is that of the run, so a rebuild
+// restores the same incident, and its acknowledgment stays valid.
+func (m *Monitor) readDoubt(r *kafka.Record) {
+	for _, h := range r.Headers {
+		if string(h.Key) != replacement.DoubtHeader {
+			continue
+		}
+		at, valid := replacement.ParseDoubt(h.Value)
+		if valid {
+			at = min(at, m.cfg.Now().UnixNano()) // no comparison could end an incident from the future
+			m.incidents.add(codecs.Incident{Cause: warnings.CauseInDoubt, Partition: m.cfg.Assignment.Partition, At: at})
+		}
+	}
+}
