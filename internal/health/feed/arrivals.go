@@ -2,6 +2,7 @@ package feed
 
 import (
 	"cmp"
+	"iter"
 	"slices"
 
 	"deliverystat/codecs"
@@ -61,6 +62,26 @@ func Gained(row *codecs.Row, e *codecs.Event) (gained Fields) {
 		gained |= 1 << startsAt
 	}
 	return gained
+}
+
+// Counting returns the fields of an event that affect a count, and whose absence is therefore a warning.
+func Counting(e *codecs.Event, dimensions []codecs.Attribute) Fields {
+	watched := Fields(1<<promisedBy | 1<<startsAt)
+	for _, a := range dimensions {
+		watched |= 1 << a
+	}
+	return Gained(nil, e) & watched
+}
+
+// Names yields the names of the fields in f.
+func (f Fields) Names() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for field := range numFields {
+			if f>>field&1 != 0 && !yield(fieldName(field)) {
+				return
+			}
+		}
+	}
 }
 
 // GainHour returns the hour in which the gains of an event count, or false if that is too long ago. It is that of the event
