@@ -152,5 +152,10 @@ func TestRereadTakesTheDeletedHeadOfASourceFromTheDeadLetters(t *testing.T) {
 	require.Contains(t, result.Stdout, "read 60 records and 120 dead letters, published 180 events to "+d.events()+"\ncorrected 180 deliveries\n")
 	require.Contains(t, result.Stdout, "\nsettled 180 rejected events")
 	require.Contains(t, result.Stdout, "note: 300 deliveries may still be counted wrongly", "their first events are no longer in the source")
+	warnings := d.countsAtEnd(d.one).Warnings
+	require.Len(t, warnings, 1)
+	require.Equal(t, "deliveries_in_doubt", warnings[0].Reason)
+	d.mustRun([]string{"warnings", "acknowledge", profileChanged}, "--note=only the status was renamed")
+	awaitWarningTypes(t, d.one)
 	d.requireRepaired(truth{Counts: map[string]int64{"CREATED": 150, "ASSIGNED": 60}, Live: 210, Closed: map[string]int64{"DELIVERED": 120}})
 }

@@ -32,7 +32,7 @@ type activity struct {
 // add records a valid event and its shift. Its record has a timestamp in milliseconds.
 func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 	e := &d.Event
-	if a.eventTime = max(a.eventTime, e.OccurredAt); e.Correction != nil && !e.Correction.FromStream() {
+	if a.eventTime = max(a.eventTime, e.OccurredAt); !fromStream(e) {
 		return
 	}
 	a.newest = max(a.newest, timestamp)
@@ -51,7 +51,9 @@ func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 func (r *run) readActivity(ctx context.Context) error {
 	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
 	for i := 0; counted != nil && i < len(counted.Topics); i++ {
-		if known := counted.Topics[i]; r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0) {
+		known := counted.Topics[i]
+		r.lastIgnored[r.accounts.topic(known.Source)] = known.LastIgnored
+		if r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0) {
 			t := r.report.topic(cmp.Or(known.Source, r.accounts.input))
 			t.known, t.dimensions = known, ledger.CommonDimensions(counted.Partitions)
 			for _, in := range known.Feed.Fields {
@@ -62,8 +64,8 @@ func (r *run) readActivity(ctx context.Context) error {
 	return err
 }
 
-const fieldStays = "field_missing stays recorded for %s of %s until deliverystat reread, without a topic and without --since, " +
-	"has run with a changed profile that finds it in the old and in the new events"
+const fieldStays = "field_missing stays recorded for %s of %s until deliverystat reread has ended profile_changed " +
+	"with a changed profile that finds the field in the events which lacked it"
 
 // activities returns what ends events_ignored, event_time_shifted and field_missing. It counts as no event.
 func (r *run) activities() (all []codecs.Activity) {
@@ -72,7 +74,7 @@ func (r *run) activities() (all []codecs.Activity) {
 		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
 			a.Last = last // the topic seems to have had only ignored records since an earlier event
 		}
-		if r.scope.whole && 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events {
+		if (r.scope.whole || r.scope.changed()) && 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events {
 			a.Unshifted = t.known.Shift.Last
 		}
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {

@@ -29,13 +29,15 @@ type collection struct {
 type entryKind int64
 
 const (
-	rowEntry    entryKind = iota // a record of the table
-	endingEntry                  // a record of the endings
-	oldEntry                     // an event or a replacement of the input
-	wantedEntry                  // an old event that was rejected or skipped, or whose topic was named
-	newEntry                     // an event as it is read now, or a replacement in a source
-	copyEntry                    // an event of a source that is a former input, with its origin in another source
-	letterEntry                  // an event of a dead letter; its offset may be that of another record by now
+	rowEntry     entryKind = iota // a record of the table
+	endingEntry                   // a record of the endings
+	oldEntry                      // an event or a replacement of the input
+	wantedEntry                   // an old event that was rejected or skipped, or whose topic was named
+	newEntry                      // an event as it is read now, or a replacement in a source
+	copyEntry                     // an event of a source that is a former input, with its origin in another source
+	letterEntry                   // an event of a dead letter; its offset may be that of another record by now
+	leftOutEntry                  // an event from before --since as it is read now, which only the guards see
+	futureEntry                   // an event that is now rejected as future, which only the guards see
 )
 
 // entry is one thing that was read about a delivery.
@@ -44,6 +46,8 @@ type entry struct {
 	origin    origin
 	timestamp int64  // of its record, in milliseconds
 	earlier   bool   // an old one was counted under earlier settings
+	current   bool   // the processors have read its record with the current profile
+	shift     int64  // the minutes of [ledger.ShiftOfEvent], if it is read now
 	key       []byte // of the record; empty if it is the ID
 	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone
 }
@@ -79,14 +83,15 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase[*counting.Settings
 	return &phases.Since(r.Offset)[0], c.trial || r.Offset < phases.Current().From
 }
 
-// addOld adds a record of the input as it was read at its time, and returns the outcome then.
-func (c *collection) addOld(r *kafka.Record, first origin) codecs.Outcome {
+// addOld adds a record of the input as it was read at its time, and returns the outcome then. current is as in [entry].
+func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.Outcome {
 	then, earlier := c.phaseOf(r)
 	e := entry{kind: oldEntry, origin: first, timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
 	if replacement.Is(r.Value) {
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &e)
 		return codecs.IsIgnored
 	}
+	e.current = current // a replacement may repeat what any profile has read
 	var d codecs.Decoded
 	in := table.Record(r)
 	then.Decoder.Decode(in, &d)
@@ -112,12 +117,10 @@ func (c *collection) add(u unit, e *entry) {
 	if topic < 0 {
 		topic, c.topics = len(c.topics), append(c.topics, e.origin.topic)
 	}
-	var earlier int64
-	if e.earlier {
-		earlier = 1
-	}
 	b, key := c.encoded[:0], e.key
-	for _, n := range [...]int64{int64(e.kind), int64(topic), int64(e.origin.partition), e.origin.offset, int64(e.origin.index), e.timestamp, earlier} {
+	for _, n := range [...]int64{
+		int64(e.kind), int64(topic), int64(e.origin.partition), e.origin.offset, int64(e.origin.index), e.timestamp, bit(e.earlier), bit(e.current), e.shift,
+	} {
 		b = binary.AppendVarint(b, n)
 	}
 	if string(key) == u.id {
@@ -127,19 +130,37 @@ func (c *collection) add(u unit, e *entry) {
 	c.spill.add(u, c.encoded)
 }
 
+func bit(set bool) int64 {
+	if set {
+		return 1
+	}
+	return 0
+}
+
 // each calls visit once for each delivery, with its entries in the order in which they were added. It empties c.
 func (c *collection) each(visit func(u unit, entries []entry) error) error {
+	return c.spill.each(c.decoding(visit))
+}
+
+// scan is like each, but c keeps its entries.
+func (c *collection) scan(visit func(u unit, entries []entry) error) error {
+	return c.spill.scan(c.decoding(visit))
+}
+
+// decoding returns the visitor of a spill that passes the values to visit as entries.
+func (c *collection) decoding(visit func(u unit, entries []entry) error) func(u unit, values [][]byte) error {
 	var entries []entry
-	return c.spill.each(func(u unit, values [][]byte) error {
+	return func(u unit, values [][]byte) error {
 		entries = entries[:0]
 		for _, value := range values {
 			r := fieldReader{value}
 			e := entry{kind: entryKind(r.number())}
 			e.origin = origin{topicPartition{c.topics[r.number()], int32(r.number())}, place{r.number(), int(r.number())}}
-			e.timestamp, e.earlier, e.key = r.number(), r.number() == 1, r.field()
+			e.timestamp, e.earlier, e.current = r.number(), r.number() == 1, r.number() == 1
+			e.shift, e.key = r.number(), r.field()
 			e.value = r.rest
 			entries = append(entries, e)
 		}
 		return visit(u, entries)
-	})
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/cmd/internal/command"
@@ -22,9 +23,11 @@ type Command struct {
 	config.SchemaRegistry
 
 	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: all of them."`
-	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly). The warning profile_changed then stays." placeholder:"TIME|DURATION"`
+	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly). The warning profile_changed then stays, unless the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
 	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
 	Timeout time.Duration `help:"Timeout of the command." default:"24h"`
+
+	Override []string `help:"Guards to switch off, comma-separated, if the profile is right for the earlier events too: events-ignored, event-time-shifted, field-missing." placeholder:"GUARD" repeatable:"" argsonly:""`
 
 	since time.Time // set by Check
 }
@@ -37,6 +40,11 @@ func (c *Command) Check(problems *config.Problems) {
 		problems.Add("since", "%q is in the future, so nothing would be read: want a past time, or a positive duration such as 2h", c.Since)
 	}
 	command.CheckTimeout(c.Timeout, problems)
+	for _, name := range c.Override {
+		if !slices.Contains(guards(), corrections.Guard(name)) {
+			problems.Add("override", "want one of %v, got %q", guards(), name)
+		}
+	}
 }
 
 // Run implements command.Command.
@@ -66,6 +74,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 // options reads the profiles as serve does.
 func (c *Command) options(p *command.Process) (o Options, err error) {
 	o = Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, DefaultProfile: c.Profile == codecs.BuiltinProfileName}
+	for _, name := range c.Override {
+		o.Overrides = append(o.Overrides, corrections.Guard(name))
+	}
 	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
 	if o.Input, err = serve.Decoder(); err != nil {
 		return o, err

@@ -65,7 +65,7 @@ func TestRereadKeepsOnlyTheEventsOfAListThatHaveBecomeInvalid(t *testing.T) {
 
 	require.Equal(t, 1, got.Code)
 	require.Contains(t, got.Stdout, "  1 still invalid (wrong_type)")
-	s.awaitState(3, 0)
+	s.awaitState(3, 0, inDoubt)
 	require.Equal(t, map[string]int64{"north": 1, "south": 2}, s.regions())
 }
 

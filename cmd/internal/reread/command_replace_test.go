@@ -116,9 +116,8 @@ func TestRereadKeepsWhatItCannotReadAgainAndSaysSo(t *testing.T) {
 
 	require.Equal(t, 1, got.Code)
 	require.Contains(t, got.Stdout, "  1 still invalid (wrong_type)")
-	require.Regexp(t, `note: 2 deliveries may still be counted wrongly \("expired"\), .*: run deliverystat reconcile FILE --apply`, got.Stdout)
-	require.Contains(t, got.Stdout, "note: orders has lost records of deliveries that may still be live")
-	s.awaitState(3, 0)
+	require.Regexp(t, `note: 2 deliveries may still be counted wrongly \("expired"\), .*\nnote: .*: run deliverystat reconcile FILE `, got.Stdout)
+	s.awaitState(3, 0, inDoubt)
 	require.Equal(t, map[string]int64{"north": 2, "south": 1}, s.regions())
 }
 
@@ -139,7 +138,7 @@ func TestRereadKeepsACorrectionAheadOfTheEventsThatItCorrected(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "note: 1 delivery may still be counted wrongly")
-	require.EqualValues(t, 1, s.awaitState(1, 0).Get("closed.CANCELLED").Int())
+	require.EqualValues(t, 1, s.awaitState(1, 0, inDoubt).Get("closed.CANCELLED").Int())
 	require.Contains(t, s.reread().Stdout, "corrected 0 deliveries\n")
 }
 
@@ -235,7 +234,7 @@ func TestRereadEndsTheWarningOfASourceThatWasRemovedSince(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "note: 1 delivery may still be counted wrongly")
-	s.awaitState(1, 0)
+	s.awaitState(1, 0, inDoubt)
 }
 
 // After a rebuild, the source other is the former input, and has what an earlier profile has read of orders.

@@ -353,7 +353,7 @@ func TestRereadTakesTheRecordsOfAFormerTopicFromTheDeadLetters(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "read 6 records and 4 dead letters, published 4 events")
-	s.awaitState(11, 0, "events_lost/topic_replaced")
+	s.awaitState(11, 0, inDoubt, "events_lost/topic_replaced") // the record of B0 is gone
 }
 
 func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {

@@ -21,6 +21,9 @@ func (r *run) readDeadLetters(ctx context.Context) error {
 	defer r.accounts.sortClaims()
 	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
 		c := r.accounts.addClaim(o.topicPartition, claim{place: o.place, timestamp: record.Timestamp.UnixMilli(), reason: l.Reason}, l.Rejection)
+		log := r.scope.log(o.topicPartition)
+		log.set(o.offset, wasTaken)
+		log.set(o.offset, wasRejected)
 		if r.accounts.log(o.topicPartition).reads(o.offset) {
 			return nil
 		}

@@ -9,7 +9,6 @@ import (
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
@@ -23,12 +22,16 @@ type tracedEvent struct {
 	copied bool   // a former input has it, and origin is in the source that this was filled from
 }
 
+// fromStream reports whether an event is one of the system of record, and no correction by an operator.
+func fromStream(e *codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() }
+
 // delivery is what a run has read about one unit.
 type delivery struct {
 	unit
 	key         []byte
 	row, ending []byte
 	old, fresh  []tracedEvent // without those that a replacement has retracted
+	surveyed    []tracedEvent // new readings that replace nothing
 	named       []int64       // by earlier replacements, which the table may have rejected
 }
 
@@ -40,8 +43,12 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 		if len(e.key) > 0 {
 			d.key = e.key
 		}
-		if e.kind == oldEntry || e.kind == wantedEntry {
+		switch e.kind {
+		case oldEntry, wantedEntry:
 			list = &d.old
+		case leftOutEntry, futureEntry:
+			list = &d.surveyed
+		default:
 		}
 		switch {
 		case e.kind == rowEntry:
@@ -218,36 +225,4 @@ func (c *collection) counted(row *codecs.Row, at counting.StreamTime) (codecs.Cl
 		return codecs.Closing{}, false
 	}
 	return st.Closing(), true
-}
-
-// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the start.
-// now is when the run began.
-func (c *collection) inDoubt(d *delivery, x *decision, now int64) bool {
-	if x.after == nil {
-		return false
-	}
-	at := counting.StreamTimeOf(c.rows[d.partition])
-	closing, counted := c.counted(x.after, at)
-	// Stream time never goes back, although the event that has moved it into the future may be retracted.
-	if at.Clock > counting.AddDuration(now, counting.FutureMargin) {
-		at.Clock = now
-		if closingNow, countedNow := c.counted(x.after, at); closingNow != closing || countedNow != counted {
-			return true
-		}
-	}
-	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool { return !e.FromStream() })
-	if corrected && len(x.Retract) > 0 { // if its events have gone to another ID, that lacks the correction
-		return counted || !slices.ContainsFunc(x.Add, func(e codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() })
-	}
-	// An event that the input has lost keeps its old reading, also beside a new one.
-	replaced := func(t int64) bool {
-		occurs := func(e tracedEvent) bool { return e.OccurredAt == t }
-		if slices.ContainsFunc(d.old, func(e tracedEvent) bool { return occurs(e) && e.entry.timestamp >= ledger.Millis(now) }) {
-			return true // it has arrived during the run
-		}
-		i := slices.IndexFunc(d.fresh, occurs)
-		return i >= 0 && (x.before == nil || d.fresh[i].origin.topic == c.settings.EventsTopic || slices.ContainsFunc(d.old, occurs) ||
-			!slices.ContainsFunc(x.before.Timeline, func(had codecs.StatusTimes) bool { return had.First == t || had.Last == t }))
-	}
-	return counted && slices.ContainsFunc(x.after.Timeline, func(t codecs.StatusTimes) bool { return !replaced(t.First) || !replaced(t.Last) })
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -62,26 +61,31 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 			return err
 		}
 	}
-	isInput, s := span.Topic == r.accounts.input, r.table.Settings
-	if span.From > 0 && r.Since.IsZero() && len(profileChanges(r.rows)) > 0 && (!isInput || len(r.Decoders) == 0) && !slices.Contains(r.report.Incomplete, span.Topic) {
-		counted, err := r.offsetAt(ctx, span, r.began.Add(-s.AbandonAfter))
-		if err != nil {
-			return err
-		}
-		if counted == span.From || s.AbandonAfter == 0 {
-			r.report.Incomplete = append(r.report.Incomplete, span.Topic)
-		}
-	}
+	isInput := span.Topic == r.accounts.input
 	if useful > span.From && r.Since.IsZero() && (!isInput || r.collection == nil || len(r.readers) == 0) {
 		r.report.topic(span.Topic).Older += useful - span.From
 	}
 	log := r.accounts.log(topicPartition{span.Topic, span.Partition})
 	log.read, log.from, log.to = !isInput || r.covers(""), from, to
-	if span.From = from; isInput && r.collection != nil { // earlier events are added again if they have the time of a retracted one
+	wanted := r.scope.log(topicPartition{span.Topic, span.Partition})
+	wanted.end = span.To
+	if from > span.From { // else the run would have read the deleted records too
+		wanted.from = from
+	}
+	span.From = from
+	switch {
+	case isInput && r.collection != nil: // earlier events are added again if they have the time of a retracted one
 		span.From = min(from, useful)
 		r.collection.dropPhasesBefore(span.Partition, span.From)
+	case !isInput && r.surveysEarlier():
+		span.From = min(from, useful)
 	}
 	return nil
+}
+
+// surveysEarlier reports whether the guards need the records before --since, to tell whether the run ends profile_changed.
+func (r *run) surveysEarlier() bool {
+	return !r.Since.IsZero() && r.changes.any() && whyOnlyAdd(r.accounts.rows) == ""
 }
 
 // firstUseful returns the record timestamp before which nothing is read, or zero. Older events than the limits can only be

@@ -17,6 +17,7 @@ import (
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/internal/testtier"
@@ -26,6 +27,9 @@ import (
 
 // The oracle is a table that has had the last settings from the start, and has never seen a replacement. The table
 // under test is the real first stage, and the run is the real one between its requests to Kafka.
+//
+// The counted deliveries must be exact, or a warning must stay. In either case, what Kafka has lost must keep its old reading.
+// No producer changes, so no guard may refuse a run.
 func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T) {
 	testtier.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, rt, rapid.Uint64().Draw(rt, "seed"))
@@ -53,6 +57,7 @@ func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T
 		w.finish(w.begin(), completed)
 
 		w.requireFresh()
+		w.requireExactOrWarned()
 		for _, m := range w.begin().batch.Pending {
 			id := fmt.Sprintf("%s", m.Key)
 			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
@@ -105,6 +110,10 @@ type world struct {
 	input                   []*kafka.Record
 	sourceStart, inputStart int
 	ids                     map[string]bool
+
+	incidents   []codecs.Incident // of profile_changed
+	inDoubt     bool              // a run has left that warning
+	lastIgnored int64
 }
 
 func oneOf[T any](w *world, values ...T) T { return values[w.IntN(len(values))] }
@@ -188,6 +197,7 @@ func (w *world) configure(c choices) {
 	w.rt.Logf("at input offset %d: %+v", len(w.input), c)
 	p, err := codecs.ParseProfile([]byte(c.profile()))
 	require.NoError(w.rt, err)
+	formerSource := w.source
 	w.source, err = p.NewSourceDecoder(codecs.FormatAuto, p.Lifecycle())
 	require.NoError(w.rt, err)
 	w.source = w.source.AnyKey()
@@ -200,6 +210,9 @@ func (w *world) configure(c choices) {
 	s.SetDecoder(w.decoder)
 	rules, err := counting.ParseSettings(s.Values(), s.Lifecycle)
 	require.NoError(w.rt, err)
+	if former != nil && !w.direct && formerSource.Reading() != w.source.Reading() {
+		w.warn("orders")
+	}
 	switch w.choices, w.settings = c, s; {
 	case former == nil:
 		w.table, w.log = processors.NewReplay(s), counting.NewSettingsLog(rules, w.decoder)
@@ -207,7 +220,14 @@ func (w *world) configure(c choices) {
 		w.log = w.log.Change(w.log.Last().Number+1, rules, w.decoder, counting.StreamTime(w.table.StreamTime()))
 		w.log.Begin(int64(len(w.input)))
 		w.table.Switch(s)
+		w.warn("")
 	}
+}
+
+// warn records that the profile of a source has changed, or the settings of the table.
+func (w *world) warn(source string) {
+	w.incidents = slices.DeleteFunc(w.incidents, func(in codecs.Incident) bool { return in.Source == source })
+	w.incidents = append(w.incidents, codecs.Incident{Cause: warnings.CauseProfileChanged, Source: source, To: int64(len(w.input))})
 }
 
 // expire lets retention delete the oldest records of the source, and perhaps some of their copies in the input.
@@ -262,6 +282,8 @@ func (w *world) arrive(n int) {
 		w.arrived = append(w.arrived, r)
 		if record := w.republished(&r, w.source); record != nil {
 			w.produce(record, true)
+		} else {
+			w.lastIgnored = r.Timestamp.UnixMilli()
 		}
 	}
 	w.pending = w.pending[n:]
@@ -291,14 +313,15 @@ func (w *world) begin() *run {
 	rows := []*codecs.Progress{{
 		Position: int64(len(w.input)), Clock: at.Clock, Horizon: at.Horizon, FirstRecord: at.FirstRecord, LastRecord: at.LastRecord,
 		Settings: w.settings.Values(), SettingsLog: codecs.NewSettingsLog(w.log.Entries),
-		Endings: codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: codecs.None},
+		Endings: codecs.Endings{Generation: 1, Reach: at.Reach, Until: at.EndingsUntil, InputStart: codecs.None}, Incidents: slices.Clone(w.incidents),
 	}}
 	r := newRun(&corrections.Table{Settings: w.settings, Deployment: corrections.Deployment{Topics: processors.NewTopics("", "events")}}, o, 1)
 	r.input, r.rows, r.limits, r.collection = w.decoder, rows, limitsOf(rows), newCollection(w.log.Settings, false)
-	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: true}
+	r.began, r.accounts.rows, r.lastIgnored["orders"] = w.arrived[len(w.arrived)-1].Timestamp, rows, w.lastIgnored
+	r.scope.log(topicPartition{"orders", 0}).end = int64(len(w.arrived))
 	r.addReaders()
 	*r.accounts.log(topicPartition{"events", 0}) = logAccount{read: true, to: rows[0].Position}
-	require.NoError(w.rt, r.collection.setRows(rows))
+	require.NoError(w.rt, r.beginComparing(rows))
 	for id := range w.ids {
 		if row := w.table.Row(id); row != nil {
 			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: w.settings.Lifecycle.AppendRow(nil, row)})
@@ -314,6 +337,11 @@ func (w *world) begin() *run {
 		if !w.arrived[i].correction {
 			require.NoError(w.rt, r.readRecord(w.t.Context(), &w.arrived[i].Record))
 		}
+	}
+	require.NoError(w.rt, r.applyGuards())
+	lost := func(offset int64) bool { return offset < int64(w.sourceStart) }
+	if r.scope.changed() && r.changes.concern("orders") && slices.ContainsFunc(r.suspectOffsets("orders")[0], lost) {
+		r.report.Incomplete = []string{"orders"}
 	}
 	require.NoError(w.rt, r.compareAll(w.t.Context()))
 	return r
@@ -335,11 +363,15 @@ func (w *world) finish(r *run, end fate) {
 			records[i] = &kafka.Record{Timestamp: m.Timestamp}
 			records[i].Key, _ = m.Key.Encode()
 			records[i].Value, _ = m.Value.Encode()
+			for _, h := range m.Headers {
+				records[i].Headers = append(records[i].Headers, &h)
+			}
 		}
 		slices.SortFunc(records, func(a, b *kafka.Record) int { return slices.Compare(a.Value, b.Value) }) // the order of a run is random
 		for _, record := range records[:n] {
 			w.arrive(w.IntN(2))
 			w.produce(record, end != rejected)
+			w.inDoubt = w.inDoubt || table.Header(record, replacement.DoubtHeader) != nil
 		}
 		r.batch.Pending = nil
 	}
@@ -354,10 +386,15 @@ func (w *world) finish(r *run, end fate) {
 		}
 	}))
 	send(len(r.batch.Pending))
+	w.inDoubt, w.incidents = w.inDoubt || len(r.report.doubts()) > 0, nil
+	corrected := slices.ContainsFunc(w.arrived, func(s sourceRecord) bool { return s.correction && string(s.Key) == r.report.FirstInDoubt })
+	if w.sourceStart == 0 && r.report.InDoubt > 0 && !corrected {
+		w.fail(r.report.FirstInDoubt, "%s is in doubt, although it has no correction and nothing is lost", r.report.FirstInDoubt)
+	}
 }
 
-// requireFresh compares each delivery with that of the oracle, which reads the records that the source has lost as they were read then.
-func (w *world) requireFresh() {
+// oracle returns a table that has had the last settings from the start. It reads the records that the source has lost with a decoder.
+func (w *world) oracle(ofLost *codecs.Decoder) *processors.Replay {
 	retained := map[int]bool{}
 	for _, r := range w.arrived[w.sourceStart:] {
 		retained[r.event] = true
@@ -366,7 +403,7 @@ func (w *world) requireFresh() {
 	for i := range w.arrived {
 		source := w.source
 		if !retained[w.arrived[i].event] {
-			source = w.first
+			source = ofLost
 		}
 		if record := w.republished(&w.arrived[i], source); record != nil {
 			w.ids[string(record.Key)] = true
@@ -379,8 +416,24 @@ func (w *world) requireFresh() {
 		`{"deliverystat_correction":{"kind":"import","by":"desk","reason":"test","as_of":%[1]q},"delivery_id":"clock","status":"CREATED","occurred_at":%[1]q,"sequence":1}`, now.UTC().Format(time.RFC3339))}
 	w.process(fresh, clock)
 	w.produce(clock, true)
+	return fresh
+}
+
+// requireFresh requires that each delivery is exact, apart from the records that the source has lost. Those keep their first reading.
+func (w *world) requireFresh() {
+	w.requireSame(w.oracle(w.first), w.shownDespiteLosses)
+}
+
+// requireExactOrWarned requires that each counted delivery is as if Kafka had lost nothing, unless a run has left a warning.
+func (w *world) requireExactOrWarned() {
+	if !w.inDoubt {
+		w.requireSame(w.oracle(w.source), w.shownIfCounted)
+	}
+}
+
+func (w *world) requireSame(fresh *processors.Replay, shown func(*processors.Replay, string) string) {
 	for _, id := range slices.Sorted(maps.Keys(w.ids)) {
-		got, want := w.shown(w.table, id), w.shown(fresh, id)
+		got, want := shown(w.table, id), shown(fresh, id)
 		// A delivery that has come back from its ending lacks the first event of its status if that was dropped there. A replacement has it.
 		if a, b := w.table.Row(id), fresh.Row(id); a != nil && b != nil && b.Partial() && a.StatusSince() <= min(b.PartialUntil, b.StatusSince()) {
 			want = strings.Replace(want, "since "+counting.FormatTime(b.StatusSince()), "since "+counting.FormatTime(a.StatusSince()), 1)
@@ -401,8 +454,26 @@ func (w *world) fail(id, format string, args ...any) {
 	w.rt.Fatalf(format, args...)
 }
 
+// shownIfCounted is like shown for a delivery that is live or recently closed.
+func (w *world) shownIfCounted(table *processors.Replay, id string) string {
+	row, c := table.Row(id), collection{settings: w.log.Settings}
+	if row == nil {
+		return "not counted"
+	}
+	_, counted := c.counted(row, counting.StreamTime(table.StreamTime()))
+	if !counted {
+		return "not counted"
+	}
+	return w.shown(table, id, false)
+}
+
+// shownDespiteLosses is like shown, without what a delivery may owe to records that the input has lost.
+func (w *world) shownDespiteLosses(table *processors.Replay, id string) string {
+	return w.shown(table, id, slices.ContainsFunc(w.input[:w.inputStart], func(r *kafka.Record) bool { return string(r.Key) == id }))
+}
+
 // shown returns the status, since, closed_at, dimension and promises of a delivery.
-func (w *world) shown(table *processors.Replay, id string) string {
+func (w *world) shown(table *processors.Replay, id string, lost bool) string {
 	row := cmp.Or(table.Row(id), table.Ending(id))
 	if row == nil {
 		return "nothing"
@@ -415,7 +486,7 @@ func (w *world) shown(table *processors.Replay, id string) string {
 		return "a live ending"
 	}
 	region, times := row.Attributes[codecs.Region].Value, row.Schedule.Times()
-	if slices.ContainsFunc(w.input[:w.inputStart], func(r *kafka.Record) bool { return string(r.Key) == id }) {
+	if lost {
 		// What no topic has any more may be the region that a retracted event has overwritten, or the closing of an earlier delivery of the ID.
 		region, times.FirstPromisedBy = "in doubt", 0
 	}

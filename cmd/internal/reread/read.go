@@ -26,6 +26,12 @@ const schemaTimeout = time.Minute
 func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
 	in := &rereadRecord{Record: record, first: firstOrigin(record), index: wholeRecord, claims: log.claimsOf(record.Offset, record.Timestamp.UnixMilli())}
+	r.markRetained(in)
+	// Timestamps need not grow with the offsets.
+	in.leftOut = r.surveysEarlier() && (record.Offset < log.from || record.Timestamp.Before(r.Since))
+	if in.leftOut {
+		return r.leaveOut(ctx, in, log)
+	}
 	if record.Topic == r.accounts.input {
 		reset := r.accounts.incident(codecs.CauseOffsetReset, "", record.Partition)
 		skipped := reset != nil && reset.From <= record.Offset && record.Offset < reset.To
@@ -44,6 +50,35 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 	return r.read(ctx, in)
 }
 
+// leaveOut shows a record from before --since to the guards. The record keeps its old reading, and is not settled.
+func (r *run) leaveOut(ctx context.Context, in *rereadRecord, log *logAccount) error {
+	if log.reads(in.Offset) {
+		r.accounts.fail(originOf(in.Record, wholeRecord))
+	}
+	r.scope.log(topicPartition{in.Topic, in.Partition}).set(in.Offset, isLeftOut)
+	switch {
+	case r.collection == nil:
+		return nil
+	case in.Topic != r.accounts.input:
+		return r.readSource(ctx, in)
+	}
+	r.collectOld(in, false)
+	if log.read && in.isOriginal() && !in.hasOnlyHeaders() {
+		r.readInput(in)
+	}
+	return nil
+}
+
+// markRetained records that a topic still has a record. With sources, the offsets of the input say nothing about a producer.
+func (r *run) markRetained(in *rereadRecord) {
+	if r.collection == nil || in.Topic == r.accounts.input && len(r.Decoders) > 0 {
+		return
+	}
+	log := r.scope.log(topicPartition{in.Topic, in.Partition})
+	log.set(in.Offset, isRetained)
+	log.date(in.Offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
+}
+
 // collectOld collects the old reading of a record of the input, and reports whether the record, if it is invalid now, has always been.
 func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 	r.scope.addCheckpoint(in.Record)
@@ -51,8 +86,21 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 		return false
 	}
 	_, earlier := r.collection.phaseOf(in.Record)
-	unchanged := covered && in.isOriginal() && !earlier // so the new reading is the old one
-	return unchanged || r.collection.addOld(in.Record, in.first) == codecs.IsRefused
+	in.unchanged = in.isOriginal() && !earlier
+	if covered && in.unchanged { // the new reading is the old one
+		return true
+	}
+	current := !r.changes.affect(in.first.topic, in.Record)
+	outcome := r.collection.addOld(in.Record, in.first, current)
+	if outcome != codecs.IsIgnored {
+		log := r.scope.log(in.first.topicPartition)
+		log.date(in.first.offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
+		log.set(in.first.offset, wasTaken)
+		if !current && outcome == codecs.IsEvent {
+			log.set(in.first.offset, wasTakenBefore)
+		}
+	}
+	return outcome == codecs.IsRefused
 }
 
 // rereads reports whether a record of the input is read again. covered means that the run may do so, and missed that
@@ -73,6 +121,8 @@ type rereadRecord struct {
 	claims    []*claim     // the dead letters of the record
 	letter    bool         // the record is taken from its dead letter
 	tolerated bool         // if it is invalid, it has always been, and its dead letter has expired
+	leftOut   bool         // it is from before --since, so only the guards see its new reading
+	unchanged bool         // the processors have read it from the input with the current settings
 	shift     codecs.Shift // of the event that is being read
 }
 
@@ -98,6 +148,9 @@ func (r *run) read(ctx context.Context, in *rereadRecord) error {
 
 func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 	record := in.Record
+	if in.leftOut && replacement.Is(record.Value) {
+		return nil
+	}
 	if r.collection != nil && replacement.Is(record.Value) { // the source is a former input
 		id, o := replacement.DeliveryID(record.Value), originOf(record, wholeRecord)
 		r.scope.add(o, true)
@@ -150,7 +203,7 @@ func (r *run) readInput(in *rereadRecord) {
 // readEvent collects or publishes a valid event with that key.
 func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decoded, v processors.Verdict) {
 	event := &d.Event
-	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), key: key}
+	e := entry{kind: newEntry, origin: o, timestamp: in.Timestamp.UnixMilli(), current: in.unchanged, shift: in.shift.Minutes, key: key}
 	switch first := in.first; { // the current profile has not read a copy
 	case in.Topic == r.accounts.input && first != o:
 		e.kind, e.origin = wantedEntry, first
@@ -159,8 +212,14 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 	case r.collection != nil && first.topic != o.topic && r.readers[first.topic] != nil:
 		e.kind, e.origin = copyEntry, first
 	}
+	if v.Result == processors.Applied && r.isFuture(event, r.partitionOf(key)) {
+		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(event.OccurredAt) + " is in the future"}
+	}
+	if r.collection != nil && e.kind == newEntry {
+		r.surveyEvent(in, e, d, v)
+	}
 	switch {
-	case !r.admit(in, o, &e, d, v):
+	case in.leftOut, !r.admit(in, o, &e, d, v):
 	case r.collection != nil:
 		r.collection.addEvent(r.partitionOf(key), &e, event, r.table.Settings.Lifecycle)
 	default:
@@ -168,12 +227,35 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 	}
 }
 
+// surveyEvent keeps what the guards need to know about the new reading of an event, and no replacement does.
+func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v processors.Verdict) {
+	log, offset := r.scope.log(e.origin.topicPartition), e.origin.offset
+	partition, lifecycle := r.partitionOf(e.key), r.table.Settings.Lifecycle
+	e.key = nil // it must not become the key of a replacement
+	switch {
+	case v.Result == processors.Ignored:
+		if !log.has(offset, isIgnored) {
+			r.survey.addIgnored(e.origin, e.timestamp)
+		}
+		log.set(offset, isIgnored)
+	case v.Reason == codecs.Future:
+		e.kind = futureEntry
+		r.collection.addEvent(partition, &e, &d.Event, lifecycle)
+	case v.Reason == "":
+		log.set(offset, hasEvent)
+		if in.unchanged {
+			log.set(offset, wasTaken)
+		}
+		if in.leftOut {
+			e.kind = leftOutEntry
+			r.collection.addEvent(partition, &e, &d.Event, lifecycle)
+		}
+	}
+}
+
 // admit records the verdict on an event, and reports whether it is to be counted.
 func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v processors.Verdict) bool {
 	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
-	if v.Result == processors.Applied && r.isFuture(e, partition) {
-		v = processors.Verdict{Result: processors.Refused, Reason: codecs.Future, Detail: "the event time " + counting.FormatTime(e.OccurredAt) + " is in the future"}
-	}
 	// Whether the table may have forgotten a delivery is decided later for a replacement, which knows all its events.
 	decidedLater := r.collection != nil && as.kind != wantedEntry
 	if decidedLater && !in.letter {

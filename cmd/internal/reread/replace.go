@@ -12,9 +12,9 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
@@ -62,11 +62,36 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	if slices.Contains(rows, nil) {
 		return fmt.Errorf("%s was emptied meanwhile: run the command again", r.table.Topics.DeliveryTable)
 	}
-	r.scope = scope{logs: map[topicPartition]*readLog{}, whole: r.Since.IsZero() && len(r.readers) == len(r.Decoders)}
-	if r.scope.whole {
+	return cmp.Or(r.checkUnchanged(rows), r.beginComparing(rows))
+}
+
+// beginComparing takes the checkpoint rows at which the table was read.
+func (r *run) beginComparing(rows []*codecs.Progress) error {
+	var horizon time.Time
+	if r.table.Settings.AbandonAfter > 0 {
+		horizon = r.began.Add(-r.table.Settings.AbandonAfter)
+	}
+	r.survey, r.changes = newSurvey(r.Since, horizon), r.changesIn(rows)
+	r.scope.allSources = len(r.readers) == len(r.Decoders)
+	r.scope.whole = r.scope.allSources && r.Since.IsZero()
+	return r.collection.setRows(rows)
+}
+
+// applyGuards decides, once all records are collected, whether the run may publish, and whether it ends profile_changed.
+func (r *run) applyGuards() error {
+	if err := r.survey.compare(r.collection, &r.scope, r.Progress); err != nil {
+		return err
+	}
+	r.judgment = judgment{survey: r.survey, misfits: r.survey.misfits(), earliest: limitsOf(r.collection.rows).earliest()}
+	r.report.Refusal = exit.With(exit.Usage, r.judgment.refusal(r.Overrides))
+	switch {
+	case r.report.Refusal != nil && r.DryRun: // it goes on to show the harm
+	case r.report.Refusal != nil:
+		return r.report.Refusal
+	case r.scope.whole, r.scope.allSources && r.judgment.sinceServes():
 		r.scope.repaired = profileChanges(r.accounts.rows)
 	}
-	return cmp.Or(r.checkUnchanged(rows), r.collection.setRows(rows))
+	return nil
 }
 
 // checkUnchanged returns an error unless the processors still read and count as the run does.
@@ -87,6 +112,12 @@ func (r *run) checkUnchanged(rows []*codecs.Progress) error {
 
 // replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until they are processed.
 func (r *run) replaceAll(ctx context.Context) error {
+	if err := r.applyGuards(); err != nil {
+		return err
+	}
+	if err := r.findIncomplete(ctx); err != nil {
+		return err
+	}
 	if err := r.compareAll(ctx); err != nil {
 		return err
 	}
@@ -127,8 +158,11 @@ func (r *run) compareAll(ctx context.Context) error {
 			}
 			return nil
 		}
-		if r.scope.changed() && c.inDoubt(d, &x, r.began.UnixNano()) {
+		var headers []kafka.Header
+		if r.inDoubt(d, &x) {
 			r.report.InDoubt, r.report.FirstInDoubt = r.report.InDoubt+1, min(d.id, cmp.Or(r.report.FirstInDoubt, d.id))
+			// The replacement may erase the evidence, and the run may be killed before it records its doubts.
+			headers = append(headers, doubtHeader(r.began))
 		}
 		if err := r.describe(d, &x); err != nil || !x.changed {
 			return err
@@ -136,19 +170,20 @@ func (r *run) compareAll(ctx context.Context) error {
 		for _, e := range d.fresh {
 			r.report.topic(e.entry.origin.topic).Published++
 		}
-		return r.send(ctx, d, x.Record)
+		return r.send(ctx, d, x.Record, headers...)
 	})
 }
 
 // send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
-func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record) error {
+func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, headers ...kafka.Header) error {
+	headers = append(headers, r.readingHeader)
 	var occurredAt int64
 	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
 		occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
 	}
 	for _, value := range r.collection.codec.Encode(record) {
 		r.add(&sarama.ProducerMessage{
-			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: []kafka.Header{r.readingHeader},
+			Partition: d.partition, Key: sarama.ByteEncoder(slices.Clone(d.key)), Value: sarama.ByteEncoder(value), Headers: headers,
 		}, occurredAt)
 	}
 	return r.flushIfFull(ctx)
@@ -163,7 +198,7 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 			return err
 		}
 		r.Progress("reading the events that have arrived meanwhile")
-		c.addOld(record, firstOrigin(record))
+		c.addOld(record, firstOrigin(record), true)
 	}
 	return c.each(func(u unit, entries []entry) error {
 		d := c.delivery(u, overtaken(entries))
@@ -174,17 +209,6 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 	})
 }
 
-func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
-	for _, row := range rows {
-		for i := 0; row != nil && i < len(row.Incidents); i++ {
-			if warnings.CauseOf(&row.Incidents[i]).Repair == warnings.RereadAll {
-				all = append(all, row.Incidents[i])
-			}
-		}
-	}
-	return all
-}
-
 // noteRemainingWarning says so if responses still ask for a run.
 func (r *run) noteRemainingWarning(ctx context.Context) error {
 	if r.DryRun {
@@ -193,8 +217,8 @@ func (r *run) noteRemainingWarning(ctx context.Context) error {
 	if err := r.refresh(ctx); err != nil {
 		return err
 	}
-	if len(profileChanges(r.rows)) > 0 {
-		r.report.Notes = append(r.report.Notes, "the warning profile_changed stays until deliverystat reread, without a topic and without --since, has replaced what was read")
+	if len(profileChanges(r.rows)) > 0 && !r.report.DoubtUnrecorded {
+		r.report.Notes = append(r.report.Notes, "the warning profile_changed stays until you run "+r.judgment.remainingRuns())
 	}
 	return nil
 }

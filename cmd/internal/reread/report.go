@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/plural"
 )
 
@@ -24,9 +25,13 @@ type Report struct {
 	Examples     []string // of those
 	InDoubt      int64    // counted deliveries that may still differ from what the profile would have given from the start
 	FirstInDoubt string
-	Incomplete   []string // topics that have lost records which could still be counted
+	Incomplete   []string // topics that have lost records which the earlier profile may have ignored, and the new one would count
 	Oversized    []string // IDs with too many records to compare; then nothing is settled
 	OnlyAdded    string   // why the run could not replace, and the fix; "" if it could
+
+	LeftUncorrected bool  // records before --since need the new profile, among those that need the earlier one
+	DoubtUnrecorded bool  // a processor cannot record that deliveries are in doubt, so profile_changed is not ended
+	Refusal         error // of the guards; only a dry run goes on after it
 }
 
 // Topic counts what was read of a source or of the input.
@@ -107,13 +112,8 @@ func (r *Report) Write(w io.Writer) error {
 	for _, note := range r.Notes {
 		b.WriteString("note: " + note + "\n")
 	}
-	const reconcile = "run deliverystat reconcile FILE --apply with a current export"
-	if r.InDoubt > 0 {
-		fmt.Fprintf(&b, "note: %s may still be counted wrongly (%q), because of corrections, events that could not be read again, or a stream time in the future: "+
-			"%s, after a wrong ID with --remove-missing\n", plural.Count(r.InDoubt, "delivery"), r.FirstInDoubt, reconcile)
-	}
-	for _, topic := range r.Incomplete {
-		fmt.Fprintf(&b, "note: %s has lost records of deliveries that may still be live, so those that the earlier profile ignored are missing: %s\n", topic, reconcile)
+	for _, note := range r.doubts() {
+		b.WriteString("note: " + note + "\n")
 	}
 	if r.OnlyAdded != "" {
 		b.WriteString("note: this run only adds events, so what an earlier profile has counted stays: " + r.OnlyAdded + "; then run it again\n")
@@ -124,8 +124,33 @@ func (r *Report) Write(w io.Writer) error {
 	return nil
 }
 
-// Err returns an error if events are known to be missing after the run.
+// doubts returns why the counts may still be wrong, followed by the fix, or nothing.
+func (r *Report) doubts() (notes []string) {
+	if r.InDoubt > 0 {
+		notes = append(notes, fmt.Sprintf("%s may still be counted wrongly (%q), because of corrections, events that could not be read again, or a stream time in the future",
+			plural.Count(r.InDoubt, "delivery"), r.FirstInDoubt))
+	}
+	for _, topic := range r.Incomplete {
+		notes = append(notes, topic+" has lost records of deliveries that may still be live, so those that the earlier profile ignored are missing")
+	}
+	if r.LeftUncorrected {
+		notes = append(notes, "some records before --since need the new profile too, and stay as they were read")
+	}
+	if len(notes) == 0 {
+		return nil
+	}
+	if r.DoubtUnrecorded {
+		notes = append(notes, "a processor of release 0.5.0 cannot record that, so the warning keeps asking for deliverystat reread until a run after the upgrade")
+	}
+	doubt := warnings.Described(codecs.Warning{Type: warnings.ProfileChanged, Reason: string(warnings.CauseInDoubt)}, nil)
+	return append(notes, "the warning profile_changed stays, because "+doubt.Detail)
+}
+
+// Err returns an error if a guard refuses a dry run, or if events are known to be missing after the run.
 func (r *Report) Err() error {
+	if r.Refusal != nil {
+		return r.Refusal
+	}
 	if ids := r.Oversized; len(ids) > 0 {
 		return fmt.Errorf("left out %s with over %d records, such as %q, so nothing was settled: if the table should not have them, "+
 			"run deliverystat remove with each, then deliverystat warnings acknowledge profile_changed", plural.Count(len(ids), "delivery ID"), maxValues, slices.Min(ids))

@@ -29,6 +29,8 @@ type Options struct {
 	Topic  string
 	Since  time.Time // the first record timestamp; zero for all that is possible
 	DryRun bool
+	// Overrides are the guards that do not stop the run.
+	Overrides corrections.Overrides
 
 	Input          *codecs.Decoder            // as the command's profile reads the input
 	DefaultProfile bool                       // no profile was given
@@ -51,6 +53,10 @@ type run struct {
 	began         time.Time
 	trial         bool        // a dry run with another lifecycle or mapping than the table's
 	collection    *collection // nil if the run only adds events
+	survey        *survey     // likewise
+	judgment      judgment
+	changes       changes
+	lastIgnored   map[string]int64 // by topic: the timestamp of the last record that the processors have ignored, in milliseconds
 	scope         scope
 	accounts      accounts
 	bookkeeping   bookkeeping
@@ -70,6 +76,9 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 	defer func() {
 		if r.batch.Close(); r.collection != nil {
 			r.collection.close()
+		}
+		if r.survey != nil {
+			r.survey.ignored.close()
 		}
 	}()
 	switch err := r.execute(ctx); {
@@ -107,6 +116,9 @@ func (r *run) execute(ctx context.Context) error {
 	if r.report.Earliest = r.limits.earliest(); err != nil || len(r.report.Oversized) > 0 {
 		return err
 	}
+	if err := r.recordDoubt(ctx); err != nil {
+		return err
+	}
 	if err := r.settle(ctx); err != nil {
 		return err
 	}
@@ -115,8 +127,9 @@ func (r *run) execute(ctx context.Context) error {
 
 func newRun(table *corrections.Table, o Options, partitions int) *run {
 	r := &run{
-		Options: o, began: time.Now(), readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{},
+		Options: o, began: time.Now(), readers: map[string]*processors.SourceReader{}, bookkeeping: bookkeeping{}, lastIgnored: map[string]int64{},
 		publisher: newPublisher(table, o.DryRun, partitions),
+		scope:     scope{logs: map[topicPartition]*readLog{}},
 		report:    &Report{DryRun: o.DryRun, Input: table.Topics.Events},
 	}
 	r.accounts, r.check = accounts{input: table.Topics.Events, scope: r.covers, logs: map[topicPartition]*logAccount{}}, r.checkUnchanged
@@ -179,7 +192,7 @@ func (r *run) prepare(ctx context.Context) error {
 	if err := r.readActivity(ctx); err != nil {
 		return err
 	}
-	r.accounts.rows = r.rows
+	r.accounts.rows, r.changes = r.rows, r.changesIn(r.rows)
 	return exit.With(exit.Usage, r.limits.check(r.Since, r.table.Settings))
 }
 
@@ -254,6 +267,11 @@ func (r *run) reportKey(partition int32) []byte {
 	}
 }
 
+// addHeader buffers a record without a value, which tells the processor of a partition something.
+func (r *run) addHeader(partition int32, h kafka.Header) {
+	r.add(&sarama.ProducerMessage{Partition: partition, Key: sarama.ByteEncoder(r.reportKey(partition)), Headers: []kafka.Header{h}}, 0)
+}
+
 // settle sends the reports, and waits until responses reflect them.
 func (r *run) settle(ctx context.Context) error {
 	r.bookkeeping.addRejected(r.accounts.rows)
@@ -261,7 +279,9 @@ func (r *run) settle(ctx context.Context) error {
 	r.report.Settled, r.report.Left = s.settled, s.left
 	s.reports[0].Activity = r.activities()
 	for _, in := range r.scope.repaired {
-		s.reports[in.Partition].Repairs = append(s.reports[in.Partition].Repairs, wholeRepair(&in))
+		if !r.report.DoubtUnrecorded {
+			s.reports[in.Partition].Repairs = append(s.reports[in.Partition].Repairs, wholeRepair(&in))
+		}
 	}
 	for p := range s.reports {
 		var headers []kafka.Header
@@ -275,7 +295,7 @@ func (r *run) settle(ctx context.Context) error {
 			headers = append(headers, reportHeader(report))
 		}
 		for _, h := range headers {
-			r.add(&sarama.ProducerMessage{Partition: int32(p), Key: sarama.ByteEncoder(r.reportKey(int32(p))), Headers: []kafka.Header{h}}, 0)
+			r.addHeader(int32(p), h)
 		}
 	}
 	return r.drain(ctx)

@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"math"
 	"slices"
 
 	"deliverystat/codecs"
@@ -11,32 +12,49 @@ import (
 
 // scope is what a run has read again.
 type scope struct {
-	logs     map[topicPartition]*readLog
-	whole    bool              // all records of all sources are read
-	repaired []codecs.Incident // the changes of a profile that were recorded before the run, if it is whole
+	logs       map[topicPartition]*readLog
+	allSources bool              // no source is left out
+	whole      bool              // all records of all sources are read
+	repaired   []codecs.Incident // the changes of a profile that were recorded before the run, if the run ends them
 }
 
 // changed reports whether the run ends the warning profile_changed.
 func (s *scope) changed() bool { return len(s.repaired) > 0 }
 
-// readLog is the records of one partition that have a new reading, which may be that they are no event.
+// readLog is what a run knows about the records of one partition.
 type readLog struct {
-	offsets    map[int64]uint64 // a bit for each, by offset / 64: compaction leaves gaps of any size
-	invalid    map[place]bool   // events within those records
-	replacedAt int64            // when the topic was last found recreated or truncated, in milliseconds
+	marks
+	invalid    map[place]bool // events within the records that have a new reading
+	replacedAt int64          // when the topic was last found recreated or truncated, in milliseconds
+
+	from, end int64 // the offsets that the run wants, whether or not the topic has them
+	// The first known offset since the horizon of the survey, and 1 + the last one before it.
+	firstRecent, afterOld int64
 }
 
 func (s *scope) log(at topicPartition) *readLog {
 	if s.logs[at] == nil {
-		s.logs[at] = &readLog{offsets: map[int64]uint64{}, invalid: map[place]bool{}}
+		s.logs[at] = &readLog{marks: marks{}, invalid: map[place]bool{}, firstRecent: math.MaxInt64}
 	}
 	return s.logs[at]
 }
 
+// date records whether the record at an offset is from after the horizon of the survey.
+func (l *readLog) date(offset int64, recent bool) {
+	if recent {
+		l.firstRecent = min(l.firstRecent, offset)
+	} else {
+		l.afterOld = max(l.afterOld, offset+1)
+	}
+}
+
+// firstRelevant returns the first offset whose record may belong to a live delivery.
+func (l *readLog) firstRelevant() int64 { return max(l.from, min(l.afterOld, l.firstRecent)) }
+
 // add records that an event was read. One that is invalid now keeps its old reading.
 func (s *scope) add(o origin, valid bool) {
 	if l := s.log(o.topicPartition); valid {
-		l.offsets[o.offset/64] |= 1 << (o.offset % 64)
+		l.set(o.offset, isReadAgain)
 	} else if o.index != wholeRecord {
 		l.invalid[o.place] = true
 	}
@@ -65,5 +83,19 @@ func (s *scope) origin(old *tracedEvent) origin {
 func (s *scope) supersedes(old *tracedEvent) bool {
 	o := s.origin(old)
 	l := s.logs[o.topicPartition]
-	return l != nil && o.offset >= 0 && l.offsets[o.offset/64]>>(o.offset%64)&1 == 1 && !l.invalid[o.place]
+	return l != nil && l.has(o.offset, isReadAgain) && !l.invalid[o.place]
+}
+
+// leavesOut reports whether the record of an old reading is from before --since.
+func (s *scope) leavesOut(old *tracedEvent) bool {
+	o := s.origin(old)
+	l := s.logs[o.topicPartition]
+	return !s.whole && l != nil && (o.offset < l.from || l.has(o.offset, isLeftOut))
+}
+
+// ignores reports whether the new profile ignores the record of an old reading.
+func (s *scope) ignores(old *tracedEvent) bool {
+	o := s.origin(old)
+	l := s.logs[o.topicPartition]
+	return l != nil && l.has(o.offset, isIgnored) && !l.has(o.offset, hasEvent)
 }

@@ -83,8 +83,16 @@ func spillError(err error) error {
 // each calls visit once for each unit, with its values in the order in which they were added. It leaves out
 // the units with more than maxValues, and empties s.
 func (s *spill) each(visit func(u unit, values [][]byte) error) error {
+	err := s.scan(visit)
+	s.buckets = [spillBuckets]bucket{}
+	return err
+}
+
+// scan is like each, but s keeps its values.
+func (s *spill) scan(visit func(u unit, values [][]byte) error) error {
+	s.oversized = nil
 	for i := 0; i < spillBuckets && s.err == nil; i++ {
-		values, err := s.take(&s.buckets[i])
+		values, err := s.load(&s.buckets[i])
 		if err != nil {
 			return spillError(err)
 		}
@@ -99,8 +107,8 @@ func (s *spill) each(visit func(u unit, values [][]byte) error) error {
 	return s.err
 }
 
-// take empties a bucket, and returns its values.
-func (s *spill) take(b *bucket) (values map[unit][][]byte, err error) {
+// load returns the values of a bucket.
+func (s *spill) load(b *bucket) (values map[unit][][]byte, err error) {
 	values = map[unit][][]byte{}
 	add := func(part []byte) {
 		for r := (fieldReader{part}); len(r.rest) > 0; {
@@ -121,7 +129,6 @@ func (s *spill) take(b *bucket) (values map[unit][][]byte, err error) {
 		add(part)
 	}
 	add(b.buffer)
-	*b = bucket{}
 	return values, nil
 }
 

@@ -1,0 +1,60 @@
+package reread
+
+import (
+	"math"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors/kafka"
+)
+
+// changes says which topics an earlier profile has read. It has the offset, by partition of the input, before which that happened.
+// A change of the table's settings counts as one of the input.
+type changes map[string]map[int32]int64
+
+// changesIn returns the changes that checkpoint rows have recorded, and those that the profile of a dry run would cause.
+func (r *run) changesIn(rows []*codecs.Progress) changes {
+	all := changes{}
+	add := func(source string, partition int32, before int64) {
+		topic := r.accounts.topic(source)
+		if all[topic] == nil {
+			all[topic] = map[int32]int64{}
+		}
+		all[topic][partition] = before
+	}
+	for _, in := range profileChanges(rows) {
+		add(in.Source, in.Partition, in.To)
+	}
+	for p, row := range rows {
+		for _, source := range r.readings.Changed(replacement.RecordedIn(row)) {
+			add(source, int32(p), math.MaxInt64)
+		}
+		if r.trial {
+			add("", int32(p), math.MaxInt64)
+		}
+	}
+	return all
+}
+
+// profileChanges returns the incidents that ask for a run.
+func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
+	for _, row := range rows {
+		for i := 0; row != nil && i < len(row.Incidents); i++ {
+			if warnings.CauseOf(&row.Incidents[i]).Repair == warnings.RereadAll {
+				all = append(all, row.Incidents[i])
+			}
+		}
+	}
+	return all
+}
+
+func (all changes) any() bool { return len(all) > 0 }
+
+// concern reports whether the profile of a topic has changed. The unknown topic "" may be any.
+func (all changes) concern(topic string) bool { return all[topic] != nil || topic == "" && all.any() }
+
+// affect reports whether an earlier profile of a topic has read the event in a record of the input.
+func (all changes) affect(topic string, r *kafka.Record) bool {
+	return r.Offset < all[topic][r.Partition]
+}

@@ -1,0 +1,185 @@
+package reread
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/health/ledger"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors/kafka"
+)
+
+func doubtHeader(at time.Time) kafka.Header {
+	return kafka.Header{Key: []byte(replacement.DoubtHeader), Value: replacement.FormatDoubt(at)}
+}
+
+// recordDoubt raises the warning deliveries_in_doubt if the run needs it, and waits until responses have it. Only then may
+// the run end profile_changed, so responses have one of the two wherever the run is killed.
+func (r *run) recordDoubt(ctx context.Context) error {
+	r.report.LeftUncorrected = r.scope.changed() && !r.scope.whole && (r.judgment.lastLeft() > 0 || r.leavesEarlierLifecycle())
+	if r.DryRun || !r.scope.changed() || len(r.report.doubts()) == 0 {
+		return nil
+	}
+	now := time.Now()
+	for _, in := range r.scope.repaired {
+		r.addHeader(in.Partition, doubtHeader(now))
+	}
+	if err := r.drain(ctx); err != nil {
+		return err
+	}
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	isDoubt := func(in codecs.Incident) bool { return in.Cause == warnings.CauseInDoubt }
+	r.report.DoubtUnrecorded = slices.ContainsFunc(r.scope.repaired, func(in codecs.Incident) bool {
+		row := r.rows[in.Partition]
+		return row == nil || !slices.ContainsFunc(row.Incidents, isDoubt)
+	})
+	return nil
+}
+
+// leavesEarlierLifecycle reports whether the input has records from before a change of the statuses. Such a change concerns
+// the records before --since too.
+func (r *run) leavesEarlierLifecycle() bool {
+	if !r.changes.concern(r.accounts.input) {
+		return false
+	}
+	for _, phases := range r.collection.phases {
+		for _, then := range phases {
+			if then.Settings.Lifecycle.Version() != r.collection.settings.Lifecycle.Version() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the start.
+// A run that does not end profile_changed reports only the doubts whose evidence its replacement erases.
+func (r *run) inDoubt(d *delivery, x *decision) bool {
+	if x.after == nil || !r.changes.any() {
+		return false
+	}
+	c := r.collection
+	_, counted := c.counted(x.after, counting.StreamTimeOf(c.rows[d.partition]))
+	erased := r.correctionMisleads(d, x, counted) || counted && r.keepsLostReading(d, x)
+	if !r.scope.changed() {
+		return erased && x.changed
+	}
+	return erased || r.expiredEarly(d, x) || counted && (r.keepsOldReading(d) || r.hasUnknownEvent(d, x))
+}
+
+// expiredEarly reports whether a stream time in the future has changed how a delivery counts. Stream time never goes back,
+// although the event that has moved it there may be retracted.
+func (r *run) expiredEarly(d *delivery, x *decision) bool {
+	c, now := r.collection, r.began.UnixNano()
+	at := counting.StreamTimeOf(c.rows[d.partition])
+	if at.Clock <= counting.AddDuration(now, counting.FutureMargin) {
+		return false
+	}
+	closing, counted := c.counted(x.after, at)
+	at.Clock = now
+	closingNow, countedNow := c.counted(x.after, at)
+	return closingNow != closing || countedNow != counted
+}
+
+// keepsOldReading reports whether a delivery keeps an event that an earlier profile has read, because its record is lost or invalid.
+func (r *run) keepsOldReading(d *delivery) bool {
+	fine := make(map[uint64]bool, len(d.old)) // by hash, because a duplicate stands in for a lost record
+	for i := range d.fresh {
+		fine[d.fresh[i].Hash] = true
+	}
+	for i := range d.old {
+		e := &d.old[i]
+		if !fromStream(&e.Event) || e.entry.current || !r.changes.concern(e.origin.topic) || r.scope.supersedes(e) || r.scope.leavesOut(e) {
+			fine[e.Hash] = true
+		}
+	}
+	return slices.ContainsFunc(d.old, func(e tracedEvent) bool { return !fine[e.Hash] })
+}
+
+// keepsLostReading reports whether a source has an event whose old reading the input has lost. That stays beside the new one.
+func (r *run) keepsLostReading(d *delivery, x *decision) bool {
+	if x.before == nil {
+		return false
+	}
+	input := r.accounts.input
+	return slices.ContainsFunc(timesOf(x.before), func(t int64) bool {
+		i := slices.IndexFunc(d.fresh, occursAt(t))
+		if i < 0 || slices.ContainsFunc(d.old, streamEventAt(t)) {
+			return false
+		}
+		e := &d.fresh[i]
+		return e.origin.topic != input && (r.changes.concern(e.origin.topic) || r.changes.concern(input))
+	})
+}
+
+// hasUnknownEvent reports whether the timeline of a delivery has an event that no topic has any more.
+func (r *run) hasUnknownEvent(d *delivery, x *decision) bool {
+	return slices.ContainsFunc(timesOf(x.after), func(t int64) bool {
+		corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool { return e.OccurredAt == t })
+		known := slices.ContainsFunc(d.fresh, occursAt(t)) || slices.ContainsFunc(d.old, occursAt(t))
+		return !corrected && !known && ledger.Millis(t) >= r.survey.since
+	})
+}
+
+// timesOf returns the event times that a row remembers.
+func timesOf(row *codecs.Row) (all []int64) {
+	for _, t := range row.Timeline {
+		all = append(all, t.First, t.Last)
+	}
+	return all
+}
+
+func occursAt(t int64) func(tracedEvent) bool {
+	return func(e tracedEvent) bool { return e.OccurredAt == t }
+}
+
+func streamEventAt(t int64) func(tracedEvent) bool {
+	return func(e tracedEvent) bool { return e.OccurredAt == t && fromStream(&e.Event) }
+}
+
+// correctionMisleads reports whether a correction or an import keeps a delivery as the earlier profile has read it.
+func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
+	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool { return !e.FromStream() })
+	imported := slices.ContainsFunc(d.fresh, func(e tracedEvent) bool { return !fromStream(&e.Event) }) // a row does not list imports
+	if len(x.Retract) == 0 || !corrected && !imported {
+		return false
+	}
+	old := slices.DeleteFunc(slices.Clone(d.old), func(e tracedEvent) bool { return !fromStream(&e.Event) })
+	fresh := slices.DeleteFunc(slices.Clone(old), func(e tracedEvent) bool { return x.Retracts(e.OccurredAt) })
+	for _, e := range x.Add {
+		if fromStream(&e) {
+			fresh = append(fresh, tracedEvent{Event: e})
+		}
+	}
+	gone := slices.DeleteFunc(slices.Clone(old), func(e tracedEvent) bool { return slices.ContainsFunc(fresh, occursAt(e.OccurredAt)) })
+	moved := slices.ContainsFunc(gone, func(e tracedEvent) bool { return !r.scope.ignores(&e) })
+	if len(fresh) == 0 { // if its events have gone to another ID, that lacks the correction
+		return moved || counted && len(gone) > 0
+	}
+	c := r.collection
+	at := counting.StreamTimeOf(c.rows[d.partition])
+	was, wanted, is := c.factsOf(d.id, old, at), c.factsOf(d.id, fresh, at), facts(c.settings, x.after, at)
+	if !counted || slices.Equal(is, wanted) { // the corrections have no effect
+		return false
+	}
+	if moved { // a correction is stamped after the latest event as it was read
+		return true
+	}
+	return slices.ContainsFunc(is, func(fact codecs.Setting) bool {
+		before, now := counting.ValueOf(was, fact.Name), counting.ValueOf(wanted, fact.Name)
+		return fact.Value == before && before != now
+	})
+}
+
+// factsOf returns what users would see of a delivery that has only some events.
+func (c *collection) factsOf(id string, events []tracedEvent, at counting.StreamTime) []codecs.Setting {
+	r := withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: id}}, slices.Clone(events))
+	row, _ := c.settings.Replace(nil, nil, &r.Replacement, at)
+	return facts(c.settings, row, at)
+}

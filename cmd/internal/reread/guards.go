@@ -1,0 +1,219 @@
+package reread
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/corrections"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/ledger"
+)
+
+// The guards keep a profile that was edited for the new events of a producer from spoiling the earlier ones. Each is named
+// after the warning whose check it applies to the new reading.
+//
+// An ordinary correction can make records look worse too: a filter for test orders ignores records that were counted.
+// Those records are spread among the others. After a change of the producer, they precede the others.
+const (
+	guardIgnored corrections.Guard = "events-ignored"
+	guardShifted corrections.Guard = "event-time-shifted"
+	guardField   corrections.Guard = "field-missing"
+)
+
+func guards() []corrections.Guard { return []corrections.Guard{guardIgnored, guardShifted, guardField} }
+
+// misfit is a period of a topic that the earlier profile has read correctly, and the new one does not.
+type misfit struct {
+	trend
+	topic string
+	guard corrections.Guard
+	field string // with guardField
+}
+
+// prefix returns for how long the worse records have preceded the first record that passes. It is negative if none has.
+func (t *trend) prefix() time.Duration {
+	return time.Duration(t.passed.first-t.worse.first) * time.Millisecond
+}
+
+// ends reports whether the worse records give way to those that pass. Producers that are updated one by one cause an overlap.
+func (t *trend) ends() bool {
+	overlap := time.Duration(t.worse.last-t.passed.first) * time.Millisecond
+	return t.passed.records == 0 || t.prefix() > max(0, overlap)
+}
+
+// lasts reports whether no record has passed for longer than a quiet night can explain.
+func (t *trend) lasts() bool { return t.prefix() > ledger.MaxIgnoring }
+
+// shifts returns the trend of the event times. As for event_time_shifted, most events of an hour decide, because a late event can
+// look shifted by chance. A change may be early in its hour, so the worse records of the hour after a failing one count too.
+func (t *topicSurvey) shifts() (sum trend) {
+	previousFails := true
+	for _, number := range slices.Sorted(maps.Keys(t.zone)) {
+		hour := t.zone[number]
+		fails := hour.worse.records > hour.passed.records
+		if fails || previousFails {
+			sum.worse.merge(hour.worse)
+		}
+		if !fails {
+			sum.passed.merge(hour.passed)
+		}
+		previousFails = fails
+	}
+	sum.victims = sum.worse.records
+	return sum
+}
+
+// misfits returns those of a topic.
+func (t *topicSurvey) misfits(topic string) (all []misfit) {
+	add := func(m misfit, fails bool) {
+		if fails && m.victims >= feed.MinEvents {
+			m.topic = topic
+			all = append(all, m)
+		}
+	}
+	// If the earlier profile has read the first remaining event too, the filter was narrowed, and probably on purpose.
+	filter, narrowed := t.filter, t.filter.passed.records > 0 && t.firstShared == t.filter.passed.first
+	if narrowed {
+		add(misfit{trend: filter, guard: guardIgnored}, filter.ends() && filter.lasts())
+	} else {
+		add(misfit{trend: filter, guard: guardIgnored}, filter.ends() || filter.lasts())
+	}
+	shifts := t.shifts()
+	add(misfit{trend: shifts, guard: guardShifted}, shifts.ends() || shifts.lasts())
+	for _, name := range slices.Sorted(maps.Keys(t.fields)) {
+		field := *t.fields[name]
+		mapped := field.passed.records > 0 // a field that no event has raises no warning, and may have been removed on purpose
+		add(misfit{trend: field, guard: guardField, field: name}, mapped && (field.ends() || field.lasts()))
+	}
+	return all
+}
+
+// misfits returns those of all topics.
+func (s *survey) misfits() (all []misfit) {
+	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
+		all = append(all, s.topics[topic].misfits(topic)...)
+	}
+	return all
+}
+
+func (m *misfit) String() string {
+	when := fmt.Sprintf("of %s from %s to %s", m.topic, formatMillis(m.worse.first), formatMillis(m.worse.last))
+	switch m.guard {
+	case guardIgnored:
+		return fmt.Sprintf("ignores %d counted records %s", m.worse.records, when)
+	case guardShifted:
+		return fmt.Sprintf("shifts the times of %d events %s away from their record timestamps", m.worse.records, when)
+	default:
+		return fmt.Sprintf("takes %s from %d deliveries %s", m.field, m.victims, when)
+	}
+}
+
+func formatMillis(at int64) string { return time.UnixMilli(at).UTC().Format(time.RFC3339Nano) }
+
+// judgment is what the guards conclude from a survey.
+type judgment struct {
+	*survey
+	misfits  []misfit
+	earliest time.Time // the earliest --since that the table allows
+}
+
+// lastUnfit returns the timestamp of the last record that a run must leave out because of the misfits.
+func (j *judgment) lastUnfit(misfits []misfit) (last int64) {
+	for _, m := range misfits {
+		last = max(last, m.worse.last, j.earliest.UnixMilli()-1)
+	}
+	return last
+}
+
+// sinceAfter returns the --since that leaves out the records of the misfits, and no later record that needs the new profile.
+func (j *judgment) sinceAfter(misfits []misfit) string {
+	last := j.lastUnfit(misfits)
+	var following period
+	for name, t := range j.topics {
+		following.merge(t.improved)
+		if len(j.of(name)) == 0 {
+			following.merge(t.differing)
+		}
+	}
+	for _, m := range misfits {
+		following.merge(m.passed)
+	}
+	since := max(last+1, min(following.first, time.Now().UnixMilli()))
+	wholeSecond := since - since%time.Second.Milliseconds()
+	if wholeSecond > last {
+		since = wholeSecond
+	}
+	return "--since=" + formatMillis(since)
+}
+
+// of returns the misfits of a topic.
+func (j *judgment) of(topic string) []misfit {
+	return slices.DeleteFunc(slices.Clone(j.misfits), func(m misfit) bool { return m.topic != topic })
+}
+
+// commands returns the runs that correct all topics and spoil none. The last one ends profile_changed.
+func (j *judgment) commands() string {
+	var all []string
+	last := j.lastUnfit(j.misfits)
+	for _, topic := range slices.Sorted(maps.Keys(j.topics)) {
+		own, differing := j.of(topic), j.topics[topic].differing
+		switch {
+		case len(own) > 0 && j.lastUnfit(own) < last:
+			all = append(all, "deliverystat reread "+topic+" "+j.sinceAfter(own))
+		case len(own) == 0 && differing.records > 0 && differing.first <= last:
+			all = append(all, "deliverystat reread "+topic)
+		}
+	}
+	return strings.Join(append(all, "deliverystat reread "+j.sinceAfter(j.misfits)), ", then ")
+}
+
+// refusal returns an error if the run would read the records of a misfit again, unless the guard of that misfit is overridden.
+func (j *judgment) refusal(overrides corrections.Overrides) error {
+	var evidence, names []string
+	var alternative string
+	for _, m := range j.misfits {
+		if m.worse.last < j.since || slices.Contains(overrides, m.guard) {
+			continue
+		}
+		evidence = append(evidence, m.String())
+		if !slices.Contains(names, string(m.guard)) {
+			names = append(names, string(m.guard))
+		}
+		if m.guard != guardShifted {
+			alternative = "; or list both the old and the new filter values and paths in the profile, and restart"
+		}
+	}
+	if len(evidence) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the profile does not fit the earlier events: it %s; nothing was written; "+
+		"if the producer has changed since then, keep their reading with %s%s; if the profile is right for them too, add --override=%s",
+		strings.Join(evidence, ", and "), j.commands(), alternative, strings.Join(names, ","))
+}
+
+// lastLeft returns the timestamp of the last record before --since that needs the new profile, or 0.
+func (j *judgment) lastLeft() (last int64) {
+	for name, t := range j.topics {
+		last = max(last, t.lastImprovedLeft)
+		if len(j.of(name)) == 0 {
+			last = max(last, t.lastDifferingLeft)
+		}
+	}
+	return last
+}
+
+// sinceServes reports whether --since leaves out no more than the misfits require.
+func (j *judgment) sinceServes() bool {
+	return len(j.misfits) > 0 && j.lastLeft() <= j.lastUnfit(j.misfits)
+}
+
+// remainingRuns returns what ends profile_changed after a run that has not.
+func (j *judgment) remainingRuns() string {
+	if len(j.misfits) == 0 {
+		return "deliverystat reread, without a topic and without --since"
+	}
+	return j.commands()
+}

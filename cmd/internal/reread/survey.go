@@ -1,0 +1,217 @@
+package reread
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/ledger"
+)
+
+// survey compares the old and the new reading of each record before anything is published. The guards judge its result.
+// Its times are record timestamps in milliseconds. It does no I/O but that of its spill.
+type survey struct {
+	topics  map[string]*topicSurvey
+	ignored *spill // the offsets and timestamps of the records that are ignored now, which belong to no delivery
+	since   int64  // of --since, or 0
+	horizon int64  // an earlier record has no effect on the live counts, and the input may have lost its old reading
+}
+
+// topicSurvey is the result for one topic.
+type topicSurvey struct {
+	filter      trend            // worse records were counted, and are ignored now
+	firstShared int64            // the first event that an earlier profile has read too
+	zone        map[int64]*trend // by hour; worse records have got a shift
+	fields      map[string]*trend
+
+	improved  period // records that the new profile corrects
+	differing period // records with any difference
+
+	// The last record before --since of each of these two kinds, or 0.
+	lastImprovedLeft, lastDifferingLeft int64
+}
+
+// trend says when records fail a check only with the new profile, and when they pass it.
+type trend struct {
+	worse, passed period
+	victims       int64 // the worse records; for a field, the deliveries that lose it altogether
+}
+
+// period is when some records were written.
+type period struct{ first, last, records int64 }
+
+func (p *period) add(at int64) { p.merge(period{at, at, 1}) }
+
+func (p *period) merge(other period) {
+	switch {
+	case other.records == 0:
+	case p.records == 0:
+		*p = other
+	default:
+		*p = period{min(p.first, other.first), max(p.last, other.last), p.records + other.records}
+	}
+}
+
+func newSurvey(since, horizon time.Time) *survey {
+	return &survey{topics: map[string]*topicSurvey{}, ignored: newSpill(), since: max(0, since.UnixMilli()), horizon: max(0, horizon.UnixMilli())}
+}
+
+func (s *survey) topic(name string) *topicSurvey {
+	if s.topics[name] == nil {
+		s.topics[name] = &topicSurvey{firstShared: math.MaxInt64, zone: map[int64]*trend{}, fields: map[string]*trend{}}
+	}
+	return s.topics[name]
+}
+
+func trendOf[K comparable](all map[K]*trend, key K) *trend {
+	if all[key] == nil {
+		all[key] = &trend{}
+	}
+	return all[key]
+}
+
+// addIgnored must be called at most once for each record.
+func (s *survey) addIgnored(o origin, at int64) {
+	block := unit{o.partition, o.topic + "/" + strconv.FormatInt(o.offset/maxValues, 10)}
+	s.ignored.add(block, binary.AppendVarint(binary.AppendVarint(nil, o.offset), at))
+}
+
+// compare is called once, when all records are in the collection.
+func (s *survey) compare(c *collection, read *scope, progress func(format string, args ...any)) error {
+	compared := 0
+	err := c.scan(func(u unit, entries []entry) error {
+		compared++
+		progress("checking the new reading: %d deliveries", compared)
+		s.compareDelivery(c.delivery(u, entries), read, c.settings.Dimensions)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return s.ignored.each(func(block unit, values [][]byte) error {
+		topic, _, _ := strings.Cut(block.id, "/")
+		t, log := s.topic(topic), read.log(topicPartition{topic, block.partition})
+		for _, value := range values {
+			r := fieldReader{value}
+			offset, at := r.number(), r.number()
+			if log.has(offset, isCounted) && !log.has(offset, hasEvent) {
+				t.filter.worse.add(at)
+				t.filter.victims++
+				s.addDifference(t, at, false)
+			}
+		}
+		return nil
+	})
+}
+
+func (s *survey) addDifference(t *topicSurvey, at int64, improved bool) {
+	left := at < s.since
+	t.differing.add(at)
+	if left {
+		t.lastDifferingLeft = max(t.lastDifferingLeft, at)
+	}
+	if improved {
+		t.improved.add(at)
+	}
+	if improved && left {
+		t.lastImprovedLeft = max(t.lastImprovedLeft, at)
+	}
+}
+
+func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []codecs.Attribute) {
+	olds, hashes := make(map[origin]*codecs.Event, len(d.old)), make(map[uint64]bool, len(d.old))
+	for i := range d.old {
+		old := &d.old[i]
+		o := read.origin(old)
+		olds[o], hashes[old.Hash] = &old.Event, true
+		read.log(o.topicPartition).set(o.offset, isCounted)
+	}
+	var kept feed.Fields
+	lost := map[*topicSurvey]feed.Fields{}
+	for _, e := range slices.Concat(d.fresh, d.surveyed) {
+		kept |= feed.Counting(&e.Event, dimensions)
+		if !e.isSurveyed() {
+			continue
+		}
+		t, old, at := s.topic(e.origin.topic), olds[e.origin], e.entry.timestamp
+		if e.entry.current {
+			old = &e.Event
+		}
+		t.compareTimes(old, &e)
+		if e.entry.kind == futureEntry { // it keeps its old reading
+			continue
+		}
+		log := read.log(e.origin.topicPartition)
+		t.filter.passed.add(at)
+		if log.has(e.origin.offset, wasTakenBefore) {
+			t.firstShared = min(t.firstShared, at)
+		}
+		lost[t] |= t.compareFields(old, &e, dimensions)
+		switch {
+		case e.entry.current, hashes[e.Hash]:
+		case old != nil:
+			s.addDifference(t, at, improves(old, &e, dimensions))
+		case at >= s.horizon: // if the processors have counted it, it had another ID, or a replacement has kept only its duplicate
+			s.addDifference(t, at, !log.has(e.origin.offset, wasTaken) || log.has(e.origin.offset, wasRejected))
+		}
+	}
+	for t, fields := range lost {
+		for name := range (fields &^ kept).Names() {
+			t.fields[name].victims++
+		}
+	}
+}
+
+// isSurveyed reports whether the current profile has read e from a record that a producer has written to its topic.
+func (e *tracedEvent) isSurveyed() bool {
+	return !e.copied && e.origin != origin{} && fromStream(&e.Event) && e.entry.kind != letterEntry
+}
+
+// compareTimes applies the check of event_time_shifted to an event. old is nil if the table does not have the event.
+func (t *topicSurvey) compareTimes(old *codecs.Event, e *tracedEvent) {
+	if old != nil && old.OccurredAt == e.OccurredAt { // no zone has changed it
+		return
+	}
+	at := e.entry.timestamp
+	hour := trendOf(t.zone, at/time.Hour.Milliseconds())
+	// A shift that the old reading had too may be the age of a backlog.
+	if old != nil && e.entry.shift != 0 && shiftBetween(old, &e.Event) == e.entry.shift {
+		hour.worse.add(at)
+	} else {
+		hour.passed.add(at)
+	}
+}
+
+// shiftBetween returns the minutes by which a change of the zone has moved an event, or 0.
+func shiftBetween(old, fresh *codecs.Event) int64 {
+	return ledger.ShiftOf(ledger.Millis(fresh.OccurredAt), ledger.Millis(old.OccurredAt)).Minutes
+}
+
+// compareFields applies the check of field_missing to an event, and returns the fields that the event has lost.
+func (t *topicSurvey) compareFields(old *codecs.Event, e *tracedEvent, dimensions []codecs.Attribute) (lost feed.Fields) {
+	has := feed.Counting(&e.Event, dimensions)
+	if old != nil {
+		lost = feed.Counting(old, dimensions) &^ has
+	}
+	for name := range has.Names() {
+		trendOf(t.fields, name).passed.add(e.entry.timestamp)
+	}
+	for name := range lost.Names() {
+		trendOf(t.fields, name).worse.add(e.entry.timestamp)
+	}
+	return lost
+}
+
+// improves reports whether the new reading of an event has something to correct, as opposed to only losing something.
+func improves(old *codecs.Event, e *tracedEvent, dimensions []codecs.Attribute) bool {
+	otherValue := slices.ContainsFunc(dimensions, func(a codecs.Attribute) bool { return e.Attributes[a] != "" && e.Attributes[a] != old.Attributes[a] })
+	gained := feed.Counting(&e.Event, dimensions) &^ feed.Counting(old, dimensions)
+	oldShift := ledger.ShiftOf(ledger.Millis(old.OccurredAt), e.entry.timestamp).Minutes
+	unshifted := oldShift != 0 && oldShift == shiftBetween(&e.Event, old)
+	return e.Status != old.Status || otherValue || gained != 0 || unshifted
+}
