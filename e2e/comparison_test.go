@@ -84,7 +84,10 @@ func TestAnOutboxAndAChangeStreamAreComparedUnderTraffic(t *testing.T) {
 	o.sql(t, comparedShop)
 	source := o.topic("deliveries.public.deliveries")
 	require.NoError(t, o.client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: partitions}))
-	o.publishTables(t, "deliveries", map[string]string{"table.include.list": "public.deliveries", "publication.name": "deliveries", "poll.interval.ms": "2000"})
+	o.publishTables(t, "deliveries", map[string]string{
+		"table.include.list": "public.deliveries", "publication.name": "deliveries", "poll.interval.ms": "2000",
+		"message.prefix.exclude.list": ".*", // the heartbeats of the outbox have no topic here
+	})
 	o.awaitConnector(t, "deliveries")
 	feeds := []*comparedFeed{
 		newComparedFeed(o, o.deployment, "outbox", "occurred_at: occurred_at, removed: {gone: [true]}", ""),
@@ -99,6 +102,7 @@ func TestAnOutboxAndAChangeStreamAreComparedUnderTraffic(t *testing.T) {
 			running.Go(func() { t.Run(name+"/"+feed.name, func(t *testing.T) { f(t, feed) }) })
 		}
 		running.Wait()
+		require.False(t, t.Failed(), "the later steps depend on this one")
 	}
 	feeds[0].removeProbes(t)
 
