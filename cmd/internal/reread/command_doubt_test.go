@@ -89,7 +89,7 @@ func TestAWarningStaysUntilTheDeliveriesInDoubtAreRepaired(t *testing.T) {
 	s.restart(func() {})
 	detail := s.awaitState(100, 0, inDoubt).Get("warnings.0.detail").Str
 
-	printed := regexp.MustCompile(`run deliverystat (.+) with a current export, then deliverystat (.+)$`).FindStringSubmatch(detail)
+	printed := regexp.MustCompile(`run deliverystat (.+) with a current and complete export, then deliverystat (.+)$`).FindStringSubmatch(detail)
 	require.NotNil(t, printed, detail)
 	file := filepath.Join(t.TempDir(), "export.csv")
 	clitest.WriteFile(t, file, export)

@@ -318,3 +318,24 @@ func withState(records []clitest.Record, state string) []clitest.Record {
 	}
 	return records
 }
+
+func TestRereadRefusesATypingErrorThatTakesAwayWhatWasRight(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for edited, guard := range map[string]string{
+		"region: to, only: {type: [v1, V-2]}}": "events-ignored",
+		"region: too, only: {type: [v1, v2]}}": "field-missing",
+	} {
+		s := newShopOn(t, "orders", basicPaths+"zone: UTC, region: to, only: {type: [v1, v2]}}")
+		v1, v2 := format{0, `"type":"v1","to":"south"`}, format{0, `"type":"v2","to":"south"`}
+		clitest.SendTo(t, s.Address, "orders", slices.Concat(v1.parcels("a", 5, 100*time.Hour), v2.parcels("b", 20, 72*time.Hour), v2.parcels("c", 20, time.Hour))...)
+		s.awaitRead("orders")
+		s.setProfile(basicPaths + "zone: UTC, " + edited)
+		s.restart(func() {})
+
+		got := s.reread()
+
+		require.Equal(t, 2, got.Code, got.Stdout+got.Stderr)
+		require.Contains(t, got.Stderr, "--override="+guard)
+	}
+}

@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/corrections"
+	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
 )
@@ -16,7 +18,7 @@ import (
 // after the warning whose check it applies to the new reading.
 //
 // An ordinary correction can make records look worse too: a filter for test orders ignores records that were counted.
-// Those records are spread among the others. After a change of the producer, they precede the others.
+// Those records are spread among the others. After a change of the producer, they precede the others, and after a typing error they may follow them.
 const (
 	guardIgnored corrections.Guard = "events-ignored"
 	guardShifted corrections.Guard = "event-time-shifted"
@@ -44,8 +46,12 @@ func (t *trend) ends() bool {
 	return t.passed.records == 0 || t.prefix() > max(0, overlap)
 }
 
-// lasts reports whether no record has passed for longer than a quiet night can explain.
-func (t *trend) lasts() bool { return t.prefix() > ledger.MaxIgnoring }
+// lasts reports whether no record has passed for longer than a quiet night can explain, at the start of the topic or at its end.
+func (t *trend) lasts() bool { return t.prefix() > ledger.MaxIgnoring || t.trails() }
+
+func (t *trend) trails() bool {
+	return t.passed.records > 0 && time.Duration(t.worse.last-t.passed.last)*time.Millisecond > ledger.MaxIgnoring
+}
 
 // shifts returns the trend of the event times. As for event_time_shifted, most events of an hour decide, because a late event can
 // look shifted by chance. A change may be early in its hour, so the worse records of the hour after a failing one count too.
@@ -66,8 +72,8 @@ func (t *topicSurvey) shifts() (sum trend) {
 	return sum
 }
 
-// misfits returns those of a topic.
-func (t *topicSurvey) misfits(topic string) (all []misfit) {
+// misfits returns those of a topic, which decoder reads now.
+func (t *topicSurvey) misfits(topic string, decoder *codecs.Decoder) (all []misfit) {
 	add := func(m misfit, fails bool) {
 		if fails && m.victims >= feed.MinEvents {
 			m.topic = topic
@@ -77,7 +83,7 @@ func (t *topicSurvey) misfits(topic string) (all []misfit) {
 	// If the earlier profile has read the first remaining event too, the filter was narrowed, and probably on purpose.
 	filter, narrowed := t.filter, t.filter.passed.records > 0 && t.firstShared == t.filter.passed.first
 	if narrowed {
-		add(misfit{trend: filter, guard: guardIgnored}, filter.ends() && filter.lasts())
+		add(misfit{trend: filter, guard: guardIgnored}, filter.ends() && filter.lasts() || filter.trails())
 	} else {
 		add(misfit{trend: filter, guard: guardIgnored}, filter.ends() || filter.lasts())
 	}
@@ -85,16 +91,24 @@ func (t *topicSurvey) misfits(topic string) (all []misfit) {
 	add(misfit{trend: shifts, guard: guardShifted}, shifts.ends() || shifts.lasts())
 	for _, name := range slices.Sorted(maps.Keys(t.fields)) {
 		field := *t.fields[name]
-		mapped := field.passed.records > 0 // a field that no event has raises no warning, and may have been removed on purpose
+		mapped := field.passed.records > 0 || hasPath(decoder, name) // else the field was removed on purpose
 		add(misfit{trend: field, guard: guardField, field: name}, mapped && (field.ends() || field.lasts()))
 	}
 	return all
 }
 
-// misfits returns those of all topics.
-func (s *survey) misfits() (all []misfit) {
+// hasPath reports whether a profile looks for a field under another name than the field's own, which is the default.
+func hasPath(decoder *codecs.Decoder, field string) bool {
+	return slices.ContainsFunc(decoder.Describe(), func(line string) bool {
+		path, found := strings.CutPrefix(line, field+" at ")
+		return found && path != field
+	})
+}
+
+// misfits returns those of all topics. A topic without a decoder in sources is the input.
+func (s *survey) misfits(sources map[string]*codecs.Decoder, input *codecs.Decoder) (all []misfit) {
 	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
-		all = append(all, s.topics[topic].misfits(topic)...)
+		all = append(all, s.topics[topic].misfits(topic, cmp.Or(sources[topic], input))...)
 	}
 	return all
 }

@@ -82,7 +82,7 @@ func (r *run) applyGuards() error {
 	if err := r.survey.compare(r.collection, &r.scope, r.Progress); err != nil {
 		return err
 	}
-	r.judgment = judgment{survey: r.survey, misfits: r.survey.misfits(), earliest: limitsOf(r.collection.rows).earliest()}
+	r.judgment = judgment{survey: r.survey, misfits: r.survey.misfits(r.Decoders, r.input), earliest: limitsOf(r.collection.rows).earliest()}
 	r.report.Refusal = exit.With(exit.Usage, r.judgment.refusal(r.Overrides))
 	switch {
 	case r.report.Refusal != nil && r.DryRun: // it goes on to show the harm
