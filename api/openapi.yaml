@@ -1418,6 +1418,7 @@ components:
           required: [differences, overdue]
           properties:
             differences: {type: integer, minimum: 0, description: "The deliveries that differed, without those that are abandoned or that the desk has closed or removed."}
+            left_out: {type: integer, minimum: 1, description: The number of those others. Absent if it is 0.}
             overdue: {type: boolean, description: Three promised comparisons in a row are missing.}
             not_proved:
               type: array

@@ -24,6 +24,8 @@ type File struct {
 	Invalid Problems
 	Ignored int      // rows that the profile excludes, and tombstones
 	Notes   []string // how the file was read
+	// HasHeader means that the file is a table, which has a header even without rows.
+	HasHeader bool
 	// TwoIDs is not nil if the profile and the column delivery_id name different deliveries.
 	TwoIDs *Refusal
 	// Unread has, by delivery ID, the optional columns of an export whose value could not be read.
@@ -75,6 +77,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *proce
 	if err != nil {
 		return nil, err
 	}
+	reader.HasHeader = from.HasHeader()
 	return reader.finish(from.Notes())
 }
 

@@ -3,9 +3,12 @@ package reconcile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
@@ -14,8 +17,10 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/plural"
 	"deliverystat/processors"
+	"deliverystat/processors/kafka"
 )
 
 // defaultReason is the reason of corrections without --reason.
@@ -148,8 +153,11 @@ func (c *Command) addTableOptions(ctx context.Context, o *Options, table *correc
 		return exit.With(exit.Usage, fmt.Errorf("--stuck-after: %w", err))
 	}
 	state, err := (&store.Topic{Name: table.Topics.Desk}).Read(ctx, table.Client)
-	if err != nil { // without the optional desk topic, or its ACL, the defaults apply
+	switch {
+	case kafkaapi.Forbidden(err), errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition): // the desk topic is optional
 		state = &desk.State{}
+	case err != nil:
+		return fmt.Errorf("reading the thresholds: %w", err)
 	}
 	o.Limits = state.InForce(lifecycle, defaults, time.Now()).Limits
 	c.addProfiles(o, lifecycle)

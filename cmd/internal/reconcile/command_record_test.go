@@ -118,7 +118,7 @@ func TestTheVerdictLeavesOutWhatWasIntended(t *testing.T) {
 	require.Equal(t, map[string]string{
 		"silent": "missing abandoned", "closed-long-ago": "other_status closed_by_hand", "D-0": "other_status closed_by_hand", "D-1": "missing removed",
 	}, clitest.Causes(t, got))
-	awaitMember(t, s, "/v1/counts", "as_of.comparison.differences", "0")
+	awaitMember(t, s, "/v1/counts", "as_of.comparison", `{"differences":0,"overdue":false,"left_out":4}`)
 	require.Equal(t, 1, s.Reconcile(t, export, "--as-of=now").Code)
 }
 
@@ -187,4 +187,19 @@ func TestTwoCleanComparisonsEndTheWarningThatTheyDisprove(t *testing.T) {
 
 	require.Contains(t, record(t, s, whole, 0).Stdout, "have ended the warnings events_lost")
 	awaitWarnings(t, s, "")
+}
+
+func TestTheVerdictHasWhatOnlyLooksIntended(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	clitest.Send(t, s.Address, clitest.OldEvent("moved-on", "CREATED", 8*clitest.Day))
+	kept, cutOff := clitest.ExportHeader+liveRows(t, s, "D-", 5), liveRows(t, s, "cut-", 1)
+	require.Zero(t, s.Reconcile(t, kept, "--as-of=now", "--apply", "--remove-missing", "--reason=ticket 12").Code)
+	liveRows(t, s, "desk-", 1)
+	s.CloseByCommand(t, "desk-0")
+
+	got := record(t, s, kept+cutOff+clitest.ExportRow("moved-on", "PICKED_UP", time.Hour)+clitest.ExportRow("desk-0", "DELIVERED", 0), 0)
+
+	require.Contains(t, got.Stdout, "recorded 3 differences;")
 }

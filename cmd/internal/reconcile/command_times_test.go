@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/tidwall/gjson"
 
@@ -98,7 +99,7 @@ func TestReconcileProvesAndRepairsTheOnTimeCounts(t *testing.T) {
 	}
 	got = s.Reconcile(t, export, "--as-of=now")
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
-	require.Contains(t, got.Stdout, "not proved by this export: the on-time and late counts of 1 deliveries (their promises were revised")
+	require.Contains(t, got.Stdout, "not proved by this export: the on-time and late counts of 2 deliveries (their promises were revised or corrected", "postponed and too-generous")
 	got = s.Reconcile(t, strings.Replace(export, "promised_by", "other", 1), "--as-of=now")
 	require.Contains(t, got.Stdout, "not proved by this export: the on-time and late counts of 5 deliveries (promised_by has no value)")
 	s.RequireVerified(t)
@@ -118,7 +119,7 @@ func TestAClosingTimeIsADifferenceOnlyIfItChangesACount(t *testing.T) {
 	got := s.Reconcile(t, export, "--as-of=now", "--output=json", midnightAgo(5*time.Hour))
 
 	require.Equal(t, map[string]string{"in-time": "other_closed_at event_time", "yesterday": "other_closed_at event_time"}, clitest.Causes(t, got))
-	require.Contains(t, got.Stdout, `another closing time changes no count for 1 delivery, such as \"phone\"`)
+	require.Contains(t, got.Stdout, "the closing times of 1 deliveries (they differ, but not in punctuality or in their day")
 }
 
 // The phone of a courier was offline, so the database has committed its changes long after their event times.
@@ -144,6 +145,31 @@ func TestAChangeThatWasCommittedAfterTheExportIsNoDifference(t *testing.T) {
 		require.Equal(t, map[string]string{"ghost": "live_only_here missed_event"}, clitest.Causes(t, got), "a duplicate is no change")
 		s.AwaitCounts(t, map[string]int{"CREATED": 3, "DELIVERED": 2})
 	}
+}
+
+func TestAScanAfterTheExportDoesNotHideALostFinalStatus(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	profile := "--profile=" + profileFile(t, "lifecycle: [{name: CREATED}, {name: DELIVERING}, {name: DELIVERED, terminal: true, final: true}]")
+	s := clitest.ServeFor(t, "1", profile)
+	clitest.Send(t, s.Address, clitest.OldEvent("p", "DELIVERING", 3*time.Hour), clitest.Event("p", "DELIVERING", 0))
+
+	got := s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("p", "DELIVERED", time.Hour), profile, "--as-of=1m", "--output=json")
+
+	require.Equal(t, map[string]string{"p": "other_status missed_event"}, clitest.Causes(t, got))
+}
+
+func TestReconcileNeedsNoDeskTopicUnlessItRecords(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	export := clitest.ExportHeader + liveRows(t, s, "D-", 1)
+	s.Administer(t, func(admin sarama.ClusterAdmin) error { return admin.DeleteTopic("delivery-desk") })
+
+	require.Zero(t, s.Reconcile(t, export).Code)
+	got := s.Reconcile(t, export, "--record=15m")
+	require.Equal(t, 2, got.Code)
+	require.Contains(t, got.Stderr, "topics create")
 }
 
 func TestABacklogThatIsReadAfterTheExportHidesNoDifference(t *testing.T) {
@@ -184,6 +210,8 @@ func TestEachOverrideCounts(t *testing.T) {
 	clitest.Send(t, s.Address, clitest.Event("live", "CREATED", time.Hour))
 
 	require.Equal(t, 2, s.Reconcile(t, "").Code)
+	require.Equal(t, 2, s.Reconcile(t, "", "--apply", "--remove-missing", "--allow-mass-close").Code)
 	require.Equal(t, 1, s.Reconcile(t, "", "--override=empty", "--override=zone").Code)
 	require.Equal(t, 0, s.Reconcile(t, "", "--partial").Code)
+	require.Equal(t, 0, s.Reconcile(t, clitest.ExportHeader, "--apply", "--remove-missing", "--allow-mass-close").Code)
 }

@@ -19,7 +19,7 @@ const (
 	undatedClosing         // closed in the export, absent here, and possibly updated long after it ended
 	moved                  // changed after the export was taken
 	tooRecent              // changed so shortly before or after that the export may not have seen the commit
-	sameCounts             // has another closing time, which --apply corrects although no count depends on it
+	sameCounts             // has a closing time that is far off, which --apply corrects although no daily count depends on it
 	missing                // the first of the verdicts that are differences
 	liveOnlyHere
 	closedOnlyHere
@@ -125,7 +125,7 @@ func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
 		return otherSchedule
 	case !st.Closed && c.compareSince(d) == sinceDiffers:
 		return otherSince
-	case closing:
+	case closing && !isSlight(exportedClosing(d.export)-d.closedAt):
 		return sameCounts
 	}
 	return equal
@@ -189,7 +189,9 @@ func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
 	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):
 		return tooRecent
 	}
-	if c.changedLater[d.id] && d.correctedAsOf == 0 {
+	// No later event leaves a final status, so the table has missed that.
+	missedFinal := d.export != nil && c.settings.Lifecycle.Final(d.export.Status) && !c.settings.Lifecycle.Terminal(d.status) && c.order(d) < 0
+	if c.changedLater[d.id] && (d.correctedAsOf == 0 || d.deleted) && !missedFinal {
 		return tooRecent
 	}
 	return equal

@@ -96,7 +96,7 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	}
 	if d.export == nil {
 		if d.marked != nil || c.removeMissing {
-			return []codecs.Event{corrections.Removal(c.settings, c.times[d.partition], d.id, new(d.key()), d.closedAt, *mark).Event}
+			return []codecs.Event{corrections.Removal(c.settings, c.times[d.partition], d.id, new(d.key()), d.closedAt, removalMark(*mark)).Event}
 		}
 		if closeAs == nil || v == closedOnlyHere {
 			return nil
@@ -117,6 +117,14 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	default:
 		return []codecs.Event{c.repeat(e), e} // in this order it is not abandoned in between
 	}
+}
+
+// removalMark returns the mark of a removal. Its kind is that of a removal by hand, so only the start of its reason tells them apart.
+func removalMark(mark codecs.Correction) codecs.Correction {
+	if mark.Reason != defaultReason {
+		mark.Reason = defaultReason + ": " + mark.Reason
+	}
+	return mark
 }
 
 // replace returns the events that give a delivery its exported status, which the last one has. It returns nil if

@@ -23,6 +23,7 @@ const (
 	undatedGap = "the closing times of %d deliveries" + howToDate
 	onTimeGap  = "the on-time and late counts of %d deliveries "
 	stuckGap   = "the stuck counts of %d live deliveries "
+	repeatGap  = stuckGap + "(a row's time may be that of an event that has repeated the status)"
 )
 
 // gaps collects what an export has not proved.
@@ -65,6 +66,8 @@ func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
 		g.addClosed(d)
 	case agrees && !st.Closed:
 		g.addLive(d)
+	case (v == moved || v == tooRecent) && d.since < g.asOf && g.difference(d, st) == otherSince: // a tracker may repeat the status after each export
+		g.note(repeatGap, stuckCounts, comparison.CoversCounts)
 	}
 	if !closed || g.counts(exportedClosing(d.export)) {
 		g.addUnread(d)
@@ -87,20 +90,30 @@ func (g *gaps) addAbsent(d *delivery, v verdict, st processors.RowState) {
 	} else {
 		g.note("%d closings "+why, "", comparison.CoversTimes)
 	}
+	if omitted && d.promise.judged {
+		g.names[onTimeCounts] = true
+	}
 }
 
-// timeCoverage is that of a row whose time proves nothing about its status. If the latest event has that time, the events are at least read in the right zone.
-func (g *gaps) timeCoverage(d *delivery) comparison.Coverage {
-	if g.hasLatestTime(d) {
+// timeCoverage is that of a row whose time proves nothing about its status. If the status began at that time here, the events are at least read in the right zone.
+func (g *gaps) timeCoverage(d *delivery, began int64) comparison.Coverage {
+	if g.near(d.export.OccurredAt, began) {
 		return comparison.CoversTimes
 	}
 	return comparison.CoversCounts
 }
 
 func (g *gaps) addClosed(d *delivery) {
-	_, dated := g.compareClosing(d)
-	if !dated {
-		g.note(undatedGap, closedCounts, g.timeCoverage(d))
+	differs, dated := g.compareClosing(d)
+	switch {
+	case differs:
+		coverage := comparison.CoversTimes
+		if !isSlight(exportedClosing(d.export) - d.closedAt) {
+			coverage = comparison.CoversCounts
+		}
+		g.note("the closing times of %d deliveries (they differ, but not in punctuality or in their day in "+g.zone.String()+"; see --time-zone)", closedCounts, coverage)
+	case !dated:
+		g.note(undatedGap, closedCounts, g.timeCoverage(d, d.closedAt))
 	}
 	if d.promise.at == 0 || !g.settings.Lifecycle.Successful(d.status) || !g.counts(d.closedAt) {
 		return
@@ -108,8 +121,8 @@ func (g *gaps) addClosed(d *delivery) {
 	switch {
 	case scheduleOf(d.export)[promisedBy] == 0:
 		g.note(onTimeGap+"(promised_by has no value)", onTimeCounts, comparison.CoversCounts)
-	case d.promise.revised && !sameTime(d.promise.at, d.schedule[promisedBy]):
-		g.note(onTimeGap+"(their promises were revised, and an export has only the latest)", onTimeCounts, comparison.CoversTimes)
+	case d.promise.revised && !d.promise.refuted:
+		g.note(onTimeGap+"(their promises were revised or corrected, and an export has only the latest)", onTimeCounts, comparison.CoversTimes)
 	case !dated || !d.promise.judged:
 		g.note(onTimeGap+"(closed_at has no value)", onTimeCounts, comparison.CoversTimes)
 	}
@@ -118,11 +131,11 @@ func (g *gaps) addClosed(d *delivery) {
 func (g *gaps) addLive(d *delivery) {
 	switch result := g.compareSince(d); {
 	case result == sinceHarmless:
-		g.note(stuckGap+"(their status began up to an hour earlier or later, which changes no count yet)", stuckCounts, comparison.CoversTimes)
+		g.note(stuckGap+"(their status began a little earlier or later, which changes no count yet)", stuckCounts, comparison.CoversTimes)
 	case result == sinceUnknown && d.export.Updated:
-		g.note(stuckGap+"(a row's time may be that of a later update; export the time of the last status change AS occurred_at)", stuckCounts, g.timeCoverage(d))
+		g.note(stuckGap+"(a row's time may be that of a later update; export the time of the last status change AS occurred_at)", stuckCounts, g.timeCoverage(d, d.since))
 	case result == sinceUnknown:
-		g.note(stuckGap+"(a row's time may be that of an event that has repeated the status)", stuckCounts, g.timeCoverage(d))
+		g.note(repeatGap, stuckCounts, comparison.CoversCounts)
 	}
 	for i, here := range d.schedule { // a start that has passed matters no more
 		column := scheduleColumn(i)

@@ -32,10 +32,10 @@ func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 		basis, corrections.Instant(c.eventTime), why, fix)
 }
 
-// checkEmpty rejects an export without rows while deliveries are live, because a query that fails leaves one. Whoever allows
-// closing all deliveries has expected that.
-func (c *comparer) checkEmpty(overrides corrections.Overrides) *corrections.Refusal {
-	if len(c.exported) > 0 || c.partial || slices.Contains(overrides, corrections.GuardMassClose) {
+// checkEmpty rejects an export without rows while deliveries are live, because a query that fails leaves one. A header shows that
+// the query has run, which is enough for whoever allows closing all deliveries.
+func (c *comparer) checkEmpty(overrides corrections.Overrides, hasHeader bool) *corrections.Refusal {
+	if len(c.exported) > 0 || c.partial || hasHeader && slices.Contains(overrides, corrections.GuardMassClose) {
 		return nil
 	}
 	var live int

@@ -44,7 +44,7 @@ func advice(cause string) string {
 		causeSchedule:      "the events lack the exported promised or start time, or have another; --apply sets it",
 		causeSince:         "the status began at another time here; --apply sets the exported one",
 		causeOldSemantics:  "the table's semantics version is older than 4, and cannot correct this; " + corrections.UpgradeStep,
-		causeNewerEvent:    "the table has an event that is dated after the row, and keeps it",
+		causeNewerEvent:    "the table has an event that is dated after the row, and keeps it; if the row is right, update it so that its time is later, and run --apply",
 		causeFinalStatus:   "the profile declares the table's status final, so no correction can replace it",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
 	}[cause]

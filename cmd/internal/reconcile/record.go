@@ -52,7 +52,11 @@ func (r *Report) verdict() *comparison.Run {
 	}}
 	for i := range r.Differences {
 		d := &r.Differences[i]
-		if d.Corrected || d.intended {
+		if d.Corrected {
+			continue
+		}
+		if d.intended {
+			run.LeftOut++
 			continue
 		}
 		run.Causes[d.Cause]++
@@ -99,7 +103,7 @@ func (r *recorder) record(ctx context.Context, report *Report, o *Options) error
 	}
 	verdict := stored.state.Comparison()
 	if verdict.ComparedAt.Equal(run.ComparedAt) {
-		report.Notes = append(report.Notes, describeVerdict(run, report.Remaining()))
+		report.Notes = append(report.Notes, describeVerdict(run))
 	} else {
 		report.Notes = append(report.Notes, "nothing was recorded, because the recorded export is newer: "+verdict.ComparedAt.Format(time.RFC3339))
 	}
@@ -117,10 +121,10 @@ func (r *recorder) record(ctx context.Context, report *Report, o *Options) error
 	return errors.New(warningscmd.Line(&w))
 }
 
-func describeVerdict(run *comparison.Run, remaining int) string {
+func describeVerdict(run *comparison.Run) string {
 	text := "recorded " + plural.Count(run.Differences(), "difference")
-	if intended := int64(remaining) - run.Differences(); intended > 0 {
-		text += fmt.Sprintf(", without the %d that are abandoned, or closed or removed by hand", intended)
+	if run.LeftOut > 0 {
+		text += fmt.Sprintf(", without the %d that are abandoned, or closed or removed by hand", run.LeftOut)
 	}
 	if run.Differences() > 0 {
 		text += fmt.Sprintf("; responses warn if %d or more last for two runs", run.Threshold())

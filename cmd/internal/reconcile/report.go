@@ -192,8 +192,8 @@ func (c *comparer) report(at codecs.Position) *Report {
 // addNotes adds the notes of a comparison. unseen is the latest time of a change that the table lacks.
 func (c *comparer) addNotes(r *Report, unseen int64) {
 	if len(r.harmless) > 0 {
-		r.Notes = append(r.Notes, fmt.Sprintf("another closing time changes no count for %s, such as %q, if days begin at midnight in %s (--time-zone); --apply sets the exported time",
-			plural.Count(len(r.harmless), "delivery"), r.harmless[0].ID, c.zone))
+		r.Notes = append(r.Notes, fmt.Sprintf("the closing times of %s, such as %q, differ by about an hour or more within their day; --apply sets the exported ones",
+			plural.Count(len(r.harmless), "delivery"), r.harmless[0].ID))
 	}
 	if c.eventTime != codecs.None && c.eventTime+c.tolerance() < unseen {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
@@ -236,10 +236,23 @@ func (c *Count) add(v verdict, export, table int) {
 	}
 }
 
+// intended reports whether the desk or --abandon-after has caused a difference. If the status in the database has changed since
+// then, an event is lost, because that event would have won.
+func (c *comparer) intended(d *delivery, cause string, st processors.RowState) bool {
+	e := d.export
+	switch {
+	case e == nil:
+		return d.origin == byHand
+	case d.origin == byHand || d.removedByHand:
+		return undated(e) || exportedClosing(e) <= d.correctedAsOf || e.Status == d.status || e.Status == d.realStatus
+	}
+	return cause == causeAbandoned && (st.Forgotten || e.Status == d.status || c.abandoned(e.OccurredAt, c.eventTime))
+}
+
 func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Difference {
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
-	out.intended = d.origin == byHand || d.removedByHand || out.Cause == causeAbandoned
+	out.intended = c.intended(d, out.Cause, st)
 	if e := d.export; e != nil {
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
 		if e.Status == codecs.Unknown {

@@ -82,7 +82,7 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	r.ledger.inputStart = table.InputStart()
 	c, texts := r.comparer(), r.ledger.texts
 	inTable := func(i int32) bool { return r.ledger.tableRow[i].present }
-	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkEmpty(o.Overrides), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
+	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkEmpty(o.Overrides, export.HasHeader), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
 	if err != nil {
 		return nil, &refusedError{err, time.Unix(0, r.asOf)}
 	}

@@ -69,6 +69,7 @@ type firstPromise struct {
 
 	revised   bool // a later event had another one
 	atClosing bool // the closing had it too
+	refuted   bool // the closing had another one, and a correction has restored this one
 	judged    bool // the delivery has closed at a known time
 }
 
@@ -81,6 +82,7 @@ func firstPromiseOf(s *processors.Settings, row *codecs.Row) (p firstPromise) {
 			key := e.Key()
 			p = firstPromise{at: e.PromisedBy, occurredAt: e.OccurredAt, sequence: e.Sequence, status: e.Status, sequenced: key.Sequenced()}
 		}
+		p.refuted = p.atClosing && p.revised && e.PromisedBy == p.at
 		p.revised, p.atClosing = p.revised || e.PromisedBy != p.at, s.Lifecycle.Terminal(e.Status)
 	}
 	if p.at != 0 && s.Lifecycle.Terminal(row.Winner.Status) {

@@ -118,7 +118,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if c == nil || time.Until(c.AsOf) >= time.Minute {
 		return h
 	}
-	h.removedByHand = h.removed && !c.FromStream() && c.Reason != defaultReason
+	h.removedByHand = h.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, defaultReason)
 	// A closing that no export has dated has the time of the event before it.
 	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
 	switch h.correctedAsOf = c.AsOf.UnixNano(); {

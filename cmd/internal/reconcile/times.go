@@ -87,8 +87,8 @@ const (
 	sinceDiffers
 )
 
-// maxHarmlessShift is less than any zone offset but those of half an hour. A larger one spoils the waiting times, whatever is stuck.
-const maxHarmlessShift = 55 * time.Minute
+// isSlight reports whether two times are so many nanoseconds apart as a late phone makes them, and not a wrong zone.
+func isSlight(shift int64) bool { return time.Duration(shift).Abs() <= 55*time.Minute }
 
 // compareSince compares the start of a live status that both sides have.
 func (c *comparer) compareSince(d *delivery) sinceResult {
@@ -100,7 +100,7 @@ func (c *comparer) compareSince(d *delivery) sinceResult {
 		return sinceProved
 	case c.hasLatestTime(d), counting.Legacy(c.settings.Rules): // older semantics versions could not correct it
 		return sinceUnknown
-	case time.Duration(at-d.since).Abs() <= maxHarmlessShift && c.stuck(d, at) == c.stuck(d, d.since):
+	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since): // a larger shift spoils the waiting times, whatever is stuck
 		return sinceHarmless
 	}
 	return sinceDiffers

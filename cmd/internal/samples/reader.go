@@ -213,6 +213,12 @@ func (r *Reader) split(to *Record) {
 	}
 }
 
+// HasHeader reports whether the file is a table with a header row.
+func (r *Reader) HasHeader() bool {
+	_, isTable := r.records.(*table)
+	return isTable
+}
+
 // TimeIsUpdatedAt reports whether the event times are those of a table's column updated_at.
 func (r *Reader) TimeIsUpdatedAt() bool {
 	t, ok := r.records.(*table)

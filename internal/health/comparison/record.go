@@ -30,8 +30,10 @@ type Result struct {
 	ComparedAt time.Time `json:"compared_at,omitzero"`
 	// Live is the number of live deliveries, on the side that has more.
 	Live int64 `json:"live"`
-	// Causes counts the differences by cause. It leaves out what the desk has closed or removed, and what is abandoned.
+	// Causes counts the differences by cause.
 	Causes map[string]int64 `json:"causes,omitempty"`
+	// LeftOut counts the further differences that the desk has closed or removed, or that are abandoned.
+	LeftOut int64 `json:"left_out,omitempty"`
 	// Absent is how many of the differences are deliveries that the export lacks.
 	Absent int64 `json:"absent,omitempty"`
 	// NotProved names the counts that the export does not prove in full: closed, stuck, overdue, on_time, or a dimension.
@@ -59,7 +61,7 @@ type Refusal struct {
 type Warning struct {
 	// Since identifies the occurrence that an operator acknowledges.
 	Since time.Time `json:"since"`
-	// Lasting counts the differences that had raised the warning at that time, by cause. It is empty if refusals had.
+	// Lasting counts the differences that had raised the warning at that time and still remain, by cause. It is empty if refusals had.
 	Lasting map[string]int64 `json:"lasting,omitempty"`
 }
 

@@ -84,8 +84,15 @@ func (r *Record) warnAbout(lasting map[string]int64, run *Run) {
 	for cause, n := range lasting {
 		raise = raise || n >= 2*r.Warning.Lasting[cause]+run.Threshold()
 	}
-	if raise && sum(lasting) >= run.Threshold() {
+	switch {
+	case raise && sum(lasting) >= run.Threshold():
 		r.Warning = &Warning{Since: run.Now, Lasting: lasting}
+	case r.Warning != nil: // what was repaired meanwhile must not cover a new fault either
+		remaining := map[string]int64{}
+		for cause, n := range r.Warning.Lasting {
+			remaining[cause] = min(n, run.Causes[cause])
+		}
+		r.Warning = &Warning{Since: r.Warning.Since, Lasting: remaining}
 	}
 }
 

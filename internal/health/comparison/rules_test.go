@@ -88,3 +88,12 @@ func TestARecordStaysSmall(t *testing.T) {
 	require.NoError(t, err)
 	require.Less(t, len(stored), 12_000)
 }
+
+func TestDifferencesThatGrowAfterARepairAreANewOccurrence(t *testing.T) {
+	repaired := after(run(0, 5000, 0, 1000), run(15, 5000, 0, 1000), run(30, 5000, 0, 5))
+	require.Equal(t, minute(16), repaired.Warning.Since)
+
+	grown := comparison.Next(comparison.Next(repaired, run(45, 5000, 0, 900)), run(60, 5000, 0, 900))
+
+	require.Equal(t, minute(61), grown.Warning.Since)
+}

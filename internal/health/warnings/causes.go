@@ -135,7 +135,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"and earlier events are still counted as they were read then: run deliverystat reread"},
 	{Type: ProfileChanged, Reason: CauseInDoubt, Merge: MergeCounts, DisprovedBy: comparison.CoversTimes, Text: "reread could not correct everything, " +
 		"so some deliveries may be missing, or still be counted as an earlier profile read them: " +
-		"run deliverystat reconcile FILE --as-of=now --apply --remove-missing --override=mass-close,mass-change with a current export${afterwards}"},
+		"run deliverystat reconcile FILE --as-of=now --apply --remove-missing --override=mass-close,mass-change with a current and complete export${afterwards}"},
 
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
@@ -157,9 +157,10 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
 		"or, if none of them is a delivery event, run ${acknowledge}"},
 
-	{Type: DiffersFromDatabase, Reason: reasonDeliveries, Expiry: WithComparison, Text: "${count} deliveries differ from the database export of ${exported} (${causes}), " +
-		"and the previous export showed differences too: deliverystat reconcile FILE --as-of=now lists them; " +
-		"run deliverystat reconcile FILE --as-of=now ${options} with a current export, and the next recorded comparison ends this warning"},
+	{Type: DiffersFromDatabase, Reason: reasonDeliveries, Expiry: WithComparison, Text: "${count} deliveries differ from the database export of ${exported} (${causes}): " +
+		"deliverystat reconcile FILE --as-of=now lists them; " +
+		"run deliverystat reconcile FILE --as-of=now ${options} with a current export that has the recently closed rows too${undoes}; " +
+		"the output says what to do about any that remain, and the next recorded comparison then ends this warning"},
 	{Type: DiffersFromDatabase, Reason: reasonZone, Expiry: WithComparison, Text: "two database exports in a row could not be compared, because ${refusal}; " +
 		"if the profile is wrong, correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning"},
 

@@ -134,7 +134,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []codecs.TopicLedger{{Source: "orders", Feed: dead}}
 	all := Of(f)
 	for _, r := range []comparison.Record{
-		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}}},
+		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}, LeftOut: 1}},
 		{Refusal: &comparison.Refusal{Reason: "the times differ"}},
 	} {
 		r.Warning = &comparison.Warning{Lasting: r.Causes}

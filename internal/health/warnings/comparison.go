@@ -32,8 +32,14 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 	if r.Absent > 0 {
 		options += " --remove-missing"
 	}
+	undoes := ""
+	if r.LeftOut > 0 {
+		undoes = ", which also restores what the desk has closed or removed, and what is abandoned"
+	}
 	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
-	return in, Described(w, map[string]string{"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "options": options}), true
+	return in, Described(w, map[string]string{
+		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "options": options, "undoes": undoes,
+	}), true
 }
 
 // byCause lists the counts of causes, the largest first.
