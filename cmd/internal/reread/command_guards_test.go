@@ -90,13 +90,15 @@ func producerChanges() []producerChange {
 	return []producerChange{
 		{
 			"filter", "events-ignored", basicPaths + toSouth + "zone: UTC, only: {type: [v1]}}", basicPaths + toSouth + "zone: UTC, only: {type: [v2]}}",
-			format{0, `"type":"v1",` + inSouth}, format{0, `"type":"v2",` + inSouth},
+			format{0, `"type":"v1",` + inSouth},
+			format{0, `"type":"v2",` + inSouth},
 		},
 		zone("western zone", "-05:00", -5*time.Hour),
 		zone("eastern zone", "+09:00", 9*time.Hour),
 		{
 			"fields", "field-missing", basicPaths + toSouth + "zone: UTC}", basicPaths + "zone: UTC, region: area, promised_by: deadline}",
-			format{0, inSouth}, format{0, `"area":"south","deadline":` + missed()},
+			format{0, inSouth},
+			format{0, `"area":"south","deadline":` + missed()},
 		},
 	}
 }
