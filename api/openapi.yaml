@@ -1367,7 +1367,7 @@ components:
     AsOf:
       type: object
       description: The input position that a response reflects, and its staleness.
-      required: [position, event_time, lag_records, staleness_seconds, stale, replica, compared_at]
+      required: [position, event_time, lag_records, staleness_seconds, stale, replica]
       properties:
         position:
           type: string

@@ -122,6 +122,9 @@ func requireDocumented(t *testing.T, exported string) {
 		want[family[1]] = true
 	}
 	want["deliverystat_source_silent"] = true // it needs two days of past
+	for _, name := range []string{"differences", "overdue", "timestamp_seconds"} { // the demo may not have recorded its comparison yet
+		want["deliverystat_comparison_"+name] = true
+	}
 	sources := prometheus.NewRegistry()
 	processors.NewSourceMetrics(sources, []string{"orders"}, processors.NewMetrics(nil, codecs.BuiltinLifecycle()))
 	schemas.New(schemas.Options{Sources: []string{"orders"}, Registerer: sources})

@@ -48,7 +48,7 @@ func TestOlderTablesNameTheUpgradeForRemovalsAndClosingTimes(t *testing.T) {
 	t.Parallel()
 	s := clitest.ServeAt(t, clitest.TableOfVersion(t, codecs.Rules3, 1), "1")
 	clitest.Send(t, s.Address, clitest.Event("a", "DELIVERED", time.Minute))
-	export := clitest.ExportHeader + clitest.ExportRow("a", "DELIVERED", 5*time.Hour)
+	export := clitest.ExportHeader + clitest.ExportRow("a", "DELIVERED", 30*time.Hour)
 
 	for code, results := range map[int][]clitest.Outcome{
 		2: {clitest.Invoke(t, "remove", "a", "--reason=test", s.Broker), s.Reconcile(t, export, "--apply", "--remove-missing")},
