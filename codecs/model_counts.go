@@ -27,6 +27,7 @@ type Counts struct {
 	Removed    []SourceOffsets  // sources that are no longer among Sources, and how far they were read
 	Topics     []TopicLedger    // with their pasts
 	Unknown    []UnknownStatus  // the most frequent first
+	LastEvents []LastEvents     // of each partition
 	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64

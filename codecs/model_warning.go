@@ -8,10 +8,16 @@ type Warning struct {
 	Source    string           `json:"source,omitempty"` // the topic, "" for the input
 	Reason    string           `json:"reason,omitempty"`
 	Field     string           `json:"field,omitempty"`     // that is missing
-	EventTime time.Time        `json:"event_time,omitzero"` // of the newest event of a silent topic
+	EventTime time.Time        `json:"event_time,omitzero"` // of the newest event of a silent topic, or before a gap
 	Share     float64          `json:"share,omitempty"`
 	Count     int64            `json:"count,omitempty"`
 	Statuses  []string         `json:"statuses,omitempty"` // unknown ones, as producers sent them
 	Causes    map[string]int64 `json:"causes,omitempty"`   // the differences from the database, by cause
 	Detail    string           `json:"detail"`             // the cause and the fix, for people
+}
+
+// Interruption says that a topic which was busy has stopped, although that is no warning yet.
+type Interruption struct {
+	Source    string    `json:"source,omitempty"` // the topic, "" for the input
+	EventTime time.Time `json:"event_time"`       // of its newest event
 }

@@ -87,6 +87,7 @@ type PartitionCounts struct {
 	OtherHash    uint64 // as in Tally
 	Settings     PartitionSettings
 	Unknown      []UnknownStatus
+	LastEvents   LastEvents
 }
 
 // CountsProgress is the checkpoint row of the table count-per-status.

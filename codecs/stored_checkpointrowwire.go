@@ -82,6 +82,7 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	c.Int(17, &p.Audit.DriftAt)
 	wire.Optional(c, 18, &p.Settings, (*PartitionSettings).fields)
 	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
+	lastEventsFields(c, 20, &p.LastEvents)
 }
 
 // AppendProgress appends the bytes of p.

@@ -1,6 +1,10 @@
 package codecs
 
-import "deliverystat/codecs/internal/wire"
+import (
+	"google.golang.org/protobuf/encoding/protowire"
+
+	"deliverystat/codecs/internal/wire"
+)
 
 // These types store what a topic usually sends, which internal/health/feed maintains and judges. Their times are in
 // Unix milliseconds, with 0 for none.
@@ -17,11 +21,18 @@ type Arrivals struct {
 	Gained     [NumAttributes + 2]int64 // deliveries that got their first value of a field, by event time
 	// UnreadableClosings is Unreadable for closed_at, whose absence is not watched.
 	UnreadableClosings int64
+	// Waiting is by how much Deliveries exceeds the deliveries that reached the status which usually supplies a field.
+	Waiting [NumAttributes + 2]int64
+	Late    int64 // accepted events that were at least five minutes old, by event time
+	Live    int64 // the most live deliveries, of all topics, while this was the newest hour
 
-	// Only an Activity has the remaining fields. It may omit what it has itself; feed.Of restores that.
+	// The hours that release 0.5.0 has stored lack these two. An Activity may omit what it has itself; feed.Of restores that.
 
-	Last      int64     // the newest record timestamp
-	Newest    int64     // the newest time of an accepted event
+	Last   int64 // the newest record timestamp
+	Newest int64 // the newest time of an accepted event
+
+	// Only an Activity has the remaining fields.
+
 	Published int64     // events of the Activity that are corrections or replays
 	Scheduled bool      // an event has a start time, or was rejected and may have had one
 	Problems  [2]string // why a promised_by and a starts_at were unreadable
@@ -40,6 +51,24 @@ type Feed struct {
 	Past     []Arrivals // too large for each checkpoint row: see [AppendPasts]
 	Recent   []Arrivals // what was added since Past was written
 	Fields   []Incident // of fields that are absent or unreadable
+	// SilentAt is when count-per-status was running, and last found the topic silent.
+	SilentAt int64
+	// Steps has the status that supplies each field to most deliveries, or 0 for their first event. Leads has its lead in that vote.
+	Steps, Leads [NumAttributes + 2]int64
+}
+
+// Step counts the deliveries that moved on from one status to another. From is 0 for new deliveries.
+type Step struct {
+	From, To int64 // numbers of a [Status]
+	Count    int64
+	Gained   [NumAttributes + 2]int64 // those that got their first value of a field
+}
+
+// LastEvents is a sample of when the live deliveries of a partition had their last events.
+type LastEvents struct {
+	Taken   bool    // false if there is no sample
+	Live    int64   // the deliveries, of which each element of Minutes stands for an equal share
+	Minutes []int64 // since 1970, in ascending order
 }
 
 // UnknownStatus counts the live deliveries of a partition whose status has a name that the profile does not list.
@@ -59,8 +88,13 @@ func (a *Arrivals) fields(c *wire.Coder) {
 	c.Ints(5, a.Unreadable[:])
 	c.Int(6, &a.Deliveries)
 	c.Ints(7, a.Gained[:])
-	c.Int(8, &a.Last)
-	c.Int(9, &a.Newest)
+	if a.Hour == 0 {
+		c.Int(8, &a.Last)
+		c.Int(9, &a.Newest)
+	} else { // Last shows that an hour has Late, so release 0.5.0 must drop both
+		c.Int(20, &a.Last)
+		c.Int(21, &a.Newest)
+	}
 	c.Int(10, &a.Published)
 	c.Bool(11, &a.Scheduled)
 	c.Text(12, &a.Problems[0])
@@ -68,6 +102,23 @@ func (a *Arrivals) fields(c *wire.Coder) {
 	c.Int(14, &a.Repaired)
 	c.Int(15, &a.UnreadableClosings)
 	c.Text(16, &a.ClosingProblem)
+	c.Ints(17, a.Waiting[:])
+	c.Int(18, &a.Late)
+	c.Int(19, &a.Live)
+}
+
+func (s *Step) fields(c *wire.Coder) {
+	c.Int(1, &s.From)
+	c.Int(2, &s.To)
+	c.Int(3, &s.Count)
+	c.Ints(4, s.Gained[:])
+}
+
+// lastEventsFields codes e as three fields, which begin at a number.
+func lastEventsFields(c *wire.Coder, number protowire.Number, e *LastEvents) {
+	c.Bool(number, &e.Taken)
+	c.Int(number+1, &e.Live)
+	c.Differences(number+2, &e.Minutes)
 }
 
 func (n *UnknownStatus) fields(c *wire.Coder) {

@@ -14,13 +14,18 @@ func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 	schema := compileSchema(t).Messages().ByName("StatusCounts")
 	testtier.Check(t, func(t *rapid.T) {
 		a, hour := rapid.Make[codecs.Arrivals]().Draw(t, "arrivals"), object{}
+		last, newest := "last", "newest"
+		if a.Hour != 0 {
+			last, newest = "last_of_hour", "newest_of_hour"
+		}
 		for name, v := range map[string]int64{
 			"hour": a.Hour, "events": a.Events, "slots": a.Slots, "age": a.Age, "deliveries": a.Deliveries,
-			"last": a.Last, "newest": a.Newest, "published": a.Published, "repaired": a.Repaired, "unreadable_closings": a.UnreadableClosings,
+			last: a.Last, newest: a.Newest, "late": a.Late, "live": a.Live,
+			"published": a.Published, "repaired": a.Repaired, "unreadable_closings": a.UnreadableClosings,
 		} {
 			put(hour, name, v)
 		}
-		for name, values := range map[string][6]int64{"unreadable": a.Unreadable, "gained": a.Gained} {
+		for name, values := range map[string][6]int64{"unreadable": a.Unreadable, "gained": a.Gained, "waiting": a.Waiting} {
 			var list []any
 			for _, v := range values {
 				list = append(list, v)
@@ -39,5 +44,24 @@ func TestPastsMatchTheSchemaAndLeaveTheCountsOfTheirRow(t *testing.T) {
 		read, err := codecs.ReadCounts(row)
 		require.NoError(t, err)
 		require.Equal(t, counts, read)
+	})
+}
+
+func TestTheStepsAndTheSampleOfATallyMatchTheSchema(t *testing.T) {
+	tally := &codecs.Tally{
+		Clock: codecs.None, Horizon: codecs.None, Audited: codecs.None,
+		Activity:   []codecs.Activity{{Steps: []codecs.Step{{From: 1, To: 2, Gained: [6]int64{2: 3}}}}},
+		LastEvents: codecs.LastEvents{Taken: true, Live: 40, Minutes: []int64{29_000_000, 29_000_000, 29_000_007}},
+	}
+	step := object{"from": int64(1), "to": int64(2), "gained": []any{int64(0), int64(0), int64(3)}}
+	want := object{
+		"version": uint32(1), "sampled": true, "sampled_live": int64(40), "last_events": []any{int64(29_000_000), int64(0), int64(7)},
+		"activity": []any{object{"steps": []any{step}}},
+	}
+	schema := compileSchema(t).Messages().ByName("Tally")
+	testtier.Check(t, func(t *rapid.T) {
+		tally.Activity[0].Steps[0].Count = rapid.Int64Min(1).Draw(t, "count")
+		step["count"] = tally.Activity[0].Steps[0].Count
+		holdsTo(t, schema, tally, want, codecs.AppendTally(nil, tally), codecs.ReadTally)
 	})
 }

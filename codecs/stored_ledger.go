@@ -47,6 +47,7 @@ type Activity struct {
 	Shift        Shift    // of those
 	Unshifted    int64    // reread has found that the corrected profile reads the records up to then without their shift
 	Arrivals     Arrivals // not in a Window
+	Steps        []Step   // by event time; only in a tally
 }
 
 // Shift is a time zone offset by which event times differ from their record timestamps.

@@ -47,6 +47,7 @@ func (a *Activity) fields(c *wire.Coder) {
 	c.Int(12, &a.Replayed)
 	c.Int(13, &a.Unshifted)
 	wire.Optional(c, 14, &a.Arrivals, (*Arrivals).fields)
+	wire.Repeated(c, 16, &a.Steps, Step{}, (*Step).fields)
 }
 
 func (s *Shift) fields(c *wire.Coder) {
@@ -94,6 +95,9 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	wire.Repeated(c, 16, &t.Feed.Recent, Arrivals{}, (*Arrivals).fields)
 	wire.Repeated(c, 17, &t.Feed.Fields, Incident{}, (*Incident).fields)
 	c.Int(18, &t.Feed.Unproved)
+	c.Int(19, &t.Feed.SilentAt)
+	c.Ints(20, t.Feed.Steps[:])
+	c.Ints(21, t.Feed.Leads[:])
 }
 
 // Field 2 holds the estimates of older releases, which use the same header.

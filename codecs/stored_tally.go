@@ -35,6 +35,7 @@ type Tally struct {
 	OtherHash    uint64 // a different one that a processor of a source has reported recently, or 0
 	Rejected     []Balance
 	Unknown      []UnknownStatus
+	LastEvents   LastEvents // a tally without a sample leaves the previous one in force
 	// Consumed has every source that the partition has seen; offsets only for those that the owner
 	// does not consume.
 	Consumed []SourceOffsets

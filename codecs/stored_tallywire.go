@@ -29,6 +29,7 @@ func (t *Tally) fields(c *wire.Coder) {
 	wire.Repeated(c, 22, &t.Activity, Activity{}, (*Activity).fields)
 	wire.Optional(c, 23, &t.Settings, (*PartitionSettings).fields)
 	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
+	lastEventsFields(c, 25, &t.LastEvents)
 }
 
 func (s *ScopeCounts) fields(c *wire.Coder) {

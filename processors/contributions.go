@@ -75,6 +75,10 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		audit.DriftAt = 0
 	}
 	c.ctx.call(onTally, TallyKey(t.Partition), nil, &complete)
+	lastEvents := known.LastEvents
+	if t.LastEvents.Taken {
+		lastEvents = t.LastEvents
+	}
 	*known = codecs.PartitionCounts{
 		Partition:    t.Partition,
 		TopicID:      t.TopicID,
@@ -91,6 +95,7 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		SourcesHash:  t.SourcesHash,
 		OtherHash:    t.OtherHash,
 		Unknown:      t.Unknown,
+		LastEvents:   lastEvents,
 	}
 	return drift
 }

@@ -136,7 +136,8 @@ func (c *countsState) markIncompleteByKey(key string) {
 
 // Cut implements exactlyonce.State.
 func (c *countsState) Cut() exactlyonce.Epoch {
-	if !c.dirty {
+	silent := c.monitor.ConfirmSilences(c.cfg.Now())
+	if !c.dirty && !silent {
 		return nil
 	}
 	ep := countsEpoch{rows: c.changed, checkpointRow: codecs.CountsProgress{

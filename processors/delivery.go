@@ -12,7 +12,7 @@ type eventMessage struct {
 	event   *codecs.Event    // valid
 	record  *codecs.Record   // for its headers
 	verdict counting.Verdict // set by the callback, for metrics and the dead letter
-	gained  feed.Fields      // set by the callback, for the warning field_missing
+	change  feed.Change      // set by the callback, for the warning field_missing
 }
 
 // admit reports false if an event is late and lacks [HeaderAcceptLate]. It sets the verdict of a late event.

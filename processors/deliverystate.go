@@ -22,6 +22,7 @@ type deliveryState struct {
 	audit      selfAudit       // recounts the rows
 	endingsLog endingsLog      // ties the endings to the table
 	tallies    tallySchedule   // repeats the counts for count-per-status
+	sampler    sampler         // reports the last events of the live deliveries
 
 	cfg        *LatestDeliveryConfig
 	log        *slog.Logger
@@ -48,6 +49,7 @@ func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 func (d *deliveryState) consume(r *kafka.Record) error {
 	streamTime, position, in := d.stream.Clock, d.position, &d.current
 	d.Skip(r.Topic, r.Offset+1)
+	d.sampler.records++
 	d.ctx.record = r
 	in.Reset(r)
 	in.Record.Key, in.Record.Value = unsafe.String(unsafe.SliceData(r.Key), len(r.Key)), r.Value //nolint:gosec // valid as long as r, which does not change
@@ -61,7 +63,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	} else {
 		d.running.stats.repairs.Count(&in.Decoded, verdict)
 	}
-	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.gained, streamTime, position)
+	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.change, streamTime, position)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
 		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}
@@ -106,7 +108,8 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	full := d.tallies.fullDue(d.position, now)
 	repeat := (d.monitor.NeedsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
 	judged := d.monitor.JudgeDeletes(now)
-	sendTally := d.monitor.ExpireOtherHash(now) || judged || full || repeat || d.running.consumed || audited != nil
+	sample := full || d.sampler.due(now)
+	sendTally := d.monitor.ExpireOtherHash(now) || judged || sample || repeat || d.running.consumed || audited != nil
 	startAudit := !full && d.audit.begins(now)
 	if d.settings.HasEndings() {
 		if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {
@@ -132,6 +135,9 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	}
 	if sendTally {
 		ep.tally, d.tallies.last = d.newTally(full), now
+		if sample {
+			ep.tally.LastEvents = d.sampler.take(d.index, d.assignment, now)
+		}
 		if audited != nil {
 			ep.tally.Audited, ep.tally.Drift = audited.At, audited.Rows
 		}

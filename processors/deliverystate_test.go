@@ -36,7 +36,7 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	f.commit()
 	require.Equal(t, []*codecs.Tally{{
 		TopicID: "events-1", Full: true, Parts: 1, Clock: codecs.None, Horizon: codecs.None,
-		SettingsHash: shortSettings().Hash(), Scopes: []codecs.ScopeCounts{{}}, Audited: codecs.None,
+		SettingsHash: shortSettings().Hash(), Scopes: []codecs.ScopeCounts{{}}, Audited: codecs.None, LastEvents: codecs.LastEvents{Taken: true},
 		Settings: codecs.PartitionSettings{Number: 1, Dimensions: "region", Proposed: shortSettings().Hash()},
 	}}, f.tallies())
 	require.Empty(t, cmp.Diff(&codecs.Progress{

@@ -1,6 +1,7 @@
 package processors_test
 
 import (
+	"deliverystat/internal/health/comparison"
 	"fmt"
 	"slices"
 	"strconv"
@@ -118,7 +119,7 @@ func TestASilenceIsJudgedOnceForTheSameSecondAndCounts(t *testing.T) {
 		require.Len(t, warnings.Of(facts), 1)
 		require.Equal(t, step.judged, judged, step.after)
 	}
-	facts.Counts = p.count(parcels(4*day, 4*day+1)...)
+	facts.Counts = p.count(parcels(3*day, 4*day+1)...)
 	require.Empty(t, warnings.Of(facts), "new counts are judged at once")
 }
 
@@ -415,8 +416,113 @@ func TestAnAbsenceEndsWhenItsDeliveriesGetTheFieldLater(t *testing.T) {
 	waiting := parcels(3*day, 3*day+8*hour)
 	require.Len(t, warningsAt(p.count(append(parcels(0, 3*day, "region", "seoul"), waiting...)...), 0), 1)
 	for i, r := range waiting {
-		waiting[i] = wire(r.key, "ASSIGNED", 3*day+9*hour, "region", "seoul")
+		waiting[i] = wire(r.key, "ASSIGNED", 3*day+8*hour, "region", "seoul")
 	}
 	require.Len(t, warningsAt(p.count(waiting[:48]...), 0), 1)
 	require.Empty(t, warningsAt(p.count(waiting[48:]...), 0))
+}
+
+// trips returns a delivery every five minutes of [from, to). Each is assigned with a region after 10 minutes, and delivered after 50.
+func trips(from, to float64) (all []fakeRecord) {
+	for at := from; at < to; at += 300 {
+		id := fmt.Sprint("t", at)
+		all = append(all, wire(id, "CREATED", at), wire(id, "ASSIGNED", at+600, "region", "seoul"), wire(id, "DELIVERED", at+3000))
+	}
+	slices.SortStableFunc(all, func(a, b fakeRecord) int { return a.timestamp.Compare(b.timestamp) })
+	return all
+}
+
+// within returns the records whose timestamps are in [from, to).
+func within(records []fakeRecord, from, to float64) []fakeRecord {
+	return slices.DeleteFunc(slices.Clone(records), func(r fakeRecord) bool {
+		return r.timestamp.Before(clockAt(from)) || !r.timestamp.Before(clockAt(to))
+	})
+}
+
+func TestOneCurrentEventDoesNotEndAnOutage(t *testing.T) {
+	const stop, resumed = 3 * day, 3*day + 3*hour
+	all := trips(0, 4*day)
+	for name, repair := range map[string]func() []fakeRecord{
+		"backlog": func() (late []fakeRecord) {
+			for _, r := range within(all, stop, resumed) {
+				late = append(late, r.arriving(resumed+60))
+			}
+			return late
+		},
+		"reconcile": func() (corrections []fakeRecord) {
+			for at := float64(stop - 3000); at < stop; at += 300 {
+				corrections = append(corrections, wire(fmt.Sprint("t", at), "DELIVERED", at+3000).arriving(resumed+60))
+			}
+			return corrections
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bothCurrentPaths(t, func(t *testing.T, p *deployment, _ string) {
+				c := p.count(within(all, 0, stop)...)
+				require.Equal(t, []string{"source_silent"}, warningsAt(c, resumed))
+				silence := warnings.Incidents(&warnings.Facts{Counts: c, Now: clockAt(resumed)})
+
+				c = p.count(wire("new", "CREATED", resumed))
+				require.Equal(t, []string{"source_gap 10"}, warningsAt(c, resumed))
+				require.Equal(t, []string{"source_gap 10"}, warningsAt(p.restart(), resumed))
+				require.Equal(t, silence, warnings.Incidents(&warnings.Facts{Counts: c, Now: clockAt(resumed)}), "an expected silence leaves no gap")
+				clean := &comparison.Record{CleanAt: clockAt(resumed + 30)}
+				require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(resumed + 60), Comparison: clean}))
+
+				require.Empty(t, warningsAt(p.count(repair()...), resumed+60))
+			})
+		})
+	}
+}
+
+func TestAGapEndsWhenItsDeliveriesAreAbandoned(t *testing.T) {
+	const stop, resumed = 3 * day, 3*day + 3*hour
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(within(trips(0, stop), 0, stop)...)
+	require.Equal(t, []string{"source_gap 10"}, warningsAt(p.count(within(trips(resumed, 9*day), 0, 9*day)...), 9*day))
+	require.Empty(t, warningsAt(p.count(within(trips(9*day, 11*day), 0, 11*day)...), 11*day))
+}
+
+func TestALargePartitionRepeatsItsSampleWhenItIsIdle(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(events("a", 1000, 0, 0)...)
+	require.EqualValues(t, 1000, feed.Live(p.count(wire("b", "CREATED", 1)).LastEvents), "one record is not worth a scan")
+	p.now = clockAt(20)
+	require.EqualValues(t, 1001, feed.Live(p.run().LastEvents))
+}
+
+func TestADeliveryThatWaitsForAStepDoesNotLackItsField(t *testing.T) {
+	const storm, calm = 3 * day, 3*day + 4*hour
+	before := within(trips(0, storm), 0, storm)
+	during := func(status string) []fakeRecord {
+		var all []fakeRecord
+		for at := float64(storm); at < calm; at += 300 {
+			id := fmt.Sprint("s", at)
+			all = append(all, wire(id, "CREATED", at), wire(id, status, at+60))
+		}
+		return all
+	}
+	for status, want := range map[string][]string{
+		"CREATED":   nil,
+		"CANCELLED": nil,
+		"ASSIGNED":  {"field_missing absent region 48"},
+		"PICKED_UP": {"field_missing absent region 48"}, // the producer has dropped the step
+	} {
+		t.Run(status, func(t *testing.T) {
+			p := newDeployment(t, 0, 1, currentRules)
+			p.count(before...)
+			p.restart()
+			require.Equal(t, want, warningsAt(p.count(during(status)...), 0))
+		})
+	}
+}
+
+func TestTheCountsSayWhenTheProcessorsHaveSeenASilence(t *testing.T) {
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(parcels(0, 3*day)...)
+	p.now = clockAt(3*day + 10*60)
+	require.Zero(t, p.run().Topics[0].Feed.SilentAt)
+	p.now = clockAt(3*day + hour)
+	require.Equal(t, p.now.UnixMilli(), p.run().Topics[0].Feed.SilentAt)
+	require.Zero(t, p.count(wire("a", "CREATED", 3*day+2*hour)).Topics[0].Feed.SilentAt)
 }

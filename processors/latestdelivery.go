@@ -56,10 +56,11 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 		return // a late event could revive a delivery whose ending has expired, so it becomes a dead letter
 	}
 	l.settings.NoteYielding(&l.stream, in.event)
-	in.gained = feed.Gained(known, in.event)
+	in.change.Gained = feed.Gained(known, in.event)
 	order := l.settings.CompareToLatest(known, in.event)
 	merged := l.settings.MergeInto(known, in.event, order, l.stream, &l.nextRow)
 	in.verdict.Result = merged.Result
+	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
 	switch {
 	case merged.Row == known:
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):

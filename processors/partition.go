@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/health/feed"
 	"deliverystat/internal/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
@@ -61,7 +62,7 @@ func newPartition(s *counting.Settings, cachedRows int, readCommitted func(key s
 func (p *partition) process(rec *codecs.Record, d *codecs.Decoded, misplaced bool) (*counting.Verdict, error) {
 	p.stream.Record(rec.Timestamp)
 	msg := &p.scratch.message
-	msg.gained = 0
+	msg.change = feed.Change{}
 	if d.Outcome == codecs.IsIgnored && p.settings.HasEndings() && replacement.Is(rec.Value) {
 		msg.event = nil
 		verdict, err := p.replace(rec)

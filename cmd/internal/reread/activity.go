@@ -21,6 +21,7 @@ type activity struct {
 	known     codecs.TopicLedger // before the run
 	newest    int64              // the record timestamp of the last valid event, in milliseconds
 	eventTime int64              // the newest of a source
+	slots     feed.Slots
 
 	// The events during the shift of known, and those that still have it.
 	duringShift, shifted int64
@@ -36,6 +37,7 @@ func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 		return
 	}
 	a.newest = max(a.newest, timestamp)
+	a.slots.Add(timestamp)
 	for i := range a.fields {
 		a.fields[i].Add(d, timestamp)
 	}
@@ -67,7 +69,7 @@ func (r *run) readActivity(ctx context.Context) error {
 const fieldStays = "field_missing stays recorded for %s of %s until deliverystat reread has ended profile_changed " +
 	"with a changed profile that finds the field in the events which lacked it"
 
-// activities returns what ends events_ignored, event_time_shifted and field_missing. It counts as no event.
+// activities returns what ends events_ignored, event_time_shifted, field_missing and source_gap. It counts as no event.
 func (r *run) activities() (all []codecs.Activity) {
 	for _, t := range r.report.Topics {
 		a := codecs.Activity{Source: t.known.Source}
@@ -79,6 +81,11 @@ func (r *run) activities() (all []codecs.Activity) {
 		}
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
 			all = append(all, a)
+		}
+		if t.Name == r.accounts.input {
+			all = append(all, t.slots.Activities("")...)
+		} else {
+			all = append(all, t.slots.Activities(t.Name)...)
 		}
 		for _, review := range t.fields {
 			// With the same profile, the table has all that the events have.

@@ -122,6 +122,28 @@ func (c *Coder) Ints(number protowire.Number, v []int64) {
 	}
 }
 
+// Differences reads or writes a packed repeated sint64, each element as its difference to the previous one.
+func (c *Coder) Differences(number protowire.Number, v *[]int64) {
+	var previous int64
+	if reading, here := c.reads(number); here {
+		for b := c.in.Bytes(); len(b) > 0; {
+			difference, n := protowire.ConsumeVarint(b)
+			if n < 0 {
+				c.in.fail(protowire.ParseError(n))
+				return
+			}
+			previous += protowire.DecodeZigZag(difference)
+			*v, b = append(*v, previous), b[n:]
+		}
+	} else if !reading {
+		var packed []byte
+		for _, value := range *v {
+			packed, previous = protowire.AppendVarint(packed, protowire.EncodeZigZag(value-previous)), value
+		}
+		c.out = AppendText(c.out, number, string(packed))
+	}
+}
+
 // Int32 reads or writes a sint32.
 func (c *Coder) Int32(number protowire.Number, v *int32) {
 	if reading, here := c.reads(number); here {

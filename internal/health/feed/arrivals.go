@@ -116,12 +116,18 @@ func Count(a *codecs.Arrivals, at int64, d *codecs.Decoded, accepted bool) {
 	}
 }
 
+// LateHour returns the hour in which an accepted event counts as late, or false if it is recent or too old.
+func LateHour(e *codecs.Event, at int64) (int64, bool) {
+	start, recent := GainHour(e, at)
+	return start, recent && at-millis(e.OccurredAt) >= slot
+}
+
 func slotBit(at int64) int64 { return 1 << (uint64(at) % uint64(hour) / uint64(slot)) }
 
 // Add adds other to a.
 func Add(a, other *codecs.Arrivals) {
 	addCounts(a, other)
-	a.Last, a.Newest, a.Published = max(a.Last, other.Last), max(a.Newest, other.Newest), a.Published+other.Published
+	a.Published += other.Published
 	a.Scheduled, a.Repaired = a.Scheduled || other.Scheduled, a.Repaired|other.Repaired
 	for field := promisedBy; field < numChecked; field++ {
 		*problemIn(a, field) = cmp.Or(*problemIn(other, field), *problemIn(a, field))
@@ -130,8 +136,11 @@ func Add(a, other *codecs.Arrivals) {
 
 func addCounts(a, other *codecs.Arrivals) {
 	a.Events, a.Slots, a.Age, a.Deliveries = a.Events+other.Events, a.Slots|other.Slots, a.Age+other.Age, a.Deliveries+other.Deliveries
+	a.Last, a.Newest = max(a.Last, other.Last), max(a.Newest, other.Newest)
+	a.Late, a.Live = a.Late+other.Late, max(a.Live, other.Live)
 	for field := range numFields {
 		a.Gained[field] += other.Gained[field]
+		a.Waiting[field] += other.Waiting[field]
 		a.Unreadable[field] += other.Unreadable[field]
 	}
 	a.UnreadableClosings += other.UnreadableClosings
@@ -144,7 +153,9 @@ func Shorten(a *codecs.Activity) {
 			arrivals.Newest -= a.Last + 1
 		}
 		arrivals.Last, arrivals.Events = 0, 0
-		arrivals.Slots &^= slotBit(a.First) | slotBit(a.Last)
+		if a.Events > 0 {
+			arrivals.Slots &^= slotBit(a.First) | slotBit(a.Last)
+		}
 	}
 }
 

@@ -1,31 +1,27 @@
 package feed
 
 import (
+	"math/bits"
 	"time"
-
-	"deliverystat/codecs"
 )
 
-// Busy reports whether the next event of f is to be expected within minutes at a time. busy_test.go measures its values.
+// A feed is busy if three quarters of its slots have events. Otherwise its ordinary gaps are too long to wait for its next
+// event. busy_test.go measures these values.
+
+func isBusy(filled, length int64) bool { return 4*filled >= 3*length }
+
+// usuallyBusy reports whether the past expects the next event within minutes at a time.
 //
-// The feed must not usually be quiet in the hour around that time, and must usually fill three quarters of the slots of two
-// hours, or else its ordinary gaps are long. The second is also judged at its newest event, because the result must not
-// change during an outage only because the compared weeks had a few empty slots. Opening hours follow the zone of at, or
-// the feed would be awaited for an hour a day after daylight saving time has changed.
-func Busy(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
-	s := stretch{now: at.UnixMilli(), calendar: calendar}
-	s.fill(f, s.now)
-	_, offset := at.Zone()
-	for i, period := range s.periods {
-		_, then := at.Add(-time.Duration(nanos(period))).Zone()
-		s.periods[i] += int64(then-offset) * second
-	}
-	if s.filled(s.now-hour/2, hour) <= hour/3 {
+// The feed must not usually be quiet in the hour around that time, and must usually be busy for two hours. The second is also
+// judged where the stretch begins, because the result must not change during an outage only because the compared weeks had a
+// few empty slots.
+func (s *stretch) usuallyBusy(at int64) bool {
+	if s.usuallyFilled(at-hour/2, hour) <= hour/3 {
 		return false
 	}
-	for _, around := range [...]int64{max(f.Newest, s.now-day), s.now} {
+	for _, around := range [...]int64{max(s.end, at-day), at} {
 		for from := around - busyAround; from <= around; from += busyAround / 2 {
-			if s.filled(from, busyAround) >= busyAround*3/4 {
+			if isBusy(s.usuallyFilled(from, busyAround), busyAround) {
 				return true
 			}
 		}
@@ -33,14 +29,46 @@ func Busy(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
 	return false
 }
 
-// filled returns how much of a length of time is usually in slots with events.
-func (s *stretch) filled(from, length int64) int64 {
+// usuallyFilled returns how much of a length of time is usually in slots with events. Opening hours follow the local time, or
+// a feed would be awaited for an hour after daylight saving time has changed.
+func (s *stretch) usuallyFilled(from, length int64) int64 {
+	offset := func(at int64) int64 {
+		_, seconds := time.UnixMilli(at).In(s.zone).Zone()
+		return int64(seconds) * second
+	}
 	return usual(s.periods, func(period int64) (sum int64) {
+		period += offset(from-period) - offset(from)
 		for at := from; at < from+length; at += slot {
-			if s.expected(at, at-period) > 0 {
+			if s.expected(at, period) > 0 {
 				sum += slot
 			}
 		}
 		return sum
 	})
+}
+
+// busyBefore returns for how long the feed had been busy at a time, up to maxInterruption. It needs no earlier days.
+func (w *window) busyBefore(at int64) (longest int64) {
+	var filled int64
+	for length := slot; length <= maxInterruption; length += slot {
+		if w.eventsAt(at-length+slot) > 0 {
+			filled += slot
+		}
+		if isBusy(filled, length) {
+			longest = length
+		}
+	}
+	return longest
+}
+
+// regularlyBusy reports whether the feed is busy for two hours on at least every other day, on average.
+func (w *window) regularlyBusy() bool {
+	var times int64
+	for i := range pastHours {
+		slots := bits.OnesCount64(uint64(w.hours[i].slots)) + bits.OnesCount64(uint64(w.hours[i+1].slots))
+		if isBusy(int64(slots)*slot, 2*hour) {
+			times++
+		}
+	}
+	return times*2*day >= w.end-w.first
 }

@@ -15,18 +15,27 @@ import (
 
 // awaited reports whether the clock of the notifications waits for a feed.
 func awaited(f *codecs.Feed, at time.Time) bool {
-	_, topic := warnings.CompleteUntil(&warnings.Facts{Counts: &codecs.Counts{Topics: []codecs.TopicLedger{{Feed: *f}}}, Now: at})
-	return topic != nil
+	return feed.Judge(f, at, nil).Awaited
 }
 
 // awaitedThroughout reports whether a feed that has stopped is awaited until it has the warning source_silent.
 func awaitedThroughout(f *codecs.Feed, stop time.Time) bool {
-	for at := stop.Add(5 * time.Minute); !feed.Silent(f, at, nil); at = at.Add(5 * time.Minute) {
+	for at := stop.Add(5 * time.Minute); !silent(f, at, nil); at = at.Add(5 * time.Minute) {
 		if !awaited(f, at) {
 			return false
 		}
 	}
 	return true
+}
+
+// timeToNotice returns how long after its stop a feed is interrupted or silent, to the minute.
+func timeToNotice(f *codecs.Feed, stop time.Time) time.Duration {
+	for after := time.Minute; after <= time.Hour; after += time.Minute {
+		if feed.Judge(f, stop.Add(after), nil).State != feed.Normal {
+			return after
+		}
+	}
+	return timeToWarn(f, stop, nil)
 }
 
 // The figures in docs/reference/notifications.md are those of -v -seeds=200.
@@ -49,7 +58,8 @@ func TestAnOutageOfABusyFeedIsAwaitedAndAnOrdinaryGapIsNot(t *testing.T) {
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			var outages, held, longWaits int
+			var outages, held, longWaits, gaps int
+			var noticed, warned []time.Duration
 			for seed := range *seeds {
 				w, table := newWorld(seed), newTable()
 				w.peaks, w.holidays = 0, nil
@@ -61,6 +71,8 @@ func TestAnOutageOfABusyFeedIsAwaitedAndAnOrdinaryGapIsNot(t *testing.T) {
 							if outages++; awaitedThroughout(table.commit(), stop.In(w.start.Location())) {
 								held++
 							}
+							noticed = append(noticed, timeToNotice(table.commit(), stop.In(w.start.Location())))
+							warned = append(warned, timeToWarn(table.commit(), stop, nil))
 						}
 						// The alert fires if the clock has stood still for half an hour.
 						for at, waited := last, 0; d >= 3 && c.at.Sub(last) > 30*time.Minute && at.Before(c.at); at = at.Add(10 * time.Minute) {
@@ -74,10 +86,14 @@ func TestAnOutageOfABusyFeedIsAwaitedAndAnOrdinaryGapIsNot(t *testing.T) {
 						last = c.at
 					}
 				}
+				gaps += len(feed.Gaps(table.commit(), w.start.Location(), nil))
 			}
 			months := float64(*seeds) * 25 / 30
 			t.Logf("%s: %d of %d outages were awaited throughout; %.1f waits of half an hour a month without an outage", s.name, held, outages, float64(longWaits)/months)
+			t.Logf("%s: half of the outages were shown within %v and 95%% within %v, and had their warning within %v and %v; %.1f gaps in the stored past without an outage",
+				s.name, quantile(noticed, 0.5), quantile(noticed, 0.95), quantile(warned, 0.5), quantile(warned, 0.95), float64(gaps)/float64(*seeds))
 			require.Positive(t, outages)
+			require.True(t, s.awaited == 0 || quantile(noticed, 0.95) <= 30*time.Minute)
 			require.GreaterOrEqual(t, float64(held)/float64(outages), s.awaited)
 			require.LessOrEqual(t, float64(longWaits)/months, 1.5)
 			require.True(t, !s.sparse || held+longWaits == 0)
@@ -108,16 +124,24 @@ func TestWhichFeedsHoldTheClockBack(t *testing.T) {
 		acknowledged bool
 		holds        bool
 	}{
-		"no past, 19 minutes":            {stops: at(0, 12), now: at(0, 12).Add(19 * time.Minute), holds: true},
-		"no past, 20 minutes":            {stops: at(0, 12), now: at(0, 12).Add(20 * time.Minute)},
-		"busy, before the warning":       {stops: at(14, 12), now: at(14, 12.35), holds: true},
-		"just before closing":            {stops: at(14, 21), now: at(14, 21.9), holds: true},
-		"the last order of the night":    {stops: at(14, 22), now: at(14, 22.25)},
-		"at night":                       {stops: at(14, 22), now: at(15, 3)},
-		"does not open":                  {stops: at(14, 22), now: at(15, 8.1), holds: true},
-		"does not open on a holiday":     {stops: at(14, 22), now: at(15, 12), calendar: holiday},
-		"silent, at night":               {stops: at(14, 12), now: at(15, 3), holds: true},
-		"silent, acknowledged, and busy": {stops: at(14, 12), now: at(14, 15), acknowledged: true},
+		"half an hour of past, 19 minutes": {stops: at(0, 8.5), now: at(0, 8.5).Add(19 * time.Minute), holds: true},
+		"half an hour of past, 20 minutes": {stops: at(0, 8.5), now: at(0, 8.5).Add(20 * time.Minute)},
+		"first day, almost four hours":     {stops: at(0, 12), now: at(0, 15.9), holds: true},
+		"first day, four hours":            {stops: at(0, 12), now: at(0, 16)},
+		"second night":                     {stops: at(1, 22), now: at(1, 22.5)},
+		"dies before closing":              {stops: at(14, 20.67), now: at(14, 22.5), holds: true},
+		"dies before closing, at night":    {stops: at(14, 20.67), now: at(15, 1)},
+		"dies on a busy holiday":           {stops: at(15, 10), now: at(15, 13), calendar: holiday, holds: true},
+		"closes on a busy holiday":         {stops: at(15, 22), now: at(15, 22.5), calendar: holiday},
+		"interrupted and acknowledged":     {stops: at(0, 12), now: at(0, 13), acknowledged: true},
+		"busy, before the warning":         {stops: at(14, 12), now: at(14, 12.35), holds: true},
+		"just before closing":              {stops: at(14, 21), now: at(14, 21.9), holds: true},
+		"the last order of the night":      {stops: at(14, 22), now: at(14, 22.25)},
+		"at night":                         {stops: at(14, 22), now: at(15, 3)},
+		"does not open":                    {stops: at(14, 22), now: at(15, 8.1), holds: true},
+		"does not open on a holiday":       {stops: at(14, 22), now: at(15, 12), calendar: holiday},
+		"silent, at night":                 {stops: at(14, 12), now: at(15, 3), holds: true},
+		"silent, acknowledged, and busy":   {stops: at(14, 12), now: at(14, 15), acknowledged: true},
 	} {
 		counts := &codecs.Counts{Sources: []string{"orders"}, Topics: []codecs.TopicLedger{
 			{Feed: *shop(at(0, 9))}, // the input is no feed if there are sources
@@ -132,8 +156,7 @@ func TestWhichFeedsHoldTheClockBack(t *testing.T) {
 		if c.holds {
 			want = time.UnixMilli(counts.Topics[1].Feed.Newest)
 		}
-		until, _ := warnings.CompleteUntil(facts)
-		require.WithinDuration(t, want, until, 0, name)
+		require.WithinDuration(t, want, warnings.CompletenessOf(facts).Until, 0, name)
 	}
 }
 
@@ -148,8 +171,7 @@ func TestARejectedRecordDoesNotEndAnOutage(t *testing.T) {
 		stored, err := codecs.ReadCountsProgress(codecs.AppendCountsProgress(nil, &codecs.CountsProgress{Topics: []codecs.TopicLedger{{Feed: *table.commit()}}}))
 		require.NoError(t, err)
 		stored.Topics[0].Feed.Past = table.past
-		until, _ := warnings.CompleteUntil(&warnings.Facts{Counts: &codecs.Counts{Topics: stored.Topics}, Now: now})
-		return until.UTC()
+		return warnings.CompletenessOf(&warnings.Facts{Counts: &codecs.Counts{Topics: stored.Topics}, Now: now}).Until.UTC()
 	}
 	rejected := codecs.Arrivals{Hour: now.Unix() / 3600}
 	feed.Count(&rejected, now.UnixMilli(), &codecs.Decoded{}, false)

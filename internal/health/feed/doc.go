@@ -2,8 +2,11 @@
 // affects a row or a count.
 //
 // Events are counted by hour as [codecs.Arrivals] where they are read, and travel with the activity of package ledger.
-// count-per-status sums them in a [Recorder] for each topic, which also finds the fields that have gone missing. Silence
-// depends on the wall clock and on the working days, so each reader judges it with [Silent].
+// count-per-status sums them in a [Recorder] for each topic, which also finds the fields that have gone missing.
+//
+// Whether a topic has stopped depends on the wall clock and on the working days, so each reader judges that itself. [Judge]
+// returns the one state of a topic that the notifications, the board, the warnings and the alerts share. [Gaps] applies the same
+// rules to the earlier pauses of the topic, and returns those for which no backlog has arrived.
 package feed
 
 import "time"

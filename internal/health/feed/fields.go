@@ -44,10 +44,9 @@ func (r *Recorder) judgeFields(source string, reached Threshold) (all []codecs.I
 	if len(r.feed.Past) == 0 {
 		return nil
 	}
-	total := sum(r.feed.Past)
 	for field := range numFields {
 		all = append(all, r.unreadable(field, reached)...)
-		for run, in := range r.absences(field, &total) {
+		for run, in := range r.absences(field) {
 			if 2*sumUnreadable(run, field) < in.Count { // or else the other incident names the cause
 				all = append(all, in)
 			}
@@ -160,15 +159,31 @@ func runsWithout(hours []codecs.Arrivals, field int) iter.Seq[[]codecs.Arrivals]
 	}
 }
 
-// absences yields the runs without a field that are incidents. total is the sum of the past.
-func (r *Recorder) absences(field int, total *codecs.Arrivals) iter.Seq2[[]codecs.Arrivals, codecs.Incident] {
-	past := r.feed.Past
-	if total.Gained[field] > 2*total.Deliveries { // the topic adds the field to the deliveries that others create
-		past = slices.Clone(past)
-		for i := range past {
-			past[i].Deliveries = r.others(past[i].Hour)
+// pastOf returns the past, in which Deliveries are those that should have got a field.
+func (r *Recorder) pastOf(field int) []codecs.Arrivals {
+	var gained, due, waiting int64
+	for i := range r.feed.Past {
+		a := &r.feed.Past[i]
+		gained, due, waiting = gained+a.Gained[field], due+a.Deliveries-a.Waiting[field], waiting|a.Waiting[field]
+	}
+	ofOthers := gained > 2*due // the topic adds the field to deliveries that others create and move on
+	if waiting == 0 && !ofOthers {
+		return r.feed.Past
+	}
+	r.scratch = append(r.scratch[:0], r.feed.Past...)
+	for i := range r.scratch {
+		a := &r.scratch[i]
+		a.Deliveries -= a.Waiting[field]
+		if ofOthers {
+			a.Deliveries = r.others(a.Hour)
 		}
 	}
+	return r.scratch
+}
+
+// absences yields the runs without a field that are incidents. They are valid until the next call.
+func (r *Recorder) absences(field int) iter.Seq2[[]codecs.Arrivals, codecs.Incident] {
+	past := r.pastOf(field)
 	return func(yield func([]codecs.Arrivals, codecs.Incident) bool) {
 		for run := range runsWithout(past, field) {
 			if in, ok := r.absent(field, past, run); ok && !madeUp(field, between(past, millis(in.Clock)/hour, math.MaxInt64), in.Count) && !yield(run, in) {

@@ -103,8 +103,9 @@ func FuzzNoReportStopsTheCounts(f *testing.F) {
 		for i := range report.Activity {
 			counts.recorder.Add(new(feed.Of(&report.Activity[i])))
 			stored := counts.commit()
-			feed.Silent(stored, time.Unix(499_100*3600, 0), nil)
+			silent(stored, time.Unix(499_100*3600, 0), nil)
 			feed.Known(stored)
+			feed.Gaps(stored, time.UTC, nil)
 			pasts, err := codecs.ReadPasts(codecs.AppendPasts(codecs.AppendCounts(nil, nil), []codecs.TopicLedger{{Feed: *stored}}))
 			require.NoError(t, err)
 			require.Equal(t, stored.Past, pasts[0].Feed.Past)

@@ -2,6 +2,7 @@ package feed
 
 import (
 	"slices"
+	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
@@ -30,6 +31,10 @@ type Recorder struct {
 	others   func(hour int64) int64
 	problems [numChecked - promisedBy]string // the latest of each time
 	changed  bool                            // since the fields were judged
+	scratch  []codecs.Arrivals               // see pastOf
+
+	checked     time.Time // by ConfirmSilence
+	checkedLast int64     // feed.Last at that time
 
 	carried int  // how many hours checkpoint rows have repeated since the past was written
 	rewrite bool // the stored past is wrong
@@ -59,7 +64,7 @@ func (r *Recorder) Add(a *codecs.Arrivals) {
 		// Rejected events have no event time. They show that the feed is alive, but not that a backlog among them has ended.
 		f.Newest, f.Unproved = max(f.Newest, a.Last), f.Unproved+max(0, a.Last-f.Newest)
 	}
-	if a.Events+a.Deliveries > 0 || a.Gained != [numFields]int64{} {
+	if a.Events+a.Deliveries+a.Late > 0 || a.Slots != 0 || a.Gained != [numFields]int64{} || a.Waiting != [numFields]int64{} {
 		f.Past, r.recent, r.changed = addHour(f.Past, a), addHour(r.recent, a), true
 	}
 	for i := range r.problems {
@@ -71,6 +76,45 @@ func (r *Recorder) Add(a *codecs.Arrivals) {
 	if a.Repaired != 0 {
 		r.repair(a.Hour, a.Repaired)
 	}
+}
+
+// NoteClock limits the times of the feed to the wall clock. They never go back otherwise, so one event from a fast clock
+// would hide an outage for as long as that clock is ahead.
+func (r *Recorder) NoteClock(now time.Time) {
+	f, limit := &r.feed, now.UnixMilli()+clockTolerance
+	if f.Last > limit {
+		f.Last, f.Newest, f.Current = now.UnixMilli(), min(f.Newest, now.UnixMilli()), min(f.Current, now.UnixMilli())
+		r.accepted = min(r.accepted, f.Last)
+	}
+}
+
+// clockTolerance is how far the clocks of producers and replicas usually differ at most.
+const clockTolerance = 5 * second
+
+// NoteLive records the live deliveries in the newest hour.
+func (r *Recorder) NoteLive(live int64) {
+	f := &r.feed
+	i, found := findHour(f.Past, f.Last/hour)
+	if found && live > f.Past[i].Live {
+		f.Past[i].Live = live
+		r.recent = addHour(r.recent, &codecs.Arrivals{Hour: f.Last / hour, Live: live})
+	}
+}
+
+// ConfirmSilence sets SilentAt if the feed is silent and has not advanced for a minute, and reports whether it did. A
+// reader of the counts alone cannot otherwise tell a silent feed from processors that have stopped or are behind.
+func (r *Recorder) ConfirmSilence(now time.Time) bool {
+	f := &r.feed
+	if now.Sub(r.checked) < time.Minute {
+		return false
+	}
+	advanced := f.Last != r.checkedLast
+	r.checked, r.checkedLast = now, f.Last
+	if advanced || f.SilentAt > f.Last || !MayHaveStopped(f, now) || Judge(f, now.UTC(), nil).State != Silent {
+		return false
+	}
+	f.SilentAt = now.UnixMilli()
+	return true
 }
 
 // addHour adds the counts of a to its hour, and drops the oldest hours. Empty ones do not count, so a silence of any length
@@ -119,9 +163,12 @@ func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) c
 	if f.Last-f.Newest < minSilence || f.Last-silentSince(f) < minSilence {
 		f.Current = f.Last
 	}
+	if f.SilentAt < f.Last {
+		f.SilentAt = 0
+	}
 	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < max(expired, f.Last-MaxIncidentAge) })
 	return codecs.Feed{
-		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved,
+		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved, SilentAt: f.SilentAt, Steps: f.Steps, Leads: f.Leads,
 		Recent: append([]codecs.Arrivals(nil), r.recent...), Fields: append([]codecs.Incident(nil), f.Fields...),
 	}
 }

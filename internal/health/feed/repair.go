@@ -88,7 +88,7 @@ func (r *Recorder) repair(from, fields int64) {
 // fillAbsences gives a field to the new deliveries that lacked it during an incident, from one hour to another.
 func (r *Recorder) fillAbsences(field int, from, to int64) {
 	// Deliveries count by their event times, which are before the timestamps of the unreadable values.
-	for run := range r.absences(field, new(sum(r.feed.Past))) {
+	for run := range r.absences(field) {
 		if first, last := run[0].Hour, run[len(run)-1].Hour; first < to && last >= from-24 {
 			hours := between(r.feed.Past, first, last+1) // run may be a copy
 			for i := range hours {
@@ -96,4 +96,26 @@ func (r *Recorder) fillAbsences(field int, from, to int64) {
 			}
 		}
 	}
+}
+
+// Slots collects when a topic had valid events. reread reports that, because a time whose events were ignored or skipped at
+// first would otherwise remain a gap. The zero value is ready to use.
+type Slots struct{ hours []codecs.Arrivals }
+
+// Add notes an event whose record has a timestamp.
+func (s *Slots) Add(at int64) {
+	i, found := findHour(s.hours, at/hour)
+	if found {
+		s.hours[i].Slots |= slotBit(at)
+	} else {
+		s.hours = addHour(s.hours, &codecs.Arrivals{Hour: at / hour, Slots: slotBit(at)})
+	}
+}
+
+// Activities returns the report for a topic. It counts as no event.
+func (s *Slots) Activities(source string) (all []codecs.Activity) {
+	for i := range s.hours {
+		all = append(all, codecs.Activity{Source: source, Start: s.hours[i].Hour, Arrivals: codecs.Arrivals{Slots: s.hours[i].Slots}})
+	}
+	return all
 }

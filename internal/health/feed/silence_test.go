@@ -38,14 +38,14 @@ func TestNeitherOldRowsNorARejectedEventEndTheWarningOfAReplay(t *testing.T) {
 	now := end.Add(10 * time.Hour)
 	counts.send(now, 5*time.Hour, 1000)
 	counts.reject(now.Add(time.Second), 1)
-	require.True(t, feed.Silent(counts.commit(), now.Add(time.Minute), nil))
+	require.True(t, silent(counts.commit(), now.Add(time.Minute), nil))
 }
 
 func TestAFeedIsNotSilentWhileItsEventsAreRejected(t *testing.T) {
 	counts, end := busyFeed(func(t *table, at time.Time) { t.send(at, 0, 10) })
 	for at := end; at.Before(end.Add(3 * time.Hour)); at = at.Add(time.Minute) {
 		counts.reject(at, 10)
-		require.False(t, feed.Silent(counts.commit(), at, nil), at)
+		require.False(t, silent(counts.commit(), at, nil), at)
 	}
 }
 
@@ -55,8 +55,8 @@ func TestAFeedWhoseEventsAreAlwaysOldIsJudgedByItsRecords(t *testing.T) {
 			t.send(at, age, 9)
 			t.reject(at, 1)
 		})
-		require.False(t, feed.Silent(counts.commit(), end.Add(20*time.Minute), nil), age)
-		require.True(t, feed.Silent(counts.commit(), end.Add(30*time.Minute), nil), age)
+		require.False(t, silent(counts.commit(), end.Add(20*time.Minute), nil), age)
+		require.True(t, silent(counts.commit(), end.Add(30*time.Minute), nil), age)
 	}
 }
 
@@ -74,9 +74,9 @@ func TestOnlyADayOffThatWasNoneBeforeExcusesASilence(t *testing.T) {
 	counts, end := busyFeed(func(t *table, at time.Time) { t.send(at, 0, 10) })
 	holiday := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(end) })
 	weekly := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Weekday() != end.Weekday() })
-	require.False(t, feed.Silent(counts.commit(), end.Add(day), holiday))
-	require.True(t, feed.Silent(counts.commit(), end.Add(day+130*time.Minute), holiday))
-	require.True(t, feed.Silent(counts.commit(), end.Add(30*time.Minute), weekly))
+	require.False(t, silent(counts.commit(), end.Add(day), holiday))
+	require.True(t, silent(counts.commit(), end.Add(day+130*time.Minute), holiday))
+	require.True(t, silent(counts.commit(), end.Add(30*time.Minute), weekly))
 }
 
 func TestAYoungFeedIsComparedWithItsOnlyWorkingDay(t *testing.T) {
@@ -86,7 +86,7 @@ func TestAYoungFeedIsComparedWithItsOnlyWorkingDay(t *testing.T) {
 		counts.send(at, 0, 1)
 	}
 	weekdays := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return (date.Weekday()+1)%7 >= 2 })
-	require.True(t, feed.Silent(counts.commit(), tuesday.Add(130*time.Minute), weekdays))
+	require.True(t, silent(counts.commit(), tuesday.Add(130*time.Minute), weekdays))
 }
 
 func TestShortenedArrivalsAreRestored(t *testing.T) {

@@ -31,6 +31,10 @@ type table struct {
 
 func newTable() *table { return &table{recorder: feed.NewRecorder(codecs.Feed{}, none)} }
 
+func silent(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) bool {
+	return feed.MayHaveStopped(f, at) && feed.Judge(f, at, calendar).State == feed.Silent
+}
+
 func none(int64) int64 { return 0 }
 
 func onePercent(faulty, events int64) bool { return faulty >= 3 && 100*faulty >= events }
@@ -52,6 +56,10 @@ func (t *table) send(at time.Time, age time.Duration, n int) {
 		feed.Count(&a, at.UnixMilli(), &d, true)
 	}
 	t.recorder.Add(&a)
+	start, late := feed.LateHour(&d.Event, at.UnixMilli())
+	if late {
+		t.recorder.Add(&codecs.Arrivals{Hour: start, Late: int64(n)})
+	}
 }
 
 type cluster struct {
@@ -116,6 +124,7 @@ type simulatedFeed struct {
 	name     string
 	day      func(w *world, d int) []cluster
 	weekends bool          // are days off in the working days; the holidays always are
+	changes  int           // of the opening hours, each of which may warn once
 	learning time.Duration // a silence that begins so soon after the first event may warn
 	// dies returns the time from which nothing arrives on a day, and that from which the time to the warning counts.
 	dies      func(w *world, d int) (stop, due time.Time)
@@ -165,7 +174,31 @@ func simulatedFeeds() []simulatedFeed {
 		}
 		return append(night, w.shop(d)...)
 	}
+	// changing has one kind of opening hours for four weeks, and another from then on.
+	changing := func(before, after func(*world, int) []cluster) func(*world, int) []cluster {
+		return func(w *world, d int) []cluster {
+			if d < 28 {
+				return before(w, d)
+			}
+			return after(w, d)
+		}
+	}
+	hours := func(from, to, perMinute float64) func(*world, int) []cluster {
+		return func(w *world, d int) []cluster {
+			return w.random(d, from+w.NormFloat64()/12, to+w.NormFloat64()/12, perMinute, 3)
+		}
+	}
+	shorterOnWeekdays := func(w *world, d int) []cluster {
+		if w.isWeekend(d) {
+			return w.shop(d)
+		}
+		return hours(7, 20, 1)(w, d)
+	}
 	return []simulatedFeed{
+		{name: "begins to close at night", day: changing(always(5, 3), hours(7, 23, 5)), changes: 1, dies: atNoon, within: long},
+		{name: "begins to open later", day: changing(hours(7, 23, 3), hours(10, 23, 3)), changes: 1, dies: atNoon, within: long},
+		{name: "begins to close earlier on weekdays", day: changing((*world).shop, shorterOnWeekdays), changes: 1, dies: atNoon, within: long},
+		{name: "begins to close at weekends", day: changing((*world).shop, weekdays), changes: 1, dies: atNoon, within: long},
 		{name: "ten a minute", day: always(10, 3), dies: anyTime, within: 30 * time.Minute},
 		{name: "one a minute", day: always(1, 3), dies: anyTime, within: long},
 		{name: "closed at night, dies at noon", day: (*world).shop, dies: atNoon, within: long},
@@ -207,11 +240,11 @@ func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTim
 			}
 			// A silence only gets more unusual, so it is enough to look at its end.
 			if first = cmp.Or(first, c.at); c.at.Sub(newest) > 20*time.Minute && c.at.Sub(judged) > 5*time.Minute {
-				silent := feed.Silent(t.commit(), c.at, calendar)
-				if silent && !warned && newest.Sub(first) >= s.learning {
+				silentNow := silent(t.commit(), c.at, calendar)
+				if silentNow && !warned && newest.Sub(first) >= s.learning {
 					wrong = append(wrong, c.at.In(w.start.Location()))
 				}
-				warned, judged = silent, c.at
+				warned, judged = silentNow, c.at
 			} else if c.age < time.Minute {
 				warned = false
 			}
@@ -227,7 +260,7 @@ func (s *simulatedFeed) run(w *world) (wrong []time.Time, delays, afterSummerTim
 func timeToWarn(f *codecs.Feed, from time.Time, calendar *codecs.Calendar) time.Duration {
 	early, late := -day, 4*week
 	for late-early > time.Minute {
-		if middle := ((early + late) / 2).Truncate(time.Minute); feed.Silent(f, from.Add(middle), calendar) {
+		if middle := ((early + late) / 2).Truncate(time.Minute); silent(f, from.Add(middle), calendar) {
 			late = middle
 		} else {
 			early = middle
@@ -254,6 +287,7 @@ func TestADeadFeedIsNoticedInTimeAndAHealthyOneRaisesNothing(t *testing.T) {
 			var delays, afterSummerTime []time.Duration
 			for seed := range *seeds {
 				w, d, a := s.run(newWorld(seed))
+				w = w[min(len(w), s.changes):]
 				wrong, delays, afterSummerTime = append(wrong, w...), append(delays, d...), append(afterSummerTime, a...)
 			}
 			years := float64(*seeds) * 56 / 365

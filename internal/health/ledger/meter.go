@@ -45,15 +45,19 @@ func (m *Meter) Event(source string, at int64, e Event) {
 	}
 	if a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled; e.Replayed || e.Event.Correction != nil && !e.Event.Correction.FromStream() {
 		a.Arrivals.Published += n // an operator's work must not hide a dead feed
-	} else {
-		feed.Count(&a.Arrivals, at, e.Decoded, e.Reason == "")
+		return
+	}
+	feed.Count(&a.Arrivals, at, e.Decoded, e.Reason == "")
+	start, late := feed.LateHour(&e.Event, at)
+	if late && e.Reason == "" {
+		m.hour(source, start).Arrivals.Late++
 	}
 }
 
-// Gained counts what an event has added to the table.
-func (m *Meter) Gained(source string, at int64, e *codecs.Event, gained feed.Fields) {
+// Changed counts what an event has done to the table.
+func (m *Meter) Changed(source string, at int64, e *codecs.Event, change feed.Change) {
 	if start, recent := feed.GainHour(e, at); recent {
-		feed.CountGains(&m.hour(source, start).Arrivals, gained)
+		feed.CountChange(m.hour(source, start), change)
 	}
 }
 

@@ -71,7 +71,9 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 	for i := range tally.Activity {
 		a := &tally.Activity[i]
 		t, arrivals := m.topic(a.Source), feed.Of(a)
-		if m.feeds[a.Source].Add(&arrivals); arrivals.Events > 0 {
+		m.feeds[a.Source].NoteSteps(&arrivals, a.Steps)
+		m.feeds[a.Source].Add(&arrivals)
+		if arrivals.Events > 0 {
 			t.Ignored = 0
 		}
 		t.LastEvent = max(t.LastEvent, arrivals.Last)
@@ -123,6 +125,14 @@ func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
 	}
 }
 
+// ConfirmSilences reports whether a topic has been found silent, which the next checkpoint row then says.
+func (m *Monitor) ConfirmSilences(now time.Time) (found bool) {
+	for _, recorder := range m.feeds {
+		found = recorder.ConfirmSilence(now) || found
+	}
+	return found
+}
+
 // PastsDue reports whether the pasts of the topics should be written with the next checkpoint row.
 func (m *Monitor) PastsDue() bool {
 	return slices.ContainsFunc(m.topics, func(t codecs.TopicLedger) bool { return m.feeds[t.Source].PastDue() })
@@ -152,8 +162,11 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 	for i := 0; m.retention > 0 && i < len(p.Partitions); i++ {
 		expired = max(expired, Millis(min(p.Partitions[i].Clock, now.UnixNano()))-m.retention.Milliseconds())
 	}
+	live := feed.Live(lastEvents(p.Partitions))
 	for i := range m.topics {
 		t, expired := &m.topics[i], expired
+		m.feeds[t.Source].NoteClock(now)
+		m.feeds[t.Source].NoteLive(live)
 		if m.feeds[t.Source].Scheduled() { // an affected delivery stays live until it starts
 			expired -= codecs.MaxStartAhead.Milliseconds()
 		}

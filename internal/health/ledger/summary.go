@@ -14,6 +14,7 @@ import (
 func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 	c.Sources, c.DifferSince, c.Dimensions = sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
+	c.LastEvents = lastEvents(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
 		total := codecs.Rejected{Source: first.Source, Reason: first.Reason}
@@ -42,6 +43,15 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 			c.Removed = append(c.Removed, codecs.SourceOffsets{Source: t.Source, TopicID: t.TopicID, Partitions: t.Consumed})
 		}
 	}
+}
+
+func lastEvents(partitions []codecs.PartitionCounts) (all []codecs.LastEvents) {
+	for i := range partitions {
+		if partitions[i].LastEvents.Taken {
+			all = append(all, partitions[i].LastEvents)
+		}
+	}
+	return all
 }
 
 // unknownNames returns the sums of all partitions, the most frequent first.

@@ -23,7 +23,7 @@ type accounts struct {
 	meter  ledger.Meter
 	clock  records.Clock
 	log    string // for ledger.Book.Reject; a rebuild gives the same tickets
-	source string // of the last gain, which saves an allocation for each
+	source string // of the last change, which saves an allocation for each
 
 	// A processor that owns no partition of the input shows only in its reports.
 	otherHash   uint64
@@ -32,7 +32,7 @@ type accounts struct {
 
 // account records a record that was just processed, and returns the ticket for its dead letter, if that
 // needs one. first is false if the record has been processed before, as after a rewind.
-func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verdict, gained feed.Fields, first bool) *ledger.Ticket {
+func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verdict, change feed.Change, first bool) *ledger.Ticket {
 	a, at := &m.accounts, m.accounts.clock.Millis(in.Record.Timestamp, m.cfg.Now)
 	source, republished := sourceOf(r)
 	ticket, replayed := records.TicketOf(r)
@@ -60,11 +60,11 @@ func (m *Monitor) account(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		a.meter.Rejected(string(source), at, v.Reason, replayed)
 	}
 	if v.Reason == "" {
-		if e := &in.Decoded.Event; gained != 0 && (e.Correction == nil || e.Correction.FromStream()) && !replayed {
+		if e := &in.Decoded.Event; change != (feed.Change{}) && (e.Correction == nil || e.Correction.FromStream()) && !replayed {
 			if a.source != string(source) {
 				a.source = string(source)
 			}
-			a.meter.Gained(a.source, at, e, gained)
+			a.meter.Changed(a.source, at, e, change)
 			m.noteScheduled(a.source, e.StartsAt != 0)
 		}
 		return nil

@@ -92,7 +92,7 @@ func (m *Monitor) future(now time.Time) int64 {
 
 // Observe inspects a record that was just processed; streamTime and position are from before it.
 // It returns the ticket for the dead letter, if that needs one.
-func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, gained feed.Fields, streamTime, position int64) *ledger.Ticket {
+func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, change feed.Change, streamTime, position int64) *ledger.Ticket {
 	first := r.Offset >= position || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
 	c := checkpointOf(r)
 	if c != nil {
@@ -103,7 +103,7 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 		m.readDoubt(r)
 		m.readReport(r)
 	}
-	ticket := m.account(r, in, v, gained, first)
+	ticket := m.account(r, in, v, change, first)
 	if found, ok := in.Incident(r, "", m.cfg.Now); ok && first {
 		m.incidents.add(found)
 	}

@@ -1,0 +1,69 @@
+package feed
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// The events of some feeds are always old, for example those of a poller. Such a feed is behind only as far as its events
+// are older than usual.
+
+// silentSince returns the time from which events are missing: that of the last record, or an earlier one while the events
+// are older than they usually are at that time of day.
+func silentSince(f *codecs.Feed) int64 {
+	var w window
+	w.fill(f, f.Last)
+	var greatest int64
+	for _, period := range w.periods {
+		greatest = max(greatest, w.ageAt(f.Last-period))
+	}
+	age := -usual(w.periods, func(period int64) int64 { // negated, because of two periods the higher age is the cautious one
+		if w.eventsAt(f.Last-period) == 0 { // it may have been a holiday
+			return -greatest
+		}
+		return -w.ageAt(f.Last - period)
+	})
+	// The margin is for rejected events, which lower the mean.
+	if age += age / 4; age >= maxAge {
+		return f.Last
+	}
+	return min(f.Last, f.Newest+age)
+}
+
+// ageAt returns the greatest mean age of the last few hours with events. The hour of that time alone may be mostly after an
+// opening, or be another one with daylight saving time.
+func (w *window) ageAt(at int64) (greatest int64) {
+	for i, left := at/hour+1-w.base, 4; i >= 0 && left > 0; i-- {
+		if h := &w.hours[i]; h.events > 0 {
+			greatest, left = max(greatest, h.age/h.events*second), left-1
+		}
+	}
+	return greatest
+}
+
+// completeUntil returns the time up to which a feed has sent what it usually has by then. w ends near its last record.
+//
+// Unlike [silentSince], it must not err towards the present, or notifications would be ahead of a backlog. So it goes by the
+// age of the newest event, which a few late events do not raise. Rejected events have no time, and prove nothing.
+func (w *window) completeUntil(f *codecs.Feed) int64 {
+	step := day // the age can depend on the time of day, as when devices upload at night
+	if len(w.periods) == 0 {
+		step = hour
+	}
+	var ages []int64
+	for at := min(f.Last, w.end) - step; at/hour >= w.base; at -= step {
+		switch h := w.hourOf(at); {
+		case h.newest != 0:
+			ages = append(ages, h.last-h.newest)
+		case h.last == 0 && h.events > 0: // release 0.5.0 has stored only the mean
+			ages = append(ages, h.age/h.events*second)
+		}
+	}
+	newest := f.Newest - f.Unproved
+	if len(ages) == 0 {
+		return newest
+	}
+	slices.Sort(ages)
+	return min(f.Last, newest+ages[(len(ages)-1)/2])
+}

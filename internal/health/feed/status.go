@@ -1,0 +1,102 @@
+package feed
+
+import (
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// State says whether a feed sends as usual.
+type State uint8
+
+// The states.
+const (
+	Normal      State = iota // it sends, or is usually quiet now
+	Interrupted              // it was busy, or is usually busy now, and has had no recent event for 25 minutes
+	Silent                   // it has had no recent event for longer than its past explains
+)
+
+// Status is the judgment of a feed at one time.
+type Status struct {
+	State State
+	// Until is the time up to which the events of the feed are presumably complete.
+	Until time.Time
+	// Awaited means that the events after Until are expected soon. A sparse feed or a batch is never awaited.
+	Awaited bool
+	// Limited means that only the hours before the stop expect those events, so the wait ends by itself.
+	Limited bool
+	// Missing means that events after Until may be missing. It lasts when a limited wait has ended.
+	Missing bool
+}
+
+const (
+	// A feed that stops after minBusy is interrupted, unless it usually closes within closingMargin.
+	minBusy, closingMargin = hour, 35 * minute
+
+	// maxInterruption limits the wait if the past does not confirm the outage. It may be an early closing, and the wait
+	// delays the notifications of all sources.
+	maxInterruption = 4 * hour
+
+	// youngWait is the wait for a feed without a past that has been busy only briefly. It covers the restart of a connector.
+	youngWait = 20 * minute
+)
+
+// MayHaveStopped is the part of [Judge] that needs no past. If it is false, the state is Normal and nothing is missing.
+func MayHaveStopped(f *codecs.Feed, at time.Time) bool {
+	return f.Last != 0 && at.UnixMilli()-(f.Newest-f.Unproved) >= minSilence
+}
+
+// Judge returns the status of f at a time, which may be zero. The zone of the time is that of the opening hours. A time is
+// only compared with one that is the same kind of day in the calendar, which may be nil.
+func Judge(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) Status {
+	if f.Last == 0 || at.IsZero() {
+		return Status{}
+	}
+	s := newStretch(f, silentSince(f), at, calendar)
+	until := s.completeUntil(f)
+	stop := max(s.end-f.Unproved, until)
+	if stop > s.end { // without a usable past, silentSince knows no usual age
+		s.fill(f, stop)
+	}
+	status := s.judgeByRecentHours(stop)
+	status.Until = time.UnixMilli(until)
+	return status
+}
+
+// judge returns the status of a feed whose accepted events end at stop, without Until.
+func (s *stretch) judge(stop int64) Status {
+	if s.silent() {
+		return Status{State: Silent, Awaited: s.regularlyBusy(), Missing: true}
+	}
+	elapsed, busyFor := s.now-stop, s.busyBefore(stop)
+	stopped := busyFor >= minBusy && !s.usuallyCloses(stop)
+	status := Status{Missing: stopped && elapsed >= minSilence}
+	switch young := len(s.periods) == 0; {
+	case s.usuallyBusy(s.now):
+		recent := min(elapsed, hour) // before the opening, the time since the last event is no interruption
+		status.Awaited = true
+		status.Missing = status.Missing || s.usuallyFilled(s.now-recent+slot, recent-slot) >= minSilence
+	case stopped:
+		status.Awaited, status.Limited = elapsed < maxInterruption, true
+	case young && !s.isClosed(s.now) && (busyFor >= youngWait || stop-s.first < youngWait):
+		status.Awaited, status.Limited = elapsed < youngWait, true
+	}
+	if status.Awaited && status.Missing {
+		status.State = Interrupted
+	}
+	return status
+}
+
+// usuallyCloses reports whether the past explains that a busy feed stops at a time. The calendar is no such explanation: a
+// feed that was busy on a holiday is open on that day.
+func (s *stretch) usuallyCloses(at int64) bool {
+	if len(s.periods) == 0 {
+		return s.isClosed(at + closingMargin)
+	}
+	if !isDayOff(s.calendar, nanos(at)) {
+		return !s.usuallyBusy(at + closingMargin)
+	}
+	everyDay := *s
+	everyDay.calendar = nil
+	return !everyDay.usuallyBusy(at + closingMargin)
+}
