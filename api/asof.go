@@ -16,7 +16,7 @@ type freshness struct {
 	known     bool // staleness has a known upper bound
 	stale     bool // beyond Options.StaleAfter, or unknown
 	sources   []codecs.SourceFreshness
-	counts    *codecs.Counts // for rejected events and the event times of sources; may be nil
+	counts    *codecs.Counts // for rejected events and the states of sources; may be nil
 }
 
 // freshnessOf returns the freshness of p, including sources. Rejected events are those of the newest
@@ -68,6 +68,7 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 	b = append(b, a.replicaJSON...)
 	if f.counts != nil {
 		b = appendRejected(b, f.counts.Rejected)
+		b = a.appendInterrupted(b, f.counts)
 	}
 	b = a.appendComparison(b)
 	if len(f.sources) > 0 {
@@ -105,6 +106,18 @@ func appendRejected(b []byte, all []codecs.Rejected) []byte {
 	}
 	b[len(b)-1] = ']'
 	return b
+}
+
+// appendInterrupted appends the member interrupted, unless no topic is.
+func (a *API) appendInterrupted(b []byte, counts *codecs.Counts) []byte {
+	if a.options.Interrupted == nil {
+		return b
+	}
+	all := a.options.Interrupted(counts)
+	if len(all) == 0 {
+		return b
+	}
+	return append(append(b, `,"interrupted":`...), mustMarshal(all)...)
 }
 
 // appendSource appends an element of as_of.sources. counts may be nil.

@@ -1408,6 +1408,17 @@ components:
               source: {type: string, description: Absent for the input itself.}
               reason: {type: string, description: The reason of the dead letters.}
               count: {type: integer, minimum: 1}
+        interrupted:
+          type: array
+          description: >-
+            The topics that were busy and have had no recent event for 25 minutes, but have no warning `source_silent`. Their deliveries may only
+            look stuck or overdue. Absent if there are none, and in responses from the history.
+          items:
+            type: object
+            required: [event_time]
+            properties:
+              source: {type: string, description: Absent for the input itself.}
+              event_time: {type: string, format: date-time, description: The time of the newest event.}
         compared_at:
           type: [string, "null"]
           format: date-time
@@ -1538,6 +1549,7 @@ components:
             description: >-
               `differs_from_database`: two recorded comparisons in a row have found that deliveries differ from the database, or that its times are shifted by a zone.
               `source_silent`: a source, or the input, has no recent events, although it usually has at this time.
+              `source_gap`: a silence has ended without its backlog, and about `count` live deliveries have had no event since.
               `field_missing`: new deliveries lack the `field` that most used to have (`absent`), or its values cannot be read (`unreadable`).
               `profile_changed`: the profile or the settings have changed, and `deliverystat reread` has not yet corrected the earlier events, or could not correct all (`deliveries_in_doubt`).
               `events_refused`: at least three events of a topic, and `--rejected-threshold` percent of those in an hour or a day, were rejected
@@ -1556,9 +1568,9 @@ components:
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unread`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
-          event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it."}
+          event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it. With `source_gap`: when the gap began."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}
           count: {type: integer, description: "The number of affected events, offsets, rows, deliveries or values."}
           statuses: {type: array, items: {type: string}, description: "With `unknown_statuses`: the names that producers sent, the most frequent first."}

@@ -46,6 +46,8 @@ type Options struct {
 	HasPromises func() bool
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*codecs.Counts) []codecs.Warning
+	// Interrupted returns the topics that were busy and have stopped, without having a warning; nil: none.
+	Interrupted func(*codecs.Counts) []codecs.Interruption
 	// Incidents returns those of the delivery table, which can be ahead of the counts; nil: those of the counts.
 	Incidents func() []codecs.Incident
 

@@ -96,10 +96,11 @@ func (v *CountsView) Counts() (*Counts, error) {
 	if snapshot == nil || !snapshot.Complete {
 		return nil, ErrIncomplete
 	}
+	facts := &warnings.Facts{Counts: snapshot, Now: time.Now(), ReadUntil: func(source string) time.Time { return readUntil(snapshot, source) }}
 	counts := &Counts{
 		Live: map[string]int64{}, Closed: map[string]int64{},
 		Position: snapshot.Position.String(), EventTime: timeOf(snapshot.EventTime),
-		Warnings: warnings.Of(&warnings.Facts{Counts: snapshot, Now: time.Now()}),
+		Warnings: append(warnings.Of(facts), warnings.OfUnread(facts)...),
 	}
 	if snapshot.Window != nil {
 		counts.ClosedSince = timeOf(snapshot.Window.Since)
@@ -113,6 +114,16 @@ func (v *CountsView) Counts() (*Counts, error) {
 		}
 	}
 	return counts, nil
+}
+
+// readUntil returns the time up to which the counts show that the processors have read a topic.
+func readUntil(c *codecs.Counts, source string) time.Time {
+	for i := range c.Topics {
+		if f := &c.Topics[i].Feed; c.Topics[i].Source == source {
+			return time.UnixMilli(max(f.Last, f.SilentAt))
+		}
+	}
+	return time.Time{}
 }
 
 // serving reports whether the view has recovered and still runs. Goka's Recovered is unsuitable:

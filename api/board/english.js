@@ -106,7 +106,9 @@ export const english = {
   comparison_missed: "later comparisons are missing",
 
   details: "Details", forPlatform: "Send this to your platform team:", fromSource: " from {source}", moreWarnings: { one: "{n} more warning", other: "{n} more warnings" },
+  interruptedWhy: "The topic was busy and has stopped. Check its producer. If the pause is expected, run deliverystat warnings acknowledge source_silent.",
   warning_source_silent: "No events{from} for {age}. Stuck and overdue may be too high",
+  warning_source_gap: "Events{from} are missing after an outage. Live, stuck and overdue may be too high",
   warning_source_unavailable: "Events{from} are not being read. Stuck and overdue may be too high",
   warning_source_unverified: "Events{from} may be delayed. Stuck and overdue may be too high",
   warning_events_ignored: "Events{from} are being ignored. Deliveries may be missing or out of date",

@@ -105,7 +105,9 @@ export const korean = {
   comparison_missed: "이후 비교 누락",
 
   details: "자세히", forPlatform: "아래 내용을 플랫폼 팀에 전달하세요.", fromSource: "{source}의 ", moreWarnings: { other: "그 외 경고 {n}건" },
+  interruptedWhy: "이벤트가 꾸준히 들어오던 토픽이 멈췄습니다. 프로듀서를 확인하세요. 예정된 중단이면 deliverystat warnings acknowledge source_silent를 실행하세요.",
   warning_source_silent: "{age}째 {from}이벤트가 없습니다. 정체와 지연이 실제보다 많을 수 있습니다",
+  warning_source_gap: "장애 동안의 {from}이벤트가 빠져 있습니다. 진행 중, 정체, 지연이 실제보다 많을 수 있습니다",
   warning_source_unavailable: "{from}이벤트를 읽지 못하고 있습니다. 정체와 지연이 실제보다 많을 수 있습니다",
   warning_source_unverified: "{from}이벤트가 늦게 반영될 수 있습니다. 정체와 지연이 실제보다 많을 수 있습니다",
   warning_events_ignored: "{from}이벤트가 무시되고 있습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
@@ -142,6 +144,7 @@ export const refusals = {
 /** causes summarize a warning for the platform team, by its type, or by its type and reason. The service's English detail, with the records and commands, follows them. */
 export const causes = {
   source_silent: "평소와 달리 최근 이벤트가 없습니다. 프로듀서와 커넥터를 확인하세요.",
+  source_gap: "이벤트가 다시 들어오지만 중단된 동안의 이벤트는 오지 않았습니다. 다시 보내거나 deliverystat reconcile을 실행하세요.",
   field_missing: "필드가 없거나 값을 읽을 수 없습니다. 프로파일을 고친 뒤 deliverystat reread를 실행하세요.",
   events_skipped: "읽지 않고 건너뛴 이벤트가 있습니다.", events_lost: "유실된 이벤트가 있을 수 있습니다.",
   events_misplaced: "키 또는 파티션이 잘못된 이벤트가 거부되었습니다.", stream_time_ahead: "미래 시각의 이벤트가 들어왔습니다.",

@@ -5,17 +5,22 @@ import { at, make, put } from "./dom.js";
 
 /**
  * @typedef {{type: string, source?: string, reason?: string, field?: string, count?: number, event_time?: string, detail: string}} Warning
- * @typedef {{event_time: string | null, sources?: {event_time?: string | null}[]}} AsOf
+ * @typedef {{source?: string, event_time: string}} Interruption
+ * @typedef {{event_time: string | null, sources?: {event_time?: string | null}[], interrupted?: Interruption[]}} AsOf
  * @typedef {import("./words.js").Words} Words
  * @typedef {object} Board
  * @property {Words} words
  * @property {{listed: {warnings?: Warning[]} | null}} list
  * @property {{on: boolean}} wall
+ * @property {{seen: {asOf: AsOf} | null}} head
  * @property {() => number} serverNow
  */
 
 /** These concern one request, not the counts. The filters and the overview report them where they apply. */
 const ofRequest = ["unknown_value", "too_many_values", "values_left_out"];
+
+/** An interruption is no warning yet, but means the same for the desk as a silence. */
+const stopped = ["source_silent", "interrupted"];
 
 /**
  * Returns the warnings that put the counts in doubt. A silent feed comes first, because it makes the desk call couriers for nothing.
@@ -40,6 +45,7 @@ export function meaning({ type, source, reason = "", field = "", count, event_ti
     field: w.has(field) ? w.text(field) : field,
     n: w.number(count),
   };
+  if (stopped.includes(type)) return w.text("warning_source_silent", values);
   const names = [`warning_${type}_${field}`, `warning_${type}_${reason}`, `warning_${type}${count === 1 ? "_one" : ""}`, `warning_${type}`];
   return w.text(names.find((name) => w.has(name)) ?? "warning_other", values);
 }
@@ -50,7 +56,7 @@ export function meaning({ type, source, reason = "", field = "", count, event_ti
  * @param {Warning[]} warnings
  */
 export function lastEvent(asOf, warnings) {
-  const silent = warnings.filter(({ type }) => type === "source_silent");
+  const silent = warnings.filter(({ type }) => stopped.includes(type));
   const real = [...asOf.sources ?? [], ...silent].flatMap(({ event_time: time }) => time ? [Date.parse(time)] : []);
   if (real.length > 0) return Math.max(...real);
   return asOf.event_time ? Date.parse(asOf.event_time) : null;
@@ -79,7 +85,14 @@ export class Warnings {
   /** A replica whose table has lost rows may say so only in its responses about deliveries. */
   get active() {
     const missing = (/** @type {Warning} */ { reason }) => reason === "rows_missing";
-    return this.ofCounts.some(missing) ? this.ofCounts : [...this.ofCounts, ...this.board.list.listed?.warnings?.filter(missing) ?? []];
+    const ofRows = this.ofCounts.some(missing) ? [] : this.board.list.listed?.warnings?.filter(missing) ?? [];
+    return [...this.interruptions, ...this.ofCounts, ...ofRows];
+  }
+
+  /** @returns {Warning[]} */
+  get interruptions() {
+    const { head, words } = this.board;
+    return (head.seen?.asOf.interrupted ?? []).map((topic) => ({ ...topic, type: "interrupted", detail: words.text("interruptedWhy") }));
   }
 
   /** Draws the warnings, and returns what they mean. */

@@ -11,14 +11,18 @@ type observation struct{ completeUntil, countsAt time.Time }
 // one partition may be minutes of event time ahead of another, so its newest event proves nothing about the others. And a producer
 // may send a current event before its backlog, so that gets the delay to arrive.
 func (s *State) advance(f *Facts) {
-	if !f.CompleteUntil.IsZero() {
+	if s.pause.Cause != "" { // what is true stays news until the rows are right
+		s.observed = nil
+		return
+	}
+	if !f.CompleteUntil.IsZero() && !s.readUntil.IsZero() {
 		o, behind := observation{f.CompleteUntil, f.Now}, f.Now.Sub(f.CompleteUntil)
 		if s.behind-behind > s.delay {
 			o.countsAt = f.Now.Add(s.delay)
 		}
 		s.observed, s.behind = append(s.observed, o), behind
 	}
-	for len(s.observed) > 0 && !s.observed[0].countsAt.After(f.ReadUntil) {
+	for len(s.observed) > 0 && !s.observed[0].countsAt.After(s.readUntil) {
 		s.checkpoint.Clock = later(s.checkpoint.Clock, s.observed[0].completeUntil.Add(-s.delay))
 		s.observed = s.observed[1:]
 	}

@@ -44,6 +44,7 @@ type condition struct {
 	Reason    string    `json:"reason"`
 	DueAt     time.Time `json:"due_at"`
 	Backdated bool      `json:"backdated"`
+	InDoubt   bool      `json:"in_doubt,omitempty"` // its row may have been wrong
 
 	// The facts of the delivery that it followed from. If it ends although they are unchanged, the rules have changed.
 	Status     string `json:"status"`
@@ -107,6 +108,8 @@ func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
 		return ""
 	case k == atRisk && s.rules.limits.Punctuality(d, s.checkpoint.Clock.UnixNano()) == codecs.Overdue:
 		return "overdue"
+	case k == atRisk && s.stillAtRisk(d):
+		return ""
 	case slices.ContainsFunc(s.former, lasts):
 	case changed && k != stuck:
 		return "promise_changed"
@@ -116,6 +119,22 @@ func (s *State) clearedBy(k kind, c *condition, d *codecs.Delivery) string {
 		return "event"
 	}
 	return "rules_changed"
+}
+
+// stillAtRisk reports whether a delivery has reached its margin by the wall clock. The row is newer than the clock, so a
+// revised promise can seem to be outside the margin. Clearing that notification would only raise it again.
+func (s *State) stillAtRisk(d *codecs.Delivery) bool {
+	return s.rules.limits.Punctuality(d, min(s.now.UnixNano(), d.PromisedBy)) == codecs.AtRisk
+}
+
+// inDoubt reports whether anything known may have made the row of a delivery wrong at the clock.
+func (s *State) inDoubt(d *codecs.Delivery, f *Facts) bool {
+	known := time.Unix(0, d.LastEventAt)
+	if d.Correction != nil && d.Correction.Kind == codecs.CorrectionReconcile {
+		known = later(known, d.Correction.AsOf)
+	}
+	missed := func(g Gap) bool { return known.Before(g.To) && g.From.Before(s.checkpoint.Clock) }
+	return f.RowsInDoubt || len(s.checkpoint.Pauses) > 0 || slices.ContainsFunc(f.Gaps, missed)
 }
 
 // raise returns the condition that a live delivery has at the clock, or nil.
@@ -141,6 +160,7 @@ func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
 		ID:     d.ID + "/" + Kinds()[k] + "/" + f.Now.UTC().Format("2006-01-02T15:04:05.000Z"),
 		Reason: reason, DueAt: time.Unix(0, at).UTC(),
 		Backdated: lowered || began < s.checkpoint.NewsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
+		InDoubt:   s.inDoubt(d, f),
 		Status:    s.lifecycle.Name(d.Status), From: from(reason, d), Dimensions: dimensionsOf(d),
 	}
 }

@@ -36,7 +36,7 @@ func (c *consumer) consume(t *rapid.T, w *world, n *codecs.Notification) {
 		return
 	}
 	require.True(t, isOpen, "cleared, but not raised")
-	require.Equal(t, []any{raised.ID, raised.DueAt, raised.Backdated}, []any{n.ID, n.DueAt, n.Backdated})
+	require.Equal(t, []any{raised.ID, raised.DueAt, raised.Backdated, raised.Safe}, []any{n.ID, n.DueAt, n.Backdated, n.Safe})
 	require.True(t, !holds || n.Kind == "stuck" && n.Delivery.Status != raised.Delivery.Status, "a false clearing")
 	require.False(t, d == nil && w.rowsMissing, "cleared because data is missing")
 	require.Equal(t, d == nil, n.Reason == "removed")
@@ -100,7 +100,21 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 					want = append(want, key)
 				}
 			}
-			require.ElementsMatch(t, want, slices.Collect(maps.Keys(c.open)))
+			for key, n := range c.open { // by the wall clock, it is at risk until its promise
+				d := w.rows[n.DeliveryID]
+				if n.Kind != "at_risk" || d == nil || slices.Contains(want, key) || slices.Contains(want, "overdue/"+d.ID) {
+					continue
+				}
+				if slices.Contains(w.rules.kinds(d, time.Unix(0, min(w.now.UnixNano(), d.PromisedBy))), "at_risk") {
+					want = append(want, key)
+				}
+			}
+			got := slices.Collect(maps.Keys(c.open))
+			if w.staleness == 0 {
+				require.ElementsMatch(t, want, got)
+			} else { // what is backdated waits for the table to catch up
+				require.Subset(t, want, got)
+			}
 			open := w.state.Open()
 			require.Len(t, c.open, open[0]+open[1]+open[2])
 		}

@@ -23,9 +23,13 @@ type Table interface {
 // Facts are the inputs of a round.
 type Facts struct {
 	Now time.Time
-	// ReadUntil is the time up to which the table reflects the input and all sources, and CompleteUntil the time up to which
-	// the producers have presumably sent their events. Each is zero if it is unknown.
+	// ReadUntil is the time up to which the table reflects the input and ReadSources, and CompleteUntil the time up to which
+	// their producers have presumably sent their events. Each is zero if it is unknown.
 	ReadUntil, CompleteUntil time.Time
+	ReadSources              []string
+	UnreadSources            []string  // of which it is unknown how far the table reflects them
+	ProfileChangedAt         time.Time // zero unless the rows await reread
+	Gaps                     []Gap
 
 	Table        Table
 	RowsMissing  bool           // a delivery that the table lacks may still be live
@@ -33,7 +37,12 @@ type Facts struct {
 	RulesVersion int64          // of the desk state that Limits are from
 	Claims       map[string]codecs.Taken
 	Warnings     []codecs.Warning
+	RowsInDoubt  bool  // one of Warnings may concern any row
+	Rejected     int64 // outstanding events
 }
+
+// Gap is a time for which a source has sent no events, although there may have been some.
+type Gap struct{ From, To time.Time }
 
 // Batch is the content of one transaction.
 type Batch struct {
@@ -49,15 +58,21 @@ const (
 	maxBatch = 2000
 	// heartbeat is how often the checkpoint is written while nothing changes. That also shows a writer that it was fenced.
 	heartbeat = time.Minute
-	// maxPause is longer than a failover or an upgrade. After a longer time without a writer, notifications were switched off.
-	maxPause = time.Hour
+	// maxAbsence is longer than a failover or an upgrade. After a longer time without a writer, notifications were switched off.
+	maxAbsence = time.Hour
 )
 
 // Round advances the clock, and commits the notifications that are due at it.
 func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) error {
 	s.round++
+	s.now, s.readUntil = f.Now, f.ReadUntil
+	s.seenBefore, s.seen = s.seen, map[string]time.Time{}
 	s.adoptRules(f)
-	if s.advance(f); s.checkpoint.Clock.IsZero() {
+	if s.notePauses(f) {
+		s.readUntil = time.Time{}
+	}
+	s.advance(f)
+	if s.checkpoint.Clock.IsZero() {
 		return nil
 	}
 	var batch Batch
@@ -105,7 +120,7 @@ func (s *State) adoptRules(f *Facts) {
 		c.Rules, c.RulesChangedAt = hash, f.Now.UTC()
 	}
 	switch newWriter := before == nil; {
-	case newWriter && f.Now.Sub(c.WrittenAt) > maxPause:
+	case newWriter && f.Now.Sub(c.WrittenAt) > maxAbsence:
 		c.NewsSince = f.Now.UTC()
 	case newWriter: // it does not know the former rules, so whatever was due when they changed may have been due because of that
 		c.NewsSince = later(c.NewsSince, c.RulesChangedAt)
@@ -155,7 +170,8 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 	add := func(k kind, c *condition, state, reason string, stored any) {
 		batch.Notifications = append(batch.Notifications, codecs.Notification{
 			ID: c.ID, DeliveryID: id, Kind: Kinds()[k], State: state, Reason: reason, DueAt: c.DueAt, JudgedAt: s.checkpoint.Clock,
-			Backdated: c.Backdated, Warnings: append([]codecs.Warning{}, f.Warnings...), Delivery: object,
+			Backdated: c.Backdated, Safe: !c.Backdated && !c.InDoubt,
+			Warnings: append([]codecs.Warning{}, f.Warnings...), RejectedEvents: f.Rejected, Delivery: object,
 		})
 		batch.Open = append(batch.Open, Record{Kinds()[k] + "/" + id, stored})
 	}
@@ -171,7 +187,8 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 		if !found || d.Closed {
 			continue
 		}
-		if c := s.raise(k, d, f); c != nil {
+		c := s.raise(k, d, f)
+		if c != nil && s.mayRaise(Kinds()[k]+"/"+id, c) {
 			s.set(id, k, c)
 			add(k, c, Raised, c.Reason, c)
 		}

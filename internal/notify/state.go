@@ -27,6 +27,9 @@ type checkpoint struct {
 
 	Rules          uint64    `json:"rules"` // a hash
 	RulesChangedAt time.Time `json:"rules_changed_at"`
+
+	Sources []string     `json:"sources,omitempty"` // that have been read to their ends once
+	Pauses  []timedPause `json:"pauses,omitempty"`  // including those whose hour is over
 }
 
 // State is what one writer knows. It must be discarded after a failed commit, whose outcome is unknown.
@@ -38,7 +41,13 @@ type State struct {
 	open       map[string]*delivery // by ID
 	counts     [numKinds]int
 
-	round    int
+	round     int
+	now       time.Time // of this round
+	readUntil time.Time // as Facts.ReadUntil, unless a source is behind
+	pause     Pause
+	// When each backdated condition that is waiting was first seen, as of this round and of the last one.
+	seen, seenBefore map[string]time.Time
+
 	observed []observation // that do not count yet, the oldest first
 	behind   time.Duration // how far the last of them was behind the wall clock
 	rules    rules

@@ -83,6 +83,7 @@ type world struct {
 	staleness    time.Duration // negative: unknown
 	awaitedSince time.Time     // the newest event time of an awaited source; zero if there is none
 	rowsMissing  bool
+	facts        func(*notify.Facts)       // changes those of each round; may be nil
 	readable     int                       // how many more rows can be read; negative: all
 	afterScan    func()                    // changes rows between the scan and the reads
 	outcome      func() (kept, known bool) // of a commit; nil: it succeeds
@@ -191,6 +192,9 @@ func (w *world) round(after time.Duration) ([]codecs.Notification, error) {
 	if !w.awaitedSince.IsZero() {
 		f.CompleteUntil = w.awaitedSince
 	}
+	if w.facts != nil {
+		w.facts(f)
+	}
 	before := len(w.written)
 	err := w.state.Round(context.Background(), f, w.commit)
 	if errors.Is(err, errCommit) {
@@ -205,7 +209,14 @@ func (w *world) expect(after time.Duration, want ...string) []codecs.Notificatio
 	require.NoError(w.t, err)
 	var got []string
 	for _, n := range records {
-		got = append(got, n.DeliveryID+" "+n.Kind+" "+n.State+" "+n.Reason+map[bool]string{true: " backdated"}[n.Backdated])
+		line := n.DeliveryID + " " + n.Kind + " " + n.State + " " + n.Reason
+		if n.Backdated {
+			require.False(w.t, n.Safe, line)
+			line += " backdated"
+		} else if !n.Safe {
+			line += " unsafe"
+		}
+		got = append(got, line)
 	}
 	require.Equal(w.t, want, got)
 	return records

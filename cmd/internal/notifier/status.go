@@ -2,7 +2,6 @@ package notifier
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,6 +14,7 @@ import (
 type status struct {
 	judged  time.Time // the clock of the last complete round
 	open    []int     // by kind; nil before the first complete round
+	pause   notify.Pause
 	problem string
 }
 
@@ -25,25 +25,39 @@ func (w *Writer) Problem() string { return w.status.Load().problem }
 // counts from the first call, so that it also grows while notifications are off.
 func (w *Writer) report(problem string, clock time.Time) (previous string) {
 	s := w.status.Load()
-	w.status.Store(&status{cmp.Or(clock, s.judged, time.Now().Add(-w.cfg.Delay)), s.open, problem})
+	next := &status{judged: cmp.Or(clock, s.judged, time.Now().Add(-w.cfg.Delay)), open: s.open, problem: problem}
+	if problem != "" {
+		next.pause.Cause = notify.Failure
+	}
+	w.status.Store(next)
 	return s.problem
 }
 
 // notableLag is longer than the usual time between two events of a busy source.
 const notableLag = 5 * time.Minute
 
-// completed sets the status after a complete round.
+// completed sets the status after a complete round, and logs when a pause begins or ends.
 func (w *Writer) completed(state *notify.State, r *Replica) {
-	open := state.Open()
-	s := &status{judged: cmp.Or(state.Clock(), w.status.Load().judged), open: open[:]}
+	open, before := state.Open(), w.status.Load()
+	s := &status{judged: cmp.Or(state.Clock(), before.judged), open: open[:], pause: state.Paused()}
 	switch {
-	case r.Now.Sub(s.judged) <= w.cfg.Delay+notableLag:
-	case r.Awaited != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
-		s.problem = fmt.Sprintf("notifications wait for topic %s, whose newest event is from %s", r.Awaited, r.CompleteUntil.UTC().Format(time.RFC3339))
+	case s.pause.Cause != "", r.Now.Sub(s.judged) <= w.cfg.Delay+notableLag:
+	case r.Awaited.Cause != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
+		s.pause = r.Awaited
 	default:
-		s.problem = "notifications wait for events that have not been processed yet"
+		s.pause.Cause = notify.Backlog
+	}
+	if s.pause.Cause != "" {
+		s.problem = s.pause.String()
 	}
 	w.status.Store(s)
+	switch {
+	case s.pause == before.pause:
+	case s.pause.Cause != "":
+		w.cfg.Logger.Info("notifications paused", "cause", s.pause.Cause, "detail", s.problem)
+	case before.pause.Cause != notify.Failure:
+		w.cfg.Logger.Info("notifications resumed")
+	}
 }
 
 func (w *Writer) registerMetrics() {
@@ -64,10 +78,19 @@ func (w *Writer) registerMetrics() {
 		"How far the clock of the notifications is behind the wall clock, including --notify-delay. Only the writer exports it.", nil, nil)
 	open := prometheus.NewDesc("deliverystat_notifications_open",
 		"Notifications that were raised and not cleared. Only the writer exports it.", []string{"kind"}, nil)
+	paused := prometheus.NewDesc("deliverystat_notifications_paused",
+		"1 while this is the cause for which notifications are late. Only the writer exports it.", []string{"cause"}, nil)
 	w.cfg.Registerer.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		s := w.status.Load()
 		if !s.judged.IsZero() {
 			ch <- prometheus.MustNewConstMetric(lag, prometheus.GaugeValue, time.Since(s.judged).Seconds())
+			for _, cause := range notify.Causes() {
+				var active float64
+				if cause == s.pause.Cause {
+					active = 1
+				}
+				ch <- prometheus.MustNewConstMetric(paused, prometheus.GaugeValue, active, string(cause))
+			}
 		}
 		for k, n := range s.open {
 			ch <- prometheus.MustNewConstMetric(open, prometheus.GaugeValue, float64(n), notify.Kinds()[k])

@@ -45,8 +45,8 @@ type Config struct {
 type Replica struct {
 	notify.Facts
 
-	InputReadUntil time.Time // as ReadUntil, without the sources
-	Awaited        string    // the topic that CompleteUntil is the newest event time of, if any
+	InputReadUntil time.Time    // as ReadUntil, without the sources
+	Awaited        notify.Pause // for which CompleteUntil is behind, if any
 }
 
 // Writer writes the notifications. It is safe for concurrent use.

@@ -1,14 +1,12 @@
 package service
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"time"
 
 	"deliverystat/cmd/internal/notifier"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/notify"
 )
 
@@ -41,20 +39,47 @@ func (s *Service) observe() (*notifier.Replica, error) {
 	now := facts.Now // earlier than the staleness is measured, so the times that are derived from it are not too late
 	var input codecs.Age
 	_, input.Staleness, input.Known = s.views.Freshness.Of(position)
+	rows := s.readingOf(position, counts)
 	r := &notifier.Replica{InputReadUntil: reflectedAt(now, input), Facts: notify.Facts{
-		Now: now, ReadUntil: reflectedAt(now, s.views.Sources.Of(position).Age),
-		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken, Warnings: warnings.Of(facts),
+		Now: now, ReadUntil: reflectedAt(now, rows.age), ReadSources: rows.read, UnreadSources: rows.unread,
+		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken,
 		RowsMissing: slices.ContainsFunc(table.Incidents(), func(in codecs.Incident) bool {
 			return (in.Cause == codecs.CauseRowsMissing || in.Cause == codecs.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),
 	}}
-	// A topic whose events are only waiting to be counted is not quiet, so it is judged at the time that the counts reflect.
-	if facts.Now = reflectedAt(now, s.views.Sources.Of(counts.Position).Age); !facts.Now.IsZero() {
-		facts.Now = facts.Now.In(cmp.Or(codecs.Zone(s.o.TimeZone), time.UTC))
-		var awaited *codecs.TopicLedger
-		if r.CompleteUntil, awaited = warnings.CompleteUntil(facts); awaited != nil {
-			r.Awaited = cmp.Or(awaited.Source, s.topics.Events)
+	r.Awaited = r.AddHealth(facts, reflectedAt(now, s.readingOf(counts.Position, counts).age), s.topics.Events)
+	return r, nil
+}
+
+// reading says how far a position of the input reflects the topics.
+type reading struct {
+	age          codecs.Age // relative to the input and the sources in read
+	read, unread []string
+}
+
+func (s *Service) readingOf(p codecs.Position, counts *codecs.Counts) (r reading) {
+	all := s.views.Sources.Of(p)
+	_, r.age.Staleness, r.age.Known = s.views.Freshness.Of(p)
+	unproved := all.Interrupted // although all configured sources are being consumed
+	for _, source := range all.Sources {
+		switch {
+		case source.State == codecs.SourceUnauthorized:
+			continue
+		case source.Known:
+			r.read, r.age.Staleness = append(r.read, source.Topic), max(r.age.Staleness, source.Staleness)
+		default:
+			r.unread = append(r.unread, source.Topic)
+		}
+		unproved = unproved && source.State == codecs.SourceConsuming
+	}
+	if len(r.unread) == 0 {
+		r.age = all.Age
+	}
+	// During the rollout that adds a source, the counts may have its events before any partition names it as a source.
+	for _, other := range counts.Removed {
+		if unproved && !slices.Contains(r.read, other.Source) && !slices.Contains(r.unread, other.Source) {
+			r.unread = append(r.unread, other.Source)
 		}
 	}
-	return r, nil
+	return r
 }

@@ -147,7 +147,7 @@ func (s *Service) readers() (err error) {
 	options := api.Options{
 		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL,
 		Counts: s.views.Counts, Freshness: s.views.Freshness, History: s.history,
-		Sources: s.views.Sources, Warnings: s.warningsOf, CountsOnly: !s.o.Has(config.RoleAPI),
+		Sources: s.views.Sources, Warnings: s.warningsOf, Interrupted: s.interruptedOf, CountsOnly: !s.o.Has(config.RoleAPI),
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,

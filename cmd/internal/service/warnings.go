@@ -22,9 +22,15 @@ func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 	return warnings.Of(s.factsOf(counts))
 }
 
+// interruptedOf returns the interrupted topics of a response with these counts.
+func (s *Service) interruptedOf(counts *codecs.Counts) []codecs.Interruption {
+	return warnings.Interrupted(s.factsOf(counts))
+}
+
 func (s *Service) factsOf(counts *codecs.Counts) *warnings.Facts {
 	f := &warnings.Facts{
-		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now(), Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
+		Counts: counts, OtherSettings: !counts.Uniform, Now: time.Now().In(cmp.Or(codecs.Zone(s.o.TimeZone), time.UTC)),
+		Sources: s.views.Sources.Status(), Removed: s.views.Sources.Removed(),
 		Cache: &s.silences, ReadUntil: func(source string) time.Time { return s.readUntil(counts.Position, source) },
 	}
 	if s.desk == nil { // processors alone may not read the acknowledgments or the working days
@@ -125,6 +131,8 @@ func (s *Service) warningMetrics() {
 		"Warnings of this type in this replica's responses. Each is a reason why the counts may be wrong.", []string{"type"}, nil)
 	silentDesc := prometheus.NewDesc("deliverystat_source_silent",
 		"1 while responses have the warning source_silent about this source, which is empty for the input. Absent until its past is known.", []string{"source"}, nil)
+	interruptedDesc := prometheus.NewDesc("deliverystat_source_interrupted",
+		"1 while responses list this source in as_of.interrupted: it was busy and has stopped, but is not silent. The source is empty for the input.", []string{"source"}, nil)
 	s.registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
 		active, silent := map[string]float64{}, map[string]float64{}
 		for _, w := range s.warnings() {
@@ -133,8 +141,16 @@ func (s *Service) warningMetrics() {
 			}
 		}
 		if counts := s.views.Counts.Snapshot(); counts != nil {
+			interrupted := map[string]float64{}
+			for _, in := range s.interruptedOf(counts) {
+				interrupted[in.Source] = 1
+			}
 			for i := range counts.Topics {
-				if t := &counts.Topics[i]; warnings.Watched(counts, t) {
+				t := &counts.Topics[i]
+				if warnings.IsFeed(counts, t) {
+					ch <- prometheus.MustNewConstMetric(interruptedDesc, prometheus.GaugeValue, interrupted[t.Source], t.Source)
+				}
+				if warnings.Watched(counts, t) {
 					ch <- prometheus.MustNewConstMetric(silentDesc, prometheus.GaugeValue, silent[t.Source], t.Source)
 				}
 			}

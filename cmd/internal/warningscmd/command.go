@@ -17,7 +17,7 @@ import (
 
 // Command shows and acknowledges the incidents that the processors have recorded.
 type Command struct {
-	List        listCommand        `cmd:"" help:"List recorded warnings, including acknowledged ones. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
+	List        listCommand        `cmd:"" help:"List recorded warnings, including acknowledged ones, and what pauses the notifications. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
 	Acknowledge acknowledgeCommand `cmd:"" help:"Remove a recorded warning from responses until its cause recurs." example:"warnings acknowledge events_lost --note=republished --kafka-brokers=localhost:9092"`
 }
 
@@ -44,10 +44,12 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	AddDesk(facts, state)
 	incidents := warnings.Incidents(facts)
-	if len(incidents) == 0 {
-		p.Printf("no recorded warnings\n")
+	lines := incidentLines(facts, incidents, state)
+	if len(lines) == 0 {
+		lines = []string{"no recorded warnings"}
 	}
-	printIncidents(p, facts, incidents, state)
+	printLines(p, lines)
+	printLines(p, stateLines(facts, c.Topics().Events, cluster.Require(c.Topics().Notifications) == nil))
 	printRewind(p, incidents, c.Topics().Events)
 	return nil
 }
@@ -68,7 +70,7 @@ func printRewind(p *command.Process, incidents []codecs.Incident, input string) 
 type acknowledgeCommand struct {
 	command.DeskFlags
 
-	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent or events_ignored."`
+	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
 	Note  string `help:"What was done about it." placeholder:"TEXT"`
 	By    string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
@@ -100,8 +102,10 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 		return err
 	}
 	var chosen []codecs.Incident
+	var interrupted []codecs.Interruption
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		AddDesk(facts, state)
+		interrupted = warnings.Interrupted(facts)
 		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
 			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
 		})
@@ -116,12 +120,18 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	if len(chosen) == 0 {
 		p.Printf("no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
 	}
-	printIncidents(p, facts, chosen, state)
+	lines := incidentLines(facts, chosen, state)
+	for _, in := range interrupted {
+		if slices.ContainsFunc(chosen, func(c codecs.Incident) bool { return c.Cause == warnings.SourceSilent && c.Source == in.Source }) {
+			lines = append(lines, "acknowledged the interruption of topic "+cmp.Or(in.Source, c.Topics().Events))
+		}
+	}
+	printLines(p, lines)
 	return nil
 }
 
-// printIncidents prints one line for each warning about some of the incidents of facts.
-func printIncidents(p *command.Process, facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) {
+// incidentLines returns one line for each warning about some of the incidents of facts.
+func incidentLines(facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) []string {
 	grouped := map[*desk.Acknowledgment][]codecs.Incident{}
 	for _, in := range incidents {
 		a := state.Acknowledgment(&in)
@@ -137,9 +147,9 @@ func printIncidents(p *command.Process, facts *warnings.Facts, incidents []codec
 			}
 		}
 		for _, warning := range warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) }) {
-			lines = append(lines, fmt.Sprintf("warning %s (%s): %s\n", warning.Type, status, codecs.Printable(warning.Detail)))
+			lines = append(lines, fmt.Sprintf("warning %s (%s): %s", warning.Type, status, codecs.Printable(warning.Detail)))
 		}
 	}
 	slices.Sort(lines)
-	p.Printf("%s", strings.Join(lines, ""))
+	return lines
 }

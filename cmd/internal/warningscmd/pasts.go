@@ -3,7 +3,6 @@ package warningscmd
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/IBM/sarama"
 
@@ -12,10 +11,10 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// attachPasts gives the topics of a checkpoint row of the counts table their pasts, if one may be silent. Their row is
-// rarely written, so it searches the log backwards.
-func attachPasts(ctx context.Context, client sarama.Client, table string, p *codecs.CountsProgress, now time.Time) error {
-	if !slices.ContainsFunc(p.Topics, func(t codecs.TopicLedger) bool { return feed.MayBeSilent(&t.Feed, now) }) {
+// attachPasts gives the topics of a checkpoint row of the counts table their pasts. Their row is rarely
+// written, so it searches the log backwards.
+func attachPasts(ctx context.Context, client sarama.Client, table string, p *codecs.CountsProgress) error {
+	if !slices.ContainsFunc(p.Topics, func(t codecs.TopicLedger) bool { return t.Feed.Last != 0 }) {
 		return nil
 	}
 	oldest, to, err := (&kafka.Log{Client: client, Topic: table}).VisibleBounds(ctx, 0)

@@ -26,7 +26,7 @@ func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil {
 		return nil, err
 	}
-	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now()}
+	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now(), Cache: &warnings.Cache{}}
 	for _, row := range rows {
 		facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
 	}
@@ -34,10 +34,12 @@ func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil || counted == nil {
 		return facts, err
 	}
-	if err := attachPasts(ctx, cluster.Client, topics.CountsTable, counted, facts.Now); err != nil {
+	if err := attachPasts(ctx, cluster.Client, topics.CountsTable, counted); err != nil {
 		return nil, fmt.Errorf("reading %s: %w", topics.CountsTable, err)
 	}
 	ledger.Summarize(counted, facts.Counts)
+	read := &progress{client: cluster.Client, topics: topics, counted: counted.Partitions, now: facts.Now, known: map[string]time.Time{}}
+	facts.ReadUntil = func(source string) time.Time { return read.readUntil(ctx, source) }
 	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)
 	return facts, nil
 }
@@ -46,6 +48,7 @@ func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 func AddDesk(facts *warnings.Facts, state *desk.State) {
 	facts.Calendar = warnings.GeneralCalendar(state.InForce(codecs.BuiltinLifecycle(), nil, time.Now()).Limits)
 	facts.Comparison = state.Comparison()
+	facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
 }
 
 // Active returns the recorded warnings that are not acknowledged.
@@ -57,12 +60,11 @@ func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment)
 	// Without the optional desk topic, or its ACL, nothing counts as acknowledged.
 	if state, err := (&store.Topic{Name: d.Topics().Desk}).Read(ctx, cluster.Client); err == nil {
 		AddDesk(facts, state)
-		facts.Acknowledged = func(in *codecs.Incident) bool { return state.Acknowledgment(in) != nil }
 	}
 	if len(warnings.Incidents(facts)) == 0 {
-		return nil, nil
+		return warnings.OfUnread(facts), nil
 	}
-	return warnings.Of(facts), nil
+	return append(warnings.Of(facts), warnings.OfUnread(facts)...), nil
 }
 
 // Line returns a warning as one printable line.

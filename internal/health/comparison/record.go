@@ -18,6 +18,9 @@ type Record struct {
 	// Sample has the smallest keys of the differences, in ascending order. The next run looks for them.
 	Sample []uint32 `json:"sample,omitempty"`
 
+	// CleanAt is the time of the newest export in which no run found a difference.
+	CleanAt time.Time `json:"clean_at,omitzero"`
+
 	// Refusal is set if the guard zone has refused the latest run. Result is then that of an earlier run.
 	Refusal *Refusal `json:"refusal,omitempty"`
 	// Warning is set while the warning differs_from_database holds.

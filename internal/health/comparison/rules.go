@@ -59,6 +59,9 @@ func Next(previous *Record, run *Run) *Record {
 		next.RecordedAt = run.Now
 	}
 	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
+	if run.Differences() == 0 {
+		next.CleanAt = run.ComparedAt
+	}
 	switch {
 	case run.Differences() < run.Threshold():
 		next.Warning = nil

@@ -19,6 +19,7 @@ type Cause struct {
 	Merge  Merge
 	Expiry Expiry
 	Repair Repair
+	Reach  Reach
 	// DisprovedBy is the coverage with which two comparisons without differences end the warning. With CoversLittle, none do.
 	DisprovedBy comparison.Coverage
 	Unread      bool   // records never reached the table, so verify cannot have compared them
@@ -42,7 +43,7 @@ type Expiry uint8
 const (
 	WithEvents     Expiry = iota // when no affected delivery is counted any more
 	WithEndings                  // --remember-endings after that, because a lost ending matters for so long
-	WithSilence                  // when the topic has recent events again
+	WithSilence                  // when the topic has sent the missing events
 	WithComparison               // when a recorded comparison finds few enough differences
 	Never                        // unless the cause is undone
 	WithCondition                // as soon as its condition does
@@ -61,6 +62,16 @@ const (
 	RereadShift                   // by reading its events with a corrected zone
 	RereadField                   // by reading its events with a profile that finds the field
 	RereadAll                     // by replacing all that was read of its topic
+)
+
+// Reach says which rows a cause may have made wrong, and so which notifications are not safe.
+type Reach uint8
+
+// The reaches.
+const (
+	AnyRow     Reach = iota // also that of a cause which only a later release knows
+	RowsBefore              // those whose last event is before the interruption of a topic; see [Completeness]
+	NoRow                   // it concerns only counts, or one request
 )
 
 // CauseProfileChanged is the cause of an incident whose offsets, those of the input, were counted under another profile.
@@ -151,8 +162,11 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"if the producer has renamed it, list both the new and the old path in the profile, " + fixField},
 	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; correct the profile, " + fixField},
 
-	{Type: SourceSilent, Expiry: WithSilence, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high, and closed ones too low: " +
+	{Type: SourceSilent, Expiry: WithSilence, Reach: RowsBefore, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high, and closed ones too low: " +
 		"check its connector or producer, and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, run ${acknowledge}"},
+	{Type: SourceGap, Expiry: WithSilence, Reach: RowsBefore, Text: "${topic} was silent from ${from} to ${to} and has sent no backlog, and about ${count} live deliveries have had no event since, " +
+		"so live, stuck and overdue counts may be too high, and closed ones too low: have the producer send the missing events, " +
+		"or run deliverystat reconcile FILE --as-of=now --apply with a current export; if the warning then stays, or no events are missing, run ${acknowledge}"},
 	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
 		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
 		"or, if none of them is a delivery event, run ${acknowledge}"},
@@ -171,21 +185,23 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"},
 	{Type: SourceUnavailable, Reason: "unassigned", Expiry: WithCondition, Text: "${topic} has no consumer for partition ${partitions}: " +
 		"start a replica with the processors role and this topic in --sources, or check its /readyz"},
+	{Type: SourceUnavailable, Reason: "unread", Expiry: WithCondition, Text: "the newest counted event of ${topic} is ${age} old, and the processors have not read the topic up to the present: " +
+		"check that deliverystat serve is running and ready, and let it catch up"},
 	{Type: SourceUnverified, Reason: "unauthorized", Expiry: WithCondition, Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
 		"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"},
 	{Type: InputRepartitioned, Expiry: WithCondition, Text: "${error}"},
-	{Type: ClosedInexact, Expiry: WithCondition, Text: "closed counts may include deliveries from before the window, " +
+	{Type: ClosedInexact, Expiry: WithCondition, Reach: NoRow, Text: "closed counts may include deliveries from before the window, " +
 		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},
 	{Type: SettingsDiffer, Reason: "sources", Expiry: WithCondition, Text: "the processors have had different --sources or source profiles since ${since}, " +
 		"so whether an event is counted depends on who reads it: restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run ${reread}"},
 	{Type: SettingsDiffer, Reason: "table", Expiry: WithCondition, Text: "this replica has other settings than the table, so it may show a delivery in another status than the table " +
 		"counts it in: finish the rollout, because new settings apply once all processors have them; or restart this replica with the settings of the table"},
 
-	{Type: TooManyValues, Expiry: WithRequest, Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; the counts are exact, but each value needs memory: " +
+	{Type: TooManyValues, Expiry: WithRequest, Reach: NoRow, Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; the counts are exact, but each value needs memory: " +
 		"correct its field in the profile or the producer, or restart the replicas with --dimensions=${others} --accept-new-meaning"},
-	{Type: UnknownValue, Expiry: WithRequest, Text: "no live or recently closed delivery has this value of ${reason}: " +
+	{Type: UnknownValue, Expiry: WithRequest, Reach: NoRow, Text: "no live or recently closed delivery has this value of ${reason}: " +
 		"a filter matches one value exactly, including its case, and /v1/counts?by=${reason} lists the values"},
-	{Type: ValuesLeftOut, Expiry: WithRequest, Text: "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete"},
+	{Type: ValuesLeftOut, Expiry: WithRequest, Reach: NoRow, Text: "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete"},
 }
 
 // CauseOf returns the row of an incident.

@@ -120,6 +120,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	}
 	for _, c := range causes {
 		switch {
+		case c.Reason == "unread":
 		case c.Type == SourceUnavailable, c.Type == SourceUnverified:
 			f.Sources = append(f.Sources, codecs.SourceStatus{Topic: "orders", State: codecs.SourceState(c.Reason), Partitions: []int32{1}})
 		case c.Expiry == WithComparison:
@@ -133,6 +134,12 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	}
 	f.Counts.Sources, f.Counts.Topics = []string{"orders"}, []codecs.TopicLedger{{Source: "orders", Feed: dead}}
 	all := Of(f)
+	all = append(all, OfUnread(&Facts{Counts: f.Counts, Now: now, ReadUntil: func(string) time.Time { return time.Time{} }})...)
+	resumed := dead
+	resumed.Last, resumed.Newest = now.UnixMilli(), now.UnixMilli()
+	resumed.Recent = []codecs.Arrivals{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
+	waiting := codecs.LastEvents{Taken: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
+	all = append(all, Of(&Facts{Counts: &codecs.Counts{Topics: []codecs.TopicLedger{{Feed: resumed}}, LastEvents: []codecs.LastEvents{waiting}}, Now: now})...)
 	for _, r := range []comparison.Record{
 		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}, LeftOut: 1}},
 		{Refusal: &comparison.Refusal{Reason: "the times differ"}},

@@ -16,12 +16,17 @@ import (
 // Incidents returns everything in f that an operator can acknowledge.
 func Incidents(f *Facts) []codecs.Incident { return IncidentsOf(f, IncidentTypes()...) }
 
-// IncidentsOf returns the incidents in f that raise a warning of one of the types.
+// IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence.
 func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 	all := slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
 	for in, w := range ofState(f) {
 		if slices.Contains(types, w.Type) {
 			all = append(all, in)
+		}
+	}
+	if slices.Contains(types, SourceSilent) {
+		for _, t := range f.Cache.feeds(f).interrupted {
+			all = append(all, silenceOf(t))
 		}
 	}
 	return all
@@ -49,8 +54,8 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 				return
 			}
 		}
-		for _, w := range f.Cache.silences(f) { // both types have one incident, so that one acknowledgment is enough
-			if !yield(codecs.Incident{Cause: SourceSilent, Source: w.Source, At: topicOf(f.Counts, w.Source).Feed.Current}, w) {
+		for _, found := range f.Cache.feeds(f).found {
+			if !yield(found.incident, found.warning) {
 				return
 			}
 		}

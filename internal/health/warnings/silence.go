@@ -2,7 +2,6 @@ package warnings
 
 import (
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"deliverystat/codecs"
@@ -11,13 +10,14 @@ import (
 	"deliverystat/internal/plural"
 )
 
-// Watched reports whether a topic is compared with its past. The input is not if there are sources, because
-// its own producers may have moved to them.
+// Watched reports whether a topic is compared with its past.
 func Watched(c *codecs.Counts, t *codecs.TopicLedger) bool {
-	return isFeed(c, t) && feed.Known(&t.Feed)
+	return IsFeed(c, t) && feed.Known(&t.Feed)
 }
 
-func isFeed(c *codecs.Counts, t *codecs.TopicLedger) bool {
+// IsFeed reports whether a topic is expected to have events. The input is not if there are sources, because its own producers
+// may have moved to them.
+func IsFeed(c *codecs.Counts, t *codecs.TopicLedger) bool {
 	return slices.Contains(c.Sources, t.Source) || t.Source == "" && len(c.Sources) == 0
 }
 
@@ -27,61 +27,30 @@ func GeneralCalendar(l *codecs.Limits) *codecs.Calendar {
 	return l.CalendarOf(&[codecs.NumAttributes]string{})
 }
 
-// Cache keeps the judgment of the silences for a second, because it takes longer than the rest of a response. The zero
-// value is ready to use.
-type Cache struct{ last atomic.Pointer[judgment] }
-
-type judgment struct {
-	of       judged
-	warnings []codecs.Warning
+// stoppedFeeds is the judgment of the topics at one time.
+type stoppedFeeds struct {
+	found       []found
+	interrupted []*codecs.TopicLedger
+	unread      []*codecs.TopicLedger // they seem to have stopped, but have not been read far enough to tell
 }
 
-// judged identifies the facts, which are immutable.
-type judged struct {
-	topics   *codecs.TopicLedger
-	calendar *codecs.Calendar
-	second   int64
+// found is a warning, and the incident that an operator acknowledges.
+type found struct {
+	incident codecs.Incident
+	warning  codecs.Warning
 }
 
-// silences returns the warnings about topics that have no recent events. c may be nil.
-func (c *Cache) silences(f *Facts) []codecs.Warning {
-	if c == nil || len(f.Counts.Topics) == 0 {
-		all, _ := silences(f)
-		return all
-	}
-	of := judged{&f.Counts.Topics[0], f.Calendar, f.Now.Unix()}
-	if last := c.last.Load(); last != nil && last.of == of {
-		return last.warnings
-	}
-	all, behind := silences(f)
-	if !behind { // or else the first response that is not stale could lack a warning
-		c.last.Store(&judgment{of, all})
-	}
-	return all
-}
-
-// silences also reports whether a topic seems silent, but has not been read far enough to tell.
-func silences(f *Facts) (all []codecs.Warning, behind bool) {
-	ignored := func(source string) {
-		all = append(all, Described(codecs.Warning{Type: EventsIgnored, Source: source, Share: 1}, nil))
-	}
+// judgeFeeds finds the topics that have no recent events, or have had a gap.
+func judgeFeeds(f *Facts) *stoppedFeeds {
+	s := &stoppedFeeds{}
 	for i := range f.Counts.Topics {
 		t := &f.Counts.Topics[i]
-		if !isFeed(f.Counts, t) || !feed.Silent(&t.Feed, f.Now, f.Calendar) {
-			continue
-		}
-		// A topic whose events are only waiting to be read is not silent.
-		if f.ReadUntil != nil && !feed.Silent(&t.Feed, f.ReadUntil(t.Source), f.Calendar) {
-			behind = true
-			continue
-		}
-		newest := time.UnixMilli(t.Feed.Newest).UTC()
-		all = append(all, Described(codecs.Warning{Type: SourceSilent, Source: t.Source, EventTime: newest}, map[string]string{"age": age(f.Now.Sub(newest))}))
-		if ledger.Ignores(t) {
-			ignored(t.Source)
+		if IsFeed(f.Counts, t) {
+			s.addState(f, t)
+			s.addGaps(f, t)
 		}
 	}
-	// Without a known past, the measure is a fixed working time.
+	// Without a known past, the measure of ignored records is a fixed working time.
 	for _, r := range f.Counts.Refusals {
 		if r.Reason != codecs.AllIgnored {
 			continue
@@ -89,10 +58,99 @@ func silences(f *Facts) (all []codecs.Warning, behind bool) {
 		t := topicOf(f.Counts, r.Source)
 		due := f.Calendar.Add(time.UnixMilli(t.LastEvent).UnixNano(), ledger.MaxIgnoring)
 		if (f.Calendar == nil || due < time.UnixMilli(t.LastIgnored).UnixNano()) && !Watched(f.Counts, t) {
-			ignored(r.Source)
+			s.addIgnored(t)
 		}
 	}
-	return all, behind
+	return s
+}
+
+func (s *stoppedFeeds) addState(f *Facts, t *codecs.TopicLedger) {
+	if !feed.MayHaveStopped(&t.Feed, f.Now) {
+		return
+	}
+	state := feed.Judge(&t.Feed, f.Now, f.Calendar).State
+	if state == feed.Normal {
+		return
+	}
+	// A topic whose events are only waiting to be read has not stopped.
+	proved := feed.Judge(&t.Feed, f.readUntil(t), f.Calendar).State
+	if proved < state {
+		s.unread = append(s.unread, t)
+	}
+	switch min(state, proved) {
+	case feed.Normal:
+	case feed.Interrupted:
+		s.interrupted = append(s.interrupted, t)
+	case feed.Silent:
+		newest := time.UnixMilli(t.Feed.Newest).UTC()
+		w := codecs.Warning{Type: SourceSilent, Source: t.Source, EventTime: newest}
+		s.found = append(s.found, found{silenceOf(t), Described(w, map[string]string{"age": age(f.Now.Sub(newest))})})
+		if ledger.Ignores(t) {
+			s.addIgnored(t)
+		}
+	}
+}
+
+// addIgnored uses the incident of the silence, so that one acknowledgment is enough.
+func (s *stoppedFeeds) addIgnored(t *codecs.TopicLedger) {
+	s.found = append(s.found, found{silenceOf(t), Described(codecs.Warning{Type: EventsIgnored, Source: t.Source, Share: 1}, nil)})
+}
+
+// addGaps uses the incident that each silence had, because an expected silence leaves no gap.
+func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
+	for _, gap := range gapsOf(f, t) {
+		waiting, clearShare := gap.Waiting(f.Counts.LastEvents)
+		if !gap.Silent || !clearShare {
+			continue
+		}
+		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
+		s.found = append(s.found, found{
+			codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began},
+			Described(w, map[string]string{"from": gap.From.UTC().Format(time.RFC3339), "to": gap.To.UTC().Format(time.RFC3339)}),
+		})
+	}
+}
+
+// gapsOf returns the gaps of a topic, except for those that a comparison has disproved and one whose backlog is still arriving.
+func gapsOf(f *Facts, t *codecs.TopicLedger) []feed.Gap {
+	all := f.Cache.gaps(f, t)
+	if len(all) == 0 {
+		return nil
+	}
+	until := feed.Judge(&t.Feed, time.UnixMilli(t.Feed.Last), nil).Until
+	return slices.DeleteFunc(slices.Clone(all), func(gap feed.Gap) bool {
+		return until.Before(gap.To.Add(-arrivalTime)) || f.Comparison != nil && f.Comparison.CleanAt.After(gap.To)
+	})
+}
+
+// arrivalTime is how old the first event after a gap may be without being a part of a backlog.
+const arrivalTime = 5 * time.Minute
+
+// silenceOf returns the incident that an operator acknowledges if a topic is interrupted or silent.
+func silenceOf(t *codecs.TopicLedger) codecs.Incident {
+	return codecs.Incident{Cause: SourceSilent, Source: t.Source, At: t.Feed.Current}
+}
+
+// Interrupted returns the topics that are interrupted but not silent, unless that is acknowledged. That is no warning yet.
+func Interrupted(f *Facts) (all []codecs.Interruption) {
+	for _, t := range f.Cache.feeds(f).interrupted {
+		if !f.acknowledged(new(silenceOf(t))) {
+			all = append(all, codecs.Interruption{Source: t.Source, EventTime: time.UnixMilli(t.Feed.Newest - t.Feed.Unproved).UTC()})
+		}
+	}
+	return all
+}
+
+// OfUnread returns a warning for each topic that would be silent, had it been read up to the present. It is for readers
+// that do not report their staleness.
+func OfUnread(f *Facts) (all []codecs.Warning) {
+	for _, t := range f.Cache.feeds(f).unread {
+		if feed.Judge(&t.Feed, f.Now, f.Calendar).State == feed.Silent {
+			w := codecs.Warning{Type: SourceUnavailable, Source: t.Source, Reason: "unread"}
+			all = append(all, Described(w, map[string]string{"age": age(f.Now.Sub(time.UnixMilli(t.Feed.Newest)))}))
+		}
+	}
+	return all
 }
 
 func topicOf(c *codecs.Counts, source string) *codecs.TopicLedger {
@@ -101,7 +159,7 @@ func topicOf(c *codecs.Counts, source string) *codecs.TopicLedger {
 			return &c.Topics[i]
 		}
 	}
-	return &codecs.TopicLedger{}
+	return &codecs.TopicLedger{Source: source}
 }
 
 // age gets coarser as it grows, because each change of a text changes the entity tags.

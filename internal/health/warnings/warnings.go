@@ -30,6 +30,7 @@ const (
 	SettingsDiffer     = "settings_differ"
 	UnknownStatuses    = "unknown_statuses"
 	SourceSilent       = "source_silent"
+	SourceGap          = "source_gap"
 	FieldMissing       = "field_missing"
 	SourceUnavailable  = "source_unavailable"
 	SourceUnverified   = "source_unverified"
@@ -47,16 +48,27 @@ type Facts struct {
 	Counts       *codecs.Counts
 	Acknowledged func(*codecs.Incident) bool
 	Calendar     *codecs.Calendar // see [GeneralCalendar]
-	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. It is
-	// called only for a topic that seems silent, and nil means Now.
+	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. [Of] calls
+	// it only for a topic that seems to have stopped, and nil means Now.
 	ReadUntil     func(source string) time.Time
 	Sources       []codecs.SourceStatus
 	Removed       []codecs.Incident  // sources that no processor consumes any more
 	Repartitioned error              // with the repair, if partitions were added to the input
 	OtherSettings bool               // the table has other settings than the replica
 	Comparison    *comparison.Record // nil if none was recorded
-	Now           time.Time
-	Cache         *Cache // may be nil
+	Now           time.Time          // in the zone of the opening hours
+	Cache         *Cache             // may be nil
+}
+
+func (f *Facts) acknowledged(in *codecs.Incident) bool {
+	return f.Acknowledged != nil && f.Acknowledged(in)
+}
+
+func (f *Facts) readUntil(t *codecs.TopicLedger) time.Time {
+	if f.ReadUntil == nil {
+		return f.Now
+	}
+	return f.ReadUntil(t.Source).In(f.Now.Location())
 }
 
 // Of returns the warnings in a stable order. Their texts change only when the facts do, since they
@@ -65,7 +77,7 @@ func Of(f *Facts) []codecs.Warning {
 	all := Recorded(f, func(in *codecs.Incident) bool {
 		// The closed window stays in the wrong place for as long as stream time is ahead.
 		stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
-		return f.Acknowledged == nil || stillAhead || !f.Acknowledged(in)
+		return stillAhead || !f.acknowledged(in)
 	})
 	if since := f.Counts.DifferSince; since != 0 && f.Now.Sub(time.Unix(0, since)) >= differGrace {
 		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "sources"}, map[string]string{"since": time.Unix(0, since).UTC().Format(time.RFC3339)}))

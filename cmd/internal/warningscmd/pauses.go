@@ -1,0 +1,66 @@
+package warningscmd
+
+import (
+	"cmp"
+	"time"
+
+	"deliverystat/cmd/internal/command"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/notify"
+)
+
+// notableBacklog is the age of an unread record from which the processors are behind.
+const notableBacklog = 5 * time.Minute
+
+// stateLines returns what is no recorded warning, but explains why the counts or the notifications stand still. notifying
+// means that the deployment has the topics of the notifications.
+func stateLines(facts *warnings.Facts, input string, notifying bool) (lines []string) {
+	for _, w := range warnings.OfUnread(facts) {
+		lines = append(lines, Line(&w))
+	}
+	for _, in := range warnings.Interrupted(facts) {
+		lines = append(lines, "interrupted: topic "+cmp.Or(in.Source, input)+" has had no event since "+in.EventTime.Format(time.RFC3339)+": check its producer")
+	}
+	if !notifying {
+		return lines
+	}
+	for _, pause := range pauses(facts, input) {
+		lines = append(lines, "pause "+string(pause.Cause)+": "+pause.String())
+	}
+	return lines
+}
+
+// pauses returns what holds the notifications back, as far as Kafka shows it.
+func pauses(facts *warnings.Facts, input string) (all []notify.Pause) {
+	countedUntil := facts.Now
+	if facts.ReadUntil == nil { // nothing has been counted
+		return nil
+	}
+	for _, source := range append([]string{""}, facts.Counts.Sources...) {
+		until := facts.ReadUntil(source)
+		if until.Before(countedUntil) {
+			countedUntil = until
+		}
+		if facts.Now.Sub(until) > notableBacklog {
+			all = append(all, notify.Pause{Cause: notify.Backlog, Topic: cmp.Or(source, input)})
+		}
+		if source == "" && len(all) > 0 { // it has the events of all sources
+			break
+		}
+	}
+	var round notify.Facts
+	awaited := round.AddHealth(facts, countedUntil, input)
+	if countedUntil.Sub(round.CompleteUntil) > notableBacklog {
+		all = append(all, awaited)
+	}
+	if facts.Now.Sub(round.ProfileChangedAt) < notify.MaxCorrection {
+		all = append(all, notify.Pause{Cause: notify.ProfileChanged})
+	}
+	return all
+}
+
+func printLines(p *command.Process, lines []string) {
+	for _, line := range lines {
+		p.Printf("%s\n", line)
+	}
+}

@@ -1,0 +1,57 @@
+package warnings
+
+import (
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
+)
+
+// Completeness says which events the counts presumably lack, because their producers have not sent them.
+type Completeness struct {
+	// Until is the time up to which the awaited topics are complete. It is the present if none is behind.
+	Until time.Time
+	// Awaited is the topic that has set Until, or nil. Status is its status.
+	Awaited *codecs.TopicLedger
+	Status  feed.Status
+	// Gaps are the times for which a topic has sent no events, and is not awaited.
+	Gaps []feed.Gap
+}
+
+// CompletenessOf judges the topics at f.Now, whose zone is that of the opening hours. It leaves out a topic if it is unknown
+// how far that has been read.
+func CompletenessOf(f *Facts) Completeness {
+	c := Completeness{Until: f.Now}
+	for i := range f.Counts.Topics {
+		t := &f.Counts.Topics[i]
+		if !IsFeed(f.Counts, t) || f.readUntil(t).IsZero() {
+			continue
+		}
+		status := feed.Judge(&t.Feed, f.Now, f.Calendar)
+		if status.Awaited && status.Until.Before(c.Until) && !f.acknowledged(new(silenceOf(t))) {
+			c.Until, c.Awaited, c.Status = status.Until, t, status
+		}
+		c.Gaps = append(c.Gaps, gapsOf(f, t)...)
+		if status.Missing {
+			// A delivery with a later event may belong to another source. The minute allows for the clock of the producer.
+			c.Gaps = append(c.Gaps, feed.Gap{From: status.Until, To: status.Until.Add(time.Minute)})
+		}
+	}
+	return c
+}
+
+// AwaitsReread returns the newest unacknowledged incident of a changed profile, or false if there is none.
+func AwaitsReread(f *Facts) (newest codecs.Incident, found bool) {
+	for _, in := range f.Counts.Incidents {
+		if in.Cause == CauseProfileChanged && in.At >= newest.At && !f.acknowledged(&in) {
+			newest, found = in, true
+		}
+	}
+	return newest, found
+}
+
+// AffectRows reports whether one of the warnings may concern the row of any delivery.
+func AffectRows(all []codecs.Warning) bool {
+	return slices.ContainsFunc(all, func(w codecs.Warning) bool { return Describing(&w).Reach == AnyRow })
+}

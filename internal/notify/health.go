@@ -1,0 +1,45 @@
+package notify
+
+import (
+	"cmp"
+	"time"
+
+	"deliverystat/internal/health/warnings"
+)
+
+// AddHealth sets the facts that follow from the warnings and from the states of the sources. It returns the pause for
+// which CompleteUntil is behind, or the zero value.
+//
+// countedUntil is the time that the counts reflect, or zero if that is unknown. The sources are judged at that time, because a
+// topic whose events are only waiting to be counted has not stopped. input is the name of the input topic.
+func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input string) Pause {
+	f.Warnings = warnings.Of(health)
+	f.RowsInDoubt = warnings.AffectRows(f.Warnings)
+	for _, r := range health.Counts.Rejected {
+		f.Rejected += r.Count
+	}
+	changed, found := warnings.AwaitsReread(health)
+	if found {
+		f.ProfileChangedAt = time.Unix(0, changed.At)
+	}
+	then := *health
+	if !countedUntil.IsZero() {
+		then.Now = countedUntil.In(health.Now.Location())
+	}
+	c := warnings.CompletenessOf(&then)
+	for _, g := range c.Gaps {
+		f.Gaps = append(f.Gaps, Gap{g.From, g.To})
+	}
+	if countedUntil.IsZero() {
+		return Pause{}
+	}
+	f.CompleteUntil = c.Until
+	switch {
+	case c.Awaited == nil:
+		return Pause{}
+	case c.Status.Limited:
+		return Pause{SourceInterrupted, cmp.Or(c.Awaited.Source, input)}
+	default:
+		return Pause{SourceBehind, cmp.Or(c.Awaited.Source, input)}
+	}
+}
