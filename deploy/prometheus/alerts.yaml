@@ -312,11 +312,13 @@ groups:
           description: "{{ $value | humanizePercentage }} of requests return a 5xx status."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAPIErrors.md
       - alert: DeliverystatNotificationsBehind
-        # A source without a usable past holds the clock back for up to 20 minutes.
+        # A new source that has been busy only briefly holds the clock back for up to 20 minutes.
+        # An interruption that the past does not confirm may be an early closing, and ends by itself.
         # Every processor with --notify exports the delay, and only the writer the lag.
         # A rollout that adds the flag has no writer until it reaches the owner of the counts.
         expr: |
           max by (namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
+            unless on (namespace, job) deliverystat_notifications_paused{cause="source_interrupted"} == 1
             or label_replace(
               group by (namespace, job) (deliverystat_notification_delay_seconds) unless on (namespace, job) deliverystat_notification_lag_seconds,
               "writer", "missing", "", ""
@@ -325,7 +327,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Notifications of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
-          description: "{{ if $labels.writer }}No replica writes them{{ else }}They are {{ $value | humanizeDuration }} late{{ end }}, so consumers do not learn of newly stuck or overdue deliveries."
+          description: >-
+            {{ if $labels.writer }}No replica writes them{{ else }}They are {{ $value | humanizeDuration }} late{{ end }},
+            so consumers do not learn of newly stuck or overdue deliveries.
+            {{- range query (printf "group by (cause) (deliverystat_notifications_paused{namespace=%q,job=%q} == 1)" $labels.namespace $labels.job) }}
+            {{- if eq .Labels.cause "profile_changed" }} The profile has changed. Run deliverystat reread.
+            {{- else if eq .Labels.cause "new_source" }} A new source has not been read to its end. Check that the processors can read it.
+            {{- else if eq .Labels.cause "source_behind" }} A busy source has stopped or is behind. Check its producer; deliverystat warnings list names it.
+            {{- else if eq .Labels.cause "backlog" }} The processors are behind. Check their lag.
+            {{- else }} The writer is failing. Its check notifications in /readyz has the cause and the fix.
+            {{- end }}{{ end }}
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
       - alert: DeliverystatArchiveBehind
         # Finished jobs export no metrics, so this uses kube-state-metrics. A job

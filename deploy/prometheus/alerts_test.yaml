@@ -927,6 +927,25 @@ tests:
               summary: Notifications of shop/unwritten are behind
               description: No replica writes them, so consumers do not learn of newly stuck or overdue deliveries.
               runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
+  - name: 'DeliverystatNotificationsBehind names the cause of a pause, and is quiet during an interruption that ends by itself'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="edited",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="edited",instance="a"}', values: '60+60x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="edited",instance="a",cause="profile_changed"}', values: '1x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="edited",instance="a",cause="source_interrupted"}', values: '0x40'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="first-night",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="first-night",instance="a"}', values: '60+60x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="first-night",instance="a",cause="source_interrupted"}', values: '0x4 1x35'}
+    alert_rule_test:
+      - alertname: DeliverystatNotificationsBehind
+        eval_time: 32m
+        exp_alerts:
+          - exp_labels: {namespace: shop, job: edited, severity: warning}
+            exp_annotations:
+              summary: Notifications of shop/edited are behind
+              description: They are 32m 0s late, so consumers do not learn of newly stuck or overdue deliveries. The profile has changed. Run deliverystat reread.
+              runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
   - name: 'DeliverystatNotificationsBehind is quiet: new sources that hold the clock in turn, a long delay, a rollout, and no --notify'
     interval: 1m
     input_series:

@@ -35,6 +35,17 @@ tests:
       - expr: *pages
         eval_time: 390m
         exp_samples: []
+  - name: 'one of two sources is interrupted, which suppresses the alerts on deliveries and pages nobody'
+    interval: 1m
+    input_series:
+      - {series: 'deliverystat_events_total{namespace="shop",job="d",instance="a",result="applied"}', values: '0+1x60'}
+      - {series: 'deliverystat_source_interrupted{namespace="shop",job="d",instance="a",source="orders"}', values: '0x9 1x50'}
+      - {series: 'deliverystat_stuck_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="CREATED"}', values: '0x14 90x45'}
+      - {series: 'deliverystat_deliveries_by_region{namespace="shop",job="d",instance="a",region="daegu",status="CREATED"}', values: '100x60'}
+    promql_expr_test:
+      - expr: *pages
+        eval_time: 60m
+        exp_samples: []
   - name: 'the input dies outside business hours'
     interval: 1m
     input_series:

@@ -39,11 +39,14 @@ groups:
       # then until the next event, also if the warning is acknowledged: for that, the rule reads its
       # own series with the label alertname. Deliveries can become stuck before any warning, so it
       # also exists from 15 minutes after a steady feed stops until the warning would have come.
-      # Steady is 6 of 8 ten-minute steps, which a nightly batch is not.
+      # Steady is 6 of 8 ten-minute steps, which a nightly batch is not. It exists too while one
+      # of several sources is interrupted.
       - record: job:deliverystat_feed_interrupted:group
         expr: |
           group by (namespace, job, alertname) (
             ALERTS{alertname="DeliverystatInputSilent"}
+              or deliverystat_source_interrupted{source!~"^$"} == 1
+              or deliverystat_source_interrupted{source=""} == 1
               or (
                 last_over_time(job:deliverystat_feed_interrupted:group{alertname!=""}[10m])
                   or max_over_time(
