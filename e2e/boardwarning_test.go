@@ -82,6 +82,25 @@ func TestTheBoardSaysThatASourceIsGone(t *testing.T) {
 	require.Empty(t, page.Problems())
 }
 
+// The input has had an event a minute for six hours, and none for half an hour.
+func TestTheBoardIsAmberWhileANewFeedIsInterrupted(t *testing.T) {
+	beforeRelease(t, "TestTheBoardSaysThatAFeedHasStopped")
+	t.Parallel()
+	f := newFeed(t, false)
+	f.sent(orders("P", 360, 390*time.Minute, 29*time.Minute, ""))
+	f.start()
+	f.expect()
+	page := openBoard(t, f.replica, "?lang=en")
+
+	waitValue(t, page, texts("#state, #meanings li")+`.replace(/\d+ min/, "30 min")`, "May be wrong|No events for 30 min. Stuck and overdue may be too high")
+	requireAccessible(t, page)
+	require.Contains(t, f.run([]string{"warnings", "list"}).Stdout, "interrupted: topic "+f.written)
+
+	f.mustRun([]string{"warnings", "acknowledge", sourceSilent})
+	waitText(t, page, "state", "Current")
+	require.Empty(t, page.Problems())
+}
+
 // A source has had an event a minute for four days, and none for three hours.
 func TestTheBoardSaysThatAFeedHasStopped(t *testing.T) {
 	t.Parallel()
@@ -121,6 +140,15 @@ func TestTheBoardSaysThatAFeedHasStopped(t *testing.T) {
 	requireAccessible(t, page)
 
 	d.produce(event("D-0", "DELIVERED", time.Now()))
+	waitValue(t, page, texts("#state, #meanings li"), "May be wrong|Events from "+source+" are missing after an outage. Live, stuck and overdue may be too high")
+
+	var backlog []kafka.Record
+	for minutes := 1; minutes < 180; minutes++ {
+		record := event(fmt.Sprint("late-", minutes), "DELIVERED", last.Add(time.Duration(minutes)*time.Minute))
+		record.Timestamp = time.Now()
+		backlog = append(backlog, record)
+	}
+	d.produce(backlog...)
 	waitValue(t, page, `[document.getElementById("state").textContent, document.getElementById("warnings").hidden, document.body.classList.contains("doubtful")]`, "Current,true,false")
 	waitValue(t, page, `/^· last event \d+ s ago$/.test(document.getElementById("last-event").textContent)`, "true")
 	require.Empty(t, page.Problems())

@@ -169,7 +169,7 @@ func TestWhatWasAlreadyDueIsBackdated(t *testing.T) {
 	n.expectNoMore()
 }
 
-// The profile ignores the events of one delivery. A notification in the meantime has the warning about that.
+// The profile ignores the events of one delivery. Nothing is raised until that is corrected.
 func TestWhatRereadFindsIsBackdated(t *testing.T) {
 	beforeRelease(t, notifyInCI)
 	t.Parallel()
@@ -182,10 +182,10 @@ func TestWhatRereadFindsIsBackdated(t *testing.T) {
 	n.startWith("event: {only: {type: [status, status.v2]}}", acceptingChange)
 	changed := n.expect(replica.Warning{Type: profileChanged, Source: n.name, Reason: profileChanged})
 	n.sent([]scan{{"warned", "CREATED", 4 * time.Hour, statusType}})
-	n.expectNext("warned stuck raised time_in_status backdated")
-	require.Equal(t, changed, n.open("warned", "stuck").Warnings)
+	awaitNotifyCheck(t, n.replica, "deliverystat reread")
+	n.expectNext()
 
 	n.rereadAsPrinted(&changed[0])
-	n.expectNext("found stuck raised time_in_status backdated")
+	n.expectNext("found stuck raised time_in_status backdated", "warned stuck raised time_in_status backdated")
 	n.expectNoMore()
 }

@@ -106,6 +106,27 @@ func TestCountsSayWhyTheyMayBeWrong(t *testing.T) {
 	require.Zero(t, counts.ClosedSince)
 }
 
+func TestAFeedIsSilentOnlyIfTheProcessorsHaveSeenThat(t *testing.T) {
+	table := newCountsTable(t)
+	start(t, table.Run)
+	last := time.Now().Add(-8 * time.Hour).Truncate(time.Hour)
+	feed := codecs.Feed{Last: last.UnixMilli(), Newest: last.UnixMilli()}
+	for h := range int64(100) {
+		feed.Recent = append(feed.Recent, codecs.Arrivals{Hour: last.Unix()/3600 - 100 + h, Events: 600, Slots: 0xfff})
+	}
+	for silentAt, want := range map[int64]string{0: "source_unavailable", last.Add(time.Hour).UnixMilli(): "source_silent"} {
+		feed.SilentAt = silentAt
+		table.write(codecs.ProgressKey, codecs.AppendCountsProgress(nil, &codecs.CountsProgress{
+			Partitions: []codecs.PartitionCounts{reported(0, 9)}, Topics: []codecs.TopicLedger{{Feed: feed}},
+		}))
+		var types []string
+		for _, w := range table.await(t, nil).Warnings {
+			types = append(types, w.Type)
+		}
+		require.ElementsMatch(t, []string{want, "closed_inexact"}, types)
+	}
+}
+
 func TestOnlyTotalsAreVisibleAsRows(t *testing.T) {
 	table := newCountsTable(t)
 	start(t, table.Run)

@@ -30,6 +30,8 @@ type Notification struct {
 	DueAt      time.Time         `json:"due_at"`
 	JudgedAt   time.Time         `json:"judged_at"`
 	Backdated  bool              `json:"backdated"`
+	Safe       bool              `json:"safe"`
+	Rejected   int64             `json:"rejected_events"`
 	Warnings   []replica.Warning `json:"warnings"`
 	Delivery   *Delivery         `json:"delivery"`
 
