@@ -263,6 +263,23 @@ func TestGuideAFeedHasStopped(t *testing.T) {
 	a.finish()
 }
 
+func TestGuideRetireASource(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	a := newAcme(t, "how-to/retire-a-source.md")
+	a.open()
+	clitest.MakeTopic(t, a.broker, "partner-events", 1, nil)
+	for number := 1001; number <= 1003; number++ {
+		a.change("partner-events", number, "PICKED_UP", 30*time.Minute)
+	}
+	a.flush()
+	a.do("export DELIVERYSTAT_SOURCES=my-events,partner-events")
+	a.do(acmeServe)
+	a.do(`printf 'D-1001\nD-1002\nD-1003\n' > ids.txt`)
+	a.follow("close", "restart", "check")
+	a.finish()
+}
+
 // Notifications are first off for lack of their topics, and then held back by a silent source.
 func TestRunbookNotificationsBehind(t *testing.T) {
 	testtier.Slow(t)
