@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -13,19 +14,32 @@ import (
 	"deliverystat/codecs"
 )
 
+// The reasons to skip a notification.
+var (
+	errTooOld  = errors.New("too old")
+	errRefused = errors.New("refused")
+)
+
 // receiver is your HTTP service.
 type receiver struct {
 	url     string
 	timeout time.Duration
+	maxAge  time.Duration // of a raised record; 0 for no limit
 }
 
-// deliver posts until it succeeds, even during a shutdown or rebalance: Goka commits the offset when
-// the callback returns, and at those times also after ctx.Fail.
-func (r receiver) deliver(n *codecs.Notification) {
+// deliver posts until it succeeds or has a reason to skip the notification, even during a shutdown or
+// rebalance: Goka commits the offset when the callback returns, and at those times also after ctx.Fail.
+//
+// The age counts from written, the record's timestamp, because JudgedAt is behind even in a new record.
+func (r receiver) deliver(n *codecs.Notification, written time.Time) error {
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, 30*time.Second) {
+		// A cleared record is never too old, because the receiver may have its raised record.
+		if n.State == "raised" && r.maxAge > 0 && time.Since(written) > r.maxAge {
+			return errTooOld
+		}
 		err := r.post(n)
-		if err == nil {
-			return
+		if err == nil || errors.Is(err, errRefused) {
+			return err
 		}
 		fmt.Fprintf(os.Stderr, "webhook: posting %q: %v; retrying in %s\n", n.ID, err, pause)
 		<-time.After(pause)
@@ -53,6 +67,11 @@ func (r receiver) post(n *codecs.Notification) error {
 		return err
 	}
 	_ = response.Body.Close() // only the status matters
+	// These statuses are about one record. Others, such as 401 and 404, would skip every record.
+	switch response.StatusCode {
+	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
+		return fmt.Errorf("%w with status %d", errRefused, response.StatusCode)
+	}
 	if response.StatusCode/100 != 2 {
 		return fmt.Errorf("unexpected status %s", response.Status)
 	}
