@@ -88,10 +88,11 @@ func (a *Arrivals) fields(c *wire.Coder) {
 	c.Ints(5, a.Unreadable[:])
 	c.Int(6, &a.Deliveries)
 	c.Ints(7, a.Gained[:])
-	if a.Hour == 0 {
+	if c.Reading() || a.Hour == 0 {
 		c.Int(8, &a.Last)
 		c.Int(9, &a.Newest)
-	} else { // Last shows that an hour has Late, so release 0.5.0 must drop both
+	}
+	if c.Reading() || a.Hour != 0 { // Last shows that an hour has Late, so release 0.5.0 must drop both
 		c.Int(20, &a.Last)
 		c.Int(21, &a.Newest)
 	}

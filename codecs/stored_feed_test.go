@@ -65,3 +65,16 @@ func TestTheStepsAndTheSampleOfATallyMatchTheSchema(t *testing.T) {
 		holdsTo(t, schema, tally, want, codecs.AppendTally(nil, tally), codecs.ReadTally)
 	})
 }
+
+func TestGoldenBytesOfGapsAndStepsStillDecode(t *testing.T) {
+	want := &codecs.CountsProgress{
+		Partitions: []codecs.PartitionCounts{{LastEvents: codecs.LastEvents{Taken: true, Live: 40, Minutes: []int64{29_000_000, 29_000_007}}}},
+		Topics: []codecs.TopicLedger{{Source: "orders", Feed: codecs.Feed{
+			SilentAt: 1, Steps: [6]int64{2: 2}, Leads: [6]int64{2: 3},
+			Recent: []codecs.Arrivals{{Hour: 4, Waiting: [6]int64{2: -5}, Late: 6, Live: 7, Last: 8, Newest: 9}},
+		}}},
+	}
+	got, err := codecs.ReadCountsProgress(goldenBytes(t, "counts-progress-with-gaps", codecs.AppendCountsProgress(nil, want)))
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+}

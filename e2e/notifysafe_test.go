@@ -95,7 +95,7 @@ func TestTheRepairOfARenamedFieldRaisesOnlyWhatIsTrue(t *testing.T) {
 	n.stuckAfter("30m")
 	n.profile = n.dir + "/shop.yaml"
 	n.flags, n.serving = append(n.flags, "--profile="+n.profile), append(n.serving, "--profile="+n.profile, acceptingChange)
-	n.setProfile("event: {status: [status]}")
+	n.setProfile("event: {delivery_id: delivery_id, occurred_at: occurred_at, status: [status]}")
 	past := delivered(orders("past", 3*24*12, 3*oneDay, renamed, ""))
 	ending := orders("ends", 40, renamed+10*time.Minute, renamed, "")
 	n.sent(past, ending, orders("stuck", 2, renamed+10*time.Minute, renamed, ""))
@@ -114,7 +114,7 @@ func TestTheRepairOfARenamedFieldRaisesOnlyWhatIsTrue(t *testing.T) {
 	n.awaitPause("source_behind")
 
 	n.traffic = func() { n.produce(rename(n.event("heartbeat", "DELIVERED", nowInMillis(), ""))...) }
-	n.setProfile("event: {status: [status, state]}")
+	n.setProfile("event: {delivery_id: delivery_id, occurred_at: occurred_at, status: [status, state]}")
 	for _, r := range n.replicas {
 		_, err := r.Stop()
 		require.NoError(t, err)

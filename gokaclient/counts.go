@@ -52,6 +52,8 @@ type CountsView struct {
 	mu     sync.Mutex
 	fold   *views.CountsFold
 	newest *codecs.Counts
+
+	judged warnings.Cache
 }
 
 // NewCountsView returns a view of the table, which its Run method then follows. Pass [ViewOptions].
@@ -96,7 +98,10 @@ func (v *CountsView) Counts() (*Counts, error) {
 	if snapshot == nil || !snapshot.Complete {
 		return nil, ErrIncomplete
 	}
-	facts := &warnings.Facts{Counts: snapshot, Now: time.Now(), ReadUntil: func(source string) time.Time { return readUntil(snapshot, source) }}
+	facts := &warnings.Facts{
+		Counts: snapshot, Now: time.Now(), Cache: &v.judged,
+		ReadUntil: func(source string) time.Time { return readUntil(snapshot, source) },
+	}
 	counts := &Counts{
 		Live: map[string]int64{}, Closed: map[string]int64{},
 		Position: snapshot.Position.String(), EventTime: timeOf(snapshot.EventTime),

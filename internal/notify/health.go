@@ -7,8 +7,8 @@ import (
 	"deliverystat/internal/health/warnings"
 )
 
-// AddHealth sets the facts that follow from the warnings and from the states of the sources. It returns the pause for
-// which CompleteUntil is behind, or the zero value.
+// AddHealth sets the facts that follow from the warnings and from the states of the sources. It needs UnreadSources, and returns
+// the pause for which CompleteUntil is behind, or the zero value.
 //
 // countedUntil is the time that the counts reflect, or zero if that is unknown. The sources are judged at that time, because a
 // topic whose events are only waiting to be counted has not stopped. input is the name of the input topic.
@@ -26,7 +26,7 @@ func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input 
 	if !countedUntil.IsZero() {
 		then.Now = countedUntil.In(health.Now.Location())
 	}
-	c := warnings.CompletenessOf(&then)
+	c := warnings.CompletenessOf(&then, f.UnreadSources...)
 	for _, g := range c.Gaps {
 		f.Gaps = append(f.Gaps, Gap{g.From, g.To})
 	}

@@ -39,7 +39,13 @@ func (s *Service) observe() (*notifier.Replica, error) {
 	now := facts.Now // earlier than the staleness is measured, so the times that are derived from it are not too late
 	var input codecs.Age
 	_, input.Staleness, input.Known = s.views.Freshness.Of(position)
-	rows := s.readingOf(position, counts)
+	rows, counted := s.readingOf(position, counts), s.readingOf(counts.Position, counts)
+	for _, topic := range counted.unread { // the counts decide whether a source has stopped, and may be behind the rows
+		rows.read = slices.DeleteFunc(rows.read, func(other string) bool { return other == topic })
+		if !slices.Contains(rows.unread, topic) {
+			rows.unread = append(rows.unread, topic)
+		}
+	}
 	r := &notifier.Replica{InputReadUntil: reflectedAt(now, input), Facts: notify.Facts{
 		Now: now, ReadUntil: reflectedAt(now, rows.age), ReadSources: rows.read, UnreadSources: rows.unread,
 		Table: table, Limits: rules.Limits, RulesVersion: rules.State.Version(), Claims: rules.Taken,
@@ -47,7 +53,7 @@ func (s *Service) observe() (*notifier.Replica, error) {
 			return (in.Cause == codecs.CauseRowsMissing || in.Cause == codecs.CauseTableRebuilt) && !facts.Acknowledged(&in)
 		}),
 	}}
-	r.Awaited = r.AddHealth(facts, reflectedAt(now, s.readingOf(counts.Position, counts).age), s.topics.Events)
+	r.Awaited = r.AddHealth(facts, reflectedAt(now, counted.age), s.topics.Events)
 	return r, nil
 }
 

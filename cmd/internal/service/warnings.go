@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"deliverystat/internal/health/feed"
 	"slices"
 	"strings"
 	"time"
@@ -24,6 +25,10 @@ func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 
 // interruptedOf returns the interrupted topics of a response with these counts.
 func (s *Service) interruptedOf(counts *codecs.Counts) []codecs.Interruption {
+	now := time.Now()
+	if !slices.ContainsFunc(counts.Topics, func(t codecs.TopicLedger) bool { return feed.MayHaveStopped(&t.Feed, now) }) {
+		return nil // as for almost every response
+	}
 	return warnings.Interrupted(s.factsOf(counts))
 }
 

@@ -2,6 +2,7 @@ package warningscmd
 
 import (
 	"context"
+	"iter"
 	"sync"
 	"time"
 
@@ -48,11 +49,11 @@ func (p *progress) probe(ctx context.Context, source string) time.Time {
 		if ranges[i].Lag(next[i]) == 0 {
 			continue
 		}
-		for r, err := range kafka.Records(ctx, p.client, topic, int32(i), max(next[i], ranges[i].Start), ranges[i].End) {
-			if err == nil && r.Timestamp.Before(oldest) {
-				oldest = r.Timestamp
-			}
-			break
+		pull, stop := iter.Pull2(kafka.Records(ctx, p.client, topic, int32(i), max(next[i], ranges[i].Start), ranges[i].End))
+		first, err, found := pull()
+		stop()
+		if found && err == nil && first.Timestamp.Before(oldest) {
+			oldest = first.Timestamp
 		}
 	}
 	p.known[source] = oldest

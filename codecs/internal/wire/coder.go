@@ -66,6 +66,9 @@ func (c *Coder) readAll(fields func(*Coder)) {
 	c.consumed = true
 }
 
+// Reading reports whether the coder reads.
+func (c *Coder) Reading() bool { return c.in != nil }
+
 // reads reports whether the coder reads, and whether the current field is number.
 func (c *Coder) reads(number protowire.Number) (reading, here bool) {
 	if c.in == nil {

@@ -20,6 +20,8 @@ type Record struct {
 
 	// CleanAt is the time of the newest export in which no run found a difference.
 	CleanAt time.Time `json:"clean_at,omitzero"`
+	// ProvedAt is CleanAt for the exports that cover the times and the promises too.
+	ProvedAt time.Time `json:"proved_at,omitzero"`
 
 	// Refusal is set if the guard zone has refused the latest run. Result is then that of an earlier run.
 	Refusal *Refusal `json:"refusal,omitempty"`

@@ -61,6 +61,9 @@ func Next(previous *Record, run *Run) *Record {
 	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
 	if run.Differences() == 0 {
 		next.CleanAt = run.ComparedAt
+		if run.Coverage >= CoversTimes {
+			next.ProvedAt = run.ComparedAt
+		}
 	}
 	switch {
 	case run.Differences() < run.Threshold():

@@ -43,16 +43,20 @@ func (w *window) ageAt(at int64) (greatest int64) {
 }
 
 // completeUntil returns the time up to which a feed has sent what it usually has by then. w ends near its last record.
-//
-// Unlike [silentSince], it must not err towards the present, or notifications would be ahead of a backlog. So it goes by the
-// age of the newest event, which a few late events do not raise. Rejected events have no time, and prove nothing.
+// Rejected events have no time, and prove nothing.
 func (w *window) completeUntil(f *codecs.Feed) int64 {
+	return min(f.Last, f.Newest-f.Unproved+w.usualAge())
+}
+
+// usualAge returns how old the newest event usually is at the end of w. Unlike [silentSince], it must not err towards a high
+// age, or notifications would be ahead of a backlog. So it does not use the mean, which a few late events raise.
+func (w *window) usualAge() int64 {
 	step := day // the age can depend on the time of day, as when devices upload at night
 	if len(w.periods) == 0 {
 		step = hour
 	}
 	var ages []int64
-	for at := min(f.Last, w.end) - step; at/hour >= w.base; at -= step {
+	for at := w.end - step; at/hour >= w.base; at -= step {
 		switch h := w.hourOf(at); {
 		case h.newest != 0:
 			ages = append(ages, h.last-h.newest)
@@ -60,10 +64,9 @@ func (w *window) completeUntil(f *codecs.Feed) int64 {
 			ages = append(ages, h.age/h.events*second)
 		}
 	}
-	newest := f.Newest - f.Unproved
 	if len(ages) == 0 {
-		return newest
+		return 0
 	}
 	slices.Sort(ages)
-	return min(f.Last, newest+ages[(len(ages)-1)/2])
+	return ages[(len(ages)-1)/2]
 }

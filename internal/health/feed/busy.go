@@ -61,14 +61,19 @@ func (w *window) busyBefore(at int64) (longest int64) {
 	return longest
 }
 
-// regularlyBusy reports whether the feed is busy for two hours on at least every other day, on average.
+// regularlyBusy reports whether the feed is busy for at least three hours on at least every other day. A batch is shorter.
 func (w *window) regularlyBusy() bool {
-	var times int64
-	for i := range pastHours {
-		slots := bits.OnesCount64(uint64(w.hours[i].slots)) + bits.OnesCount64(uint64(w.hours[i+1].slots))
-		if isBusy(int64(slots)*slot, 2*hour) {
-			times++
+	var days int64
+	for end := w.end; end > w.first; end -= day {
+		busyHours := 0
+		for at := end; at > end-day; at -= hour {
+			if isBusy(int64(bits.OnesCount64(uint64(w.hourOf(at).slots)))*slot, hour) {
+				busyHours++
+			}
+		}
+		if busyHours >= 3 {
+			days++
 		}
 	}
-	return times*2*day >= w.end-w.first
+	return days > 0 && 2*days*day >= w.end-w.first
 }

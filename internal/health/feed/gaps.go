@@ -20,16 +20,22 @@ type Gap struct {
 func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all []Gap) {
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
 	for from, to := range whole.pauses(whole.first) {
-		gap, found := whole.gapOf(from, to, (*stretch).judgeByRecentHours)
-		if found {
-			all = append(all, gap)
+		gap, found := whole.gapOf(from, to, (*stretch).judge)
+		if !found {
+			continue
 		}
+		if gap.Silent { // new opening hours are a gap too, but no cause for another warning
+			allowing, stays := whole.gapOf(from, to, (*stretch).judgeByRecentHours)
+			gap.Silent = stays && allowing.Silent
+		}
+		all = append(all, gap)
 	}
 	return all
 }
 
 // Digest returns a number that changes when the result of [Gaps] may.
 func Digest(f *codecs.Feed) (sum int64) {
+	sum = (f.Newest - f.Unproved) / slot
 	for _, list := range [...][]codecs.Arrivals{f.Past, f.Recent} {
 		for i := range list {
 			a := &list[i]
@@ -50,7 +56,7 @@ func (w *window) pauses(since int64) iter.Seq2[int64, int64] {
 			if w.hourOf(at).slots&slotBit(at) == 0 {
 				continue
 			}
-			from := previous + slot/2
+			from := MiddleOfSlot(previous)
 			if last := w.hourOf(previous).last; last/slot == previous/slot {
 				from = last
 			}
@@ -64,7 +70,7 @@ func (w *window) pauses(since int64) iter.Seq2[int64, int64] {
 
 // gapOf returns the gap that a pause within s has left, if it has left one.
 func (s *stretch) gapOf(from, to int64, judge func(s *stretch, stop int64) Status) (Gap, bool) {
-	if s.hourOf(to).last == 0 { // release 0.5.0 has not recorded whether a backlog came
+	if !s.countsLateEvents(from, to) {
 		return Gap{}, false
 	}
 	pause := newStretch(s.feed, from, time.UnixMilli(to+slot/2).In(s.zone), s.calendar)
@@ -72,48 +78,26 @@ func (s *stretch) gapOf(from, to int64, judge func(s *stretch, stop int64) Statu
 	if !status.Missing {
 		return Gap{}, false
 	}
-	unfilled, found := pause.firstUnfilled(&s.window)
+	// The events of the last slot are not late. A backlog that is still arriving is judged as far as it has come.
+	age := pause.usualAge()
+	due := min(to-slot, s.feed.Newest-s.feed.Unproved+age)
+	unfilled, found := firstUnfilled(pause.parts(&s.window, due, age))
 	if !found {
 		return Gap{}, false
 	}
 	return Gap{From: time.UnixMilli(unfilled), To: time.UnixMilli(to), Began: from, Silent: status.State == Silent, Live: s.hourOf(from).live}, true
 }
 
-// A backlog has arrived for a part of a pause if late events make up a third of what that part usually has. Ordinary late
-// events stay below that share. A part is whole hours with at least minPart events, because fewer vary too much.
-const backlogOf, minPart = 3, 75
-
-// firstUnfilled returns the start of the first part of a pause that has had no backlog. later includes the hours since.
-func (s *stretch) firstUnfilled(later *window) (from int64, found bool) {
-	var expected []float64 // for each hour
-	var remaining float64
-	for at := s.end; at < s.now; at = (at/hour + 1) * hour {
-		n := usual(s.periods, func(period int64) (sum float64) {
-			for t := at; t < min(s.now, (at/hour+1)*hour); t += slot {
-				sum += s.expected(t, period)
-			}
-			return sum
-		})
-		expected, remaining = append(expected, n), remaining+n
+// countsLateEvents reports whether the late events of a pause were counted. Release 0.5.0 did not count them. If its processors
+// have read a backlog during a rollout, only the high age of the events after the pause shows that.
+func (w *window) countsLateEvents(from, to int64) bool {
+	var late int64
+	for at := from / hour * hour; at <= to; at += hour {
+		late += w.hourOf(at).late
 	}
-	if remaining == 0 { // the past has no such day, so the first hour is expected to be like the one before
-		for at := s.end; at > s.end-min(hour, s.now-s.end); at -= slot {
-			expected[0] += s.eventsAt(at)
-		}
-		remaining = expected[0]
-	}
-	var part, late float64
-	from = s.end
-	for i, n := range expected {
-		start := (s.end/hour + int64(i)) * hour
-		part, late, remaining = part+n, late+float64(later.hourOf(start).late), remaining-n
-		if i < len(expected)-1 && (part < minPart || remaining < minPart) {
-			continue
-		}
-		if backlogOf*late < part {
-			return from, true
-		}
-		from, part, late = start+hour, 0, 0
-	}
-	return 0, false
+	resumed := w.hourOf(to)
+	return resumed.last != 0 && (late > 0 || resumed.age*second < resumed.events*slot)
 }
+
+// MiddleOfSlot returns the time that stands for a record in [Gap.Began], unless that is the last record of its hour.
+func MiddleOfSlot(at int64) int64 { return at/slot*slot + slot/2 }

@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
+	"deliverystat/internal/testtier"
 )
 
 // steady adds ten events of an age for each minute after one time, up to another.
@@ -159,4 +160,75 @@ func TestAGapNeedsAClearShareOfTheDeliveriesThatWereLive(t *testing.T) {
 			require.InDelta(t, c.waiting, waiting, 1+float64(next)/20, name)
 		}
 	}
+}
+
+func TestAWholeBacklogLeavesNoGapWheneverTheOutageBeginsAndEnds(t *testing.T) {
+	testtier.Slow(t)
+	for name, c := range map[string]struct{ age, begins, ends time.Duration }{
+		"ends on the hour":              {0, 20 * time.Minute, 3 * time.Hour},
+		"ends just after the hour":      {0, 20 * time.Minute, 183 * time.Minute},
+		"begins just before the hour":   {0, 59 * time.Minute, 150 * time.Minute},
+		"a poller that is 3 hours late": {3 * time.Hour, 20 * time.Minute, 5 * time.Hour},
+	} {
+		for _, withBacklog := range []bool{true, false} {
+			counts, midnight := busyFeed(func(t *table, at time.Time) { t.send(at, c.age, 30) })
+			resumed := midnight.Add(c.ends)
+			for at := midnight.Add(time.Minute); !at.After(resumed); at = at.Add(time.Minute) {
+				switch {
+				case at.Sub(midnight) <= c.begins, at.Equal(resumed):
+					counts.send(at, c.age, 30)
+				case withBacklog:
+					counts.send(resumed, resumed.Sub(at)+c.age, 30)
+				}
+			}
+			require.Equal(t, withBacklog, len(feed.Gaps(counts.commit(), time.UTC, nil)) == 0, name)
+		}
+	}
+}
+
+func TestABacklogThatIsArrivingIsJudgedAsFarAsItHasCome(t *testing.T) {
+	for skipped, want := range map[time.Duration]int{0: 0, 3 * time.Hour: 1} {
+		counts, stop := nineDays(0)
+		counts.backlog(stop.Add(skipped), stop.Add(skipped+30*time.Minute), stop.Add(4*time.Hour))
+		require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), want, skipped)
+	}
+}
+
+func TestOrdinaryLateEventsDoNotHideAShortGap(t *testing.T) {
+	minute := func(t *table, at time.Time) {
+		t.send(at, 0, 7)
+		t.send(at, 10*time.Minute, 1)
+	}
+	counts, midnight := busyFeed(minute)
+	for m := 1; m < 180; m++ {
+		if m < 50 || m > 80 {
+			minute(counts, midnight.Add(time.Duration(m)*time.Minute))
+		}
+	}
+	require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), 1)
+}
+
+func TestALateBatchLeavesNoGap(t *testing.T) {
+	counts, night := newTable(), time.Date(2026, 12, 1, 3, 0, 0, 0, time.UTC)
+	for _, late := range []time.Duration{0, 0, 0, 0, 0, 0, 0, 0, 0, 5 * time.Hour, 0} {
+		night = night.Add(day)
+		for i := range 120 {
+			counts.send(night.Add(late), late+time.Duration(i+1)*12*time.Minute, 1)
+		}
+		require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
+	}
+}
+
+func TestAnOutageIsNoClosingOnceItsHoursHaveHadEventsAgain(t *testing.T) {
+	counts, thursday := nineDays(0)
+	again := thursday.Add(4*day + 30*time.Minute)
+	counts.steady(thursday.Add(3*time.Hour), again, 0)
+	require.Equal(t, feed.Silent, feed.Judge(counts.commit(), again.Add(30*time.Minute), nil).State)
+}
+
+func TestABacklogThatAnOlderReleaseHasReadLeavesNoGap(t *testing.T) {
+	counts, stop := nineDays(0)
+	resumed := stop.Add(3 * time.Hour).UnixMilli()
+	counts.recorder.Add(&codecs.Arrivals{Hour: resumed / 3_600_000, Events: 1800, Slots: 1, Age: 1800 * 5400, Last: resumed, Newest: resumed})
+	require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
 }

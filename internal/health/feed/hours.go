@@ -1,7 +1,10 @@
 package feed
 
+import "time"
+
 // The past needs two weeks to learn new opening hours. Until then, the first pause with the new hours stands for them: it was
 // unusual, and no backlog followed it. When the feed stops at about the same time again, it is not expected during those hours.
+// That ends the wait and the warning, but not the doubt, because an outage can repeat too.
 
 const (
 	// sameTime includes the hour by which daylight saving time moves a closing.
@@ -27,11 +30,13 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 	if len(s.closed) == 0 {
 		return status
 	}
-	return s.judge(stop)
+	allowing := s.judge(stop)
+	allowing.Missing = allowing.Missing || status.Missing
+	return allowing
 }
 
 // recentlyClosed returns the hours of the gaps of the last week that began at about the time of day of stop. The whole days of a
-// gap count only for the same weekday.
+// gap count only for the same weekday, and so does a gap whose hours have had events again.
 func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 	for from, to := range s.pauses(stop - week - 2*sameTime) {
 		sinceThen := stop - from + sameTime
@@ -42,12 +47,34 @@ func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 		if !unusual {
 			continue
 		}
-		all = append(all, closedHours{from, from + (to-from)%day, day})
+		daily := closedHours{from, from + (to-from)%day, day}
+		if !s.reopened(daily, stop) {
+			all = append(all, daily)
+		}
 		if sinceThen >= week {
 			all = append(all, closedHours{from, to, week})
 		}
 	}
 	return all
+}
+
+// reopened reports whether the feed has had events in the middle of those hours since, on a day of the same kind as that of stop.
+func (s *stretch) reopened(hours closedHours, stop int64) bool {
+	for began := hours.from + day; began < stop-sameTime; began += day {
+		middle := began + (hours.to-hours.from)/2
+		for at := middle - 2*slot; at <= middle+2*slot; at += slot {
+			if s.eventsAt(at) > 0 && s.isRestDay(began) == s.isRestDay(stop) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isRestDay reports whether a time is on a day off. Weekends often have other opening hours, also if the calendar lacks them.
+func (s *stretch) isRestDay(at int64) bool {
+	weekday := time.UnixMilli(at).In(s.zone).Weekday()
+	return weekday == time.Saturday || weekday == time.Sunday || isDayOff(s.calendar, nanos(at))
 }
 
 // isClosed reports whether a time is within the hours in which the feed has begun to close.

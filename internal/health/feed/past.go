@@ -117,12 +117,13 @@ func Known(f *codecs.Feed) bool {
 
 // stretch is the time from the end of a window until now.
 type stretch struct {
-	window
 	feed     *codecs.Feed
 	now      int64
 	zone     *time.Location // of the opening hours
 	calendar *codecs.Calendar
 	closed   []closedHours
+	behind   bool // the last records have older events than usual, as those of a backlog do
+	window        // last, so that the garbage collector need not scan its hours
 }
 
 func newStretch(f *codecs.Feed, from int64, to time.Time, calendar *codecs.Calendar) *stretch {
@@ -146,11 +147,26 @@ func (s *stretch) expected(at, period int64) float64 {
 	for _, step := range [...]int64{-s.step, s.step} {
 		for other := then; s.first <= other && other <= s.end; other += step {
 			if isDayOff(s.calendar, nanos(other)) == off {
-				return s.eventsAt(other)
+				return s.eventsUnlessOff(other, at)
 			} else if off {
 				return 0
 			}
 		}
 	}
 	return 0
+}
+
+// eventsUnlessOff returns the events in the slot of an earlier time, or 0 if events of their age would be from a day off at a
+// later time and were not then. A nightly batch has nothing to send after a holiday.
+func (s *stretch) eventsUnlessOff(then, at int64) float64 {
+	events := s.eventsAt(then)
+	if events == 0 {
+		return 0
+	}
+	h := s.hourOf(then)
+	age := h.age / h.events * second
+	if age >= hour && isDayOff(s.calendar, nanos(at-age)) && !isDayOff(s.calendar, nanos(then-age)) {
+		return 0
+	}
+	return events
 }

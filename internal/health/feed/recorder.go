@@ -91,11 +91,11 @@ func (r *Recorder) NoteClock(now time.Time) {
 // clockTolerance is how far the clocks of producers and replicas usually differ at most.
 const clockTolerance = 5 * second
 
-// NoteLive records the live deliveries in the newest hour.
-func (r *Recorder) NoteLive(live int64) {
+// NoteLive records the live deliveries in the newest hour, unless the feed has stopped since.
+func (r *Recorder) NoteLive(live int64, now time.Time) {
 	f := &r.feed
 	i, found := findHour(f.Past, f.Last/hour)
-	if found && live > f.Past[i].Live {
+	if found && now.UnixMilli()-f.Last < minSilence && live > f.Past[i].Live {
 		f.Past[i].Live = live
 		r.recent = addHour(r.recent, &codecs.Arrivals{Hour: f.Last / hour, Live: live})
 	}

@@ -58,6 +58,7 @@ func Judge(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) Status {
 	if stop > s.end { // without a usable past, silentSince knows no usual age
 		s.fill(f, stop)
 	}
+	s.behind = f.Last-until > minute
 	status := s.judgeByRecentHours(stop)
 	status.Until = time.UnixMilli(until)
 	return status
@@ -68,7 +69,7 @@ func (s *stretch) judge(stop int64) Status {
 	if s.silent() {
 		return Status{State: Silent, Awaited: s.regularlyBusy(), Missing: true}
 	}
-	elapsed, busyFor := s.now-stop, s.busyBefore(stop)
+	elapsed, busyFor := s.now-stop, s.busyUntil(stop)
 	stopped := busyFor >= minBusy && !s.usuallyCloses(stop)
 	status := Status{Missing: stopped && elapsed >= minSilence}
 	switch young := len(s.periods) == 0; {
@@ -85,6 +86,29 @@ func (s *stretch) judge(stop int64) Status {
 		status.State = Interrupted
 	}
 	return status
+}
+
+// busyUntil returns for how long the feed had been busy when its events end. An outage has no records, so a feed that is sending
+// the backlog counts as busy as it was before the outage.
+func (s *stretch) busyUntil(stop int64) int64 {
+	busyFor := s.busyBefore(stop)
+	if busyFor >= minBusy || !s.behind {
+		return busyFor
+	}
+	var empty int64
+	for at := stop; at >= s.first; at -= slot {
+		switch {
+		case s.eventsAt(at) == 0:
+			empty += slot
+		case empty < minSilence:
+			empty = 0
+		case s.usuallyCloses(at):
+			return busyFor
+		default:
+			return max(busyFor, s.busyBefore(at))
+		}
+	}
+	return busyFor
 }
 
 // usuallyCloses reports whether the past explains that a busy feed stops at a time. The calendar is no such explanation: a

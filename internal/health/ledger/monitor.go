@@ -166,7 +166,7 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 	for i := range m.topics {
 		t, expired := &m.topics[i], expired
 		m.feeds[t.Source].NoteClock(now)
-		m.feeds[t.Source].NoteLive(live)
+		m.feeds[t.Source].NoteLive(live, now)
 		if m.feeds[t.Source].Scheduled() { // an affected delivery stays live until it starts
 			expired -= codecs.MaxStartAhead.Milliseconds()
 		}

@@ -136,7 +136,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	all := Of(f)
 	all = append(all, OfUnread(&Facts{Counts: f.Counts, Now: now, ReadUntil: func(string) time.Time { return time.Time{} }})...)
 	resumed := dead
-	resumed.Last, resumed.Newest = now.UnixMilli(), now.UnixMilli()
+	resumed.Last, resumed.Newest, resumed.Current = now.UnixMilli(), now.UnixMilli(), now.UnixMilli()
 	resumed.Recent = []codecs.Arrivals{{Hour: now.Unix() / 3600, Events: 1, Slots: 1, Last: resumed.Last, Newest: resumed.Last}}
 	waiting := codecs.LastEvents{Taken: true, Live: 3, Minutes: slices.Repeat([]int64{now.Unix()/60 - 90}, 3)}
 	all = append(all, Of(&Facts{Counts: &codecs.Counts{Topics: []codecs.TopicLedger{{Feed: resumed}}, LastEvents: []codecs.LastEvents{waiting}}, Now: now})...)

@@ -19,21 +19,29 @@ type Completeness struct {
 	Gaps []feed.Gap
 }
 
-// CompletenessOf judges the topics at f.Now, whose zone is that of the opening hours. It leaves out a topic if it is unknown
-// how far that has been read.
-func CompletenessOf(f *Facts) Completeness {
+// CompletenessOf judges the topics at f.Now, whose zone is that of the opening hours. It leaves out the unread sources,
+// whose newest events are still to be counted.
+func CompletenessOf(f *Facts, unread ...string) Completeness {
 	c := Completeness{Until: f.Now}
+	var proved time.Time
+	if f.Comparison != nil {
+		proved = f.Comparison.ProvedAt
+	}
 	for i := range f.Counts.Topics {
 		t := &f.Counts.Topics[i]
-		if !IsFeed(f.Counts, t) || f.readUntil(t).IsZero() {
+		if !IsFeed(f.Counts, t) || slices.Contains(unread, t.Source) {
 			continue
 		}
 		status := feed.Judge(&t.Feed, f.Now, f.Calendar)
 		if status.Awaited && status.Until.Before(c.Until) && !f.acknowledged(new(silenceOf(t))) {
 			c.Until, c.Awaited, c.Status = status.Until, t, status
 		}
-		c.Gaps = append(c.Gaps, gapsOf(f, t)...)
-		if status.Missing {
+		c.Gaps = append(c.Gaps, gapsOf(f, t, proved)...)
+		switch {
+		case !status.Missing:
+		case status.Awaited || status.Limited: // a busy source may have had an event for any delivery since
+			c.Gaps = append(c.Gaps, feed.Gap{From: status.Until, To: f.Now.Add(time.Minute)})
+		default:
 			// A delivery with a later event may belong to another source. The minute allows for the clock of the producer.
 			c.Gaps = append(c.Gaps, feed.Gap{From: status.Until, To: status.Until.Add(time.Minute)})
 		}

@@ -25,9 +25,7 @@ func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 		}
 	}
 	if slices.Contains(types, SourceSilent) {
-		for _, t := range f.Cache.feeds(f).interrupted {
-			all = append(all, silenceOf(t))
-		}
+		all = append(all, f.Cache.feeds(f).presentStops(f)...)
 	}
 	return all
 }

@@ -30,6 +30,7 @@ func GeneralCalendar(l *codecs.Limits) *codecs.Calendar {
 // stoppedFeeds is the judgment of the topics at one time.
 type stoppedFeeds struct {
 	found       []found
+	stopped     []*codecs.TopicLedger // interrupted or silent
 	interrupted []*codecs.TopicLedger
 	unread      []*codecs.TopicLedger // they seem to have stopped, but have not been read far enough to tell
 }
@@ -79,6 +80,7 @@ func (s *stoppedFeeds) addState(f *Facts, t *codecs.TopicLedger) {
 	}
 	switch min(state, proved) {
 	case feed.Normal:
+		return
 	case feed.Interrupted:
 		s.interrupted = append(s.interrupted, t)
 	case feed.Silent:
@@ -89,6 +91,7 @@ func (s *stoppedFeeds) addState(f *Facts, t *codecs.TopicLedger) {
 			s.addIgnored(t)
 		}
 	}
+	s.stopped = append(s.stopped, t)
 }
 
 // addIgnored uses the incident of the silence, so that one acknowledgment is enough.
@@ -98,9 +101,13 @@ func (s *stoppedFeeds) addIgnored(t *codecs.TopicLedger) {
 
 // addGaps uses the incident that each silence had, because an expected silence leaves no gap.
 func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
-	for _, gap := range gapsOf(f, t) {
+	var disproved time.Time
+	if f.Comparison != nil {
+		disproved = f.Comparison.CleanAt
+	}
+	for _, gap := range gapsOf(f, t, disproved) {
 		waiting, clearShare := gap.Waiting(f.Counts.LastEvents)
-		if !gap.Silent || !clearShare {
+		if !gap.Silent || !clearShare || gap.Began >= t.Feed.Current { // the last means that the silence has not ended
 			continue
 		}
 		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
@@ -111,24 +118,30 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 	}
 }
 
-// gapsOf returns the gaps of a topic, except for those that a comparison has disproved and one whose backlog is still arriving.
-func gapsOf(f *Facts, t *codecs.TopicLedger) []feed.Gap {
-	all := f.Cache.gaps(f, t)
-	if len(all) == 0 {
-		return nil
-	}
-	until := feed.Judge(&t.Feed, time.UnixMilli(t.Feed.Last), nil).Until
-	return slices.DeleteFunc(slices.Clone(all), func(gap feed.Gap) bool {
-		return until.Before(gap.To.Add(-arrivalTime)) || f.Comparison != nil && f.Comparison.CleanAt.After(gap.To)
-	})
+// gapsOf returns the gaps of a topic that end after a time.
+func gapsOf(f *Facts, t *codecs.TopicLedger, after time.Time) []feed.Gap {
+	return slices.DeleteFunc(slices.Clone(f.Cache.gaps(f, t)), func(gap feed.Gap) bool { return gap.To.Before(after) })
 }
-
-// arrivalTime is how old the first event after a gap may be without being a part of a backlog.
-const arrivalTime = 5 * time.Minute
 
 // silenceOf returns the incident that an operator acknowledges if a topic is interrupted or silent.
 func silenceOf(t *codecs.TopicLedger) codecs.Incident {
 	return codecs.Incident{Cause: SourceSilent, Source: t.Source, At: t.Feed.Current}
+}
+
+// presentStops returns the incidents of the topics that are interrupted, and those of the gaps that the present stops may
+// leave. If a topic resumes within the hour of its last record, only the slot of that record is stored.
+func (s *stoppedFeeds) presentStops(f *Facts) (all []codecs.Incident) {
+	for _, t := range s.stopped {
+		in := silenceOf(t)
+		if slices.Contains(s.interrupted, t) {
+			all = append(all, in)
+		}
+		if f.Now.Truncate(time.Hour).UnixMilli() <= in.At {
+			in.At = feed.MiddleOfSlot(in.At)
+			all = append(all, in)
+		}
+	}
+	return all
 }
 
 // Interrupted returns the topics that are interrupted but not silent, unless that is acknowledged. That is no warning yet.

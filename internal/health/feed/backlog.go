@@ -1,0 +1,71 @@
+package feed
+
+// A backlog has arrived for a part of a pause if late events make up a third of what that part usually has.
+const backlogOf = 3
+
+// minPart is the least that a part usually has, because fewer events vary too much.
+const minPart = 75
+
+// part is a part of a pause.
+type part struct {
+	from           int64
+	expected, late float64
+}
+
+// parts divides the whole slots of a pause up to a time into hours. later includes the hours since the pause, and age is the
+// usual age of the events.
+func (s *stretch) parts(later *window, until, age int64) (all []part) {
+	first, end := (s.end/slot+1)*slot, until/slot*slot
+	shift := (age + hour/2) / hour * hour // late events count by their event times
+	ordinary := float64(min(later.hourOf(s.end-shift-hour).late, later.hourOf(s.end-shift-2*hour).late))
+	var total float64
+	for from := first; from < end; from = (from/hour + 1) * hour {
+		to := min(end, (from/hour+1)*hour)
+		expected := usual(s.periods, func(period int64) (sum float64) {
+			for at := from; at < to; at += slot {
+				sum += s.expected(at, period)
+			}
+			return sum
+		})
+		outside := ordinary * float64(hour-(to-from)) / float64(hour) // the late events of the rest of that hour
+		all = append(all, part{from, expected, max(0, float64(later.hourOf(from-shift).late)-outside)})
+		total += expected
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	all[0].from = s.end
+	if total == 0 { // the past has no such day, so the first hour is expected to be like the one before
+		for before := slot; before <= min(hour, end-first); before += slot {
+			all[0].expected += s.eventsAt(s.end - before)
+		}
+	}
+	if !s.regularlyBusy() { // a batch has the events of the whole pause, whenever it is usually sent
+		return []part{joined(all)}
+	}
+	return all
+}
+
+func joined(parts []part) part {
+	whole := part{from: parts[0].from}
+	for _, p := range parts {
+		whole.expected, whole.late = whole.expected+p.expected, whole.late+p.late
+	}
+	return whole
+}
+
+// firstUnfilled returns the start of the first part that has had no backlog. It joins parts that are too small.
+func firstUnfilled(parts []part) (from int64, found bool) {
+	for len(parts) > 0 {
+		n, remaining := 0, joined(parts).expected
+		for taken := 0.0; n < len(parts) && (taken < minPart || remaining < minPart); n++ {
+			taken, remaining = taken+parts[n].expected, remaining-parts[n].expected
+		}
+		p := joined(parts[:n])
+		if backlogOf*p.late < p.expected {
+			return p.from, true
+		}
+		parts = parts[n:]
+	}
+	return 0, false
+}
