@@ -31,7 +31,8 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 		return status
 	}
 	allowing := s.judge(stop)
-	allowing.Missing = allowing.Missing || status.Missing
+	notAwaited := status.Awaited && !allowing.Awaited // the wait would have covered the first minutes
+	allowing.Missing = allowing.Missing || status.Missing || notAwaited
 	return allowing
 }
 

@@ -147,7 +147,7 @@ func (s *stretch) expected(at, period int64) float64 {
 	for _, step := range [...]int64{-s.step, s.step} {
 		for other := then; s.first <= other && other <= s.end; other += step {
 			if isDayOff(s.calendar, nanos(other)) == off {
-				return s.eventsUnlessOff(other, at)
+				return s.expectedFrom(other, at)
 			} else if off {
 				return 0
 			}
@@ -156,12 +156,12 @@ func (s *stretch) expected(at, period int64) float64 {
 	return 0
 }
 
-// eventsUnlessOff returns the events in the slot of an earlier time, or 0 if events of their age would be from a day off at a
-// later time and were not then. A nightly batch has nothing to send after a holiday.
-func (s *stretch) eventsUnlessOff(then, at int64) float64 {
+// expectedFrom returns the events that the slot of an earlier time leads one to expect at a later time. There are none if events
+// of that age would now be from a day off, and were not then: a nightly batch has nothing to send after a holiday.
+func (s *stretch) expectedFrom(then, at int64) float64 {
 	events := s.eventsAt(then)
 	if events == 0 {
-		return 0
+		return s.backlogAt(then)
 	}
 	h := s.hourOf(then)
 	age := h.age / h.events * second
@@ -169,4 +169,22 @@ func (s *stretch) eventsUnlessOff(then, at int64) float64 {
 		return 0
 	}
 	return events
+}
+
+// backlogAt returns the events of an empty slot that have come later as a backlog, so that an outage is not taken for a closing.
+// Late events are a backlog if there are far more than in that hour of the days around it, which rules out pollers and batches.
+func (w *window) backlogAt(at int64) float64 {
+	const slots = hour / slot
+	late := w.hourOf(at).late
+	if late < slots || late <= backlogOf*max(w.hourOf(at-day).late, w.hourOf(at+day).late) {
+		return 0
+	}
+	var events, hours int64
+	for i := range w.hours {
+		events, hours = events+w.hours[i].events, hours+min(1, w.hours[i].events)
+	}
+	if backlogOf*late*hours < events { // a few late phones
+		return 0
+	}
+	return float64(late) / float64(slots)
 }

@@ -41,7 +41,7 @@ const (
 	youngWait = 20 * minute
 )
 
-// MayHaveStopped is the part of [Judge] that needs no past. If it is false, the state is Normal and nothing is missing.
+// MayHaveStopped is the part of [Judge] that needs no past. If it is false, the state is Normal.
 func MayHaveStopped(f *codecs.Feed, at time.Time) bool {
 	return f.Last != 0 && at.UnixMilli()-(f.Newest-f.Unproved) >= minSilence
 }

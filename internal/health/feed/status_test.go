@@ -37,3 +37,16 @@ func TestANightlyBatchIsNotExpectedAfterAHoliday(t *testing.T) {
 	require.False(t, silent(counts.commit(), night.Add(day+6*time.Hour), holiday))
 	require.True(t, silent(counts.commit(), night.Add(2*day+6*time.Hour), holiday))
 }
+
+func TestAnOutageWithABacklogDoesNotHideTheOneAWeekLater(t *testing.T) {
+	counts, start := newTable(), time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
+	first := start.Add(3*day + 12*time.Hour)
+	resumed, second := first.Add(3*time.Hour), first.Add(7*day)
+	counts.steady(start, first, 0)
+	counts.backlog(first, resumed, resumed)
+	counts.steady(resumed, second, 0)
+
+	status := feed.Judge(counts.commit(), second.Add(30*time.Minute), nil)
+	require.Equal(t, feed.Silent, status.State)
+	require.True(t, status.Awaited)
+}
