@@ -85,6 +85,7 @@ func TestAUsuallyBusySourceHoldsTheClockUntilItReplays(t *testing.T) {
 		n.produce(record)
 	}
 	n.awaitClock(n.now.Add(-time.Minute))
+	n.awaitRecords(notifications.Raised, 2)
 	require.Equal(t, []string{"forgotten", "stuck"}, n.log.Deliveries(notifications.Raised))
 	awaitNotifyCheck(t, n.replica, "")
 }

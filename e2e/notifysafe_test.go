@@ -3,6 +3,7 @@
 package e2e_test
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -90,30 +91,30 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 func TestTheRepairOfARenamedFieldRaisesOnlyWhatIsTrue(t *testing.T) {
 	beforeRelease(t, notifyInCI)
 	t.Parallel()
-	const renamed = time.Hour
 	n := newNotifying(newFeed(t, true))
-	n.stuckAfter("30m")
+	n.stuckAfter("3s")
 	n.profile = n.dir + "/shop.yaml"
 	n.flags, n.serving = append(n.flags, "--profile="+n.profile), append(n.serving, "--profile="+n.profile, acceptingChange)
 	n.setProfile("event: {delivery_id: delivery_id, occurred_at: occurred_at, status: [status]}")
-	past := delivered(orders("past", 3*24*12, 3*oneDay, renamed, ""))
-	ending := orders("ends", 40, renamed+10*time.Minute, renamed, "")
-	n.sent(past, ending, orders("stuck", 2, renamed+10*time.Minute, renamed, ""))
-	rename := func(records ...kafka.Record) []kafka.Record {
-		for i := range records {
-			records[i].Value = []byte(strings.Replace(string(records[i].Value), `"status"`, `"state"`, 1))
-		}
-		return records
-	}
-	later := orders("later", 12, renamed-time.Minute, 0, "")
-	for _, s := range ending {
-		later = append(later, scan{s.id, "", renamed - 10*time.Minute, ""})
-	}
-	n.produce(rename(n.recordsOf(n.written, delivered(later))...)...)
+	n.sent(delivered(orders("past", 3*24*12, 3*oneDay, 0, "")))
+	n.steadily()
 	n.startTwo()
-	n.awaitPause("source_behind")
+	n.awaitRound()
 
-	n.traffic = func() { n.produce(rename(n.event("heartbeat", "DELIVERED", nowInMillis(), ""))...) }
+	renamed := func(id string) kafka.Record {
+		record := n.event(id, "DELIVERED", nowInMillis(), "")
+		record.Value = bytes.Replace(record.Value, []byte(`"status"`), []byte(`"state"`), 1)
+		return record
+	}
+	created := nowInMillis()
+	records := []kafka.Record{n.event("stuck-0", "CREATED", created, ""), n.event("stuck-1", "CREATED", created, "")}
+	for i := range 40 {
+		records = append(records, n.event(fmt.Sprint("ends-", i), "CREATED", created, ""), renamed(fmt.Sprint("ends-", i)))
+	}
+	n.produce(records...)
+	n.traffic = func() { n.produce(renamed("heartbeat")) }
+	n.awaitWriter("the clock stands still after they are due", func(clock time.Time) bool { return time.Since(clock) > 6*time.Second })
+
 	n.setProfile("event: {delivery_id: delivery_id, occurred_at: occurred_at, status: [status, state]}")
 	for _, r := range n.replicas {
 		_, err := r.Stop()

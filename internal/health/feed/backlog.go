@@ -3,6 +3,9 @@ package feed
 // A backlog has arrived for a part of a pause if late events make up a third of what that part usually has.
 const backlogOf = 3
 
+// A pause was an outage if late events make up a tenth of what it usually has. A feed that is closed has none.
+const outageOf = 10
+
 // minPart is the least that a part usually has, because fewer events vary too much.
 const minPart = 75
 

@@ -13,13 +13,22 @@ type Gap struct {
 	Began    int64     // as [codecs.Feed.Current] was during the silence; before From if a part of the backlog has arrived
 	Silent   bool      // the feed was silent, and not only interrupted
 	Live     int64     // the live deliveries when it began, or 0 if that is unknown
+
+	outage bool // a part of a backlog shows that the feed was not closed
 }
 
 // Gaps returns the gaps in the past of f, the oldest first. They are derived anew at each call, so they do not depend on the
 // order in which the partitions of a backlog are read. The zone and the calendar are as for [Judge].
 func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all []Gap) {
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
+	var began, resumed int64
 	for from, to := range whole.pauses(whole.first) {
+		// Records with only old events divide a pause, but do not end its silence.
+		newest := whole.hourOf(from).newest
+		if newest == 0 || newest > resumed-minSilence {
+			began = from
+		}
+		resumed = to
 		gap, found := whole.gapOf(from, to, (*stretch).judge)
 		if !found {
 			continue
@@ -28,6 +37,7 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 			allowing, stays := whole.gapOf(from, to, (*stretch).judgeByRecentHours)
 			gap.Silent = stays && allowing.Silent
 		}
+		gap.Began = began
 		all = append(all, gap)
 	}
 	return all
@@ -81,11 +91,16 @@ func (s *stretch) gapOf(from, to int64, judge func(s *stretch, stop int64) Statu
 	// The events of the last slot are not late. A backlog that is still arriving is judged as far as it has come.
 	age := pause.usualAge()
 	due := min(to-slot, s.feed.Newest-s.feed.Unproved+age)
-	unfilled, found := firstUnfilled(pause.parts(&s.window, due, age))
+	parts := pause.parts(&s.window, due, age)
+	unfilled, found := firstUnfilled(parts)
 	if !found {
 		return Gap{}, false
 	}
-	return Gap{From: time.UnixMilli(unfilled), To: time.UnixMilli(to), Began: from, Silent: status.State == Silent, Live: s.hourOf(from).live}, true
+	whole := joined(parts)
+	return Gap{
+		From: time.UnixMilli(unfilled), To: time.UnixMilli(to), Silent: status.State == Silent, Live: s.hourOf(from).live,
+		outage: outageOf*whole.late >= whole.expected,
+	}, true
 }
 
 // countsLateEvents reports whether the late events of a pause were counted. Release 0.5.0 did not count them. If its processors

@@ -44,8 +44,8 @@ func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 		if to-from < minClosed || sinceThen < day || sinceThen%day > 2*sameTime {
 			continue
 		}
-		_, unusual := s.gapOf(from, to, (*stretch).judge)
-		if !unusual {
+		gap, unusual := s.gapOf(from, to, (*stretch).judge)
+		if !unusual || gap.outage {
 			continue
 		}
 		daily := closedHours{from, from + (to-from)%day, day}
