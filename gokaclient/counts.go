@@ -124,8 +124,9 @@ func (v *CountsView) Counts() (*Counts, error) {
 // readUntil returns the time up to which the counts show that the processors have read a topic.
 func readUntil(c *codecs.Counts, source string) time.Time {
 	for i := range c.Topics {
-		if f := &c.Topics[i].Feed; c.Topics[i].Source == source {
-			return time.UnixMilli(max(f.Last, f.SilentAt))
+		t := &c.Topics[i]
+		if t.Source == source {
+			return time.UnixMilli(max(t.Feed.Last, t.Feed.SilentAt))
 		}
 	}
 	return time.Time{}

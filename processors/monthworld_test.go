@@ -159,7 +159,8 @@ func (w *monthWorld) newDelivery(source string, at time.Time) *trueDelivery {
 // nextStep returns when a status ends. A few last for hours, and fewer until the next working day or the one after it.
 func (w *monthWorld) nextStep(at time.Time) time.Time {
 	var next time.Time
-	switch chance := w.IntN(1000); {
+	chance := w.IntN(1000)
+	switch {
 	case chance < 3:
 		next = at.Add(w.between(24*time.Hour, 36*time.Hour))
 	case chance < 15:

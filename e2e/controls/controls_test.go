@@ -33,7 +33,7 @@ const (
 	counts  = "processors/"
 	rules   = "internal/counting/"
 	writer  = "cmd/internal/notifier/"
-	awaited = "internal/health/warnings/awaited.go"
+	awaited = "internal/health/warnings/completeness.go"
 )
 
 // The three rules of the design, each broken where it is decided. A goka/tester test and the chaos suite must
@@ -256,13 +256,23 @@ var controls = []control{
 	},
 	{
 		"the notification clock ignores the newest event time of sources",
-		[]edit{{awaited, "until, awaited = newest, t", "awaited = t"}},
+		[]edit{{awaited, "c.Until, c.Awaited, c.Status = status.Until, t, status", "c.Awaited, c.Status = t, status"}},
 		"TestWhichFeedsHoldTheClockBack", "Max difference between",
 	},
 	{
 		"the notification clock follows an event before the other partitions are processed",
-		[]edit{{"internal/notify/clock.go", " && !s.observed[0].countsAt.After(f.ReadUntil)", ""}},
+		[]edit{{"internal/notify/clock.go", " && !s.observed[0].countsAt.After(s.readUntil)", ""}},
 		"TestAReplayCountsOnlyOnceAllOfItHasBeenProcessed", "slow partition stuck raised",
+	},
+	{
+		"a notification after a gap is safe",
+		[]edit{{"internal/notify/conditions.go", "known.Before(g.To) && g.From.Before(s.checkpoint.Clock)", "known.Before(g.To) && false"}},
+		"TestOnlyADeliveryWhoseLastEventIsBeforeAGapIsNotSafe", "before stuck raised time_in_status unsafe",
+	},
+	{
+		"notifications are raised from rows that await reread",
+		[]edit{{"internal/notify/pause.go", "wanted = append(wanted, Pause{Cause: ProfileChanged})", ""}},
+		"TestNothingIsRaisedBetweenAChangedProfileAndItsReread", "in rejected events stuck raised",
 	},
 	{
 		"the summary of an evicted row commits without its tombstone",

@@ -57,7 +57,8 @@ func (w *window) usualAge() int64 {
 	}
 	var ages []int64
 	for at := w.end - step; at/hour >= w.base; at -= step {
-		switch h := w.hourOf(at); {
+		h := w.hourOf(at)
+		switch {
 		case h.newest != 0:
 			ages = append(ages, h.last-h.newest)
 		case h.last == 0 && h.events > 0: // release 0.5.0 has stored only the mean

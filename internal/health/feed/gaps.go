@@ -66,8 +66,8 @@ func (w *window) pauses(since int64) iter.Seq2[int64, int64] {
 			if w.hourOf(at).slots&slotBit(at) == 0 {
 				continue
 			}
-			from := MiddleOfSlot(previous)
-			if last := w.hourOf(previous).last; last/slot == previous/slot {
+			from, last := MiddleOfSlot(previous), w.hourOf(previous).last
+			if last/slot == previous/slot {
 				from = last
 			}
 			if previous != 0 && at-previous >= minSilence && !yield(from, at) {

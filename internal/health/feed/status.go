@@ -72,7 +72,8 @@ func (s *stretch) judge(stop int64) Status {
 	elapsed, busyFor := s.now-stop, s.busyUntil(stop)
 	stopped := busyFor >= minBusy && !s.usuallyCloses(stop)
 	status := Status{Missing: stopped && elapsed >= minSilence}
-	switch young := len(s.periods) == 0; {
+	young := len(s.periods) == 0
+	switch {
 	case s.usuallyBusy(s.now):
 		recent := min(elapsed, hour) // before the opening, the time since the last event is no interruption
 		status.Awaited = true

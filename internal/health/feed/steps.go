@@ -27,7 +27,8 @@ func (c *Change) SetStep(before, after *codecs.Row, l *codecs.Lifecycle) {
 	if after == nil || after.Winner.Status <= from {
 		return
 	}
-	if to := after.Winner.Status; !l.Terminal(to) || l.Successful(to) {
+	to := after.Winner.Status
+	if !l.Terminal(to) || l.Successful(to) {
 		c.From, c.To = from, to
 	}
 }
@@ -58,7 +59,8 @@ func (r *Recorder) NoteSteps(a *codecs.Arrivals, steps []codecs.Step) {
 		}
 		r.vote(field, 0, otherGains)
 		a.Waiting[field] = 0
-		if supplying := r.feed.Steps[field]; supplying != 0 {
+		supplying := r.feed.Steps[field]
+		if supplying != 0 {
 			a.Waiting[field] = a.Deliveries - reaching(steps, supplying)
 		}
 	}
