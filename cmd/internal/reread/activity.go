@@ -82,9 +82,11 @@ func (r *run) activities() (all []codecs.Activity) {
 		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
 			all = append(all, a)
 		}
-		if t.Name == r.accounts.input {
+		switch {
+		case r.report.Corrected == 0: // the run has filled no gap
+		case t.Name == r.accounts.input:
 			all = append(all, t.slots.Activities("")...)
-		} else {
+		default:
 			all = append(all, t.slots.Activities(t.Name)...)
 		}
 		for _, review := range t.fields {
