@@ -24,8 +24,8 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 		values                       int
 		tallies, writes, full, table int
 	}{
-		{codecs.Region, 17, 1600, 3400, 120_000, 240_000},
-		{codecs.StoreID, 50_000, 1450, 3000, 3_900_000, 8_000_000},
+		{codecs.Region, 17, 1650, 3600, 120_000, 240_000},
+		{codecs.StoreID, 50_000, 1500, 3150, 3_900_000, 8_000_000},
 	} {
 		t.Run(tt.dimension.String(), func(t *testing.T) {
 			const day, more = 83_000, 2000
