@@ -79,7 +79,9 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 	n.produce(n.event("newer", "ASSIGNED", nowInMillis(), ""))
 	n.awaitRecords(notifications.Raised, 26)
 	require.Equal(t, []string{"newer"}, n.safe())
-	require.Contains(t, n.run([]string{"warnings", "list"}).Stdout, gap.Detail)
+	listed := n.run([]string{"warnings", "list"}).Stdout
+	require.Contains(t, listed, gap.Detail)
+	require.Contains(t, listed, "gap: topic "+n.name+" stopped at "+n.ago(died))
 
 	require.Contains(t, gap.Detail, "deliverystat reconcile FILE --as-of=now --apply")
 	n.mustRun([]string{"reconcile", n.export(between(database, died+3*time.Hour, 0))}, "--as-of=now", "--apply", "--in-flight=0s", "--partial")

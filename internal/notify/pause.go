@@ -36,7 +36,7 @@ type Pause struct {
 
 // String returns the cause and its remedy.
 func (p Pause) String() string {
-	const acknowledge = "if the board shows it as interrupted and that is expected, run deliverystat warnings acknowledge source_silent "
+	const acknowledge = "only if the pause is expected, and the board is amber, raise all due deliveries with deliverystat warnings acknowledge source_silent "
 	switch p.Cause {
 	case ProfileChanged:
 		return "notifications wait for up to an hour, because the profile or the settings have changed: run deliverystat reread"

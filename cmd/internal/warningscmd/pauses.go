@@ -2,6 +2,8 @@ package warningscmd
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"time"
 
 	"deliverystat/cmd/internal/command"
@@ -26,6 +28,24 @@ func stateLines(facts *warnings.Facts, input string, notifying bool) (lines []st
 	}
 	for _, pause := range pauses(facts, input) {
 		lines = append(lines, "pause "+string(pause.Cause)+": "+pause.String())
+	}
+	return append(lines, gapLines(facts, input)...)
+}
+
+// recentGaps is how long most deliveries stay live without an event.
+const recentGaps = 7 * 24 * time.Hour
+
+// gapLines names the newest gap of each topic, because a gap without a warning also makes notifications unsafe.
+func gapLines(facts *warnings.Facts, input string) (lines []string) {
+	topics := append([]string{""}, facts.Counts.Sources...)
+	for i, topic := range topics {
+		gaps := warnings.CompletenessOf(facts, slices.Concat(topics[:i], topics[i+1:])...).Gaps
+		if len(gaps) == 0 || facts.Now.Sub(gaps[len(gaps)-1].To) > recentGaps {
+			continue
+		}
+		gap := gaps[len(gaps)-1]
+		lines = append(lines, fmt.Sprintf("gap: topic %s stopped at %s and has sent no backlog, so notifications about earlier deliveries are not safe: "+
+			"if events are lost, run deliverystat reconcile FILE --as-of=now --apply with a current export", cmp.Or(topic, input), gap.From.UTC().Format(time.RFC3339)))
 	}
 	return lines
 }
