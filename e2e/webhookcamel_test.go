@@ -44,17 +44,17 @@ func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
 	require.NoError(t, client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 1}))
 	t.Cleanup(func() { require.NoError(t, client.DeleteTopic(context.WithoutCancel(t.Context()), topic)) })
 	const safe = `"safe":true`
-	_, err = client.ProduceTransaction(t.Context(), "camel-aborted", false, notificationRecord(topic, "aborted", "raised", safe, 0))
+	_, err = client.ProduceTransaction(t.Context(), "camel-aborted", false, notificationRecord("aborted", "raised", safe, 0))
 	require.NoError(t, err)
 	_, err = client.ProduceTransaction(t.Context(), "camel-committed", true,
-		notificationRecord(topic, "old", "raised", safe, 70*time.Minute),
-		notificationRecord(topic, "old", "cleared", safe, 65*time.Minute),
-		notificationRecord(topic, "doubtful", "raised", `"safe":false`, 0),
-		notificationRecord(topic, "doubtful", "cleared", `"safe":false`, 0),
-		notificationRecord(topic, "of-0.5.0", "raised", `"backdated":false`, 0),
-		notificationRecord(topic, "refused", "raised", safe, 0),
-		notificationRecord(topic, "retried", "raised", safe, 50*time.Minute),
-		notificationRecord(topic, "배달", "raised", safe, 0))
+		notificationRecord("old", "raised", safe, 70*time.Minute),
+		notificationRecord("old", "cleared", safe, 65*time.Minute),
+		notificationRecord("doubtful", "raised", `"safe":false`, 0),
+		notificationRecord("doubtful", "cleared", `"safe":false`, 0),
+		notificationRecord("of-0.5.0", "raised", `"backdated":false`, 0),
+		notificationRecord("refused", "raised", safe, 0),
+		notificationRecord("retried", "raised", safe, 50*time.Minute),
+		notificationRecord("배달", "raised", safe, 0))
 	require.NoError(t, err)
 
 	var (

@@ -27,7 +27,7 @@ func TestTheWebhookExampleLogsIn(t *testing.T) {
 	require.NoError(t, s.client.Allow(t.Context(),
 		kafka.Permission{User: "hook", Operation: "Read", Kind: "Topic", Name: topic},
 		kafka.Permission{User: "hook", Operation: "Read", Kind: "Group", Name: "webhook"}))
-	record := notificationRecord(topic, "D-1", "raised", `"safe":true`, 0)
+	record := notificationRecord("D-1", "raised", `"safe":true`, 0)
 	_, err := s.client.Produce(t.Context(), record)
 	require.NoError(t, err)
 	service := startNotifiedService(t, func(string) int { return http.StatusOK })

@@ -18,9 +18,9 @@ import (
 )
 
 // notificationRecord returns a record of that age. Its judged_at is always old, so that only the timestamp can tell the age.
-func notificationRecord(topic, delivery, state, member string, age time.Duration) kafka.Record {
+func notificationRecord(delivery, state, member string, age time.Duration) kafka.Record {
 	value := fmt.Appendf(nil, `{"id":"%[1]s/stuck/1","delivery_id":%[1]q,"kind":"stuck","state":%q,"judged_at":"2020-01-01T00:00:00Z",%s}`, delivery, state, member)
-	return kafka.Record{Topic: topic, Key: []byte(delivery), Value: value, Timestamp: time.Now().Add(-age)}
+	return kafka.Record{Topic: "delivery-notifications", Key: []byte(delivery), Value: value, Timestamp: time.Now().Add(-age)}
 }
 
 // notifiedService receives notifications over HTTP. It names each by its delivery and state, as in "D-1 raised".

@@ -1,7 +1,6 @@
 package processors_test
 
 import (
-	"deliverystat/internal/health/comparison"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/testtier"

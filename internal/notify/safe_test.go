@@ -52,6 +52,7 @@ func TestNothingIsRaisedBetweenAChangedProfileAndItsReread(t *testing.T) {
 }
 
 func TestAPauseLastsAnHourAlsoAcrossAFailover(t *testing.T) {
+	t.Parallel()
 	for name, facts := range map[string]func(*notify.Facts){
 		"a profile that keeps changing": func(f *notify.Facts) { f.ProfileChangedAt = f.Now },
 		"a new source":                  func(f *notify.Facts) { f.UnreadSources = []string{"partner"} },

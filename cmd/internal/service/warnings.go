@@ -3,7 +3,6 @@ package service
 import (
 	"cmp"
 	"context"
-	"deliverystat/internal/health/feed"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +12,7 @@ import (
 
 	"deliverystat/api"
 	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
