@@ -136,7 +136,7 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	if sendTally {
 		ep.tally, d.tallies.last = d.newTally(full), now
 		if sample {
-			ep.tally.LastEvents = d.sampler.take(d.index, d.assignment, now)
+			ep.tally.LastEvents = d.sampler.take(d.index, d.tally.live(), d.assignment, now)
 		}
 		if audited != nil {
 			ep.tally.Audited, ep.tally.Drift = audited.At, audited.Rows

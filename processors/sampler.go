@@ -32,7 +32,8 @@ func (s *sampler) due(now time.Time) bool {
 	return s.records > 0 && (s.scanned <= freeScan+scannedPerRecord*s.records || now.Sub(s.taken) >= sampleEvery)
 }
 
-func (s *sampler) take(x *index, a *exactlyonce.Assignment, now time.Time) codecs.LastEvents {
+// take returns a sample of the entries of x, of which so many are live.
+func (s *sampler) take(x *index, live int64, a *exactlyonce.Assignment, now time.Time) codecs.LastEvents {
 	*s = sampler{taken: now, times: s.times[:0]}
 	for e := range x.entries.all() {
 		s.scanned++
@@ -43,6 +44,5 @@ func (s *sampler) take(x *index, a *exactlyonce.Assignment, now time.Time) codec
 			break
 		}
 	}
-	live := int64(len(s.times)) * int64(x.entries.used) / int64(max(1, s.scanned))
 	return feed.Sample(s.times, live, a.Partition, a.Partitions)
 }

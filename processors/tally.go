@@ -63,6 +63,14 @@ func (t *tally) add(d *delivery, n int32) {
 	}
 }
 
+// live returns the number of live deliveries.
+func (t *tally) live() (n int64) {
+	for _, c := range t.scopes.peek(t.all).counts {
+		n += int64(c.live)
+	}
+	return n
+}
+
 func (t *tally) touch(id intern.ID) *scopeTally {
 	sc := t.scopes.unpack(id)
 	if !sc.changed {
