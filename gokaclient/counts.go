@@ -53,7 +53,7 @@ type CountsView struct {
 	fold   *views.CountsFold
 	newest *codecs.Counts
 
-	judged warnings.Cache
+	judged *warnings.Cache
 }
 
 // NewCountsView returns a view of the table, which its Run method then follows. Pass [ViewOptions].
@@ -61,7 +61,7 @@ type CountsView struct {
 // not pass goka.WithViewAutoReconnect: after a long outage it would show a compacted log as if that
 // were current. Exit and restart when Run fails, because Goka does not close a view's clients.
 func NewCountsView(brokers []string, table goka.Table, options ...goka.ViewOption) (*CountsView, error) {
-	v := &CountsView{fold: views.NewCountsFold()}
+	v := &CountsView{fold: views.NewCountsFold(), judged: &warnings.Cache{}}
 	v.fold.OmitGroups = true
 	options = append(slices.Clone(options), goka.WithViewStorageBuilder(storage.MemoryBuilder()), goka.WithViewCallback(v.update))
 	var err error
@@ -99,7 +99,7 @@ func (v *CountsView) Counts() (*Counts, error) {
 		return nil, ErrIncomplete
 	}
 	facts := &warnings.Facts{
-		Counts: snapshot, Now: time.Now(), Cache: &v.judged,
+		Counts: snapshot, Now: time.Now(), Cache: v.judged,
 		ReadUntil: func(source string) time.Time { return readUntil(snapshot, source) },
 	}
 	counts := &Counts{
