@@ -466,6 +466,8 @@ func TestOneCurrentEventDoesNotEndAnOutage(t *testing.T) {
 				require.Equal(t, []string{"source_gap 10"}, warningsAt(c, resumed))
 				require.Equal(t, []string{"source_gap 10"}, warningsAt(p.restart(), resumed))
 				require.Equal(t, silence, warnings.Incidents(&warnings.Facts{Counts: c, Now: clockAt(resumed)}), "an expected silence leaves no gap")
+				behind := func(string) time.Time { return clockAt(stop) }
+				require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(resumed), ReadUntil: behind}), "other partitions may still fill it")
 				clean := &comparison.Record{CleanAt: clockAt(resumed + 30)}
 				require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(resumed + 60), Comparison: clean}))
 

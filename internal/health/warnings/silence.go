@@ -110,6 +110,10 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 		if !gap.Silent || !clearShare || gap.Began >= t.Feed.Current { // the last means that the silence has not ended
 			continue
 		}
+		if f.readUntil(t).Before(gap.To) { // the partition that is ahead in a backlog has pauses that the others will fill
+			s.unread = append(s.unread, t)
+			return
+		}
 		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
 		s.found = append(s.found, found{
 			codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began},
@@ -158,7 +162,8 @@ func Interrupted(f *Facts) (all []codecs.Interruption) {
 // that do not report their staleness.
 func OfUnread(f *Facts) (all []codecs.Warning) {
 	for _, t := range f.Cache.feeds(f).unread {
-		if feed.Judge(&t.Feed, f.Now, f.Calendar).State == feed.Silent {
+		listed := slices.ContainsFunc(all, func(w codecs.Warning) bool { return w.Source == t.Source })
+		if !listed && feed.Judge(&t.Feed, f.Now, f.Calendar).State == feed.Silent {
 			w := codecs.Warning{Type: SourceUnavailable, Source: t.Source, Reason: "unread"}
 			all = append(all, Described(w, map[string]string{"age": age(f.Now.Sub(time.UnixMilli(t.Feed.Newest)))}))
 		}
