@@ -33,7 +33,8 @@ type activity struct {
 // add records a valid event and its shift. Its record has a timestamp in milliseconds.
 func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 	e := &d.Event
-	if a.eventTime = max(a.eventTime, e.OccurredAt); !fromStream(e) {
+	a.eventTime = max(a.eventTime, e.OccurredAt)
+	if !fromStream(e) {
 		return
 	}
 	a.newest = max(a.newest, timestamp)

@@ -25,7 +25,8 @@ func silentSince(f *codecs.Feed) int64 {
 		return -w.ageAt(f.Last - period)
 	})
 	// The margin is for rejected events, which lower the mean.
-	if age += age / 4; age >= maxAge {
+	age += age / 4
+	if age >= maxAge {
 		return f.Last
 	}
 	return min(f.Last, f.Newest+age)

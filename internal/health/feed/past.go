@@ -62,7 +62,8 @@ func (w *window) begin() int64 {
 		total += bits.OnesCount64(uint64(w.hours[i].slots))
 	}
 	for i := range w.hours {
-		if seen += bits.OnesCount64(uint64(w.hours[i].slots)); 100*seen > total {
+		seen += bits.OnesCount64(uint64(w.hours[i].slots))
+		if 100*seen > total {
 			return (w.base+int64(i))*hour + int64(bits.TrailingZeros64(uint64(w.hours[i].slots)))*slot
 		}
 	}
@@ -82,7 +83,8 @@ func (w *window) hasEvents(from, to int64) bool {
 // periods returns how long before a time the compared stretches begin: up to three steps of a week, or in the first week
 // two or three of a day, or none. Steps without any event do not count. The past begins at first.
 func periods(at, first int64, hasEvents func(from, to int64) bool) (all []int64, step int64) {
-	if step = day; at-first >= week {
+	step = day
+	if at-first >= week {
 		step = week
 	}
 	for period := step; at-period >= first && len(all) < 3; period += step {
@@ -102,7 +104,8 @@ func usual[T int64 | float64](periods []int64, measure func(period int64) T) T {
 	for _, period := range periods {
 		all = append(all, measure(period))
 	}
-	if slices.Sort(all); len(all) == 0 {
+	slices.Sort(all)
+	if len(all) == 0 {
 		return 0
 	}
 	return all[(len(all)-1)/2]
