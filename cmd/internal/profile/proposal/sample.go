@@ -1,0 +1,151 @@
+package proposal
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/internal/samples"
+	"deliverystat/codecs"
+)
+
+// Limits of a sample. Further fields and values are ignored: an object with IDs as keys has unboundedly many
+// fields.
+const (
+	maxRecords = 1_000_000
+	maxRows    = 10_000   // beyond, only rows with a new value of a field that may be the status
+	maxKept    = 32 << 20 // bytes of the records of rows, and valueSize for each of their values
+	valueSize  = 32
+	maxFields  = 1_000
+	maxValues  = 5_000 // of one field
+	fewValues  = 60    // of a status
+	maxValue   = 256   // bytes
+	maxNesting = 8
+)
+
+// Sample collects the fields and values of sample events. The zero value is ready to use.
+type Sample struct {
+	records     int              // all, with or without an event
+	examined    []samples.Record // those that have rows
+	rows        []row
+	kept        int // see maxKept
+	fields      []*field
+	byPath      map[string]*field
+	lists       map[string]*list           // by path
+	timeDecoder *codecs.Decoder            // reads the times in lists
+	decoders    map[string]*codecs.Decoder // of probes, by their settings
+	nulls       []*field                   // that were null, and are named like the mark of a deleted row
+	seenNull    map[string]bool            // by path
+	given       given
+
+	unread      int // records that have a value, and no event
+	firstUnread samples.Record
+
+	stream
+	removals []*removal
+	invented invention
+
+	each      string // the path of the list that gives a row for each element
+	nth, size int    // the element that is being collected, and the length of that list
+}
+
+// list counts the records in which the newest element of a list was not at one of its ends.
+type list struct{ timed, notFirst, notLast int }
+
+// Add adds a record to the sample.
+func (s *Sample) Add(record *samples.Record) {
+	if s.records++; s.byPath == nil {
+		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
+		s.seenNull = map[string]bool{}
+		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
+	}
+	rows := s.rowsOf(record)
+	s.noteUnread(record, rows)
+	isNew := func(r row) bool {
+		return slices.ContainsFunc(r.values, func(v value) bool { return len(v.field.values) < fewValues && v.field.values[v.text] == 0 })
+	}
+	if (len(s.rows) >= maxRows || s.kept >= maxKept) && (s.kept >= 2*maxKept || !slices.ContainsFunc(rows, isNew)) {
+		return
+	}
+	for i := range rows {
+		rows[i].afterGap = len(s.examined) < s.records-1
+		rows[i].count()
+		s.kept += valueSize * len(rows[i].values)
+	}
+	s.kept += len(record.Value) + len(record.Key) + valueSize*len(record.Headers)
+	s.rows, s.examined = append(s.rows, rows...), append(s.examined, *record)
+}
+
+// rowsOf returns a row for each event of a record.
+func (s *Sample) rowsOf(record *samples.Record) (rows []row) {
+	around := row{sent: record.Time, key: string(record.Key)}
+	s.collectRecord(record, &around)
+	for _, object := range s.unwrap(record.Value, &around) {
+		for s.nth, s.size = 0, 1; object.IsObject() && s.nth < s.size && len(rows)*len(record.Value) <= maxKept; s.nth++ {
+			r := around
+			r.values = slices.Clone(around.values)
+			s.collect(object, place{}, &r.values)
+			rows = append(rows, r)
+		}
+	}
+	return rows
+}
+
+// Records returns how many records were added.
+func (s *Sample) Records() int { return s.records }
+
+// Full reports whether further records should not be read.
+func (s *Sample) Full() bool { return s.records >= maxRecords }
+
+// drop removes rows, and counts the values of the others again.
+func (s *Sample) drop(dropped func(*row) bool) {
+	s.rows = slices.DeleteFunc(s.rows, func(r row) bool { return dropped(&r) })
+	s.recount()
+}
+
+func (s *Sample) recount() {
+	for _, f := range s.byPath {
+		f.n, f.numbers, f.texts, f.order, f.values = 0, 0, 0, nil, map[string]int{}
+	}
+	for i := range s.rows {
+		s.rows[i].count()
+	}
+	s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f.n == 0 })
+}
+
+// widen merges into f each field that fits, and that only the records without f have.
+func (s *Sample) widen(f *field, fits func(*field) bool) {
+	for _, other := range slices.Clone(s.fields) {
+		if other.outer || f.n+other.n > len(s.rows) || !fits(other) || slices.ContainsFunc(s.rows, func(r row) bool { return r.text(f) != "" && r.text(other) != "" }) {
+			continue
+		}
+		s.merge(f, other)
+	}
+}
+
+// merge gives f the value of other in the rows that have none.
+func (s *Sample) merge(f, other *field) {
+	if !slices.Contains(f.also, other.path) {
+		f.also = append(f.also, other.path)
+	}
+	for i := range s.rows {
+		if v, ok := s.rows[i].at(other); ok && s.rows[i].text(f) == "" {
+			v.field = f
+		}
+	}
+	s.recount()
+}
+
+// derive adds a field that is computed from other fields. of returns "" for no value.
+func (s *Sample) derive(of func(*row) string) *field {
+	f := &field{index: maxFields + len(s.byPath), values: map[string]int{}}
+	s.byPath[strconv.Itoa(f.index)+"$"] = f // no real path ends in "$"
+	for i := range s.rows {
+		if r := &s.rows[i]; of(r) != "" {
+			r.values = append(r.values, value{f, of(r), gjson.String})
+			f.add(&r.values[len(r.values)-1])
+		}
+	}
+	return f
+}
