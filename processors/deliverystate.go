@@ -109,7 +109,9 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 	repeat := (d.monitor.NeedsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
 	judged := d.monitor.JudgeDeletes(now)
 	sample := full || d.sampler.due(now)
-	sendTally := d.monitor.ExpireOtherHash(now) || judged || sample || repeat || d.running.consumed || audited != nil
+	expired := d.monitor.ExpireOtherHash(now)
+	hasNews := d.running.consumed || judged || expired || audited != nil
+	sendTally := hasNews || sample || repeat
 	startAudit := !full && d.audit.begins(now)
 	if d.settings.HasEndings() {
 		if err := d.endingsLog.sweep(d.partition, d.assignment.Side); err != nil {

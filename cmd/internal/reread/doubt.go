@@ -20,7 +20,8 @@ func doubtHeader(at time.Time) kafka.Header {
 // recordDoubt raises the warning deliveries_in_doubt if the run needs it, and waits until responses have it. Only then may
 // the run end profile_changed, so responses have one of the two wherever the run is killed.
 func (r *run) recordDoubt(ctx context.Context) error {
-	r.report.LeftUncorrected = r.scope.changed() && !r.scope.whole && (r.judgment.lastLeft() > 0 || r.leavesEarlierLifecycle())
+	partialCorrection := r.scope.changed() && !r.scope.whole
+	r.report.LeftUncorrected = partialCorrection && (r.judgment.lastLeft() > 0 || r.leavesEarlierLifecycle())
 	if r.DryRun || !r.scope.changed() || len(r.report.doubts()) == 0 {
 		return nil
 	}
@@ -70,7 +71,10 @@ func (r *run) inDoubt(d *delivery, x *decision) bool {
 	if !r.scope.changed() {
 		return erased && x.changed
 	}
-	return erased || r.expiredEarly(d, x) || counted && (r.keepsOldReading(d) || r.hasUnknownEvent(d, x))
+	if erased || r.expiredEarly(d, x) {
+		return true
+	}
+	return counted && (r.keepsOldReading(d) || r.hasUnknownEvent(d, x))
 }
 
 // expiredEarly reports whether a stream time in the future has changed how a delivery counts. Stream time never goes back,
@@ -95,7 +99,8 @@ func (r *run) keepsOldReading(d *delivery) bool {
 	}
 	for i := range d.old {
 		e := &d.old[i]
-		if !fromStream(&e.Event) || e.entry.current || !r.changes.concern(e.origin.topic) || r.scope.supersedes(e) || r.scope.leavesOut(e) {
+		readByEarlierProfile := fromStream(&e.Event) && !e.entry.current && r.changes.concern(e.origin.topic)
+		if !readByEarlierProfile || r.scope.supersedes(e) || r.scope.leavesOut(e) {
 			fine[e.Hash] = true
 		}
 	}
