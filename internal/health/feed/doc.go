@@ -7,6 +7,14 @@
 // Whether a topic has stopped depends on the wall clock and on the working days, so each reader judges that itself. [Judge]
 // returns the one state of a topic that the notifications, the board, the warnings and the alerts share. [Gaps] applies the same
 // rules to the earlier pauses of the topic, and returns those for which no backlog has arrived.
+//
+// A judgment answers five questions, each in its own file:
+//
+//  1. What does the topic usually send at this time? The median of up to three earlier weeks or days says that (past.go).
+//  2. Since when are events missing? That allows for the usual age of the events (age.go).
+//  3. Is that pause longer than the past explains? Then the topic is silent (silence.go).
+//  4. Is the next event due within minutes (busy.go)? Then the topic is awaited, and after 25 minutes interrupted (status.go).
+//  5. Has the topic paused at this time of day recently? Then it has new opening hours, and 3 and 4 leave those out (hours.go).
 package feed
 
 import "time"

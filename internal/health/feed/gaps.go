@@ -29,15 +29,13 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 			began = from
 		}
 		resumed = to
-		gap, found := whole.gapOf(from, to, (*stretch).judge)
+		pause := whole.pause(from, to)
+		gap, found := whole.gapOf(pause, to)
 		if !found {
 			continue
 		}
-		if gap.Silent { // new opening hours are a gap too, but no cause for another warning
-			allowing, stays := whole.gapOf(from, to, (*stretch).judgeByRecentHours)
-			gap.Silent = stays && allowing.Silent
-		}
 		gap.Began = began
+		gap.Silent = gap.Silent && !whole.isNewClosing(pause, to)
 		all = append(all, gap)
 	}
 	return all
@@ -78,13 +76,29 @@ func (w *window) pauses(since int64) iter.Seq2[int64, int64] {
 	}
 }
 
+// pause returns a pause within s as it looked when the feed resumed, in the slot that starts at to.
+func (s *stretch) pause(from, to int64) *stretch {
+	return newStretch(s.feed, from, time.UnixMilli(to+slot/2).In(s.zone), s.calendar)
+}
+
+// isNewClosing reports whether new opening hours explain the silence of a pause. Such a pause is a gap too, but no cause for
+// another warning. isNewClosing sets those hours in the pause.
+func (s *stretch) isNewClosing(pause *stretch, to int64) bool {
+	pause.closed = pause.recentlyClosed(pause.end)
+	if len(pause.closed) == 0 {
+		return false
+	}
+	remainder, found := s.gapOf(pause, to)
+	return !found || !remainder.Silent
+}
+
 // gapOf returns the gap that a pause within s has left, if it has left one.
-func (s *stretch) gapOf(from, to int64, judge func(s *stretch, stop int64) Status) (Gap, bool) {
+func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
+	from := pause.end
 	if !s.countsLateEvents(from, to) {
 		return Gap{}, false
 	}
-	pause := newStretch(s.feed, from, time.UnixMilli(to+slot/2).In(s.zone), s.calendar)
-	status := judge(pause, from)
+	status := pause.judge(from)
 	if !status.Missing {
 		return Gap{}, false
 	}

@@ -44,7 +44,7 @@ func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 		if to-from < minClosed || sinceThen < day || sinceThen%day > 2*sameTime {
 			continue
 		}
-		gap, unusual := s.gapOf(from, to, (*stretch).judge)
+		gap, unusual := s.gapOf(s.pause(from, to), to)
 		if !unusual || gap.outage {
 			continue
 		}

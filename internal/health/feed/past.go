@@ -14,6 +14,8 @@ type window struct {
 	first     int64
 	periods   []int64
 	step      int64
+	events    int64 // of all hours
+	active    int64 // hours with events
 	hours     [pastHours + 1]pastHour
 }
 
@@ -31,6 +33,9 @@ func (w *window) fill(f *codecs.Feed, end int64) {
 				h.last, h.newest = max(h.last, a.Last), max(h.newest, a.Newest)
 			}
 		}
+	}
+	for i := range w.hours {
+		w.events, w.active = w.events+w.hours[i].events, w.active+min(1, w.hours[i].events)
 	}
 	w.first = w.begin()
 	w.periods, w.step = periods(end, w.first, w.hasEvents)
@@ -182,11 +187,7 @@ func (w *window) backlogAt(at int64) float64 {
 	if late < slots || late <= backlogOf*max(w.hourOf(at-day).late, w.hourOf(at+day).late) {
 		return 0
 	}
-	var events, hours int64
-	for i := range w.hours {
-		events, hours = events+w.hours[i].events, hours+min(1, w.hours[i].events)
-	}
-	if backlogOf*late*hours < events { // a few late phones
+	if backlogOf*late*w.active < w.events { // a few late phones
 		return 0
 	}
 	return float64(late) / float64(slots)
