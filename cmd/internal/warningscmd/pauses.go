@@ -3,6 +3,7 @@ package warningscmd
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -37,13 +38,14 @@ const recentGaps = 7 * 24 * time.Hour
 
 // gapLines names the newest gap of each topic, because a gap without a warning also makes notifications unsafe.
 func gapLines(facts *warnings.Facts, input string) (lines []string) {
-	topics := append([]string{""}, facts.Counts.Sources...)
-	for i, topic := range topics {
-		gaps := warnings.CompletenessOf(facts, slices.Concat(topics[:i], topics[i+1:])...).Gaps
-		if len(gaps) == 0 || facts.Now.Sub(gaps[len(gaps)-1].To) > recentGaps {
-			continue
+	newest := map[string]warnings.Gap{}
+	for _, gap := range warnings.CompletenessOf(facts).Gaps {
+		if facts.Now.Sub(gap.To) <= recentGaps {
+			newest[gap.Source] = gap
 		}
-		gap := gaps[len(gaps)-1]
+	}
+	for _, topic := range slices.Sorted(maps.Keys(newest)) {
+		gap := newest[topic]
 		lines = append(lines, fmt.Sprintf("gap: topic %s stopped at %s and has sent no backlog, so notifications about earlier deliveries are not safe: "+
 			"if events are lost, run deliverystat reconcile FILE --as-of=now --apply with a current export", cmp.Or(topic, input), gap.From.UTC().Format(time.RFC3339)))
 	}

@@ -15,8 +15,14 @@ type Completeness struct {
 	// Awaited is the topic that has set Until, or nil. Status is its status.
 	Awaited *codecs.TopicLedger
 	Status  feed.Status
-	// Gaps are the times for which a topic has sent no events, and is not awaited.
-	Gaps []feed.Gap
+	// Gaps are the times for which a topic has sent no events, and is not awaited. Those of one topic are in the order of time.
+	Gaps []Gap
+}
+
+// Gap is a time for which the events of a topic are missing.
+type Gap struct {
+	Source   string // "" for the input
+	From, To time.Time
 }
 
 // CompletenessOf judges the topics at f.Now, whose zone is that of the opening hours. It leaves out the unread sources,
@@ -36,14 +42,16 @@ func CompletenessOf(f *Facts, unread ...string) Completeness {
 		if status.Awaited && status.Until.Before(c.Until) && !f.acknowledged(new(silenceOf(t))) {
 			c.Until, c.Awaited, c.Status = status.Until, t, status
 		}
-		c.Gaps = append(c.Gaps, gapsOf(f, t, proved)...)
+		for _, gap := range gapsOf(f, t, proved) {
+			c.Gaps = append(c.Gaps, Gap{t.Source, gap.From, gap.To})
+		}
 		switch {
 		case !status.Missing:
 		case status.Awaited || status.Limited: // a busy source may have had an event for any delivery since
-			c.Gaps = append(c.Gaps, feed.Gap{From: status.Until, To: f.Now.Add(time.Minute)})
+			c.Gaps = append(c.Gaps, Gap{t.Source, status.Until, f.Now.Add(time.Minute)})
 		default:
 			// A delivery with a later event may belong to another source. The minute allows for the clock of the producer.
-			c.Gaps = append(c.Gaps, feed.Gap{From: status.Until, To: status.Until.Add(time.Minute)})
+			c.Gaps = append(c.Gaps, Gap{t.Source, status.Until, status.Until.Add(time.Minute)})
 		}
 	}
 	return c
