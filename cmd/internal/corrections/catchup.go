@@ -138,12 +138,6 @@ func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Rang
 func (t *Table) awaitCounts(ctx context.Context, group string, target []sourceprogress.Range) error {
 	return t.await(ctx, group, target, func() ([]int64, error) {
 		counted, err := t.audit().CountedPartitions(ctx)
-		offsets := make([]int64, len(target))
-		for _, c := range counted {
-			if c.TopicID == t.topicID && int(c.Partition) < len(offsets) {
-				offsets[c.Partition] = c.Position
-			}
-		}
-		return offsets, err
+		return sourceprogress.Counted(counted, t.topicID, len(target)), err
 	})
 }

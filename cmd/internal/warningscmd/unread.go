@@ -74,11 +74,5 @@ func (p *progress) offsets(ctx context.Context, source string) (topic string, ra
 		next, err = reader.Committed(identity)
 		return source, ranges, next, err
 	}
-	next = make([]int64, len(ranges))
-	for _, c := range p.counted {
-		if c.TopicID == identity.ID && int(c.Partition) < len(next) {
-			next[c.Partition] = c.Position
-		}
-	}
-	return reader.Topic, ranges, next, nil
+	return reader.Topic, ranges, sourceprogress.Counted(p.counted, identity.ID, len(ranges)), nil
 }
