@@ -6,6 +6,7 @@ import (
 	"iter"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -48,7 +49,10 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 	return func(yield func(codecs.Incident, codecs.Warning) bool) {
 		for _, r := range f.Counts.Refusals {
 			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
-			if r.Reason != codecs.AllIgnored && !areDeletesWithoutID(f, &r) && !yield(r.Incident(), Described(w, map[string]string{"rejection": r.String()})) {
+			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) {
+				continue
+			}
+			if !yield(r.Incident(), Described(w, map[string]string{"rejection": describeRefusal(f, &r)})) {
 				return
 			}
 		}
@@ -170,4 +174,15 @@ func futureRecord(in codecs.Incident) string {
 		return fmt.Sprintf("to %s in input partition %d", at, in.Partition)
 	}
 	return fmt.Sprintf("to %s by delivery %q at input %s", at, in.Delivery, offsets(in))
+}
+
+// describeRefusal returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
+func describeRefusal(f *Facts, r *codecs.Refusal) string {
+	remedy := r.Reason.Remedy()
+	nativeOnly := r.Source == "" && len(f.Counts.Sources) > 0
+	if !nativeOnly || !strings.Contains(remedy, "--profile") {
+		return r.String()
+	}
+	return strings.Replace(r.String(), remedy, "with --sources, the input takes only native events: "+
+		"find their producer with deliverystat dead-letters list, and have it send these events to a source", 1)
 }

@@ -1,0 +1,30 @@
+package warnings_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+)
+
+func TestARefusalNamesTheProfileOnlyWhereThatDescribesTheTopic(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		sources       []string
+		topic, advice string
+	}{
+		"the input alone":          {nil, "", "map them with --profile; then run deliverystat reread."},
+		"a source":                 {[]string{"orders"}, "orders", "map them with --profile; then run deliverystat reread orders."},
+		"the input beside sources": {[]string{"orders"}, "", "have it send these events to a source; then run deliverystat reread."},
+	} {
+		counts := &codecs.Counts{Sources: c.sources, Refusals: []codecs.Refusal{{Source: c.topic, Reason: codecs.MissingField, Count: 40, Share: 1}}}
+
+		all := warnings.Of(&warnings.Facts{Counts: counts, Now: time.Now()})
+
+		require.Len(t, all, 1, name)
+		require.Contains(t, all[0].Detail, c.advice, name)
+	}
+}
