@@ -16,7 +16,8 @@ import (
 // named is the state of a delivery that the user has named.
 type named struct {
 	latest   codecs.OrderKey
-	closedAt int64 // if its status is terminal
+	status   codecs.Status // in which it is counted: that of latest, unless it is abandoned
+	closedAt int64         // if its status is terminal
 	removed  bool
 }
 
@@ -121,7 +122,7 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 		now, done := "", true // if it is evicted already
 		if d := deliveries[r.DeliveryID]; d != nil {
 			already, _ := c.judge(d)
-			now, done = t.Settings.Lifecycle.Name(d.latest.Status), already != ""
+			now, done = t.Settings.Lifecycle.Name(d.status), already != ""
 		}
 		switch {
 		case dryRun:
@@ -148,12 +149,16 @@ func find(ctx context.Context, t *corrections.Table, ids []string) (map[string]*
 	for _, id := range ids {
 		deliveries[id] = nil
 	}
-	visit := func(id string, _ int32, row *codecs.Row) {
+	times := t.StreamTimes()
+	visit := func(id string, partition int32, row *codecs.Row) {
 		if _, wanted := deliveries[id]; !wanted {
 			return
 		}
 		if deliveries[id] = nil; row != nil {
-			d := &named{row.Winner, t.Settings.ClosedAt(row), t.Settings.RowState(row, processors.NewStreamTime()).Removed}
+			d := &named{row.Winner, row.Winner.Status, t.Settings.ClosedAt(row), t.Settings.RowState(row, processors.NewStreamTime()).Removed}
+			if t.Settings.RowState(row, times[partition]).Status == t.Settings.Lifecycle.Abandoned() {
+				d.status = t.Settings.Lifecycle.Abandoned()
+			}
 			d.latest.EventID = "" // it shares the memory of the record
 			deliveries[id] = d
 		}

@@ -91,6 +91,8 @@ func TestAnAbandonedDeliveryCanBeClosedWhileTheFeedIsBehind(t *testing.T) {
 	s := clitest.ServeVersion(t, codecs.LatestRules, 1)
 	clitest.Send(t, s.Address, clitest.OldEvent("a", "PICKED_UP", 17*clitest.Day+time.Hour), clitest.OldEvent("b", "PICKED_UP", 17*clitest.Day+time.Hour), clitest.OldEvent("c", "CREATED", 10*clitest.Day))
 	s.AwaitTally(t, clitest.Tally{Live: 1, Abandoned: 2})
+	preview := clitest.Invoke(t, "close", s.Broker, "a", "c", "--status=CANCELLED", "--reason=duplicate", "--dry-run")
+	require.Equal(t, "a: would be closed as CANCELLED; it is ABANDONED\nc: would be closed as CANCELLED; it is CREATED\n", preview.Stdout)
 
 	closeByAPI(t, s, "a")
 	s.CloseByCommand(t, "b")
