@@ -133,9 +133,7 @@ func (s *Serve) Check(problems *Problems) {
 	if s.DrainDelay > 30*time.Second {
 		problems.Add("drain-delay", "want at most 30s, got %v", s.DrainDelay)
 	}
-	if s.TimeZone != "" && codecs.Zone(s.TimeZone) == nil {
-		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", s.TimeZone)
-	}
+	CheckTimeZone(s.TimeZone, problems)
 	_, err := s.Stuck(s.Lifecycle())
 	problems.AddError("stuck-after", err)
 	if s.APITokenFile != "" {
@@ -213,5 +211,12 @@ func (l *Listen) Check(problems *Problems) {
 func checkAddress(flag, address string, problems *Problems) {
 	if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
 		problems.Add(flag, "want host:port or :port, got %q", address)
+	}
+}
+
+// CheckTimeZone checks the flag --time-zone, for which "" means UTC.
+func CheckTimeZone(name string, problems *Problems) {
+	if name != "" && codecs.Zone(name) == nil {
+		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", name)
 	}
 }

@@ -22,6 +22,7 @@ const MaxRows = 50_000_000
 type File struct {
 	Rows    []Row
 	Invalid Problems
+	Future  int      // those of the invalid rows whose time is in the future
 	Ignored int      // rows that the profile excludes, and tombstones
 	Notes   []string // how the file was read
 	// HasHeader means that the file is a table, which has a header even without rows.

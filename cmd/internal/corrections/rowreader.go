@@ -275,6 +275,7 @@ func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
 	case verdict.Result == processors.Ignored, f.isCleanup(d.Event.Correction):
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
+		f.Future++
 		f.Invalid.addFault(line, "the time is in the future: check the time zone of the export (--zone)")
 	case verdict.Reason != "":
 		// The decoder's advice is for a topic. A file is no reason to change the profile of the deployment.

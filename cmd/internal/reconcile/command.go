@@ -54,9 +54,7 @@ func (c *Command) Check(problems *config.Problems) {
 	if c.InFlight < 0 {
 		problems.Add("in-flight", "%v is negative", c.InFlight)
 	}
-	if codecs.Zone(cmp.Or(c.TimeZone, "UTC")) == nil {
-		problems.Add("time-zone", "want the name of a time zone, such as Asia/Seoul or UTC, got %q", c.TimeZone)
-	}
+	config.CheckTimeZone(c.TimeZone, problems)
 	if c.Record != "" {
 		_, err = parseInterval(c.Record)
 		problems.AddError("record", err)
@@ -93,6 +91,10 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			return err
 		}
 		export, err := c.readExport(ctx, p, table)
+		if recorder != nil && export != nil && export.Future >= few { // a wrong zone east of the right one, not a single wrong clock
+			reason := fmt.Sprintf("the times of %d rows are in the future: check the time zone of the export (--zone)", export.Future)
+			return recorder.recordWrongZone(ctx, cmp.Or(o.AsOf, o.Saved), reason, err)
+		}
 		if err != nil {
 			return err
 		}

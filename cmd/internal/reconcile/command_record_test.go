@@ -126,10 +126,7 @@ func TestTwoRefusalsByTheGuardZoneWarn(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	s := clitest.ServeFor(t, "1")
-	right, shifted := clitest.ExportHeader+liveRows(t, s, "D-", 12), clitest.ExportHeader
-	for i := range 12 {
-		shifted += clitest.ExportRow(fmt.Sprint("D-", i), "CREATED", 10*time.Hour)
-	}
+	right, shifted := clitest.ExportHeader+liveRows(t, s, "D-", 12), shiftedExport(12, -9*time.Hour)
 
 	record(t, s, shifted, 2)
 	require.Equal(t, "no recorded warnings\n", clitest.Invoke(t, "warnings", "list", s.Broker).Stdout)
@@ -139,6 +136,47 @@ func TestTwoRefusalsByTheGuardZoneWarn(t *testing.T) {
 
 	record(t, s, right, 0)
 	awaitWarnings(t, s, "")
+}
+
+// shiftedExport has the first n deliveries of liveRows, with times that are ahead by a zone's offset.
+func shiftedExport(n int, ahead time.Duration) string {
+	export := clitest.ExportHeader
+	for i := range n {
+		export += clitest.ExportRow(fmt.Sprint("D-", i), "CREATED", time.Hour-ahead)
+	}
+	return export
+}
+
+func TestTwoExportsFromTheFutureWarnOfTheirZone(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	right := clitest.ExportHeader + liveRows(t, s, "D-", 12)
+
+	for range 2 {
+		record(t, s, shiftedExport(1, 9*time.Hour), 2)
+	}
+	require.Equal(t, "no recorded warnings\n", clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "one row shows no zone")
+
+	for range 2 {
+		record(t, s, shiftedExport(12, 9*time.Hour), 2)
+	}
+	require.Contains(t, clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "the times of 12 rows are in the future")
+	awaitMember(t, s, "/v1/counts", "warnings.0.reason", "zone")
+
+	record(t, s, right, 0)
+	awaitWarnings(t, s, "")
+}
+
+func TestARecentClosedRowWithoutItsClosingTimeAsksForThatColumn(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	rows := liveRows(t, s, "D-", 1) + clitest.ExportRow("unseen", "DELIVERED", time.Hour)
+
+	got := s.Reconcile(t, "delivery_id,status,updated_at\n"+rows, "--as-of=now")
+
+	require.Contains(t, got.Stdout, "\n1 closed rows not compared, because the table lacks them and the export has no closing time: add the column closed_at\n")
 }
 
 func TestMissedRunsAreNoWarning(t *testing.T) {

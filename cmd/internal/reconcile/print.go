@@ -97,7 +97,8 @@ func (r *Report) writeSummary(w io.Writer) error {
 		b.WriteString("  deliverystat explain DELIVERY shows the events of a delivery, and what each has changed\n")
 	}
 	unlessZero("%d may have changed after the export's query began, and are left to the next run\n", r.TooRecent)
-	unlessZero("%d closed rows not compared, because they may have ended too long ago for the table to know\n", r.NotCompared)
+	unlessZero("%d closed rows not compared, because they may have ended too long ago for the table to know\n", r.NotCompared-r.undated)
+	unlessZero("%d closed rows not compared, because the table lacks them and the export has no closing time: add the column closed_at\n", r.undated)
 	if r.Applied {
 		fmt.Fprintf(&b, "%d corrected, %d remaining\n", len(r.Differences)-r.Remaining(), r.Remaining())
 	}

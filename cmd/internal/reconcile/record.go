@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -84,7 +85,12 @@ func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	if !byGuard || refusal.Guard != corrections.GuardZone {
 		return err
 	}
-	_, recordErr := r.store(ctx, &comparison.Run{Result: comparison.Result{ComparedAt: refused.asOf.UTC()}, Refused: refusal.Reason}, &Options{})
+	return r.recordWrongZone(ctx, refused.asOf, refusal.Reason, err)
+}
+
+// recordWrongZone records that the times of an export have prevented its comparison. It returns the error of the command, which wraps err.
+func (r *recorder) recordWrongZone(ctx context.Context, asOf time.Time, reason string, err error) error {
+	_, recordErr := r.store(ctx, &comparison.Run{Result: comparison.Result{ComparedAt: asOf.UTC()}, Refused: reason}, &Options{})
 	if recordErr != nil {
 		return errors.Join(err, recordErr)
 	}
@@ -140,7 +146,7 @@ type stored struct {
 
 // store commits the record after a run, together with the acknowledgment of the warnings that it disproves.
 func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (result stored, err error) {
-	facts, err := warningscmd.RecordedFacts(ctx, r.cluster, r.topics)
+	facts, err := warningscmd.RecordedFacts(ctx, r.cluster, r.topics, cmp.Or(o.Zone, time.UTC))
 	if err != nil {
 		return result, fmt.Errorf("reading the warnings: %w", err)
 	}

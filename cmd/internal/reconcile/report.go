@@ -26,7 +26,7 @@ type Report struct {
 	Equal       int     `json:"equal"`
 	Moved       int     `json:"moved"`
 	TooRecent   int     `json:"too_recent"`
-	NotCompared int     `json:"not_compared"` // rows of deliveries that ended too long ago for the table to know
+	NotCompared int     `json:"not_compared"` // closed rows that the table lacks, and that may have ended before it could know
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that would be abandoned before the next night
 
 	// Aliases has the names of the export that the profile has read as another status. The events pass through the same profile,
@@ -42,6 +42,7 @@ type Report struct {
 	coverage comparison.Coverage
 
 	asOf         time.Time
+	undated      int // those of NotCompared that a closing time would let the next run compare
 	exportedLive int
 	live, closed int // in the table; the closed ones as far as they were compared
 	matched      int // of those, the deliveries that the export has
@@ -146,6 +147,9 @@ func (c *comparer) report(at codecs.Position) *Report {
 		case notCompared, undatedClosing:
 			if d.export != nil {
 				r.NotCompared++
+			}
+			if v == undatedClosing {
+				r.undated++
 			}
 			continue
 		case equal:

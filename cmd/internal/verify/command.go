@@ -19,6 +19,7 @@ import (
 type Command struct {
 	config.Deployment
 	config.SchemaRegistry
+	warningscmd.ZoneFlag
 
 	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
 	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
@@ -32,6 +33,7 @@ type Command struct {
 // Check implements config.Checker.
 func (c *Command) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
+	c.CheckZone(problems)
 	if c.From == "events" {
 		c.SchemaRegistry.Check(problems)
 	}
@@ -73,7 +75,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	active, err := warningscmd.Active(ctx, cluster, &c.Deployment)
+	active, err := warningscmd.Active(ctx, cluster, &c.Deployment, c.Zone())
 	if err != nil {
 		return err
 	}

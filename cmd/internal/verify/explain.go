@@ -46,7 +46,7 @@ func (c *ExplainCommand) Run(ctx context.Context, p *command.Process) error {
 	if err := Print(p.Stdout, x); err != nil {
 		return err
 	}
-	active, err := warningscmd.Active(ctx, cluster, &c.Deployment)
+	active, err := warningscmd.Active(ctx, cluster, &c.Deployment, time.UTC) // the two types below do not depend on the zone
 	if err != nil {
 		return err
 	}

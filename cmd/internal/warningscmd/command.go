@@ -24,7 +24,16 @@ type Command struct {
 // warningsTimeout bounds each of these commands.
 const warningsTimeout = time.Minute
 
-type listCommand struct{ command.DeskFlags }
+type listCommand struct {
+	command.DeskFlags
+	ZoneFlag
+}
+
+// Check implements config.Checker.
+func (c *listCommand) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.CheckZone(problems)
+}
 
 // Run implements command.Command.
 func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
@@ -34,7 +43,7 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	facts, err := RecordedFacts(ctx, cluster, c.Topics())
+	facts, err := RecordedFacts(ctx, cluster, c.Topics(), c.Zone())
 	if err != nil {
 		return err
 	}
@@ -69,6 +78,7 @@ func printRewind(p *command.Process, incidents []codecs.Incident, input string) 
 
 type acknowledgeCommand struct {
 	command.DeskFlags
+	ZoneFlag
 
 	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
@@ -79,6 +89,7 @@ type acknowledgeCommand struct {
 // Check implements config.Checker.
 func (c *acknowledgeCommand) Check(problems *config.Problems) {
 	c.Deployment.Check(problems)
+	c.CheckZone(problems)
 	if types := warnings.IncidentTypes(); !slices.Contains(types, c.Type) {
 		problems.AddLine("cannot acknowledge %q: want one of %s; other warnings end when their cause does", c.Type, strings.Join(types, ", "))
 	}
@@ -97,7 +108,7 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	if err != nil {
 		return err
 	}
-	facts, err := RecordedFacts(ctx, cluster, c.Topics())
+	facts, err := RecordedFacts(ctx, cluster, c.Topics(), c.Zone())
 	if err != nil {
 		return err
 	}

@@ -17,8 +17,8 @@ import (
 	"deliverystat/views"
 )
 
-// RecordedFacts returns the facts for warnings that the checkpoint rows of both tables hold.
-func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics) (*warnings.Facts, error) {
+// RecordedFacts returns the facts for warnings that the checkpoint rows of both tables hold. zone is that of --time-zone.
+func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics processors.Topics, zone *time.Location) (*warnings.Facts, error) {
 	rows, err := brokers.CheckpointRows(ctx, cluster, topics.DeliveryTable)
 	if err == nil {
 		err = cluster.Require(topics.CountsTable)
@@ -26,7 +26,7 @@ func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil {
 		return nil, err
 	}
-	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now(), Cache: &warnings.Cache{}}
+	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now().In(zone), Cache: &warnings.Cache{}}
 	for _, row := range rows {
 		facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
 	}
@@ -52,8 +52,8 @@ func AddDesk(facts *warnings.Facts, state *desk.State) {
 }
 
 // Active returns the recorded warnings that are not acknowledged.
-func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment) ([]codecs.Warning, error) {
-	facts, err := RecordedFacts(ctx, cluster, d.Topics())
+func Active(ctx context.Context, cluster *brokers.Cluster, d *config.Deployment, zone *time.Location) ([]codecs.Warning, error) {
+	facts, err := RecordedFacts(ctx, cluster, d.Topics(), zone)
 	if err != nil {
 		return nil, err
 	}

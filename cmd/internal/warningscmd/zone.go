@@ -1,0 +1,20 @@
+package warningscmd
+
+import (
+	"cmp"
+	"time"
+
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs"
+)
+
+// ZoneFlag lets a command judge the sources as the replicas do, whatever the zone of the machine is.
+type ZoneFlag struct {
+	TimeZone string `help:"As for serve: the time zone of the opening hours of the sources." default:"UTC" placeholder:"ZONE"`
+}
+
+// CheckZone adds the problem of the flag, if it has one.
+func (f *ZoneFlag) CheckZone(problems *config.Problems) { config.CheckTimeZone(f.TimeZone, problems) }
+
+// Zone returns the zone of a flag that has been checked.
+func (f *ZoneFlag) Zone() *time.Location { return cmp.Or(codecs.Zone(f.TimeZone), time.UTC) }
