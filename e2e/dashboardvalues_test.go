@@ -219,6 +219,7 @@ func requireStates(t *testing.T, at time.Time) {
 		"hours":     {[2]state{{"1", 1, true}, {"2", 0, true}}, "100 unreliable red"},
 		"input":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 unreliable red"},
 		"newer":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 unreliable red"},
+		"stopped":   {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 delayed orange"},
 		"behind":    {[2]state{{"45", 0, true}, {"90", 0, true}}, "100 delayed orange"},
 		"source":    {[2]state{{"+Inf", 0, true}, {"+Inf", 0, false}}, "100 delayed orange"},
 		"indexing":  {[2]state{{"1", 0, false}, {"45", 0, true}}, "200 delayed orange"},
@@ -238,6 +239,7 @@ func requireStates(t *testing.T, at time.Time) {
 		"minutes": {"source_silent", "orders", 45 * 60, []string{"No events from orders for 45 min" + tooHigh}},
 		"hours":   {"source_silent", "orders", 50 * 3600, []string{"No events from orders for 50 h" + tooHigh, lost}},
 		"input":   {kind: "source_silent", want: []string{"No recent events" + tooHigh}},
+		"stopped": {source: "orders", age: 26 * 60, want: []string{"No events from orders for 26 min" + tooHigh}},
 		"newer":   {kind: "of_a_later_release", want: []string{"The service reports a problem. Tell your platform team"}},
 	}
 	var samples strings.Builder
@@ -257,7 +259,11 @@ func requireStates(t *testing.T, at time.Time) {
 					add("source_silent", fmt.Sprintf(",source=%q", w.source), 1)
 				}
 			}
+			if namespace == "stopped" {
+				add("source_interrupted", `,source="orders"`, 1)
+			}
 			add("source_silent", `,source="couriers"`, 0)
+			add("source_interrupted", `,source="couriers"`, 0)
 			add("deliveries", `,status="CREATED"`, 100*(i+1))
 			if r.stuck {
 				add("stuck_deliveries", `,status="CREATED"`, 1)

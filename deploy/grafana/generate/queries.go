@@ -31,14 +31,19 @@ func supplied(labels, series, offset string) string {
 }
 
 // trust is 2 if the supplier has a warning, else 1 if its counts or stuck counts are staler than the default of
-// --stale-after, or a scrape interval of a minute does not explain the age of its samples, else 0.
+// --stale-after, if a source is interrupted, or if a scrape interval of a minute does not explain the age of its samples, else 0.
 func trust() string {
 	over := func(series string, seconds int) string {
 		return fmt.Sprintf(" or (((%s) and on (namespace, job, instance) %s) > %d) > bool 0", series, supplier(""), seconds)
 	}
 	return "max by (namespace, job) (2 * (" + supplied("type", "deliverystat_warnings{"+installs+"}", "") + " > bool 0)" +
 		over("deliverystat_stuck_staleness_seconds{"+installs+"}", 30) + over("time() - timestamp(deliverystat_staleness_seconds{"+installs+"})", 90) +
-		" or (" + supplier("") + " > bool 30))"
+		" or " + interrupted() + " or (" + supplier("") + " > bool 30))"
+}
+
+// interrupted is 1 for each source that was busy and has stopped, and that has no warning yet.
+func interrupted() string {
+	return "(" + supplied("source", "deliverystat_source_interrupted{"+installs+"}", "") + " == 1)"
 }
 
 // selection returns the series of a gauge for the selected region and service. At most one of its parts has any.

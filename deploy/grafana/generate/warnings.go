@@ -48,8 +48,8 @@ func banner(meanings map[string][]meaning) *stat.PanelBuilder {
 			others = fmt.Sprintf(`label_replace(%s, "text", %q, "type", %q)`, others, general.Replace(m.text), m.kind)
 		}
 	}
-	// Only sources have an age, because corrections advance the newest event of the input.
-	silent := "(" + supplied("source", "deliverystat_source_silent{"+installs+"}", "") + " == 1)"
+	// As on the board, an interruption reads like a silence. Only sources have an age, because corrections advance the newest event of the input.
+	silent := "(" + supplied("source", "deliverystat_source_silent{"+installs+"}", "") + " == 1 or " + interrupted() + ")"
 	age := "(time() - " + supplied("source", "deliverystat_source_newest_event_timestamp_seconds{"+installs+"}", "") + " >= 0)"
 	aged := func(unit string) string {
 		return strings.NewReplacer("{from}", " from {{source}}", "{age}", "{{age}} "+unit).Replace(silence)
@@ -59,7 +59,7 @@ func banner(meanings map[string][]meaning) *stat.PanelBuilder {
 		withLabel(silent, on, "age", "floor("+age+" / 3600) >= 2"), aged("h"),
 		"group by (namespace, job) (" + silent + " unless on (" + on + ") " + age + ")", strings.Replace(silence, "events{from} for {age}", "recent events", 1),
 		others, "{{text}}",
-		"0 * group by (namespace, job) (" + supplier("") + ") unless on (namespace, job) " + active, "none",
+		"0 * group by (namespace, job) (" + supplier("") + ") unless on (namespace, job) (" + active + " or " + interrupted() + ")", "none",
 		isUnknown + " * absent(" + supplier("") + ")", "unknown",
 	}
 	return numbers("Warnings", "What the warnings of the replica that supplied these counts mean. The board has the cause and the fix under Details. "+
