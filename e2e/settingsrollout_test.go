@@ -364,7 +364,8 @@ func (r *rollout) requireResponses() {
 		}
 		require.Contains(r.t, expected, fmt.Sprint(nonZero(response.Counts.Counts), nonZero(response.Closed)), "%+v", response)
 		for _, w := range apartFromSilence(response.Warnings) {
-			require.Contains(r.t, []string{"settings_differ", "unknown_statuses", profileChanged}, w.Type, w.Detail)
+			// The time of these records runs faster than the wall clock, so a partition that is seconds ahead looks like a gap.
+			require.Contains(r.t, []string{"settings_differ", "unknown_statuses", profileChanged, sourceGap}, w.Type, w.Detail)
 			if w.Type == "settings_differ" {
 				warned++
 			}

@@ -27,10 +27,9 @@ func (f *feed) silent(source string, age time.Duration) replica.Warning {
 	return replica.Warning{Type: sourceSilent, Source: source, EventTime: f.ago(age)}
 }
 
-// apartFromSilence is for tests whose backdated events end long ago, which makes their feed a dead one. If their time runs
-// faster than the wall clock, a partition that is seconds ahead also looks like a gap.
+// apartFromSilence is for tests whose backdated events end long ago, which makes their feed a dead one.
 func apartFromSilence(warnings []replica.Warning) []replica.Warning {
-	return slices.DeleteFunc(slices.Clone(warnings), func(w replica.Warning) bool { return w.Type == sourceSilent || w.Type == sourceGap })
+	return slices.DeleteFunc(slices.Clone(warnings), func(w replica.Warning) bool { return w.Type == sourceSilent })
 }
 
 // awaitSilenceGauge waits for the values of the gauge by source.
