@@ -43,7 +43,7 @@ type Format struct {
 }
 
 // bytesPerRow is the memory that a command needs for a row after it has read the file, if nothing differs.
-const bytesPerRow = 146
+const bytesPerRow = 178
 
 // CheckZone returns an error if zone is not valid for [Format].
 func CheckZone(zone string) error {

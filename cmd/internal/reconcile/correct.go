@@ -212,10 +212,11 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 
 // undelete is replace for a final status that stems from a delete: it makes the deletes yield, and then adds e.
 func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event) {
-	for _, k := range d.undo {
+	undo := *d.undo
+	for _, k := range undo {
 		events = append(events, codecs.Event{DeliveryID: d.id, Status: k.Status, OccurredAt: k.OccurredAt, Sequence: k.Sequence, Sequenced: true, Correction: e.Correction})
 	}
-	corrections.Supersede(c.settings, &e, &d.undo[len(d.undo)-1])
+	corrections.Supersede(c.settings, &e, &undo[len(undo)-1])
 	return append(events, e)
 }
 

@@ -152,8 +152,10 @@ const minGroup = 5
 func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 	absent := map[*groupState]int{}
 	for i := range r.Differences {
-		if d := &r.Differences[i]; d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing {
-			for _, g := range c.others[d.ID].groups {
+		d := &r.Differences[i]
+		row, lacking := c.others[d.ID]
+		if lacking && (d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing) {
+			for _, g := range row.groups.Value() {
 				if g != nil && !g.exported {
 					absent[g]++
 				}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unique"
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
@@ -57,7 +58,7 @@ type ledger struct {
 // other is a row of the table that the export lacks.
 type other struct {
 	tableRow
-	groups [codecs.NumAttributes]*groupState // nil for a value that is no group
+	groups unique.Handle[[codecs.NumAttributes]*groupState] // nil for a value that is no group; many rows share them
 }
 
 // group is a region, or a value of another dimension.
@@ -130,7 +131,7 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	case row == nil:
 		delete(l.others, id)
 	default:
-		l.others[strings.Clone(id)] = other{tableRowOf(l.settings, partition, row), groups}
+		l.others[strings.Clone(id)] = other{tableRowOf(l.settings, partition, row), unique.Make(groups)}
 	}
 }
 

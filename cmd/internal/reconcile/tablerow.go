@@ -12,13 +12,13 @@ import (
 	"deliverystat/processors"
 )
 
-// tableRow is the part of a table row, or of an ending, that the comparison needs.
+// tableRow is the part of a table row, or of an ending, that the comparison needs. There is one for each delivery, so its size
+// decides the memory of a run: the small fields are last, where they need no padding.
 type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
 	lastEvent            int64 // from which its silence counts
 	since                int64 // when the status began
-	statedSince          bool  // a correction has set that time
 	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
 	correctedAsOf        int64 // 0 unless the latest event is a correction
 	// closedAt is when it got its terminal status. For a live status it is 0, unless the row has recorded an
@@ -32,7 +32,8 @@ type tableRow struct {
 	// that event and those that yield. removedAt is 0 if there is none.
 	removedAt, removedSequence int64
 	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event follows that.
-	undo []codecs.OrderKey
+	// It is a pointer, because it is nearly always nil.
+	undo *[]codecs.OrderKey
 
 	schedule      schedule
 	promise       firstPromise
@@ -45,6 +46,7 @@ type tableRow struct {
 	sequenced     bool
 	removed       bool
 	removedByHand bool
+	statedSince   bool   // a correction has set since
 	deleted       bool   // a change stream has deleted the row since its latest event, so no export has it
 	origin        origin // of the status
 }
@@ -135,8 +137,9 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 }
 
 // undoDeletes returns an event for each delete since a time, oldest first. Like the insert that completes a move, it has
-// the time of the delete and follows it. It repeats the live status that the delivery had then.
-func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) (undo []codecs.OrderKey) {
+// the time of the delete and follows it. It repeats the live status that the delivery had then. The result is nil without deletes.
+func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) *[]codecs.OrderKey {
+	var undo []codecs.OrderKey
 	for _, c := range history.Corrections.All() {
 		if c.DeletedRow == "" || c.OccurredAt < since {
 			continue
@@ -149,8 +152,11 @@ func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) (und
 		}
 		undo = append(undo, codecs.OrderKey{OccurredAt: c.OccurredAt, Status: before.Status, Sequence: c.Sequence + 1})
 	}
+	if len(undo) == 0 {
+		return nil
+	}
 	slices.SortFunc(undo, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
-	return undo
+	return &undo
 }
 
 // findRealEvent sets what h says about the events of row that are no corrections.
