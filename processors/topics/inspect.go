@@ -167,6 +167,11 @@ func (i *inspection) input() {
 				timestampType, timestampAfter, ms(maxTimestampAhead))
 		}
 	}
+	size, ok := i.number(retentionBytes)
+	if ok && size >= 0 { // a broker's default can set it, and it applies whatever retention.ms says
+		i.add(Warning, "", "has %s=%d, so a busy partition may lose events before %s has passed, and tables cannot be rebuilt from it exactly: set %[1]s=-1",
+			retentionBytes, size, retention)
+	}
 	keep, ok := i.number(retention)
 	need := i.window.InputRetention()
 	switch {

@@ -30,6 +30,7 @@ func asCreated() ([]topics.Spec, map[string]topics.Topic) {
 
 func TestTopicsAsCreatedAreRight(t *testing.T) {
 	specs, existing := asCreated()
+	existing["delivery-events"].Settings["retention.bytes"] = "-1" // the default of a broker
 
 	require.Empty(t, topics.Inspect(specs, existing, window))
 }
@@ -65,6 +66,7 @@ func TestEachMisconfigurationIsFound(t *testing.T) {
 		{table, func(topic *topics.Topic) { topic.ReplicationFactor, topic.Settings["min.insync.replicas"] = 2, "1" }, topics.Warning, "has min.insync.replicas=1 with replication factor 2: a write is acknowledged by a single broker", ""},
 		{table, set("unclean.leader.election.enable", "true"), topics.Unsafe, "has unclean.leader.election.enable=true: an unclean leader election may lose acknowledged records", "unclean.leader.election.enable"},
 		{events, set("message.timestamp.after.max.ms", "9223372036854775807"), topics.Unsafe, "does not bound record timestamps: want message.timestamp.type=LogAppendTime, or message.timestamp.after.max.ms of at most 3600000", "message.timestamp.after.max.ms"},
+		{events, set("retention.bytes", "1048576"), topics.Warning, "has retention.bytes=1048576, so a busy partition may lose events before retention.ms has passed, and tables cannot be rebuilt from it exactly: set retention.bytes=-1", ""},
 		{events, set("retention.ms", "604800000"), topics.Warning, "has retention.ms=604800000, less than --abandon-after + --allowed-lateness (691200000): tables cannot be rebuilt from it exactly", "retention.ms"},
 	} {
 		t.Run(test.topic+" "+test.text, func(t *testing.T) {

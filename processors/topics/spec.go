@@ -13,6 +13,7 @@ import (
 const (
 	cleanupPolicy    = "cleanup.policy"
 	retention        = "retention.ms"
+	retentionBytes   = "retention.bytes"
 	segmentBytes     = "segment.bytes"
 	minCompactionLag = "min.compaction.lag.ms"
 	deleteRetention  = "delete.retention.ms"
