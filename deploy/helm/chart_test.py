@@ -87,6 +87,58 @@ class ChartTest(unittest.TestCase):
                 with self.subTest(values=values.name, chart=chart.name):
                     self.assertEqual(want, stable(render(values, chart=chart)))
 
+    def notes(self, *files, **values):
+        """Returns what helm install would print. helm template leaves that out, so a ConfigMap takes its place."""
+        chart = shutil.copytree(CHART, self.work / "notes", dirs_exist_ok=True)
+        shutil.copy(CHART / "templates/NOTES.txt", chart / "files")
+        (chart / "templates/notes.yaml").write_text(
+            'kind: ConfigMap\nmetadata: {name: notes}\ndata: {text: {{ tpl (.Files.Get "files/NOTES.txt") . | toJson }} }\n'
+        )
+        return render(*files, chart=chart, **values)["ConfigMap", "notes"]["data"]["text"]
+
+    def test_only_an_input_with_the_default_name_is_managed_unasked(self):
+        for config, chosen, topic, managed in (
+            ({}, {}, "delivery-events", True),
+            ({"topic-prefix": "v2-"}, {}, "v2-delivery-events", True),
+            ({"topic-prefix": "v2-", "events-topic": "v2-delivery-events"}, {}, "v2-delivery-events", True),
+            ({"topic-prefix": "v2-", "events-topic": "delivery-events"}, {}, "delivery-events", False),
+            ({"events-topic": "orders"}, {}, "orders", False),
+            ({"events-topic": "orders"}, {"input": True}, "orders", True),
+            ({}, {"input": False}, "delivery-events", False),
+        ):
+            with self.subTest(config=config, strimzi=chosen):
+                values = {"config": config, "strimzi": {"enabled": True, "cluster": "main"} | chosen}
+                objects = render(DEFAULT, **values)
+                self.assertEqual(managed, ("KafkaTopic", topic) in objects)
+                acls = objects["KafkaUser", "deliverystat"]["spec"]["authorization"]["acls"]
+                self.assertIn(topic, [acl["resource"]["name"] for acl in acls])
+                self.assertEqual(not managed, f"does not manage the input topic {topic}." in self.notes(DEFAULT, **values))
+
+    def test_the_notes_warn_of_an_alert_that_can_never_fire(self):
+        monitoring = {"enabled": True, "stuckAlert": {"enabled": True}}
+        for config, warned in (
+            ({}, True),
+            ({"dimensions": ["service"]}, True),
+            ({"dimensions": ["service", "region"]}, False),
+            ({"dimensions": "region,service"}, False),
+        ):
+            with self.subTest(config=config):
+                self.assertEqual(warned, "can never fire" in self.notes(DEFAULT, config=config, monitoring=monitoring))
+
+    def test_a_parent_chart_can_enable_and_rename_the_chart(self):
+        parent = self.work / "shop"
+        shutil.copytree(CHART, parent / "charts/deliverystat")
+        dependency = {"name": "deliverystat", "version": ">=0.0.0-0", "condition": "deliverystat.enabled"}
+        about = {"apiVersion": "v2", "name": "shop", "version": "1.0.0", "dependencies": [dependency]}
+        (parent / "Chart.yaml").write_text(yaml.safe_dump(about))
+        values = yaml.safe_load(EVERYTHING.read_text()) | {"fullnameOverride": "counter"}
+
+        objects = render(chart=parent, deliverystat=values | {"enabled": True})
+
+        self.assertIn(("StatefulSet", "counter"), objects)
+        self.assertEqual([], [name for kind, name in objects if kind != "KafkaTopic" and not name.startswith("counter")])
+        self.assertEqual({}, render(chart=parent, deliverystat=values | {"enabled": False}))
+
     def test_no_tool_prunes_topics(self):
         topics = [o for (kind, _), o in render(EVERYTHING).items() if kind == "KafkaTopic"]
         self.assertEqual(11, len(topics))

@@ -1,3 +1,6 @@
+# -- Name of the objects. Defaults to the release name, which a parent chart may use too. Do not change it after the installation.
+fullnameOverride: ""
+
 # -- Number of replicas that own partitions. Two survive one failure; three also keep a spare during a rollout.
 replicas: 3
 
@@ -270,8 +273,9 @@ strimzi:
   # -- Partition count of the input and its tables. Never change it after processing has started.
   partitions: 8
   replicas: 3
-  # -- Also create the input topic. Disable this if its producers own it.
-  input: true
+  # -- (bool) Also manage the input topic. Strimzi then changes the partitions and the retention of an existing one.
+  # @default -- only if the input has the default name, `delivery-events` with `topic-prefix`
+  input: null
   # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`.
   inputRetention: 216h
   user:

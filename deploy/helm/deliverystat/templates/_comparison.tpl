@@ -1,6 +1,6 @@
 {{- /* Name of the CronJob. Kubernetes appends 11 characters for each job, and a name is limited to 63. */ -}}
 {{- define "deliverystat.comparison" -}}
-{{- .Release.Name | trunc 32 | trimSuffix "-" }}-database-comparison
+{{- include "deliverystat.baseName" . | trunc 32 | trimSuffix "-" }}-database-comparison
 {{- end }}
 
 {{- /* Labels of its pods. They differ from those of the replicas, so that no Service selects the pods. */ -}}

@@ -1,6 +1,10 @@
 {{- /* Names and labels. */ -}}
+{{- define "deliverystat.baseName" -}}
+{{- .Values.fullnameOverride | default .Release.Name -}}
+{{- end }}
+
 {{- define "deliverystat.name" -}}
-{{- .Release.Name | trunc 52 | trimSuffix "-" -}}
+{{- include "deliverystat.baseName" . | trunc 52 | trimSuffix "-" -}}
 {{- end }}
 
 {{- define "deliverystat.selector" -}}
@@ -16,7 +20,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 
 {{- /* Name of the CronJob. Kubernetes appends 11 characters for each job, and a name is limited to 63. */ -}}
 {{- define "deliverystat.archive" -}}
-{{- .Release.Name | trunc 34 | trimSuffix "-" }}-summaries-archive
+{{- include "deliverystat.baseName" . | trunc 34 | trimSuffix "-" }}-summaries-archive
 {{- end }}
 
 {{- define "deliverystat.labels" -}}
@@ -34,6 +38,24 @@ helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name 
 {{- define "deliverystat.image" -}}
 {{- $i := .Values.image -}}
 {{- if $i.digest }}{{ $i.repository }}@{{ $i.digest }}{{ else }}{{ $i.repository }}:{{ $i.tag | default .Chart.AppVersion }}{{ end }}
+{{- end }}
+
+{{- define "deliverystat.defaultInput" -}}
+{{- .Values.config | dig "topic-prefix" "" }}delivery-events
+{{- end }}
+
+{{- define "deliverystat.input" -}}
+{{- .Values.config | dig "events-topic" "" | default (include "deliverystat.defaultInput" .) -}}
+{{- end }}
+
+{{- /*
+Not empty if the chart renders the KafkaTopic of the input. Strimzi applies a KafkaTopic to an existing topic: it adds partitions,
+and shortens the retention. Neither can be undone, and a topic with another name may belong to its producers.
+*/ -}}
+{{- define "deliverystat.ownsInput" -}}
+{{- $chosen := .Values.strimzi.input -}}
+{{- $ownName := eq (include "deliverystat.input" .) (include "deliverystat.defaultInput" .) -}}
+{{- if kindIs "bool" $chosen | ternary $chosen $ownName }}true{{ end -}}
 {{- end }}
 
 {{- define "deliverystat.scheme" -}}

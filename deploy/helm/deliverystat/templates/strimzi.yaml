@@ -3,7 +3,7 @@
 {{- $name := include "deliverystat.name" . -}}
 {{- $namespace := $s.namespace | default .Release.Namespace -}}
 {{- $prefix := .Values.config | dig "topic-prefix" "" -}}
-{{- $input := .Values.config | dig "events-topic" "" | default (print $prefix "delivery-events") -}}
+{{- $input := include "deliverystat.input" . -}}
 {{- $desk := .Values.config | dig "desk-topic" "" | default (print $prefix "delivery-desk") -}}
 {{- $history := .Values.config | dig "history-topic" "" | default (print $prefix "counts-history") -}}
 {{- $hour := 3600000 -}}
@@ -23,7 +23,7 @@
   (dict "name" (print $prefix "delivery-notifications") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 168 $hour)))
   (dict "name" (print $prefix "delivery-notifications-open") "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))) -}}
 {{- end -}}
-{{- if $s.input -}}
+{{- if include "deliverystat.ownsInput" . -}}
 {{- $config := dict "cleanup.policy" "delete" "retention.ms" (mul $inputHours $hour) "message.timestamp.after.max.ms" $hour -}}
 {{- $topics = prepend $topics (dict "name" $input "partitions" $s.partitions "config" $config) -}}
 {{- end -}}
