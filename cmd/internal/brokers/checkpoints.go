@@ -21,3 +21,15 @@ func CheckpointRows(ctx context.Context, cluster *Cluster, table string) ([]*cod
 	rows, err := audit.Progress(ctx, cluster.Client, table, int32(len(partitions)))
 	return slices.DeleteFunc(rows, func(row *codecs.Progress) bool { return row == nil }), err
 }
+
+// CountedOffsets returns the next offset that the counts lack in each of n partitions of the input. The offset is 0 where the
+// counts have read no topic of this ID.
+func CountedOffsets(counts []codecs.PartitionCounts, topicID string, n int) []int64 {
+	next := make([]int64, n)
+	for _, c := range counts {
+		if c.TopicID == topicID && int(c.Partition) < n {
+			next[c.Partition] = c.Position
+		}
+	}
+	return next
+}

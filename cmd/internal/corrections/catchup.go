@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/kafkaapi"
@@ -138,6 +139,6 @@ func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Rang
 func (t *Table) awaitCounts(ctx context.Context, group string, target []sourceprogress.Range) error {
 	return t.await(ctx, group, target, func() ([]int64, error) {
 		counted, err := t.audit().CountedPartitions(ctx)
-		return sourceprogress.Counted(counted, t.topicID, len(target)), err
+		return brokers.CountedOffsets(counted, t.topicID, len(target)), err
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/cmd/internal/brokers"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors"
@@ -74,5 +75,5 @@ func (p *progress) offsets(ctx context.Context, source string) (topic string, ra
 		next, err = reader.Committed(identity)
 		return source, ranges, next, err
 	}
-	return reader.Topic, ranges, sourceprogress.Counted(p.counted, identity.ID, len(ranges)), nil
+	return reader.Topic, ranges, brokers.CountedOffsets(p.counted, identity.ID, len(ranges)), nil
 }

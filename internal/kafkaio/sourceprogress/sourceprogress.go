@@ -10,7 +10,6 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/codecs"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -73,18 +72,6 @@ func (r Reader) Committed(topic kafka.TopicIdentity) ([]int64, error) {
 		}
 		return nil
 	})
-}
-
-// Counted returns the next offset that the counts lack in each of n partitions of the input. The offset is 0 where the counts
-// have read no topic of this ID.
-func Counted(counts []codecs.PartitionCounts, topicID string, n int) []int64 {
-	next := make([]int64, n)
-	for _, c := range counts {
-		if c.TopicID == topicID && int(c.Partition) < n {
-			next[c.Partition] = c.Position
-		}
-	}
-	return next
 }
 
 // Unassigned returns those of n partitions that no member of the group owns. settled is false
