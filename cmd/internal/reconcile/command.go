@@ -91,7 +91,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			return err
 		}
 		export, err := c.readExport(ctx, p, table)
-		if recorder != nil && export != nil && export.Future >= few { // a wrong zone east of the right one, not a single wrong clock
+		if recorder != nil && export != nil && isAheadByAZone(export, o.Overrides) {
 			reason := fmt.Sprintf("the times of %d rows are in the future: check the time zone of the export (--zone)", export.Future)
 			return recorder.recordWrongZone(ctx, cmp.Or(o.AsOf, o.Saved), reason, err)
 		}

@@ -155,8 +155,9 @@ func TestTwoExportsFromTheFutureWarnOfTheirZone(t *testing.T) {
 
 	for range 2 {
 		record(t, s, shiftedExport(1, 9*time.Hour), 2)
+		record(t, s, shiftedExport(12, 9*time.Hour), 2, "--override=zone")
 	}
-	require.Equal(t, "no recorded warnings\n", clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "one row shows no zone")
+	require.Equal(t, "no recorded warnings\n", clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "one row shows no zone, and an override records nothing")
 
 	for range 2 {
 		record(t, s, shiftedExport(12, 9*time.Hour), 2)

@@ -77,6 +77,14 @@ func (c *comparer) checkZone() *corrections.Refusal {
 	return nil
 }
 
+// isAheadByAZone reports whether the rows in the future are too many for a few wrong clocks. They need not be a majority, because
+// a wrong zone moves only the rows of the last hours into the future.
+func isAheadByAZone(export *corrections.File, overrides corrections.Overrides) bool {
+	const shareOf = 1000
+	many := export.Future >= max(few, len(export.Rows)/shareOf)
+	return many && !slices.Contains(overrides, corrections.GuardZone)
+}
+
 // shifts counts the time differences that are close to a zone offset, or to 0.
 type shifts struct {
 	byOffset map[time.Duration]int

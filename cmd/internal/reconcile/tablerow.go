@@ -46,7 +46,7 @@ type tableRow struct {
 	sequenced     bool
 	removed       bool
 	removedByHand bool
-	statedSince   bool   // a correction has set since
+	statedSince   bool   // a correction has stated when the status began
 	deleted       bool   // a change stream has deleted the row since its latest event, so no export has it
 	origin        origin // of the status
 }
