@@ -178,11 +178,17 @@ func futureRecord(in codecs.Incident) string {
 
 // describeRefusal returns the cause and the fix. With sources, --profile describes only those, so it cannot mend the input.
 func describeRefusal(f *Facts, r *codecs.Refusal) string {
-	remedy := r.Reason.Remedy()
-	nativeOnly := r.Source == "" && len(f.Counts.Sources) > 0
-	if !nativeOnly || !strings.Contains(remedy, "--profile") {
+	if r.Source != "" || len(f.Counts.Sources) == 0 {
 		return r.String()
 	}
-	return strings.Replace(r.String(), remedy, "with --sources, the input takes only native events: "+
-		"find their producer with deliverystat dead-letters list, and have it send these events to a source", 1)
+	remedy := "with --sources, the input takes only valid native events: find their producer with deliverystat dead-letters list, and "
+	switch r.Reason {
+	case codecs.Unreadable, codecs.MissingField, codecs.WrongType:
+		remedy += "have it send these events to a source"
+	case codecs.InvalidID, codecs.InvalidTime, codecs.AttributeTooLong:
+		remedy += "fix it"
+	default:
+		return r.String()
+	}
+	return strings.Replace(r.String(), r.Reason.Remedy(), remedy, 1)
 }
