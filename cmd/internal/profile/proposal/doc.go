@@ -1,6 +1,7 @@
 // Package proposal infers a profile from sample events.
 //
-// A [Sample] collects the values of every field of the events, their envelopes and their records (fields.go).
+// A [Sample] (sample.go) has the values of every field (fields.go) of the events, their envelopes and their records.
+// collect.go and envelopes.go find those values.
 // roles.go and times.go pick the delivery ID, status and event time by how the values behave: a status has few
 // values and changes within a delivery, and time advances. parts.go finds IDs and statuses of two fields,
 // filters.go the records that are no status changes, and statuses.go which statuses end a delivery.
