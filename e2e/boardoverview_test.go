@@ -42,7 +42,8 @@ func TestTheOverviewOfTheBoard(t *testing.T) {
 		click(t, page, "#overview [data-value=daegu][data-status=ASSIGNED]")
 		waitValue(t, page, listed, fmt.Sprintf("Live deliveries: Assigned %d", daegu.Counts["ASSIGNED"]))
 		click(t, page, "#overview [data-view=time]")
-		waitValue(t, page, `/^3 h( \d+ min)? \/ 3 h \d+ min$/.test(document.querySelector("#overview [data-value=daegu][data-status=CREATED]")?.textContent)`, "true")
+		// These deliveries are 3 h 15 min to 3 h 25 min old when the suite starts, which can be an hour before this test.
+		waitValue(t, page, `/^[34] h( \d+ min)? \/ [34] h( \d+ min)?$/.test(document.querySelector("#overview [data-value=daegu][data-status=CREATED]")?.textContent)`, "true")
 	})
 	t.Run("stores are searched, not all fetched", func(t *testing.T) {
 		open("&by=store_id&sort=natural")
