@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -395,9 +396,10 @@ func (r *tableReader) repair(t *testing.T, detail string) {
 	d := r.in(t)
 	// Unlike a person, the test may export within --in-flight of a delete.
 	eventually(t, "reconcile leaves nothing to its next run", func() (string, bool) {
+		placeholders := strings.NewReplacer("FILE", export, "START", time.Now().Format(time.RFC3339Nano))
 		rows := r.shop.sql(t, "COPY (SELECT delivery_id, status, updated_at, promised_by FROM ("+r.rows+") r WHERE kind = 'parcel') TO STDOUT WITH (FORMAT csv, HEADER);")
 		require.NoError(t, os.WriteFile(export, []byte(rows+"\n"), 0o600))
-		result := d.run(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
+		result := d.run(strings.Fields(placeholders.Replace(printed[1])))
 		require.Zero(t, result.ExitCode, "%s%s", result.Stdout, result.Stderr)
 		return result.Stdout, !strings.Contains(result.Stdout, "left to the next run")
 	})

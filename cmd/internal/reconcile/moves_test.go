@@ -73,7 +73,7 @@ func (p *partitionedTable) export() *export {
 
 // repair does what the warning prints.
 func (p *partitionedTable) repair(t *rapid.T, x *export) {
-	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Text, "reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with")
+	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Text, "reconcile FILE --as-of=START --apply --remove-missing --allow-mass-close with")
 	o := &Options{RemoveMissing: true, Overrides: corrections.Overrides{corrections.GuardMassClose}}
 	c := p.comparer(x)
 	c.removeMissing = true

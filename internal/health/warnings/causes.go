@@ -85,7 +85,9 @@ const (
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + "${afterwards}"
 	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export${afterwards}"
-	fixField          = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
+	// With a file that is dated only by its end, reconcile undoes no delete that is later than every row.
+	restoreDeleted = "run deliverystat reconcile FILE --as-of=START --apply --remove-missing --allow-mass-close with a current export whose query began at the time START${afterwards}"
+	fixField       = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
 		", which corrects the live deliveries, then ${acknowledge}"
 	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
 )
@@ -117,13 +119,13 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, DisprovedBy: comparison.CoversCounts, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
 		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, DisprovedBy: comparison.CoversCounts, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
-		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
+		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + restoreDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, DisprovedBy: comparison.CoversCounts, Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
 		"and its key does not tell which delivery that was, so the delivery stays live: " +
 		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, DisprovedBy: comparison.CoversCounts, Text: "deletes of ${topic} have a key that is not the delivery ID, and too little of their rows to tell which delivery they concern (near ${offsets}), " +
 		"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
-		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), and list a time column that is never null in occurred_at, " + removeDeleted},
+		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), and list a time column that is never null in occurred_at, " + restoreDeleted},
 	{Type: EventsLost, Reason: codecs.CauseDeleteIgnored, DisprovedBy: comparison.CoversCounts, Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, because the profile does not set deleted: " +
 		"set deleted: remove, or deleted: STATUS, under event in the profile, restart, and run deliverystat reread; " +
 		"or, if a delete does not end a delivery, set deleted: ignore, and restart"},
