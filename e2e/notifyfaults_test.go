@@ -317,7 +317,7 @@ func TestALostRowClearsNoNotification(t *testing.T) {
 	table := n.topic("latest-delivery-table")
 	head, err := n.client.Ends(t.Context(), table, kafka.Uncommitted)
 	require.NoError(t, err)
-	n.sent(orders("kept", 10, 3*time.Hour, time.Hour, "")) // too sparse to be awaited when it stops
+	n.sent(orders("kept", 10, 2*time.Hour, 10*time.Minute, "")) // too sparse to be awaited when it stops
 	n.settled()
 
 	n.stop()
