@@ -237,7 +237,7 @@ var controls = []control{
 	{
 		"a recovery ends before every transaction below its end is decided",
 		[]edit{{runtime + "ownedtable.go", "end, err := changelog.VisibleEnd(ctx, from, newest)", "changelog.AwaitOpen = false\n\tend, err := changelog.VisibleEnd(ctx, from, newest)"}},
-		"TestMarkersComeLate/of_the_rows", "goes back",
+		"TestMarkersComeLate/of_the_rows", "goes back|expected: map[string]int{", // the second if the sums of the table are too low
 	},
 	{
 		"an empty fetch passes an offset",
