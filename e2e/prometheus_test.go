@@ -178,7 +178,7 @@ func (p *prometheus) queryCounts(namespace string) (live, closed map[string]int6
 	p.t.Helper()
 	counts := func(metric string) map[string]int64 {
 		out := map[string]int64{}
-		for _, s := range p.query("max by (namespace, job, status) (" + metric + ")") {
+		for _, s := range p.query("max by (cluster, namespace, job, status) (" + metric + ")") {
 			if s.Metric["namespace"] != namespace {
 				continue
 			}
@@ -208,7 +208,7 @@ func (p *prometheus) waitScraped(namespace string, wantLive, wantClosed map[stri
 // requireSum requires that installs add up as deploy/disasters.md says.
 func (p *prometheus) requireSum(installs ...map[string]int64) {
 	p.t.Helper()
-	const query = "sum by (status) (max by (namespace, job, status) (deliverystat_deliveries))"
+	const query = "sum by (status) (max by (cluster, namespace, job, status) (deliverystat_deliveries))"
 	guide, err := os.ReadFile(filepath.Join("..", "deploy", "disasters.md"))
 	require.NoError(p.t, err)
 	require.Contains(p.t, string(guide), query)
@@ -265,7 +265,7 @@ func (p *prometheus) requirePanelsHaveData() {
 		}
 	}
 	require.NoError(p.t, json.Unmarshal(text, &dashboard))
-	chosen := strings.NewReplacer("$__rate_interval", "5m", "$namespace", "north|south", "$job", "deliverystat", "$instance", ".*")
+	chosen := strings.NewReplacer("$__rate_interval", "5m", "$cluster", "", "$namespace", "north|south", "$job", "deliverystat", "$instance", ".*")
 	asked := 0
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {

@@ -61,6 +61,22 @@ func TestPanelsCanBeRead(t *testing.T) {
 	}
 }
 
+// One selector without the cluster would mix production and staging.
+func TestEverySelectorNamesOneDeployment(t *testing.T) {
+	metric := regexp.MustCompile(`\b(?:(?:\w+:)?deliverystat_[\w:]+|(?:go|process)_\w+|up)\b(\{[^}]*\})?`)
+	for file, text := range deployed(t, "grafana/*.json") {
+		for _, p := range panels(t, text) {
+			for _, target := range p.Targets {
+				selectors := metric.FindAllStringSubmatch(target.Expr, -1)
+				require.NotEmpty(t, selectors, "%s: %s", file, p.Title)
+				for _, s := range selectors {
+					require.Contains(t, s[1], `cluster=~"$cluster",namespace=~"$namespace",job=~"$job"`, "%s: %s: %s", file, p.Title, s[0])
+				}
+			}
+		}
+	}
+}
+
 // A grid row takes 38 pixels. Grafana's own bars, with two lines of controls, take about 200.
 func TestTheWallFitsOneScreen(t *testing.T) {
 	var titles []string
@@ -121,7 +137,7 @@ func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
 				require.Regexp(t, `^(label_values|query_result)\(.*\bdeliverystat_`, v.Query, "$%s", v.Name)
 			}
 		}
-		for _, name := range []string{"datasource", "namespace", "job"} {
+		for _, name := range []string{"datasource", "namespace", "job", "cluster"} {
 			require.True(t, declared[name], "%s: $%s", file, name)
 		}
 		all := panels(t, text)
@@ -143,8 +159,6 @@ func TestDashboardsFollowTheRulesOfTheLinter(t *testing.T) {
 			}
 			for _, target := range p.Targets {
 				require.NotEmpty(t, target.LegendFormat, where)
-				require.Contains(t, target.Expr, `namespace=~"$namespace"`, where)
-				require.Contains(t, target.Expr, `job=~"$job"`, where)
 				require.True(t, strings.Contains(target.Expr, `instance=~"$instance"`) || strings.Contains(target.Expr, "by (namespace, job"),
 					"%s: of the instances that were chosen, or of the install", where)
 				for _, v := range variable.FindAllStringSubmatch(target.Expr, -1) {

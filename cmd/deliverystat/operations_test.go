@@ -71,7 +71,7 @@ func deployed(t *testing.T, pattern string) map[string]string {
 // alertCases returns, for each alert, how many promtool cases expect it to fire and to be silent.
 func alertCases(t *testing.T) (firing, silent map[string]int) {
 	t.Helper()
-	var file struct {
+	var file, daily struct {
 		Tests []struct {
 			Queries []struct {
 				Expr    string
@@ -79,10 +79,12 @@ func alertCases(t *testing.T) (firing, silent map[string]int) {
 			} `yaml:"promql_expr_test"`
 		}
 	}
-	require.NoError(t, yaml.Unmarshal([]byte(deployed(t, "prometheus/*_test.yaml")["alerts_test.yaml"]), &file))
+	files := deployed(t, "prometheus/*_test.yaml")
+	require.NoError(t, yaml.Unmarshal([]byte(files["alerts_test.yaml"]), &file))
+	require.NoError(t, yaml.Unmarshal([]byte(files["daily_test.yaml"]), &daily))
 	firing, silent = map[string]int{}, map[string]int{}
 	selector := regexp.MustCompile(`^ALERTS\{alertname="(\w+)"(?:,alertstate="firing")?\}$`)
-	for _, test := range file.Tests {
+	for _, test := range append(file.Tests, daily.Tests...) {
 		for _, q := range test.Queries {
 			switch m := selector.FindStringSubmatch(q.Expr); {
 			case m == nil:
@@ -115,6 +117,27 @@ func TestEachAlertHasARunbookAndTests(t *testing.T) {
 	require.Empty(t, unused, "runbooks of no alert")
 }
 
+// Two clusters can have the same namespace and job, so whatever groups or joins by those needs the cluster too.
+func TestRulesKeepClustersApart(t *testing.T) {
+	const deliberate = `unless on (namespace, job) last_over_time(deliverystat_build_info{cluster!=""}`
+	recorded, alerts := rules(t)
+	checked := 0
+	for _, r := range append(recorded, alerts...) {
+		for _, labels := range regexp.MustCompile(`\b(?:by|on) ?\([^)]+\)`).FindAllString(strings.ReplaceAll(r.Expr, deliberate, ""), -1) {
+			checked++
+			require.Contains(t, labels, "(cluster, namespace", r.Record+r.Alert)
+		}
+	}
+	require.Positive(t, checked)
+}
+
+func TestRunbooksBeginWithStatus(t *testing.T) {
+	for name, book := range deployed(t, "runbooks/Deliverystat*.md") {
+		beforeAnyCommand, _, _ := strings.Cut(book, "```")
+		require.Contains(t, beforeAnyCommand, "[`deliverystat status`](README.md#begin-with-status)", name)
+	}
+}
+
 // An operator who is paged must not have to guess what to fill in.
 func TestRunbookVariablesAreInTheLegend(t *testing.T) {
 	legend := deployed(t, "runbooks/README.md")["README.md"]
@@ -139,7 +162,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 		for _, block := range fenced.FindAllStringSubmatch(text, -1) {
 			for line := range strings.Lines(block[2]) {
 				var env []string
-				if _, inPod, ok := strings.Cut(line, " exec deliverystat-0 -- "); ok {
+				if _, inPod, ok := strings.Cut(line, " -- "); ok {
 					line, env = inPod, []string{"DELIVERYSTAT_CONFIG=" + settings}
 				}
 				args := strings.Fields(strings.NewReplacer("$BROKERS", "a:1", "$DEAD", "one").Replace(line))
@@ -178,6 +201,7 @@ func TestMetricsOfOperationsAreExported(t *testing.T) {
 	known := map[string]bool{"deliverystat_source_lag_records": true, "deliverystat_source_newest_event_timestamp_seconds": true} // the chaos suite sees them
 	// It needs two days of past. TestTheBoardSaysThatAFeedHasStopped in e2e sees it.
 	known["deliverystat_source_silent"] = true
+	known["deliverystat:declared_replicas"] = true // the chart records it
 	for _, series := range regexp.MustCompile(`(?m)^\w+`).FindAllString(metrics, -1) {
 		known[series] = true
 	}

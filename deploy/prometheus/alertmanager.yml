@@ -2,11 +2,11 @@
 # Replace the webhooks by your own receivers.
 route:
   receiver: platform
-  group_by: [namespace, job, alertname]
+  group_by: [cluster, namespace, job, alertname]
   routes:
     - matchers: ['team="operations"']
       receiver: operations
-      group_by: [namespace, job, alertname, region]
+      group_by: [cluster, namespace, job, alertname, region]
       group_wait: 30s
       repeat_interval: 1h
 receivers:

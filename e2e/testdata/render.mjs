@@ -79,7 +79,7 @@ async function display(panel, variables) {
 const rendered = {};
 for (const view of views) {
   const url = new URL("../../deploy/grafana/" + view, import.meta.url), dashboard = JSON.parse(readFileSync(url, "utf8"));
-  const variables = { ...Object.fromEntries(dashboard.templating.list.map((v) => [v.name, v.allValue ?? v.current?.value])), job: "deliverystat", ...Object.fromEntries(url.searchParams) };
+  const variables = { ...Object.fromEntries(dashboard.templating.list.map((v) => [v.name, v.allValue ?? v.current?.value])), job: "deliverystat", cluster: "", ...Object.fromEntries(url.searchParams) };
   await derive(dashboard, variables);
   rendered[view] = {};
   for (const { title, url: link } of dashboard.links) rendered[view]["link: " + title] = [{ link: expand(link, variables) }];

@@ -40,7 +40,7 @@ func wall(meanings map[string][]meaning) []cog.Builder[dashboard.Panel] {
 			Text(large(18)).Span(15),
 		numbers("Delivered today", "Deliveries with a successful outcome since midnight in --time-zone. Unknown while the window (--allowed-lateness) does not reach back to midnight.",
 			sinceMidnight(), "{{note}}").Text(large(18)).Span(5),
-		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old, or a busy source has stopped. Unreliable: it has a warning, which the panel below explains.",
+		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old, or a busy source has stopped. Unreliable: it has a warning, or deployments are mixed. The panel below explains which.",
 			trust(), units.Short, steps(unknown)).ColorMode(common.BigValueColorModeBackgroundSolid).
 			Mappings(words(map[string]word{"0": {"current", "green"}, "1": {"delayed", "orange"}, "2": {"unreliable", "red"}})).
 			OverrideByFieldType("number", dataLink("Open the board", boardLink(boardFilter("region")))),

@@ -32,9 +32,12 @@ func warnings() *stat.PanelBuilder {
 		steps(unknown, threshold{0, "green"}, threshold{1, "red"}))
 }
 
+// replicasReady also works without the recording rules, but then knows only the replicas that have an address.
 func replicasReady() *stat.PanelBuilder {
-	return signal("Replicas ready", "The share of the scrape targets that are up and have recovered.",
-		"avg by (namespace, job) (deliverystat_ready{"+installs+"} or on (namespace, job, instance) up{"+installs+"})", units.PercentUnit,
+	ofWanted := "min by (namespace, job) (clamp_max(role:deliverystat_ready:sum{" + installs + "} / role:deliverystat_wanted_replicas:max{" + installs + "}, 1))"
+	ofTargets := "avg by (namespace, job) (deliverystat_ready{" + installs + "} or on (namespace, job, instance) up{" + installs + "})"
+	return signal("Replicas ready", "The share of the wanted replicas that are up and have recovered, in the role with the lowest share. Without the recording rules, the share of the scrape targets.",
+		ofWanted+" or "+ofTargets, units.PercentUnit,
 		steps(unknown, threshold{0, "red"}, threshold{0.001, "orange"}, threshold{1, "green"}))
 }
 

@@ -65,7 +65,7 @@ func source() common.DataSourceRef {
 
 // Label matchers for the selected installs and replicas.
 const (
-	installs = `namespace=~"$namespace",job=~"$job"`
+	installs = `cluster=~"$cluster",namespace=~"$namespace",job=~"$job"`
 	replicas = installs + `,instance=~"$instance"`
 )
 
@@ -84,6 +84,9 @@ func base(uid, title, description string) *dashboard.DashboardBuilder {
 		// One install at a time, so that legends need not name it.
 		WithVariable(variable("namespace", "label_values(deliverystat_build_info, namespace)")).
 		WithVariable(variable("job", `label_values(deliverystat_build_info{namespace=~"$namespace"}, job)`)).
+		// The cluster comes last, so that a link without it still selects its namespace and job.
+		// Where there is no such label, the value is empty, and matches all series.
+		WithVariable(variable("cluster", `label_values(deliverystat_build_info{namespace=~"$namespace",job=~"$job"}, cluster)`)).
 		Annotation(dashboard.NewAnnotationQueryBuilder().Name("Deploys").Datasource(source()).Enable(true).IconColor("blue").
 			Expr("count by (namespace, job, version) (deliverystat_build_info{" + installs + "}) unless count by (namespace, job, version) (deliverystat_build_info{" + installs + "} offset 5m)").
 			TitleFormat("{{version}}").TagKeys("version")).

@@ -14,13 +14,15 @@ const (
 	oneService = `,instance!~"$service",service=~"$service"`
 )
 
-// supplier returns the staleness of the replica that supplies all counts: the freshest of those with
+// supplier returns one series, of the replica that supplies all counts: the freshest of those with
 // stuck counts, or else of those with any. Maxima over replicas at different positions would count a
-// delivery in two statuses.
+// delivery in two statuses. The time of the sample is part of the rank, because the last sample of a
+// replaced pod can stay for five minutes.
 func supplier(offset string) string {
+	staleness := "deliverystat_staleness_seconds{" + installs + "}" + offset
 	freshestWith := func(metric string) string {
-		return fmt.Sprintf("bottomk by (namespace, job) (1, deliverystat_staleness_seconds{%[1]s}%[2]s"+
-			" and on (namespace, job, instance) deliverystat_%[3]s{%[1]s}%[2]s)", installs, offset, metric)
+		return fmt.Sprintf("topk by (namespace, job) (1, (timestamp(%[1]s) - %[1]s) and on (namespace, job, instance) deliverystat_%[2]s{%[3]s}%[4]s)",
+			staleness, metric, installs, offset)
 	}
 	return "(" + freshestWith("stuck_deliveries") + " or on (namespace, job) " + freshestWith("deliveries") + ")"
 }
@@ -30,15 +32,31 @@ func supplied(labels, series, offset string) string {
 	return "max by (namespace, job, " + labels + ") ((" + series + ") and on (namespace, job, instance) " + supplier(offset) + ")"
 }
 
-// trust is 2 if the supplier has a warning, else 1 if its counts or stuck counts are staler than the default of
-// --stale-after, if a source is interrupted, or if a scrape interval of a minute does not explain the age of its samples, else 0.
+// trust is 2 if the supplier has a warning or if the selection is mixed, else 1 if its counts or stuck counts are staler than the
+// default of --stale-after, if a source is interrupted, or if a scrape interval of a minute does not explain the age of its samples, else 0.
 func trust() string {
 	over := func(series string, seconds int) string {
-		return fmt.Sprintf(" or (((%s) and on (namespace, job, instance) %s) > %d) > bool 0", series, supplier(""), seconds)
+		return fmt.Sprintf("((%s) and on (namespace, job, instance) %s) > bool %d", series, supplier(""), seconds)
 	}
-	return "max by (namespace, job) (2 * (" + supplied("type", "deliverystat_warnings{"+installs+"}", "") + " > bool 0)" +
-		over("deliverystat_stuck_staleness_seconds{"+installs+"}", 30) + over("time() - timestamp(deliverystat_staleness_seconds{"+installs+"})", 90) +
-		" or " + interrupted() + " or (" + supplier("") + " > bool 30))"
+	staleness := "deliverystat_staleness_seconds{" + installs + "}"
+	levels := []string{
+		"2 * " + mixed(),
+		"2 * (" + supplied("type", "deliverystat_warnings{"+installs+"}", "") + " > bool 0)",
+		"(" + over("deliverystat_stuck_staleness_seconds{"+installs+"}", 30) + ") == 1",
+		"(" + over("time() - timestamp("+staleness+")", maxSampleAge) + ") == 1",
+		interrupted(),
+		"(" + over(staleness, 30) + ")",
+	}
+	return "max by (namespace, job) (" + strings.Join(levels, " or ") + ")"
+}
+
+// maxSampleAge is the age in seconds above which a scrape was missed, for intervals of up to a minute.
+const maxSampleAge = 90
+
+// mixed is 1 if two targets have one instance ID. They usually belong to two deployments, which a label other than cluster tells apart.
+func mixed() string {
+	scraped := fmt.Sprintf("time() - timestamp(deliverystat_replica_info{%s}) < %d", installs, maxSampleAge)
+	return "group by (namespace, job) (count by (namespace, job, instance_id) (group by (namespace, job, instance_id, instance) (" + scraped + ")) > 1)"
 }
 
 // interrupted is 1 for each source that was busy and has stopped, and that has no warning yet.

@@ -59,7 +59,8 @@ func banner(meanings map[string][]meaning) *stat.PanelBuilder {
 		withLabel(silent, on, "age", "floor("+age+" / 3600) >= 2"), aged("h"),
 		"group by (namespace, job) (" + silent + " unless on (" + on + ") " + age + ")", strings.Replace(silence, "events{from} for {age}", "recent events", 1),
 		others, "{{text}}",
-		"0 * group by (namespace, job) (" + supplier("") + ") unless on (namespace, job) (" + active + " or " + interrupted() + ")", "none",
+		mixed(), "Two replicas have one instance ID, so these counts may belong to another deployment. Tell your platform team",
+		"0 * group by (namespace, job) (" + supplier("") + ") unless on (namespace, job) (" + active + " or " + interrupted() + " or " + mixed() + ")", "none",
 		isUnknown + " * absent(" + supplier("") + ")", "unknown",
 	}
 	return numbers("Warnings", "What the warnings of the replica that supplied these counts mean. The board has the cause and the fix under Details. "+
