@@ -602,7 +602,7 @@ func TestMonitoringIsThatOfThisFolder(t *testing.T) {
 			want = append(want, rules.Groups...)
 		}
 		var got []any
-		for _, group := range m.kind("PrometheusRule")[0].Spec.Groups {
+		for _, group := range m.kind("PrometheusRule")[0].Spec.Groups[1:] { // the first declares the replicas
 			var g any
 			require.NoError(t, group.Decode(&g))
 			got = append(got, g)

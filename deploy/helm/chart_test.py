@@ -5,6 +5,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tarfile
 import tempfile
 import unittest
@@ -19,11 +20,16 @@ COMPARISON = "deliverystat-database-comparison"
 IDS = {"runAsUser", "runAsGroup", "fsGroup"}
 
 
-def render(*files, chart=CHART, **values):
-    """Returns the objects by kind and name."""
+def render(*files, chart=CHART, kinds=(), **values):
+    """Returns the objects by kind and name. The cluster has these kinds besides the built-in ones."""
     command = [HERE / "../../.ci/helm", "template", "deliverystat", chart, "--kube-version=1.36.0"]
     command += [f"--values={file}" for file in (*files, "-")]
-    text = subprocess.run(command, input=json.dumps(values), stdout=subprocess.PIPE, text=True, check=True).stdout
+    command += [f"--api-versions={kind}" for kind in kinds]
+    try:
+        text = subprocess.run(command, input=json.dumps(values), capture_output=True, text=True, check=True).stdout
+    except subprocess.CalledProcessError as refusal:
+        print(refusal.stderr, file=sys.stderr)
+        raise
     documents = yaml.load_all(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
     return {(o["kind"], o["metadata"]["name"]): o for o in documents if o}
 
@@ -124,6 +130,54 @@ class ChartTest(unittest.TestCase):
         ):
             with self.subTest(config=config):
                 self.assertEqual(warned, "can never fire" in self.notes(DEFAULT, config=config, monitoring=monitoring))
+
+    def test_the_notes_begin_with_status_and_name_what_is_not_set(self):
+        self.assertRegex(self.notes(DEFAULT), r"\A.*\n\n  kubectl .* -- deliverystat status\n")
+        for config, warned in (({}, True), ({"sources": ["orders"], "time-zone": "Asia/Seoul"}, False)):
+            notes = self.notes(DEFAULT, config=config, monitoring={"enabled": True})
+            self.assertEqual((warned, warned), ("No sources are configured" in notes, "Set your own hours" in notes))
+
+    def test_the_file_of_the_first_day_means_the_same_as_config(self):
+        values = yaml.safe_load(EVERYTHING.read_text())
+        config = values.pop("config")
+        local = {"profile": "acme.yaml", "api-token-file": "tokens", "kafka-sasl-password-file": "password", "state-dir": "./state"}
+        self.assertEqual(render(EVERYTHING), render(**values, configFile=yaml.safe_dump(config | local)))
+
+    def test_config_overrides_the_file_and_profiles_are_found_by_name(self):
+        file = "kafka-brokers: kafka:9092\nnotify: true\nprofile: korean\nsources: orders,parcels=profiles/partner.yaml,old=built-in\n"
+        got = settings(render(configFile=file, config={"notify": False}, profiles={"partner.yaml": "name: partner", "korean": "name: mine"}))
+        self.assertEqual(("kafka:9092", False, "korean"), (got["kafka-brokers"], got["notify"], got["profile"]))
+        self.assertEqual(["orders", "parcels=/etc/deliverystat/profiles/partner.yaml", "old=built-in"], got["sources"])
+
+    def test_a_file_that_the_pods_could_not_use_is_refused_with_the_fix(self):
+        for file, fix in {
+            "profile: acme.yaml": r"add --set-file='profiles.acme\.yaml=acme.yaml'",
+            "api-token-file: tokens": "set api.tokenSecret",
+            "topic: {prefix: acme-}": "write each with its full name",
+            "deliverystat.yaml": "--set-file=configFile=deliverystat.yaml",
+        }.items():
+            with self.subTest(file):
+                with self.assertRaises(subprocess.CalledProcessError) as refusal:
+                    render(configFile=file)
+                self.assertIn(fix, refusal.exception.stderr)
+
+    def test_the_type_of_the_data_source_can_be_chosen(self):
+        chosen = "grafana-amazonprometheus-datasource"
+        for text in render(EVERYTHING, monitoring={"datasourceType": chosen})["ConfigMap", "deliverystat-dashboard"]["data"].values():
+            dashboard = json.loads(text)
+            self.assertEqual(chosen, dashboard["templating"]["list"][0]["query"])
+            self.assertEqual({chosen}, {target["datasource"]["type"] for panel in dashboard["panels"] for target in panel.get("targets", [])})
+
+    def test_each_release_declares_its_replicas(self):
+        monitoring = {"enabled": True, "rules": False, "cluster": "production"}
+        self.assertNotIn(("PrometheusRule", "deliverystat"), render(DEFAULT, monitoring=monitoring), "the cluster lacks that kind")
+        objects = render(DEFAULT, kinds=["monitoring.coreos.com/v1/PrometheusRule"], monitoring=monitoring, replicas=4, counts={"replicas": 2})
+        (group,) = objects["PrometheusRule", "deliverystat"]["spec"]["groups"]
+        deployment = {"cluster": "production", "namespace": "default", "job": "deliverystat"}
+        self.assertEqual(
+            [(deployment | {"role": role}, f"vector({n})") for role, n in (("api", 4), ("counts", 2), ("processors", 4))],
+            [(rule["labels"], rule["expr"]) for rule in group["rules"]],
+        )
 
     def test_a_parent_chart_can_enable_and_rename_the_chart(self):
         parent = self.work / "shop"
@@ -401,7 +455,6 @@ class ChartTest(unittest.TestCase):
     @unittest.skipUnless(shutil.which("promtool"), "the rules need promtool")
     def test_an_exempt_source_neither_pages_nor_hides_stuck_regions(self):
         objects = render(EVERYTHING, monitoring={"silentSources": ["partner.feed"]})
-        (self.work / "rules.yaml").write_text(yaml.safe_dump(objects["PrometheusRule", "deliverystat"]["spec"]))
         series = {
             'source_silent{job="exempt",source="partner.feed"}': 1,
             'warnings{job="exempt",type="source_silent"}': 1,
@@ -416,11 +469,35 @@ class ChartTest(unittest.TestCase):
             "interval": "1m",
             "input_series": [{"series": "deliverystat_" + name, "values": f"{value}x20"} for name, value in series.items()],
             "promql_expr_test": [{
-                "expr": 'sum by (job, alertname) (ALERTS{alertstate="firing",job!=""})',
+                "expr": 'sum by (job, alertname) (ALERTS{alertstate="firing",job!="",job!="deliverystat"})',
                 "eval_time": "20m",
                 "exp_samples": [{"labels": f'{{job="{job}",alertname="Deliverystat{name}"}}', "value": 1} for job, name in pages.items()],
             }],
         }
+        self.check_rules(objects["PrometheusRule", "deliverystat"]["spec"], case)
+
+    @unittest.skipUnless(shutil.which("promtool"), "the rules need promtool")
+    def test_pending_pods_alert_with_the_charts_declaration(self):
+        monitoring = {"enabled": True}
+        rules = render(DEFAULT, monitoring=monitoring, api={"separate": True})["PrometheusRule", "deliverystat"]["spec"]
+        labels = '{namespace="default",job="deliverystat",instance="the only processor"}'
+        metrics = ("build_info", "ready", "abandoned_total", "stream_clients", "limits_version")
+        case = {
+            "interval": "1m",
+            "input_series": [{"series": f"deliverystat_{metric}{labels}", "values": "1x20"} for metric in metrics],
+            "promql_expr_test": [{
+                "expr": 'sum by (alertname, role) (ALERTS{alertstate="firing"})',
+                "eval_time": "20m",
+                "exp_samples": [
+                    {"labels": '{alertname="DeliverystatNoReadyReplica",role="api"}', "value": 1},
+                    {"labels": '{alertname="DeliverystatNoRedundancy"}', "value": 1},
+                ],
+            }],
+        }
+        self.check_rules(rules, case)
+
+    def check_rules(self, rules, case):
+        (self.work / "rules.yaml").write_text(yaml.safe_dump(rules))
         (self.work / "test.yaml").write_text(yaml.safe_dump({"rule_files": ["rules.yaml"], "tests": [case]}))
         subprocess.run(["promtool", "test", "rules", self.work / "test.yaml"], check=True)
 

@@ -312,7 +312,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) or on () vector(-1)",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) or on () vector(-1)",
               "instant": true,
               "legendFormat": "Live",
               "range": false,
@@ -323,7 +323,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) or on () vector(-1)",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) or on () vector(-1)",
               "instant": true,
               "legendFormat": "Stuck",
               "range": false,
@@ -334,7 +334,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), 1))",
+              "expr": "(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) / clamp_min(sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))), 1))",
               "instant": true,
               "legendFormat": "Stuck share",
               "range": false,
@@ -345,7 +345,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_overdue_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_overdue_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_overdue_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_overdue_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": true,
               "legendFormat": "Overdue",
               "range": false,
@@ -356,7 +356,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_at_risk_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_at_risk_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_at_risk_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_at_risk_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_at_risk_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_at_risk_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_at_risk_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_at_risk_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": true,
               "legendFormat": "At risk",
               "range": false,
@@ -484,7 +484,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace(sum by (namespace, job, time_zone) (max by (namespace, job, status, time_zone) (((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"note\", \"Since midnight, $1\", \"time_zone\", \"(.*)\") or label_replace(-1 * group by (namespace, job) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",instance!~\"$service\"}), \"note\", \"Select a region or a service, not both\", \"\", \"\")",
+              "expr": "label_replace(sum by (namespace, job, time_zone) (max by (namespace, job, status, time_zone) (((deliverystat_closed_today_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance, status) deliverystat_successful_status{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))), \"note\", \"Since midnight, $1\", \"time_zone\", \"(.*)\") or label_replace(-1 * group by (namespace, job) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",instance!~\"$service\"}), \"note\", \"Select a region or a service, not both\", \"\", \"\")",
               "instant": true,
               "legendFormat": "{{note}}",
               "range": false,
@@ -571,7 +571,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job) (2 * (max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e bool 0) or (((deliverystat_stuck_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 30) \u003e bool 0 or (((time() - timestamp(deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 90) \u003e bool 0 or (max by (namespace, job, source) ((deliverystat_source_interrupted{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1) or ((bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})) \u003e bool 30))",
+              "expr": "max by (namespace, job) (2 * group by (namespace, job) (count by (namespace, job, instance_id) (group by (namespace, job, instance_id, instance) (time() - timestamp(deliverystat_replica_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) \u003c 90)) \u003e 1) or 2 * (max by (namespace, job, type) ((deliverystat_warnings{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e bool 0) or (((deliverystat_stuck_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e bool 30) == 1 or (((time() - timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e bool 90) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1) or (((deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e bool 30))",
               "instant": true,
               "legendFormat": "Counts are",
               "range": false,
@@ -579,7 +579,7 @@ data:
             }
           ],
           "title": "Counts are",
-          "description": "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old, or a busy source has stopped. Unreliable: it has a warning, which the panel below explains.",
+          "description": "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old, or a busy source has stopped. Unreliable: it has a warning, or deployments are mixed. The panel below explains which.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -674,7 +674,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(max by (namespace, job, source) ((deliverystat_source_silent{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1)) * on (namespace, job, source) group_left (age) count_values by (namespace, job, source) (\"age\", floor((time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0) / 60) \u003c 120)",
+              "expr": "(max by (namespace, job, source) ((deliverystat_source_silent{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1)) * on (namespace, job, source) group_left (age) count_values by (namespace, job, source) (\"age\", floor((time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0) / 60) \u003c 120)",
               "instant": true,
               "legendFormat": "No events from {{source}} for {{age}} min. Stuck and overdue may be too high",
               "range": false,
@@ -685,7 +685,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(max by (namespace, job, source) ((deliverystat_source_silent{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1)) * on (namespace, job, source) group_left (age) count_values by (namespace, job, source) (\"age\", floor((time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0) / 3600) \u003e= 2)",
+              "expr": "(max by (namespace, job, source) ((deliverystat_source_silent{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1)) * on (namespace, job, source) group_left (age) count_values by (namespace, job, source) (\"age\", floor((time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0) / 3600) \u003e= 2)",
               "instant": true,
               "legendFormat": "No events from {{source}} for {{age}} h. Stuck and overdue may be too high",
               "range": false,
@@ -696,7 +696,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "group by (namespace, job) ((max by (namespace, job, source) ((deliverystat_source_silent{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1)) unless on (namespace, job, source) (time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0))",
+              "expr": "group by (namespace, job) ((max by (namespace, job, source) ((deliverystat_source_silent{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1 or (max by (namespace, job, source) ((deliverystat_source_interrupted{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1)) unless on (namespace, job, source) (time() - max by (namespace, job, source) ((deliverystat_source_newest_event_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e= 0))",
               "instant": true,
               "legendFormat": "No recent events. Stuck and overdue may be too high",
               "range": false,
@@ -707,7 +707,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace((max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\",type!=\"source_silent\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0), \"text\", \"Events are missing after an outage. Live, stuck and overdue may be too high\", \"type\", \"source_gap\"), \"text\", \"Events are not being read. Stuck and overdue may be too high\", \"type\", \"source_unavailable\"), \"text\", \"Events may be delayed. Stuck and overdue may be too high\", \"type\", \"source_unverified\"), \"text\", \"Events are being ignored. Deliveries may be missing or out of date\", \"type\", \"events_ignored\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_refused\"), \"text\", \"An event was rejected. A delivery may be missing or out of date\", \"type\", \"events_refused_one\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_misplaced\"), \"text\", \"Some events were skipped. Deliveries may be missing or out of date\", \"type\", \"events_skipped\"), \"text\", \"Some events may be lost. Deliveries may be missing or out of date\", \"type\", \"events_lost\"), \"text\", \"A field is missing in events. Overdue, stuck or regions may be wrong\", \"type\", \"field_missing\"), \"text\", \"Promised times are missing. Overdue and at risk may be too low\", \"type\", \"field_missing_promised_by\"), \"text\", \"Scheduled starts are missing. Stuck may be too high\", \"type\", \"field_missing_starts_at\"), \"text\", \"Closing times cannot be read. Late may be too high\", \"type\", \"field_missing_closed_at\"), \"text\", \"Some deliveries have an unknown status. Live and stuck may be too high\", \"type\", \"unknown_statuses\"), \"text\", \"Times may be in the wrong time zone. Stuck and overdue may be wrong\", \"type\", \"event_time_shifted\"), \"text\", \"An event is dated in the future. Live and closed may be wrong\", \"type\", \"stream_time_ahead\"), \"text\", \"Settings have changed. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed\"), \"text\", \"Not all deliveries could be corrected after a change of settings. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed_deliveries_in_doubt\"), \"text\", \"Some deliveries differ from the database. The counts may be wrong\", \"type\", \"differs_from_database\"), \"text\", \"Times differ from the database by a time zone. Stuck and overdue may be wrong\", \"type\", \"differs_from_database_zone\"), \"text\", \"Servers have different settings. Their numbers may differ\", \"type\", \"settings_differ\"), \"text\", \"Counting has stopped. Deliveries are missing or out of date\", \"type\", \"input_repartitioned\"), \"text\", \"An upgrade is in progress. Closed may be too high\", \"type\", \"closed_inexact\"), \"text\", \"The service reports a problem. Tell your platform team\", \"text\", \"\")",
+              "expr": "label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace(label_replace((max by (namespace, job, type) ((deliverystat_warnings{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",type!=\"source_silent\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0), \"text\", \"Events are missing after an outage. Live, stuck and overdue may be too high\", \"type\", \"source_gap\"), \"text\", \"Events are not being read. Stuck and overdue may be too high\", \"type\", \"source_unavailable\"), \"text\", \"Events may be delayed. Stuck and overdue may be too high\", \"type\", \"source_unverified\"), \"text\", \"Events are being ignored. Deliveries may be missing or out of date\", \"type\", \"events_ignored\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_refused\"), \"text\", \"An event was rejected. A delivery may be missing or out of date\", \"type\", \"events_refused_one\"), \"text\", \"Some events were rejected. Deliveries may be missing or out of date\", \"type\", \"events_misplaced\"), \"text\", \"Some events were skipped. Deliveries may be missing or out of date\", \"type\", \"events_skipped\"), \"text\", \"Some events may be lost. Deliveries may be missing or out of date\", \"type\", \"events_lost\"), \"text\", \"A field is missing in events. Overdue, stuck or regions may be wrong\", \"type\", \"field_missing\"), \"text\", \"Promised times are missing. Overdue and at risk may be too low\", \"type\", \"field_missing_promised_by\"), \"text\", \"Scheduled starts are missing. Stuck may be too high\", \"type\", \"field_missing_starts_at\"), \"text\", \"Closing times cannot be read. Late may be too high\", \"type\", \"field_missing_closed_at\"), \"text\", \"Some deliveries have an unknown status. Live and stuck may be too high\", \"type\", \"unknown_statuses\"), \"text\", \"Times may be in the wrong time zone. Stuck and overdue may be wrong\", \"type\", \"event_time_shifted\"), \"text\", \"An event is dated in the future. Live and closed may be wrong\", \"type\", \"stream_time_ahead\"), \"text\", \"Settings have changed. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed\"), \"text\", \"Not all deliveries could be corrected after a change of settings. Earlier deliveries may be counted wrongly\", \"type\", \"profile_changed_deliveries_in_doubt\"), \"text\", \"Some deliveries differ from the database. The counts may be wrong\", \"type\", \"differs_from_database\"), \"text\", \"Times differ from the database by a time zone. Stuck and overdue may be wrong\", \"type\", \"differs_from_database_zone\"), \"text\", \"Servers have different settings. Their numbers may differ\", \"type\", \"settings_differ\"), \"text\", \"Counting has stopped. Deliveries are missing or out of date\", \"type\", \"input_repartitioned\"), \"text\", \"An upgrade is in progress. Closed may be too high\", \"type\", \"closed_inexact\"), \"text\", \"The service reports a problem. Tell your platform team\", \"text\", \"\")",
               "instant": true,
               "legendFormat": "{{text}}",
               "range": false,
@@ -718,9 +718,9 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "0 * group by (namespace, job) ((bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) unless on (namespace, job) ((max by (namespace, job, type) ((deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0) or (max by (namespace, job, source) ((deliverystat_source_interrupted{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) == 1))",
+              "expr": "group by (namespace, job) (count by (namespace, job, instance_id) (group by (namespace, job, instance_id, instance) (time() - timestamp(deliverystat_replica_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) \u003c 90)) \u003e 1)",
               "instant": true,
-              "legendFormat": "none",
+              "legendFormat": "Two replicas have one instance ID, so these counts may belong to another deployment. Tell your platform team",
               "range": false,
               "refId": "E"
             },
@@ -729,9 +729,9 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "-1 * absent((bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "expr": "0 * group by (namespace, job) ((topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) unless on (namespace, job) ((max by (namespace, job, type) ((deliverystat_warnings{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) \u003e 0) or (max by (namespace, job, source) ((deliverystat_source_interrupted{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) == 1) or group by (namespace, job) (count by (namespace, job, instance_id) (group by (namespace, job, instance_id, instance) (time() - timestamp(deliverystat_replica_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) \u003c 90)) \u003e 1))",
               "instant": true,
-              "legendFormat": "unknown",
+              "legendFormat": "none",
               "range": false,
               "refId": "F"
             },
@@ -740,9 +740,9 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 60) \u003c 120), \"age\", \"$1 min\", \"age\", \"(.+)\") or label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 3600) \u003e= 2), \"age\", \"$1 h\", \"age\", \"(.+)\")) == 0",
+              "expr": "-1 * absent((topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))",
               "instant": true,
-              "legendFormat": "Compared with the database {{age}} ago: {{result}}",
+              "legendFormat": "unknown",
               "range": false,
               "refId": "G"
             },
@@ -751,11 +751,22 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 60) \u003c 120), \"age\", \"$1 min\", \"age\", \"(.+)\") or label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 3600) \u003e= 2), \"age\", \"$1 h\", \"age\", \"(.+)\")) == 1",
+              "expr": "(label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 60) \u003c 120), \"age\", \"$1 min\", \"age\", \"(.+)\") or label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 3600) \u003e= 2), \"age\", \"$1 h\", \"age\", \"(.+)\")) == 0",
+              "instant": true,
+              "legendFormat": "Compared with the database {{age}} ago: {{result}}",
+              "range": false,
+              "refId": "H"
+            },
+            {
+              "datasource": {
+                "type": "prometheus",
+                "uid": "$datasource"
+              },
+              "expr": "(label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 60) \u003c 120), \"age\", \"$1 min\", \"age\", \"(.+)\") or label_replace((label_replace(label_replace(label_replace(max by (namespace, job, instance) ((deliverystat_comparison_overdue{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job) group_left (result) count_values by (namespace, job) (\"result\", max by (namespace, job, instance) ((deliverystat_comparison_differences{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))), \"result\", \"no differences\", \"result\", \"0\"), \"result\", \"1 differs\", \"result\", \"1\"), \"result\", \"$1 differ\", \"result\", \"([0-9]+)\")) * on (namespace, job) group_left (age) count_values by (namespace, job) (\"age\", floor(clamp_min(time() - max by (namespace, job, instance) ((deliverystat_comparison_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))), 0) / 3600) \u003e= 2), \"age\", \"$1 h\", \"age\", \"(.+)\")) == 1",
               "instant": true,
               "legendFormat": "Compared with the database {{age}} ago: {{result}} · later comparisons are missing",
               "range": false,
-              "refId": "H"
+              "refId": "I"
             }
           ],
           "title": "Warnings",
@@ -835,7 +846,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -931,7 +942,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace(label_replace(label_join((sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0, 10)) * on (namespace, job, region) group_left (stuck) count_values by (namespace, job, region) (\"stuck\", sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))) * on (namespace, job, region) group_left (live) count_values by (namespace, job, region) (\"live\", sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))), \"summary\", \";\", \"stuck\", \"live\", \"region\"), \"summary\", \"no region · $1 of $2\", \"summary\", \"([0-9]+);([0-9]+);\"), \"summary\", \"· $1 of $2\", \"summary\", \"(?s)([0-9]+);([0-9]+);.+\") or on () label_replace(vector(-1), \"summary\", \"no live deliveries, or no counts by region\", \"\", \"\")",
+              "expr": "label_replace(label_replace(label_join((sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) / clamp_min(sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0, 10)) * on (namespace, job, region) group_left (stuck) count_values by (namespace, job, region) (\"stuck\", sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))) * on (namespace, job, region) group_left (live) count_values by (namespace, job, region) (\"live\", sum by (namespace, job, region) (max by (namespace, job, region, status) ((deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region=~\"$region\",region!=\"_other\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))), \"summary\", \";\", \"stuck\", \"live\", \"region\"), \"summary\", \"no region · $1 of $2\", \"summary\", \"([0-9]+);([0-9]+);\"), \"summary\", \"· $1 of $2\", \"summary\", \"(?s)([0-9]+);([0-9]+);.+\") or on () label_replace(vector(-1), \"summary\", \"no live deliveries, or no counts by region\", \"\", \"\")",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -1071,7 +1082,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -1177,7 +1188,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "1 - sum by (namespace, job) (sum by (namespace, job, time_zone) (max by (namespace, job, status, time_zone) (((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))) / (sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0) or -2 * group by (namespace, job) (sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) == 0) or on () vector(-1)",
+              "expr": "1 - sum by (namespace, job) (sum by (namespace, job, time_zone) (max by (namespace, job, status, time_zone) (((deliverystat_closed_today_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance, status) deliverystat_successful_status{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))) / (sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_closed_today_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0) or -2 * group by (namespace, job) (sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_closed_today_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) == 0) or on () vector(-1)",
               "instant": true,
               "legendFormat": "Unsuccessful today",
               "range": false,
@@ -1188,7 +1199,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / (sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0)) * on (namespace, job) group_left (hours) count_values by (namespace, job) (\"hours\", round(max by (namespace, job) (deliverystat_closed_window_seconds{namespace=~\"$namespace\",job=~\"$job\"}) / 3600, 0.01))",
+              "expr": "(sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time\"} or deliverystat_successful_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) / (sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0)) * on (namespace, job) group_left (hours) count_values by (namespace, job) (\"hours\", round(max by (namespace, job) (deliverystat_closed_window_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) / 3600, 0.01))",
               "instant": true,
               "legendFormat": "On time, last {{hours}} h",
               "range": false,
@@ -1199,7 +1210,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) / (sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\".+\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0)) * on (namespace, job) group_left (hours) count_values by (namespace, job) (\"hours\", round(max by (namespace, job) (deliverystat_closed_window_seconds{namespace=~\"$namespace\",job=~\"$job\"}) / 3600, 0.01))",
+              "expr": "(sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"} or deliverystat_successful_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\"on_time|late\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) / (sum by (namespace, job) (max by (namespace, job, promise) ((deliverystat_successful_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\".+\"} or deliverystat_successful_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\",promise=~\".+\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))) \u003e 0)) * on (namespace, job) group_left (hours) count_values by (namespace, job) (\"hours\", round(max by (namespace, job) (deliverystat_closed_window_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) / 3600, 0.01))",
               "instant": true,
               "legendFormat": "Coverage of on time",
               "range": false,
@@ -1301,7 +1312,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": false,
               "legendFormat": "now",
               "range": true,
@@ -1312,7 +1323,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w))))",
               "instant": false,
               "legendFormat": "last week",
               "range": true,
@@ -1424,7 +1435,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_stuck_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": false,
               "legendFormat": "now",
               "range": true,
@@ -1435,7 +1446,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} offset 1w and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} offset 1w))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w or deliverystat_stuck_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"} offset 1w) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 1w))))",
               "instant": false,
               "legendFormat": "last week",
               "range": true,
@@ -1446,7 +1457,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_overdue_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_overdue_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) ((deliverystat_overdue_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_overdue_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_overdue_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))))",
               "instant": false,
               "legendFormat": "overdue",
               "range": true,
@@ -1558,7 +1569,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(histogram_quantile(0.5, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]))) \u003e= 0) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "(histogram_quantile(0.5, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}[1h]))) \u003e= 0) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -1660,7 +1671,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "(histogram_quantile(0.9, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]))) \u003e= 0) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "(histogram_quantile(0.9, sum by (namespace, job, status, le) (rate(deliverystat_status_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}[1h]))) \u003e= 0) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -1762,7 +1773,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}[1h]) and on (namespace, job, status) deliverystat_successful_status{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "median",
               "range": true,
@@ -1773,7 +1784,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h]) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}[1h]) and on (namespace, job, status) deliverystat_successful_status{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "90th percentile",
               "range": true,
@@ -1784,7 +1795,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h] offset 1w) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}[1h] offset 1w) and on (namespace, job, status) deliverystat_successful_status{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "median, last week",
               "range": true,
@@ -1795,7 +1806,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\"}[1h] offset 1w) and on (namespace, job, status) deliverystat_successful_status{namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
+              "expr": "histogram_quantile(0.9, sum by (namespace, job, le) (rate(deliverystat_delivery_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}[1h] offset 1w) and on (namespace, job, status) deliverystat_successful_status{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) \u003e= 0",
               "instant": false,
               "legendFormat": "90th percentile, last week",
               "range": true,
@@ -1907,7 +1918,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"} or deliverystat_deliveries_by_region_and_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "instant": false,
               "legendFormat": "{{status_label}}",
               "range": true,
@@ -1984,7 +1995,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_closed_today_deliveries{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_closed_today_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\",region=~\"$region\",instance=~\"$service\"} or deliverystat_closed_today_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$region\",instance!~\"$service\",service=~\"$service\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -2086,7 +2097,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, status) ((deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_stuck_deliveries{namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) bottomk by (namespace, job) (1, deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"} and on (namespace, job, instance) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
+              "expr": "max by (namespace, job, status) ((deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) (topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_stuck_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or on (namespace, job) topk by (namespace, job) (1, (timestamp(deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) - deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) and on (namespace, job, instance) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}))) * on (namespace, job, status) group_left (rank, status_label) (topk by (namespace, job, status) (1, max by (namespace, job, status, rank, status_label) (deliverystat_status_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) or on (namespace, job, status) label_replace(group by (namespace, job, status) (deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or deliverystat_closed_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"status_label\", \"$1\", \"status\", \"(.*)\"))",
               "format": "table",
               "instant": true,
               "legendFormat": "__auto",
@@ -2235,10 +2246,29 @@ data:
           },
           {
             "type": "query",
+            "name": "cluster",
+            "label": "cluster",
+            "skipUrlSync": false,
+            "query": "label_values(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}, cluster)",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
             "name": "region",
             "label": "region",
             "skipUrlSync": false,
-            "query": "label_values(deliverystat_deliveries_by_region{namespace=~\"$namespace\",job=~\"$job\",region!=\"_other\"}, region)",
+            "query": "label_values(deliverystat_deliveries_by_region{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",region!=\"_other\"}, region)",
             "datasource": {
               "type": "prometheus",
               "uid": "$datasource"
@@ -2262,7 +2292,7 @@ data:
             "name": "service",
             "label": "service",
             "skipUrlSync": false,
-            "query": "label_values(deliverystat_deliveries_by_service{namespace=~\"$namespace\",job=~\"$job\",service!=\"_other\"}, service)",
+            "query": "label_values(deliverystat_deliveries_by_service{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",service!=\"_other\"}, service)",
             "datasource": {
               "type": "prometheus",
               "uid": "$datasource"
@@ -2304,7 +2334,7 @@ data:
             "label": "region_parameter",
             "hide": 2,
             "skipUrlSync": false,
-            "query": "query_result(label_replace(group(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\"}), \"parameter\", \"region\", \"\", \"\") or on () label_replace(vector(1), \"parameter\", \"any_region\", \"\", \"\"))",
+            "query": "query_result(label_replace(group(deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$region\"}), \"parameter\", \"region\", \"\", \"\") or on () label_replace(vector(1), \"parameter\", \"any_region\", \"\", \"\"))",
             "datasource": {
               "type": "prometheus",
               "uid": "$datasource"
@@ -2325,7 +2355,7 @@ data:
             "label": "service_parameter",
             "hide": 2,
             "skipUrlSync": false,
-            "query": "query_result(label_replace(group(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\",instance!~\"$service\"}), \"parameter\", \"service\", \"\", \"\") or on () label_replace(vector(1), \"parameter\", \"any_service\", \"\", \"\"))",
+            "query": "query_result(label_replace(group(deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance!~\"$service\"}), \"parameter\", \"service\", \"\", \"\") or on () label_replace(vector(1), \"parameter\", \"any_service\", \"\", \"\"))",
             "datasource": {
               "type": "prometheus",
               "uid": "$datasource"
@@ -2354,7 +2384,7 @@ data:
             "hide": false,
             "iconColor": "blue",
             "builtIn": 0,
-            "expr": "count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
+            "expr": "count by (namespace, job, version) (deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
             "titleFormat": "{{version}}",
             "tagKeys": "version"
           },
@@ -2368,7 +2398,7 @@ data:
             "hide": false,
             "iconColor": "red",
             "builtIn": 0,
-            "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",namespace=~\"$namespace\",job=~\"$job\"}",
+            "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}",
             "titleFormat": "{{alertname}}",
             "tagKeys": "severity"
           }
@@ -2443,7 +2473,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "avg by (namespace, job) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\"} or on (namespace, job, instance) up{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "min by (namespace, job) (clamp_max(role:deliverystat_ready:sum{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} / role:deliverystat_wanted_replicas:max{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}, 1)) or avg by (namespace, job) (deliverystat_ready{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} or on (namespace, job, instance) up{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": true,
               "legendFormat": "Replicas ready",
               "range": false,
@@ -2451,7 +2481,7 @@ data:
             }
           ],
           "title": "Replicas ready",
-          "description": "The share of the scrape targets that are up and have recovered.",
+          "description": "The share of the wanted replicas that are up and have recovered, in the role with the lowest share. Without the recording rules, the share of the scrape targets.",
           "transparent": false,
           "datasource": {
             "type": "prometheus",
@@ -2535,7 +2565,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job) (deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job) (deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": true,
               "legendFormat": "Staleness",
               "range": false,
@@ -2627,7 +2657,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) \u003e 0 or sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job) deliverystat_deliveries{namespace=~\"$namespace\",job=~\"$job\"}",
+              "expr": "sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) \u003e 0 or sum by (namespace, job) (max by (namespace, job, type) (deliverystat_warnings{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})) and on (namespace, job) deliverystat_deliveries{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}",
               "instant": true,
               "legendFormat": "Warnings",
               "range": false,
@@ -2728,7 +2758,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!=\"none\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, to) (rate(deliverystat_transitions_total{to!=\"none\",cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{to}}",
               "range": true,
@@ -2785,7 +2815,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, result) (rate(deliverystat_events_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, result) (rate(deliverystat_events_total{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{result}}",
               "range": true,
@@ -2847,7 +2877,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, type) (deliverystat_warnings{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job, type) (deliverystat_warnings{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": false,
               "legendFormat": "{{type}}",
               "range": true,
@@ -2904,7 +2934,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, reason) (rate(deliverystat_dead_letters_total{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{reason}}",
               "range": true,
@@ -2975,7 +3005,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, instance) (deliverystat_staleness_seconds{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
+              "expr": "max by (namespace, job, instance) (deliverystat_staleness_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
@@ -3031,7 +3061,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, partition) (deliverystat_lag_records{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job, partition) (deliverystat_lag_records{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": false,
               "legendFormat": "partition {{partition}}",
               "range": true,
@@ -3088,7 +3118,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
+              "expr": "histogram_quantile(0.5, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
               "instant": false,
               "legendFormat": "p50",
               "range": true,
@@ -3100,7 +3130,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
+              "expr": "histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_event_delay_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
               "instant": false,
               "legendFormat": "p99",
               "range": true,
@@ -3157,7 +3187,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job) (deliverystat_notification_lag_seconds{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job) (deliverystat_notification_lag_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": false,
               "legendFormat": "lag",
               "range": true,
@@ -3226,7 +3256,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace(max by (namespace, job, source) (deliverystat_source_lag_records{namespace=~\"$namespace\",job=~\"$job\"}) or sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records{namespace=~\"$namespace\",job=~\"$job\"})), \"source\", \"(input)\", \"source\", \"\")",
+              "expr": "label_replace(max by (namespace, job, source) (deliverystat_source_lag_records{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})), \"source\", \"(input)\", \"source\", \"\")",
               "instant": false,
               "legendFormat": "{{source}}",
               "range": true,
@@ -3283,7 +3313,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "clamp_min(time() - (label_replace(max by (namespace, job, source) (deliverystat_source_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}) or max by (namespace, job) (deliverystat_newest_event_timestamp_seconds{namespace=~\"$namespace\",job=~\"$job\"}), \"source\", \"(input)\", \"source\", \"\")), 0)",
+              "expr": "clamp_min(time() - (label_replace(max by (namespace, job, source) (deliverystat_source_newest_event_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) or max by (namespace, job) (deliverystat_newest_event_timestamp_seconds{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"source\", \"(input)\", \"source\", \"\")), 0)",
               "instant": false,
               "legendFormat": "{{source}}",
               "range": true,
@@ -3339,7 +3369,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "label_replace(max by (namespace, job, source, reason) (deliverystat_rejected_events{namespace=~\"$namespace\",job=~\"$job\"}) \u003e 0 or on (namespace, job, source) label_replace(max by (namespace, job, source) (deliverystat_rejected_events{namespace=~\"$namespace\",job=~\"$job\"}), \"reason\", \"none\", \"\", \"\"), \"source\", \"(input)\", \"source\", \"\")",
+              "expr": "label_replace(max by (namespace, job, source, reason) (deliverystat_rejected_events{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) \u003e 0 or on (namespace, job, source) label_replace(max by (namespace, job, source) (deliverystat_rejected_events{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}), \"reason\", \"none\", \"\", \"\"), \"source\", \"(input)\", \"source\", \"\")",
               "instant": false,
               "legendFormat": "{{source}}, {{reason}}",
               "range": true,
@@ -3396,7 +3426,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (max by (namespace, job, status) (abs(deliverystat_count_drift{namespace=~\"$namespace\",job=~\"$job\"})))",
+              "expr": "sum by (namespace, job) (max by (namespace, job, status) (abs(deliverystat_count_drift{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})))",
               "instant": false,
               "legendFormat": "drift",
               "range": true,
@@ -3466,7 +3496,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, instance) (deliverystat_ready{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"} or (up{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"} == 0) - 1)",
+              "expr": "max by (namespace, job, instance) (deliverystat_ready{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"} or (up{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"} == 0) - 1)",
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
@@ -3547,7 +3577,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
+              "expr": "sum by (namespace, job, instance) (deliverystat_recovery_remaining_records{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
@@ -3604,7 +3634,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job) (rate(deliverystat_rebalances_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job) (rate(deliverystat_rebalances_total{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "rebalances",
               "range": true,
@@ -3616,7 +3646,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, reason) (rate(deliverystat_attempts_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, reason) (rate(deliverystat_attempts_total{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{reason}}",
               "range": true,
@@ -3687,7 +3717,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, group, result) (rate(deliverystat_transactions_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, group, result) (rate(deliverystat_transactions_total{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{group}} {{result}}",
               "range": true,
@@ -3744,7 +3774,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_transaction_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
+              "expr": "histogram_quantile(0.99, sum by (namespace, job, le) (rate(deliverystat_transaction_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
               "instant": false,
               "legendFormat": "p99",
               "range": true,
@@ -3801,7 +3831,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, partition) (deliverystat_open_transaction_records{namespace=~\"$namespace\",job=~\"$job\"})",
+              "expr": "max by (namespace, job, partition) (deliverystat_open_transaction_records{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"})",
               "instant": false,
               "legendFormat": "partition {{partition}}",
               "range": true,
@@ -3871,7 +3901,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, handler, code) (rate(deliverystat_http_request_duration_seconds_count{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, handler, code) (rate(deliverystat_http_request_duration_seconds_count{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{handler}} {{code}}",
               "range": true,
@@ -3928,7 +3958,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "histogram_quantile(0.99, sum by (namespace, job, handler, le) (rate(deliverystat_http_request_duration_seconds_bucket{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
+              "expr": "histogram_quantile(0.99, sum by (namespace, job, handler, le) (rate(deliverystat_http_request_duration_seconds_bucket{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval])))",
               "instant": false,
               "legendFormat": "{{handler}}",
               "range": true,
@@ -3998,7 +4028,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "sum by (namespace, job, instance) (rate(process_cpu_seconds_total{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
+              "expr": "sum by (namespace, job, instance) (rate(process_cpu_seconds_total{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"}[$__rate_interval]))",
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
@@ -4055,7 +4085,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, instance) (process_resident_memory_bytes{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
+              "expr": "max by (namespace, job, instance) (process_resident_memory_bytes{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
@@ -4111,7 +4141,7 @@ data:
                 "type": "prometheus",
                 "uid": "$datasource"
               },
-              "expr": "max by (namespace, job, instance) (go_goroutines{namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
+              "expr": "max by (namespace, job, instance) (go_goroutines{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\",instance=~\"$instance\"})",
               "instant": false,
               "legendFormat": "{{instance}}",
               "range": true,
@@ -4214,10 +4244,29 @@ data:
           },
           {
             "type": "query",
+            "name": "cluster",
+            "label": "cluster",
+            "skipUrlSync": false,
+            "query": "label_values(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}, cluster)",
+            "datasource": {
+              "type": "prometheus",
+              "uid": "$datasource"
+            },
+            "multi": false,
+            "allowCustomValue": true,
+            "refresh": 2,
+            "sort": 1,
+            "includeAll": false,
+            "auto": false,
+            "auto_min": "10s",
+            "auto_count": 30
+          },
+          {
+            "type": "query",
             "name": "instance",
             "label": "instance",
             "skipUrlSync": false,
-            "query": "label_values(deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}, instance)",
+            "query": "label_values(deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}, instance)",
             "datasource": {
               "type": "prometheus",
               "uid": "$datasource"
@@ -4284,7 +4333,7 @@ data:
             "hide": false,
             "iconColor": "blue",
             "builtIn": 0,
-            "expr": "count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
+            "expr": "count by (namespace, job, version) (deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}) unless count by (namespace, job, version) (deliverystat_build_info{cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"} offset 5m)",
             "titleFormat": "{{version}}",
             "tagKeys": "version"
           },
@@ -4298,7 +4347,7 @@ data:
             "hide": false,
             "iconColor": "red",
             "builtIn": 0,
-            "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",namespace=~\"$namespace\",job=~\"$job\"}",
+            "expr": "ALERTS{alertname=~\"Deliverystat.*\",alertstate=\"firing\",cluster=~\"$cluster\",namespace=~\"$namespace\",job=~\"$job\"}",
             "titleFormat": "{{alertname}}",
             "tagKeys": "severity"
           }
@@ -5397,50 +5446,118 @@ metadata:
     release: prometheus
 spec:
   groups:
+    - name: deliverystat-replicas
+      interval: 30s # the alerts forget a declaration after two minutes
+      rules:
+        - record: deliverystat:declared_replicas
+          expr: vector(2)
+          labels:
+            namespace: "delivery"
+            job: "deliverystat"
+            role: api
+            separate: "true"
+        - record: deliverystat:declared_replicas
+          expr: vector(3)
+          labels:
+            namespace: "delivery"
+            job: "deliverystat"
+            role: processors
     - name: deliverystat-recording
       rules:
-      - expr: max by (namespace, job, status) (deliverystat_deliveries)
+      - expr: max by (cluster, namespace, job, status) (deliverystat_deliveries)
         record: status:deliverystat_deliveries:max
-      - expr: max by (namespace, job, status) (deliverystat_closed_deliveries)
+      - expr: max by (cluster, namespace, job, status) (deliverystat_closed_deliveries)
         record: status:deliverystat_closed_deliveries:max
-      - expr: max by (namespace, job, status) (deliverystat_stuck_deliveries)
+      - expr: max by (cluster, namespace, job, status) (deliverystat_stuck_deliveries)
         record: status:deliverystat_stuck_deliveries:max
-      - expr: max by (namespace, job, status, time_zone) (deliverystat_closed_today_deliveries)
+      - expr: max by (cluster, namespace, job, status, time_zone) (deliverystat_closed_today_deliveries)
         record: status:deliverystat_closed_today_deliveries:max
-      - expr: max by (namespace, job, status) (deliverystat_promised_deliveries)
+      - expr: max by (cluster, namespace, job, status) (deliverystat_promised_deliveries)
         record: status:deliverystat_promised_deliveries:max
-      - expr: max by (namespace, job, status) (deliverystat_overdue_deliveries)
+      - expr: max by (cluster, namespace, job, status) (deliverystat_overdue_deliveries)
         record: status:deliverystat_overdue_deliveries:max
-      - expr: max by (namespace, job, status) (deliverystat_at_risk_deliveries)
+      - expr: max by (cluster, namespace, job, status) (deliverystat_at_risk_deliveries)
         record: status:deliverystat_at_risk_deliveries:max
-      - expr: max by (namespace, job, promise) (deliverystat_successful_deliveries)
+      - expr: max by (cluster, namespace, job, promise) (deliverystat_successful_deliveries)
         record: promise:deliverystat_successful_deliveries:max
-      - expr: sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records))
+      - expr: sum by (cluster, namespace, job) (max by (cluster, namespace, job, partition)
+          (deliverystat_lag_records))
         record: job:deliverystat_lag_records:sum
-      - expr: sum by (namespace, job) (rate(deliverystat_events_total[5m]))
+      - expr: sum by (cluster, namespace, job) (rate(deliverystat_events_total[5m]))
         record: job:deliverystat_events:rate5m
-      - expr: sum by (namespace, job, instance) (deliverystat_recovery_remaining_records)
+      - expr: sum by (cluster, namespace, job, instance) (deliverystat_recovery_remaining_records)
         record: instance:deliverystat_recovery_remaining_records:sum
       - expr: |
-          sum by (namespace, job) (rate(deliverystat_http_request_duration_seconds_count{code=~"5.."}[5m]))
-            / sum by (namespace, job) (rate(deliverystat_http_request_duration_seconds_count[5m]))
+          sum by (cluster, namespace, job) (rate(deliverystat_http_request_duration_seconds_count{code=~"5.."}[5m]))
+            / sum by (cluster, namespace, job) (rate(deliverystat_http_request_duration_seconds_count[5m]))
         record: job:deliverystat_http_errors:ratio_rate5m
       - expr: vector(1) and on () (hour() > 6 and hour() < 18)
         record: deliverystat:business_hours
       - expr: |
-          group by (namespace, job, alertname) (
+          group by (cluster, namespace, job, alertname) (
             ALERTS{alertname="DeliverystatInputSilent"}
               or deliverystat_source_interrupted{source!~"^$"} == 1
               or deliverystat_source_interrupted{source=""} == 1
               or (
                 last_over_time(job:deliverystat_feed_interrupted:group{alertname!=""}[10m])
                   or max_over_time(
-                    (count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6)[2h:10m]
+                    (count_over_time((sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6)[2h:10m]
                   )
               )
-              and on (namespace, job) sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
+              and on (cluster, namespace, job) sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
           )
         record: job:deliverystat_feed_interrupted:group
+    - name: deliverystat-roles
+      rules:
+      - expr: |
+          max by (cluster, namespace, job, role, separate) (
+            last_over_time(deliverystat:declared_replicas{cluster!=""}[2m])
+              or (
+                last_over_time(deliverystat:declared_replicas{cluster=""}[2m])
+                  unless on (namespace, job) last_over_time(deliverystat_build_info{cluster!=""}[2h])
+              )
+          )
+        record: role:deliverystat_declared_replicas:max
+      - expr: |
+          max by (cluster, namespace, job, instance) (
+            (deliverystat_ready and deliverystat_abandoned_total)
+              or (up == 0 and last_over_time(deliverystat_abandoned_total[2h]))
+          )
+        labels:
+          role: processors
+        record: instance_role:deliverystat_ready:max
+      - expr: |
+          max by (cluster, namespace, job, instance) (
+            (deliverystat_ready and deliverystat_limits_version)
+              or (up == 0 and last_over_time(deliverystat_limits_version[2h]))
+          ) unless on (cluster, namespace, job, instance) (
+            instance_role:deliverystat_ready:max{role="processors"}
+              and on (cluster, namespace, job) role:deliverystat_declared_replicas:max{separate="true"}
+          )
+        labels:
+          role: api
+        record: instance_role:deliverystat_ready:max
+      - expr: |
+          max by (cluster, namespace, job, instance) (
+            (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version)
+              or (up == 0 and last_over_time(deliverystat_stream_clients[2h]) unless last_over_time(deliverystat_limits_version[2h]))
+          )
+        labels:
+          role: counts
+        record: instance_role:deliverystat_ready:max
+      - expr: |
+          max by (cluster, namespace, job, role) (role:deliverystat_declared_replicas:max)
+            or on (cluster, namespace, job) (
+              count by (cluster, namespace, job, role) (instance_role:deliverystat_ready:max)
+                + on (cluster, namespace, job) group_left ()
+                  count by (cluster, namespace, job) (up == 0 unless last_over_time(deliverystat_ready[2h]))
+              or count by (cluster, namespace, job, role) (instance_role:deliverystat_ready:max)
+            )
+        record: role:deliverystat_wanted_replicas:max
+      - expr: |
+          (sum by (cluster, namespace, job, role) (instance_role:deliverystat_ready:max) and role:deliverystat_wanted_replicas:max)
+            or 0 * role:deliverystat_wanted_replicas:max
+        record: role:deliverystat_ready:sum
     - name: deliverystat
       rules:
       - alert: DeliverystatStale
@@ -5448,9 +5565,9 @@ spec:
           description: A replica serves counts that are up to {{ $value | humanizeDuration
             }} old.
           runbook_url: https://runbooks.example/DeliverystatStale.md
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} are stale
-        expr: max by (namespace, job) (deliverystat_staleness_seconds) > 60
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} are stale
+        expr: max by (cluster, namespace, job) (deliverystat_staleness_seconds) > 60
         for: 5m
         labels:
           severity: critical
@@ -5459,17 +5576,17 @@ spec:
           description: Responses include the warning {{ $labels.type }}. Its detail in
             /v1/counts gives the cause and the fix.
           runbook_url: https://runbooks.example/DeliverystatCountsUnreliable.md
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} may be wrong
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} may be wrong
         expr: |
-          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
+          max by (cluster, namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
           or (
-            max by (namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
-            unless on (namespace, job) deliverystat_warnings{type="source_silent"} > 0
+            max by (cluster, namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
+            unless on (cluster, namespace, job) deliverystat_warnings{type="source_silent"} > 0
           )
           or (
-            max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
-            and max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
+            max by (cluster, namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
+            and max by (cluster, namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
           )
         for: 5m
         labels:
@@ -5479,9 +5596,11 @@ spec:
           description: It has {{ $value | humanize }} values, so it probably holds an
             ID. Counts are exact, but memory grows with each value.
           runbook_url: https://runbooks.example/DeliverystatTooManyValues.md
-          summary: The dimension {{ $labels.dimension }} of {{ with $labels.namespace
-            }}{{ . }}/{{ end }}{{ $labels.job }} has too many values
-        expr: max by (namespace, job, dimension) (deliverystat_dimension_values) > 100000
+          summary: The dimension {{ $labels.dimension }} of {{ with $labels.cluster }}{{
+            . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
+            }} has too many values
+        expr: max by (cluster, namespace, job, dimension) (deliverystat_dimension_values)
+          > 100000
         for: 15m
         labels:
           severity: warning
@@ -5490,8 +5609,8 @@ spec:
           description: Lag has been at least {{ $value | humanize }} records for 10 minutes
             and is growing.
           runbook_url: https://runbooks.example/DeliverystatLagGrowing.md
-          summary: Lag of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} is growing
+          summary: Lag of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} is growing
         expr: min_over_time(job:deliverystat_lag_records:sum[10m]) > 1000 and deriv(job:deliverystat_lag_records:sum[10m])
           > 0
         for: 10m
@@ -5502,10 +5621,11 @@ spec:
           description: At least {{ $value | humanize }} records are waiting, and none
             was processed for 2 minutes.
           runbook_url: https://runbooks.example/DeliverystatStuck.md
-          summary: Processing in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} has stalled
-        expr: min_over_time(job:deliverystat_lag_records:sum[2m]) > 0 and on (namespace,
-          job) sum by (namespace, job) (rate(deliverystat_events_total[2m])) == 0
+          summary: Processing in {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} has stalled
+        expr: min_over_time(job:deliverystat_lag_records:sum[2m]) > 0 and on (cluster,
+          namespace, job) sum by (cluster, namespace, job) (rate(deliverystat_events_total[2m]))
+          == 0
         for: 1m
         labels:
           severity: critical
@@ -5514,10 +5634,10 @@ spec:
           description: '{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end
             }} has no recent events, although it usually has at this time. Check the producers.'
           runbook_url: https://runbooks.example/DeliverystatInputSilent.md
-          summary: A feed of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} has stopped
+          summary: A feed of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} has stopped
         expr: |
-          max by (namespace, job, source) (
+          max by (cluster, namespace, job, source) (
             last_over_time(deliverystat_source_silent{source!~"^$"}[10m]) or last_over_time(deliverystat_source_silent{source=""}[10m])
           ) == 1
         for: 1m
@@ -5530,20 +5650,20 @@ spec:
             }} has had no events for 30 minutes, although it is being consumed. Check
             the producers.'
           runbook_url: https://runbooks.example/DeliverystatInputSilent.md
-          summary: No events reach {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} during business hours
+          summary: No events reach {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with
+            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} during business hours
         expr: |
           (
-            sum by (namespace, job, source) (increase(deliverystat_source_events_total{result!="ignored", source!~"^$"}[30m])) == 0
+            sum by (cluster, namespace, job, source) (increase(deliverystat_source_events_total{result!="ignored", source!~"^$"}[30m])) == 0
               and (
-                max by (namespace, job, source) (deliverystat_source_lag_records) == 0
-                  or sum by (namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
+                max by (cluster, namespace, job, source) (deliverystat_source_lag_records) == 0
+                  or sum by (cluster, namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
               )
-            or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[30m])) == 0
-              and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
-              unless on (namespace, job) deliverystat_source_events_total
+            or sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[30m])) == 0
+              and (job:deliverystat_lag_records:sum == 0 or sum by (cluster, namespace, job) (increase(deliverystat_events_total[30m])) > 0)
+              unless on (cluster, namespace, job) deliverystat_source_events_total
           ) and on () deliverystat:business_hours
-            unless on (namespace, job, source) last_over_time(deliverystat_source_silent[10m])
+            unless on (cluster, namespace, job, source) last_over_time(deliverystat_source_silent[10m])
         for: 10m
         labels:
           severity: warning
@@ -5551,9 +5671,10 @@ spec:
         annotations:
           description: The last audit found and corrected a difference of {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatCountDrift.md
-          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.job }} has drifted
-        expr: max by (namespace, job, status) (abs(deliverystat_count_drift)) > 0
+          summary: Count of {{ $labels.status }} in {{ with $labels.cluster }}{{ . }}/{{
+            end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has drifted
+        expr: max by (cluster, namespace, job, status) (abs(deliverystat_count_drift))
+          > 0
         for: 1m
         labels:
           severity: critical
@@ -5561,9 +5682,9 @@ spec:
         annotations:
           description: The last successful audit was {{ $value | humanizeDuration }} ago.
           runbook_url: https://runbooks.example/DeliverystatAuditNotRunning.md
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} are not being audited
-        expr: time() - max by (namespace, job) (deliverystat_audit_last_success_timestamp_seconds)
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} are not being audited
+        expr: time() - max by (cluster, namespace, job) (deliverystat_audit_last_success_timestamp_seconds)
           > 26 * 3600
         for: 30m
         labels:
@@ -5572,11 +5693,11 @@ spec:
         annotations:
           description: A replica exported a count of {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatNegativeCount.md
-          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.job }} is negative
+          summary: Count of {{ $labels.status }} in {{ with $labels.cluster }}{{ . }}/{{
+            end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is negative
         expr: |
-          min by (namespace, job, status) (min_over_time(deliverystat_deliveries[5m])) < 0
-            or min by (namespace, job, status) (min_over_time(deliverystat_closed_deliveries[5m])) < 0
+          min by (cluster, namespace, job, status) (min_over_time(deliverystat_deliveries[5m])) < 0
+            or min by (cluster, namespace, job, status) (min_over_time(deliverystat_closed_deliveries[5m])) < 0
         for: 0s
         labels:
           severity: critical
@@ -5585,56 +5706,38 @@ spec:
           description: About {{ $value | humanize }} records went to the dead letter topic
             in the last 15 minutes and are not counted.
           runbook_url: https://runbooks.example/DeliverystatDeadLetters.md
-          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is
-            rejecting records: {{ $labels.reason }}'
-        expr: sum by (namespace, job, reason) (increase(deliverystat_dead_letters_total[15m]))
+          summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} is rejecting records: {{ $labels.reason
+            }}'
+        expr: sum by (cluster, namespace, job, reason) (increase(deliverystat_dead_letters_total[15m]))
           > 0
         for: 1m
         labels:
           severity: warning
       - alert: DeliverystatNoReadyReplica
         annotations:
-          description: All replicas with this role are down or have not recovered. Their
-            clients get no counts.
+          description: All replicas with this role are down, not scheduled, or have not
+            recovered. Their clients get no counts.
           runbook_url: https://runbooks.example/DeliverystatNoReadyReplica.md
-          summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} with the role {{ $labels.role }} is ready
-        expr: |
-          (
-            label_replace(max by (namespace, job) (
-              (deliverystat_ready and deliverystat_limits_version)
-                or (up == 0 and last_over_time(deliverystat_limits_version[2h]))
-            ), "role", "api", "", "")
-            or label_replace(max by (namespace, job) (
-              (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version)
-                or (up == 0 and last_over_time(deliverystat_stream_clients[2h]) unless last_over_time(deliverystat_limits_version[2h]))
-            ), "role", "counts", "", "")
-          ) == 0 and on (namespace, job) deliverystat_ready
+          summary: No replica of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} with the role {{ $labels.role }} is ready
+        expr: role:deliverystat_ready:sum{role=~"api|counts"} == 0 and on (cluster, namespace,
+          job) deliverystat_ready
         for: 2m
         labels:
           severity: critical
       - alert: DeliverystatNoRedundancy
         annotations:
-          description: A replica has been down or unready for 10 minutes. If the last
-            one fails, the API becomes unavailable or counting stalls.
+          description: For 10 minutes, at most one replica of a role has been ready. Without
+            that one, the API is unavailable or counting stalls.
           runbook_url: https://runbooks.example/DeliverystatNoRedundancy.md
-          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has
-            one replica left'
+          summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} has no spare replica'
         expr: |
-          (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_limits_version) == 1
-              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
-                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_limits_version[2h])))
-          ) or (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients unless deliverystat_limits_version) == 1
-              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
-                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_stream_clients[2h]))
-                unless last_over_time(deliverystat_limits_version[2h]))
-          ) or (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_abandoned_total) == 1
-              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
-                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_abandoned_total[2h])))
-          )
+          group by (cluster, namespace, job) (
+            (role:deliverystat_ready:sum == 1 or role:deliverystat_ready:sum{role="processors"} == 0)
+              and role:deliverystat_wanted_replicas:max > 1
+          ) and on (cluster, namespace, job) deliverystat_ready
         for: 10m
         labels:
           severity: warning
@@ -5643,11 +5746,11 @@ spec:
           description: Over 10 minutes, one replica's lowest count exceeded another's
             highest by {{ $value }}.
           runbook_url: https://runbooks.example/DeliverystatReplicasDisagree.md
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} disagree about {{ $labels.status }}
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} disagree about {{ $labels.status }}
         expr: |
-          max by (namespace, job, status) (min_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries)
-            - min by (namespace, job, status) (max_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries) > 0
+          max by (cluster, namespace, job, status) (min_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries)
+            - min by (cluster, namespace, job, status) (max_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries) > 0
         for: 10m
         labels:
           severity: critical
@@ -5656,11 +5759,11 @@ spec:
           description: A replica is missing the last {{ $value }} threshold changes, so
             it reports different stuck deliveries.
           runbook_url: https://runbooks.example/DeliverystatLimitsDiffer.md
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} use different stuck thresholds
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} use different stuck thresholds
         expr: |
-          max by (namespace, job) (min_over_time(deliverystat_limits_version[5m]) and deliverystat_limits_version)
-            - min by (namespace, job) (deliverystat_limits_version) > 0
+          max by (cluster, namespace, job) (min_over_time(deliverystat_limits_version[5m]) and deliverystat_limits_version)
+            - min by (cluster, namespace, job) (deliverystat_limits_version) > 0
         for: 5m
         labels:
           severity: warning
@@ -5669,11 +5772,11 @@ spec:
           description: About {{ $value | humanize }} offsets of the input or a source
             were deleted before they were read.
           runbook_url: https://runbooks.example/DeliverystatInputLost.md
-          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} lost
-            input'
+          summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} lost input'
         expr: |
-          sum by (namespace, job) (increase(deliverystat_input_lost_total[1h]) or increase(deliverystat_source_lost_total[1h])) > 0
-            or sum by (namespace, job) (
+          sum by (cluster, namespace, job) (increase(deliverystat_input_lost_total[1h]) or increase(deliverystat_source_lost_total[1h])) > 0
+            or sum by (cluster, namespace, job) (
               deliverystat_input_lost_total unless deliverystat_input_lost_total offset 1h
                 or deliverystat_source_lost_total unless deliverystat_source_lost_total offset 1h
             ) > 0
@@ -5685,11 +5788,12 @@ spec:
           description: For 15 minutes, this source's consumer group has been failing repeatedly
             or waiting for a schema. Its events are not being counted.
           runbook_url: https://runbooks.example/DeliverystatSourceStuck.md
-          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} cannot
-            read a source: {{ $labels.group }}'
+          summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} cannot read a source: {{ $labels.group
+            }}'
         expr: |
-          sum by (namespace, job, group) (increase(deliverystat_attempts_total{group=~".*normalize-.+"}[5m])) > 0
-            or max by (namespace, job, group) (label_replace(deliverystat_source_waiting_seconds, "group", "normalize-$1", "source", "(.+)")) > 60
+          sum by (cluster, namespace, job, group) (increase(deliverystat_attempts_total{group=~".*normalize-.+"}[5m])) > 0
+            or max by (cluster, namespace, job, group) (label_replace(deliverystat_source_waiting_seconds, "group", "normalize-$1", "source", "(.+)")) > 60
         for: 15m
         labels:
           severity: critical
@@ -5699,9 +5803,10 @@ spec:
             an open transaction for 10 minutes.
           runbook_url: https://runbooks.example/DeliverystatOpenTransaction.md
           summary: An open transaction blocks input partition {{ $labels.partition }}
-            of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}
+            of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{
+            . }}/{{ end }}{{ $labels.job }}
         expr: |
-          max by (namespace, job, partition) (min_over_time(deliverystat_open_transaction_records[10m])
+          max by (cluster, namespace, job, partition) (min_over_time(deliverystat_open_transaction_records[10m])
             >= max_over_time(deliverystat_open_transaction_records[10m] offset 10m) > 0)
         for: 1m
         labels:
@@ -5711,9 +5816,11 @@ spec:
           description: '{{ $value }} processes use this --instance-id and keep fencing
             each other.'
           runbook_url: https://runbooks.example/DeliverystatDuplicateInstance.md
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} share the instance ID {{ $labels.instance_id }}
-        expr: count by (namespace, job, instance_id) (deliverystat_replica_info) > 1
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} share the instance ID {{ $labels.instance_id
+            }}
+        expr: count by (cluster, namespace, job, instance_id) (deliverystat_replica_info)
+          > 1
         for: 6m
         labels:
           severity: warning
@@ -5722,12 +5829,12 @@ spec:
           description: Replicas differ from each other or from the table in their counting
             settings, sources or profiles.
           runbook_url: https://runbooks.example/DeliverystatSettingsDiffer.md
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} have different settings
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} have different settings
         expr: |
-          count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
-            or count by (namespace, job) (count by (namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
-            or max by (namespace, job) (deliverystat_warnings{type="settings_differ"}) > 0
+          count by (cluster, namespace, job) (count by (cluster, namespace, job, hash) (deliverystat_settings_info)) > 1
+            or count by (cluster, namespace, job) (count by (cluster, namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
+            or max by (cluster, namespace, job) (deliverystat_warnings{type="settings_differ"}) > 0
         for: 15m
         labels:
           severity: warning
@@ -5736,8 +5843,9 @@ spec:
           description: It has {{ $value | humanize }} records left to restore and will
             not finish within 30 minutes.
           runbook_url: https://runbooks.example/DeliverystatRecoverySlow.md
-          summary: Replica {{ $labels.instance }} of {{ with $labels.namespace }}{{ .
-            }}/{{ end }}{{ $labels.job }} is recovering slowly
+          summary: Replica {{ $labels.instance }} of {{ with $labels.cluster }}{{ . }}/{{
+            end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is recovering
+            slowly
         expr: |
           min_over_time(instance:deliverystat_recovery_remaining_records:sum[10m]) > 0
             and predict_linear(instance:deliverystat_recovery_remaining_records:sum[10m], 1800) > 0
@@ -5749,9 +5857,10 @@ spec:
           description: A replica took part in {{ $value | humanize }} rebalances in 30
             minutes. Each one pauses processing.
           runbook_url: https://runbooks.example/DeliverystatRebalanceStorm.md
-          summary: Group {{ $labels.group }} of {{ with $labels.namespace }}{{ . }}/{{
-            end }}{{ $labels.job }} is rebalancing repeatedly
-        expr: max by (namespace, job, group) (increase(deliverystat_rebalances_total[30m]))
+          summary: Group {{ $labels.group }} of {{ with $labels.cluster }}{{ . }}/{{ end
+            }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rebalancing
+            repeatedly
+        expr: max by (cluster, namespace, job, group) (increase(deliverystat_rebalances_total[30m]))
           > 6
         for: 5m
         labels:
@@ -5761,11 +5870,17 @@ spec:
           description: No replica has been scraped for 5 minutes. The state of the counts
             is unknown.
           runbook_url: https://runbooks.example/DeliverystatAbsent.md
-          summary: Metrics of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} are absent
+          summary: Metrics of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} are absent
         expr: |
-          (group by (namespace, job) (last_over_time(deliverystat_build_info[2h])) unless group by (namespace, job) (deliverystat_build_info))
-            or absent(last_over_time(deliverystat_build_info[2h]))
+          (
+            group by (cluster, namespace, job) (role:deliverystat_declared_replicas:max)
+              or (
+                group by (cluster, namespace, job) (last_over_time(deliverystat_build_info[2h]))
+                  unless on (cluster, namespace, job) last_over_time(role:deliverystat_declared_replicas:max[3h])
+              )
+          ) unless on (cluster, namespace, job) deliverystat_build_info
+            or (absent(last_over_time(deliverystat_build_info[2h])) unless on () last_over_time(role:deliverystat_declared_replicas:max[3h]))
         for: 5m
         labels:
           severity: critical
@@ -5773,8 +5888,8 @@ spec:
         annotations:
           description: '{{ $value | humanizePercentage }} of requests return a 5xx status.'
           runbook_url: https://runbooks.example/DeliverystatAPIErrors.md
-          summary: The API of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} is returning errors
+          summary: The API of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} is returning errors
         expr: job:deliverystat_http_errors:ratio_rate5m > 0.05
         for: 5m
         labels:
@@ -5784,23 +5899,24 @@ spec:
           description: '{{ if $labels.writer }}No replica writes them{{ else }}They are
             {{ $value | humanizeDuration }} late{{ end }}, so consumers do not learn of
             newly stuck or overdue deliveries. {{- range query (printf "group by (cause)
-            (deliverystat_notifications_paused{namespace=%q,job=%q} == 1)" $labels.namespace
-            $labels.job) }} {{- if eq .Labels.cause "profile_changed" }} The profile has
-            changed. Run deliverystat reread. {{- else if eq .Labels.cause "new_source"
-            }} A new source has not been read to its end. Check that the processors can
-            read it. {{- else if eq .Labels.cause "source_behind" }} A busy source has
-            stopped or is behind. Check its producer; deliverystat warnings list names
-            it. {{- else if eq .Labels.cause "backlog" }} The processors are behind. Check
-            their lag. {{- else }} The writer is failing. Its check notifications in /readyz
-            has the cause and the fix. {{- end }}{{ end }}'
+            (deliverystat_notifications_paused{cluster=%q,namespace=%q,job=%q} == 1)"
+            $labels.cluster $labels.namespace $labels.job) }} {{- if eq .Labels.cause
+            "profile_changed" }} The profile has changed. Run deliverystat reread. {{-
+            else if eq .Labels.cause "new_source" }} A new source has not been read to
+            its end. Check that the processors can read it. {{- else if eq .Labels.cause
+            "source_behind" }} A busy source has stopped or is behind. Check its producer;
+            deliverystat warnings list names it. {{- else if eq .Labels.cause "backlog"
+            }} The processors are behind. Check their lag. {{- else }} The writer is failing.
+            Its check notifications in /readyz has the cause and the fix. {{- end }}{{
+            end }}'
           runbook_url: https://runbooks.example/DeliverystatNotificationsBehind.md
-          summary: Notifications of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} are behind
+          summary: Notifications of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with
+            $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
         expr: |
-          max by (namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
-            unless on (namespace, job) deliverystat_notifications_paused{cause="source_interrupted"} == 1
+          max by (cluster, namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
+            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause="source_interrupted"} == 1
             or label_replace(
-              group by (namespace, job) (deliverystat_notification_delay_seconds) unless on (namespace, job) deliverystat_notification_lag_seconds,
+              group by (cluster, namespace, job) (deliverystat_notification_delay_seconds) unless on (cluster, namespace, job) deliverystat_notification_lag_seconds,
               "writer", "missing", "", ""
             )
         for: 10m
@@ -5811,12 +5927,12 @@ spec:
           description: The last successful run was {{ $value | humanizeDuration }} ago.
             Kafka deletes summaries after 7 days.
           runbook_url: https://runbooks.example/DeliverystatArchiveBehind.md
-          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }}
-            has not succeeded for two days'
+          summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days'
         expr: |
-          time() - max by (namespace, cronjob) (
+          time() - max by (cluster, namespace, cronjob) (
             kube_cronjob_status_last_successful_time{cronjob=~".+-summaries-archive"}
-              or on (namespace, cronjob) kube_cronjob_created{cronjob=~".+-summaries-archive"}
+              or on (cluster, namespace, cronjob) kube_cronjob_created{cronjob=~".+-summaries-archive"}
           ) > 2 * 86400
         for: 10m
         labels:
@@ -5826,9 +5942,9 @@ spec:
           description: Three runs of reconcile --record in a row are missing, so lost
             events would go unnoticed.
           runbook_url: https://runbooks.example/DeliverystatComparisonOverdue.md
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job
-            }} are not being compared with the database
-        expr: min by (namespace, job) (deliverystat_comparison_overdue) == 1
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.job }} are not being compared with the database
+        expr: min by (cluster, namespace, job) (deliverystat_comparison_overdue) == 1
         for: 5m
         labels:
           severity: warning
@@ -5837,12 +5953,12 @@ spec:
           description: Its first run started over an hour ago, and no run has recorded
             a comparison with the database.
           runbook_url: https://runbooks.example/DeliverystatComparisonNeverRecorded.md
-          summary: '{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }}
-            has never succeeded'
+          summary: '{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace
+            }}{{ . }}/{{ end }}{{ $labels.cronjob }} has never succeeded'
         expr: |
-          group by (namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-database-comparison"} > 0)
-            unless on (namespace, cronjob) kube_cronjob_status_last_successful_time > 0
-            unless on (namespace) last_over_time(deliverystat_warnings{type="differs_from_database"}[10m]) > 0
+          group by (cluster, namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-database-comparison"} > 0)
+            unless on (cluster, namespace, cronjob) kube_cronjob_status_last_successful_time > 0
+            unless on (cluster, namespace) last_over_time(deliverystat_warnings{type="differs_from_database"}[10m]) > 0
         for: 1h
         labels:
           severity: warning
@@ -5857,11 +5973,11 @@ spec:
           summary: '{{ $value | humanizePercentage }} of the live deliveries {{ with $labels.region
             }}in {{ . }}{{ else }}without a region{{ end }} are stuck'
         expr: |
-          max by (namespace, job, region) (
-            (sum by (namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
-              / sum by (namespace, job, instance, region) (deliverystat_deliveries_by_region)
-              unless on (namespace, job, instance) deliverystat_staleness_seconds > 60
-          ) >= 0.2 unless on (namespace, job) job:deliverystat_feed_interrupted:group
+          max by (cluster, namespace, job, region) (
+            (sum by (cluster, namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
+              / sum by (cluster, namespace, job, instance, region) (deliverystat_deliveries_by_region)
+              unless on (cluster, namespace, job, instance) deliverystat_staleness_seconds > 60
+          ) >= 0.2 unless on (cluster, namespace, job) job:deliverystat_feed_interrupted:group
         for: 10m
         labels:
           severity: warning

@@ -15,14 +15,19 @@ image:
   # -- Names of image pull Secrets.
   pullSecrets: []
 
-# -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required without `kafka.configSecret`).
+# -- Text of the file that you pass to `serve --config`: `--set-file=configFile=deliverystat.yaml`. `config` overrides its settings,
+# and the Secrets that other values name replace its credential files.
+configFile: ""
+
+# -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required without `configFile` or `kafka.configSecret`).
 # Flags that the chart sets (addresses, its Secrets, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
 config:
   kafka-brokers: ""
   # -- How long a terminating pod keeps serving while load balancers remove it. At most 15s.
   drain-delay: 5s
 
-# -- Profile files, mounted as `/etc/deliverystat/profiles/NAME` for `config.profile` and `config.sources`.
+# -- Profile files by name: `--set-file='profiles.acme\.yaml=acme.yaml'`. The settings `profile` and `sources` refer to one by its path,
+# `/etc/deliverystat/profiles/NAME`, or by its name if that has an extension.
 profiles: {}
 
 kafka:
@@ -237,8 +242,12 @@ monitoring:
   # -- Create a ServiceMonitor. Requires Prometheus Operator 0.78 or later.
   enabled: false
   interval: 15s
-  # -- Also create a PrometheusRule. It covers all scraped deployments, so enable it in only one release.
+  # -- Also install the alerts and recording rules. They cover all scraped deployments, so enable them in only one release.
+  # Each release records its wanted number of replicas for them.
   rules: true
+  # -- Value of the label `cluster`, only if a central ruler evaluates the rules on the series of several clusters.
+  # Leave it empty if each cluster's Prometheus evaluates them, and adds `cluster` as an external label.
+  cluster: ""
   # -- PromQL condition, in UTC, for when events are expected from a topic without a usable past. The default is 09:00 to 21:00 in Seoul.
   businessHours: hour() < 12
   # -- Source topics that never raise `DeliverystatInputSilent`. Responses still have the warning `source_silent`.
@@ -260,6 +269,8 @@ monitoring:
     for: 10m
   # -- Create a dashboard ConfigMap for Grafana's sidecar.
   dashboard: false
+  # -- Plugin type of Grafana's data source. Amazon's managed Prometheus has `grafana-amazonprometheus-datasource`, and Azure's `grafana-azureprometheus-datasource`.
+  datasourceType: prometheus
   # -- Labels by which the sidecar selects the ConfigMap.
   dashboardLabels: {grafana_dashboard: "1"}
 

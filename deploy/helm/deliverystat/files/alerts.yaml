@@ -8,11 +8,11 @@ groups:
     rules:
       - alert: DeliverystatStale
         # A failover stalls processing for --session-timeout (30s) plus recovery.
-        expr: max by (namespace, job) (deliverystat_staleness_seconds) > 60
+        expr: max by (cluster, namespace, job) (deliverystat_staleness_seconds) > 60
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are stale
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are stale
           description: A replica serves counts that are up to {{ $value | humanizeDuration }} old.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStale.md
       - alert: DeliverystatCountsUnreliable
@@ -20,28 +20,28 @@ groups:
         # It also raises profile_changed, which gets 30 minutes in all for the rollout and reread.
         # source_silent is DeliverystatInputSilent, and so is the events_ignored that can accompany it.
         expr: |
-          max by (namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
+          max by (cluster, namespace, job, type) (deliverystat_warnings{type!~"settings_differ|profile_changed|source_silent|events_ignored"}) > 0
           or (
-            max by (namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
-            unless on (namespace, job) deliverystat_warnings{type="source_silent"} > 0
+            max by (cluster, namespace, job, type) (deliverystat_warnings{type="events_ignored"}) > 0
+            unless on (cluster, namespace, job) deliverystat_warnings{type="source_silent"} > 0
           )
           or (
-            max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
-            and max by (namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
+            max by (cluster, namespace, job, type) (deliverystat_warnings{type="profile_changed"}) > 0
+            and max by (cluster, namespace, job, type) (deliverystat_warnings{type="profile_changed"} offset 25m) > 0
           )
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} may be wrong
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} may be wrong
           description: Responses include the warning {{ $labels.type }}. Its detail in /v1/counts gives the cause and the fix.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatCountsUnreliable.md
       - alert: DeliverystatTooManyValues
         # The threshold is that of the warning too_many_values.
-        expr: max by (namespace, job, dimension) (deliverystat_dimension_values) > 100000
+        expr: max by (cluster, namespace, job, dimension) (deliverystat_dimension_values) > 100000
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The dimension {{ $labels.dimension }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has too many values
+          summary: The dimension {{ $labels.dimension }} of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has too many values
           description: It has {{ $value | humanize }} values, so it probably holds an ID. Counts are exact, but memory grows with each value.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatTooManyValues.md
       - alert: DeliverystatLagGrowing
@@ -50,30 +50,30 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Lag of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is growing
+          summary: Lag of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is growing
           description: Lag has been at least {{ $value | humanize }} records for 10 minutes and is growing.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatLagGrowing.md
       - alert: DeliverystatStuck
         # The window is short because lag is absent after --max-staleness (5m).
         # A failover takes at most a minute.
-        expr: min_over_time(job:deliverystat_lag_records:sum[2m]) > 0 and on (namespace, job) sum by (namespace, job) (rate(deliverystat_events_total[2m])) == 0
+        expr: min_over_time(job:deliverystat_lag_records:sum[2m]) > 0 and on (cluster, namespace, job) sum by (cluster, namespace, job) (rate(deliverystat_events_total[2m])) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Processing in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has stalled
+          summary: Processing in {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has stalled
           description: At least {{ $value | humanize }} records are waiting, and none was processed for 2 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatStuck.md
       - alert: DeliverystatInputSilent
         # Follows the warning source_silent, which has already waited and knows the usual hours.
         # The window bridges a restart. source!~ exempts some sources; the input has no such label.
         expr: |
-          max by (namespace, job, source) (
+          max by (cluster, namespace, job, source) (
             last_over_time(deliverystat_source_silent{source!~"^$"}[10m]) or last_over_time(deliverystat_source_silent{source=""}[10m])
           ) == 1
         for: 1m
         labels: {severity: warning, type: source_silent}
         annotations:
-          summary: A feed of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has stopped
+          summary: A feed of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has stopped
           description: "{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end }} has no recent events, although it usually has at this time. Check the producers."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputSilent.md
       - alert: DeliverystatInputSilent
@@ -82,157 +82,132 @@ groups:
         # another alert. With sources, each is judged alone; source!~ exempts some.
         expr: |
           (
-            sum by (namespace, job, source) (increase(deliverystat_source_events_total{result!="ignored", source!~"^$"}[30m])) == 0
+            sum by (cluster, namespace, job, source) (increase(deliverystat_source_events_total{result!="ignored", source!~"^$"}[30m])) == 0
               and (
-                max by (namespace, job, source) (deliverystat_source_lag_records) == 0
-                  or sum by (namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
+                max by (cluster, namespace, job, source) (deliverystat_source_lag_records) == 0
+                  or sum by (cluster, namespace, job, source) (increase(deliverystat_source_events_total[30m])) > 0
               )
-            or sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[30m])) == 0
-              and (job:deliverystat_lag_records:sum == 0 or sum by (namespace, job) (increase(deliverystat_events_total[30m])) > 0)
-              unless on (namespace, job) deliverystat_source_events_total
+            or sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[30m])) == 0
+              and (job:deliverystat_lag_records:sum == 0 or sum by (cluster, namespace, job) (increase(deliverystat_events_total[30m])) > 0)
+              unless on (cluster, namespace, job) deliverystat_source_events_total
           ) and on () deliverystat:business_hours
-            unless on (namespace, job, source) last_over_time(deliverystat_source_silent[10m])
+            unless on (cluster, namespace, job, source) last_over_time(deliverystat_source_silent[10m])
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: No events reach {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} during business hours
+          summary: No events reach {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} during business hours
           description: "{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end }} has had no events for 30 minutes, although it is being consumed. Check the producers."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputSilent.md
       - alert: DeliverystatCountDrift
         # A drift persists for at least 15 minutes, and until the next audit.
-        expr: max by (namespace, job, status) (abs(deliverystat_count_drift)) > 0
+        expr: max by (cluster, namespace, job, status) (abs(deliverystat_count_drift)) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has drifted
+          summary: Count of {{ $labels.status }} in {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has drifted
           description: The last audit found and corrected a difference of {{ $value }}.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatCountDrift.md
       - alert: DeliverystatAuditNotRunning
         # 26 hours allows for a late daily audit. One replica's success is enough.
-        expr: time() - max by (namespace, job) (deliverystat_audit_last_success_timestamp_seconds) > 26 * 3600
+        expr: time() - max by (cluster, namespace, job) (deliverystat_audit_last_success_timestamp_seconds) > 26 * 3600
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not being audited
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not being audited
           description: The last successful audit was {{ $value | humanizeDuration }} ago.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAuditNotRunning.md
       - alert: DeliverystatNegativeCount
         # Fires on a single sample; the window covers a missed scrape.
         expr: |
-          min by (namespace, job, status) (min_over_time(deliverystat_deliveries[5m])) < 0
-            or min by (namespace, job, status) (min_over_time(deliverystat_closed_deliveries[5m])) < 0
+          min by (cluster, namespace, job, status) (min_over_time(deliverystat_deliveries[5m])) < 0
+            or min by (cluster, namespace, job, status) (min_over_time(deliverystat_closed_deliveries[5m])) < 0
         for: 0s
         labels: {severity: critical}
         annotations:
-          summary: Count of {{ $labels.status }} in {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is negative
+          summary: Count of {{ $labels.status }} in {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is negative
           description: A replica exported a count of {{ $value }}.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNegativeCount.md
       - alert: DeliverystatDeadLetters
-        expr: sum by (namespace, job, reason) (increase(deliverystat_dead_letters_total[15m])) > 0
+        expr: sum by (cluster, namespace, job, reason) (increase(deliverystat_dead_letters_total[15m])) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rejecting records: {{ $labels.reason }}"
+          summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rejecting records: {{ $labels.reason }}"
           description: About {{ $value | humanize }} records went to the dead letter topic in the last 15 minutes and are not counted.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatDeadLetters.md
       - alert: DeliverystatNoReadyReplica
-        # The roles api and counts export stream_clients from startup on, and only
-        # api exports limits_version. Each role has its own clients.
-        # A simultaneous restart of all replicas takes up to a minute.
-        # A target that is down has the role that it last had. If all are down,
-        # DeliverystatAbsent fires instead.
-        expr: |
-          (
-            label_replace(max by (namespace, job) (
-              (deliverystat_ready and deliverystat_limits_version)
-                or (up == 0 and last_over_time(deliverystat_limits_version[2h]))
-            ), "role", "api", "", "")
-            or label_replace(max by (namespace, job) (
-              (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version)
-                or (up == 0 and last_over_time(deliverystat_stream_clients[2h]) unless last_over_time(deliverystat_limits_version[2h]))
-            ), "role", "counts", "", "")
-          ) == 0 and on (namespace, job) deliverystat_ready
+        # Each role has its own clients. A simultaneous restart of all replicas takes up to a minute.
+        # If no replica is scraped, DeliverystatAbsent fires instead.
+        expr: role:deliverystat_ready:sum{role=~"api|counts"} == 0 and on (cluster, namespace, job) deliverystat_ready
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No replica of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} with the role {{ $labels.role }} is ready
-          description: All replicas with this role are down or have not recovered. Their clients get no counts.
+          summary: No replica of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} with the role {{ $labels.role }} is ready
+          description: All replicas with this role are down, not scheduled, or have not recovered. Their clients get no counts.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNoReadyReplica.md
       - alert: DeliverystatNoRedundancy
-        # Requires a down or unready target, so scale-downs and single-replica
-        # deployments do not fire. A rollout takes only minutes per replica.
-        # It counts the roles api, counts and processors separately. A target that is
-        # down has the roles that it had in the last two hours, or else any role.
+        # A deployment that should have one replica does not fire. A rollout takes only minutes per replica.
+        # For the other roles, DeliverystatNoReadyReplica reports that none is left.
         expr: |
-          (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_limits_version) == 1
-              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
-                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_limits_version[2h])))
-          ) or (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_stream_clients unless deliverystat_limits_version) == 1
-              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
-                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_stream_clients[2h]))
-                unless last_over_time(deliverystat_limits_version[2h]))
-          ) or (
-            count by (namespace, job) (deliverystat_ready == 1 and deliverystat_abandoned_total) == 1
-              and on (namespace, job) ((up == 0 or deliverystat_ready == 0)
-                unless (last_over_time(deliverystat_ready[2h]) unless last_over_time(deliverystat_abandoned_total[2h])))
-          )
+          group by (cluster, namespace, job) (
+            (role:deliverystat_ready:sum == 1 or role:deliverystat_ready:sum{role="processors"} == 0)
+              and role:deliverystat_wanted_replicas:max > 1
+          ) and on (cluster, namespace, job) deliverystat_ready
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has one replica left"
-          description: A replica has been down or unready for 10 minutes. If the last one fails, the API becomes unavailable or counting stalls.
+          summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} has no spare replica"
+          description: For 10 minutes, at most one replica of a role has been ready. Without that one, the API is unavailable or counting stalls.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNoRedundancy.md
       - alert: DeliverystatReplicasDisagree
         # Scrapes are not simultaneous, so values differ while counts change, but
         # the 10-minute ranges of healthy replicas always overlap.
         expr: |
-          max by (namespace, job, status) (min_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries)
-            - min by (namespace, job, status) (max_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries) > 0
+          max by (cluster, namespace, job, status) (min_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries)
+            - min by (cluster, namespace, job, status) (max_over_time(deliverystat_deliveries[10m]) and deliverystat_deliveries) > 0
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} disagree about {{ $labels.status }}
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} disagree about {{ $labels.status }}
           description: Over 10 minutes, one replica's lowest count exceeded another's highest by {{ $value }}.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatReplicasDisagree.md
       - alert: DeliverystatLimitsDiffer
         # Changes propagate within a second. A replica that lacks one after five
         # minutes cannot read the desk topic.
         expr: |
-          max by (namespace, job) (min_over_time(deliverystat_limits_version[5m]) and deliverystat_limits_version)
-            - min by (namespace, job) (deliverystat_limits_version) > 0
+          max by (cluster, namespace, job) (min_over_time(deliverystat_limits_version[5m]) and deliverystat_limits_version)
+            - min by (cluster, namespace, job) (deliverystat_limits_version) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} use different stuck thresholds
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} use different stuck thresholds
           description: A replica is missing the last {{ $value }} threshold changes, so it reports different stuck deliveries.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatLimitsDiffer.md
       - alert: DeliverystatInputLost
         # Losses usually occur during downtime and are counted before the first
         # scrape, so a new series can start above 0 and never increase.
         expr: |
-          sum by (namespace, job) (increase(deliverystat_input_lost_total[1h]) or increase(deliverystat_source_lost_total[1h])) > 0
-            or sum by (namespace, job) (
+          sum by (cluster, namespace, job) (increase(deliverystat_input_lost_total[1h]) or increase(deliverystat_source_lost_total[1h])) > 0
+            or sum by (cluster, namespace, job) (
               deliverystat_input_lost_total unless deliverystat_input_lost_total offset 1h
                 or deliverystat_source_lost_total unless deliverystat_source_lost_total offset 1h
             ) > 0
         for: 0s
         labels: {severity: critical}
         annotations:
-          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} lost input"
+          summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} lost input"
           description: About {{ $value | humanize }} offsets of the input or a source were deleted before they were read.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputLost.md
       - alert: DeliverystatSourceStuck
         # Isolated failures recover automatically. This requires a failure in every
         # five-minute window, or an equally long schema registry outage.
         expr: |
-          sum by (namespace, job, group) (increase(deliverystat_attempts_total{group=~".*normalize-.+"}[5m])) > 0
-            or max by (namespace, job, group) (label_replace(deliverystat_source_waiting_seconds, "group", "normalize-$1", "source", "(.+)")) > 60
+          sum by (cluster, namespace, job, group) (increase(deliverystat_attempts_total{group=~".*normalize-.+"}[5m])) > 0
+            or max by (cluster, namespace, job, group) (label_replace(deliverystat_source_waiting_seconds, "group", "normalize-$1", "source", "(.+)")) > 60
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} cannot read a source: {{ $labels.group }}"
+          summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} cannot read a source: {{ $labels.group }}"
           description: For 15 minutes, this source's consumer group has been failing repeatedly or waiting for a schema. Its events are not being counted.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatSourceStuck.md
       - alert: DeliverystatOpenTransaction
@@ -240,33 +215,33 @@ groups:
         # a hanging one keeps the minimum over ten minutes at or above the maximum
         # of the previous ten.
         expr: |
-          max by (namespace, job, partition) (min_over_time(deliverystat_open_transaction_records[10m])
+          max by (cluster, namespace, job, partition) (min_over_time(deliverystat_open_transaction_records[10m])
             >= max_over_time(deliverystat_open_transaction_records[10m] offset 10m) > 0)
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: An open transaction blocks input partition {{ $labels.partition }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}
+          summary: An open transaction blocks input partition {{ $labels.partition }} of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }}
           description: At least {{ $value | humanize }} records have been waiting behind an open transaction for 10 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatOpenTransaction.md
       - alert: DeliverystatDuplicateInstance
         # A rescheduled pod can leave a series behind for 5 minutes.
-        expr: count by (namespace, job, instance_id) (deliverystat_replica_info) > 1
+        expr: count by (cluster, namespace, job, instance_id) (deliverystat_replica_info) > 1
         for: 6m
         labels: {severity: warning}
         annotations:
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} share the instance ID {{ $labels.instance_id }}
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} share the instance ID {{ $labels.instance_id }}
           description: "{{ $value }} processes use this --instance-id and keep fencing each other."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatDuplicateInstance.md
       - alert: DeliverystatSettingsDiffer
         # Longer than a rollout that changes settings.
         expr: |
-          count by (namespace, job) (count by (namespace, job, hash) (deliverystat_settings_info)) > 1
-            or count by (namespace, job) (count by (namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
-            or max by (namespace, job) (deliverystat_warnings{type="settings_differ"}) > 0
+          count by (cluster, namespace, job) (count by (cluster, namespace, job, hash) (deliverystat_settings_info)) > 1
+            or count by (cluster, namespace, job) (count by (cluster, namespace, job, sources_hash) (deliverystat_settings_info{sources_hash!=""})) > 1
+            or max by (cluster, namespace, job) (deliverystat_warnings{type="settings_differ"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Replicas of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} have different settings
+          summary: Replicas of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} have different settings
           description: Replicas differ from each other or from the table in their counting settings, sources or profiles.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatSettingsDiffer.md
       - alert: DeliverystatRecoverySlow
@@ -277,29 +252,36 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Replica {{ $labels.instance }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is recovering slowly
+          summary: Replica {{ $labels.instance }} of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is recovering slowly
           description: It has {{ $value | humanize }} records left to restore and will not finish within 30 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRecoverySlow.md
       - alert: DeliverystatRebalanceStorm
         # A scale-out or failover causes one or two rebalances; a rolling restart
         # of static members causes none.
-        expr: max by (namespace, job, group) (increase(deliverystat_rebalances_total[30m])) > 6
+        expr: max by (cluster, namespace, job, group) (increase(deliverystat_rebalances_total[30m])) > 6
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Group {{ $labels.group }} of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rebalancing repeatedly
+          summary: Group {{ $labels.group }} of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is rebalancing repeatedly
           description: A replica took part in {{ $value | humanize }} rebalances in 30 minutes. Each one pauses processing.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRebalanceStorm.md
       - alert: DeliverystatAbsent
-        # Fires per deployment seen in the last two hours. The second clause fires,
-        # without labels, if Prometheus has seen none.
+        # The first clause is for a deployment that declares its replicas, and ends with the declaration.
+        # The second is for any other that was seen in the last two hours. Its longer window outlasts
+        # the last scrape of an uninstalled release. The third fires, without labels, if there is no deployment at all.
         expr: |
-          (group by (namespace, job) (last_over_time(deliverystat_build_info[2h])) unless group by (namespace, job) (deliverystat_build_info))
-            or absent(last_over_time(deliverystat_build_info[2h]))
+          (
+            group by (cluster, namespace, job) (role:deliverystat_declared_replicas:max)
+              or (
+                group by (cluster, namespace, job) (last_over_time(deliverystat_build_info[2h]))
+                  unless on (cluster, namespace, job) last_over_time(role:deliverystat_declared_replicas:max[3h])
+              )
+          ) unless on (cluster, namespace, job) deliverystat_build_info
+            or (absent(last_over_time(deliverystat_build_info[2h])) unless on () last_over_time(role:deliverystat_declared_replicas:max[3h]))
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Metrics of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are absent
+          summary: Metrics of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are absent
           description: No replica has been scraped for 5 minutes. The state of the counts is unknown.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAbsent.md
       - alert: DeliverystatAPIErrors
@@ -308,7 +290,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The API of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is returning errors
+          summary: The API of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} is returning errors
           description: "{{ $value | humanizePercentage }} of requests return a 5xx status."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatAPIErrors.md
       - alert: DeliverystatNotificationsBehind
@@ -317,20 +299,20 @@ groups:
         # Every processor with --notify exports the delay, and only the writer the lag.
         # A rollout that adds the flag has no writer until it reaches the owner of the counts.
         expr: |
-          max by (namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
-            unless on (namespace, job) deliverystat_notifications_paused{cause="source_interrupted"} == 1
+          max by (cluster, namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
+            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause="source_interrupted"} == 1
             or label_replace(
-              group by (namespace, job) (deliverystat_notification_delay_seconds) unless on (namespace, job) deliverystat_notification_lag_seconds,
+              group by (cluster, namespace, job) (deliverystat_notification_delay_seconds) unless on (cluster, namespace, job) deliverystat_notification_lag_seconds,
               "writer", "missing", "", ""
             )
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Notifications of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
+          summary: Notifications of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
           description: >-
             {{ if $labels.writer }}No replica writes them{{ else }}They are {{ $value | humanizeDuration }} late{{ end }},
             so consumers do not learn of newly stuck or overdue deliveries.
-            {{- range query (printf "group by (cause) (deliverystat_notifications_paused{namespace=%q,job=%q} == 1)" $labels.namespace $labels.job) }}
+            {{- range query (printf "group by (cause) (deliverystat_notifications_paused{cluster=%q,namespace=%q,job=%q} == 1)" $labels.cluster $labels.namespace $labels.job) }}
             {{- if eq .Labels.cause "profile_changed" }} The profile has changed. Run deliverystat reread.
             {{- else if eq .Labels.cause "new_source" }} A new source has not been read to its end. Check that the processors can read it.
             {{- else if eq .Labels.cause "source_behind" }} A busy source has stopped or is behind. Check its producer; deliverystat warnings list names it.
@@ -342,36 +324,36 @@ groups:
         # Finished jobs export no metrics, so this uses kube-state-metrics. A job
         # that has never succeeded is measured from its creation.
         expr: |
-          time() - max by (namespace, cronjob) (
+          time() - max by (cluster, namespace, cronjob) (
             kube_cronjob_status_last_successful_time{cronjob=~".+-summaries-archive"}
-              or on (namespace, cronjob) kube_cronjob_created{cronjob=~".+-summaries-archive"}
+              or on (cluster, namespace, cronjob) kube_cronjob_created{cronjob=~".+-summaries-archive"}
           ) > 2 * 86400
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days"
+          summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has not succeeded for two days"
           description: The last successful run was {{ $value | humanizeDuration }} ago. Kafka deletes summaries after 7 days.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatArchiveBehind.md
       - alert: DeliverystatComparisonOverdue
         # The gauge exists only after a recorded comparison, and has already waited for three intervals.
         # One replica that knows a newer run is enough: the others then cannot read the desk topic.
-        expr: min by (namespace, job) (deliverystat_comparison_overdue) == 1
+        expr: min by (cluster, namespace, job) (deliverystat_comparison_overdue) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Counts of {{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not being compared with the database
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not being compared with the database
           description: Three runs of reconcile --record in a row are missing, so lost events would go unnoticed.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatComparisonOverdue.md
       - alert: DeliverystatComparisonNeverRecorded
         # The service learns of the job only from its first verdict, so this uses kube-state-metrics.
         # While differs_from_database holds, a run records its verdict and still exits with 1.
         expr: |
-          group by (namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-database-comparison"} > 0)
-            unless on (namespace, cronjob) kube_cronjob_status_last_successful_time > 0
-            unless on (namespace) last_over_time(deliverystat_warnings{type="differs_from_database"}[10m]) > 0
+          group by (cluster, namespace, cronjob) (kube_cronjob_status_last_schedule_time{cronjob=~".+-database-comparison"} > 0)
+            unless on (cluster, namespace, cronjob) kube_cronjob_status_last_successful_time > 0
+            unless on (cluster, namespace) last_over_time(deliverystat_warnings{type="differs_from_database"}[10m]) > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has never succeeded"
+          summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has never succeeded"
           description: Its first run started over an hour ago, and no run has recorded a comparison with the database.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatComparisonNeverRecorded.md

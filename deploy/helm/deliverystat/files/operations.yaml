@@ -9,11 +9,11 @@ groups:
         # On a replica that is behind, every delivery looks stuck; DeliverystatStale reports that.
         # So it does when a feed stops; DeliverystatInputSilent reports that.
         expr: |
-          max by (namespace, job, region) (
-            (sum by (namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
-              / sum by (namespace, job, instance, region) (deliverystat_deliveries_by_region)
-              unless on (namespace, job, instance) deliverystat_staleness_seconds > 60
-          ) >= 0.2 unless on (namespace, job) job:deliverystat_feed_interrupted:group
+          max by (cluster, namespace, job, region) (
+            (sum by (cluster, namespace, job, instance, region) (deliverystat_stuck_deliveries_by_region{region!="_other"}) >= 10)
+              / sum by (cluster, namespace, job, instance, region) (deliverystat_deliveries_by_region)
+              unless on (cluster, namespace, job, instance) deliverystat_staleness_seconds > 60
+          ) >= 0.2 unless on (cluster, namespace, job) job:deliverystat_feed_interrupted:group
         for: 10m
         labels: {severity: warning, team: operations}
         annotations:

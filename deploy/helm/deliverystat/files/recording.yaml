@@ -1,35 +1,35 @@
 # Queries shared by alerts and dashboards. Gauges that are equal on all replicas
 # are aggregated with max; per-replica values are summed. The rules preserve
-# namespace and job, which keeps deployments apart.
+# cluster, namespace and job, which keeps deployments apart.
 groups:
   - name: deliverystat-recording
     rules:
       - record: status:deliverystat_deliveries:max
-        expr: max by (namespace, job, status) (deliverystat_deliveries)
+        expr: max by (cluster, namespace, job, status) (deliverystat_deliveries)
       - record: status:deliverystat_closed_deliveries:max
-        expr: max by (namespace, job, status) (deliverystat_closed_deliveries)
+        expr: max by (cluster, namespace, job, status) (deliverystat_closed_deliveries)
       - record: status:deliverystat_stuck_deliveries:max
-        expr: max by (namespace, job, status) (deliverystat_stuck_deliveries)
+        expr: max by (cluster, namespace, job, status) (deliverystat_stuck_deliveries)
       - record: status:deliverystat_closed_today_deliveries:max
-        expr: max by (namespace, job, status, time_zone) (deliverystat_closed_today_deliveries)
+        expr: max by (cluster, namespace, job, status, time_zone) (deliverystat_closed_today_deliveries)
       - record: status:deliverystat_promised_deliveries:max
-        expr: max by (namespace, job, status) (deliverystat_promised_deliveries)
+        expr: max by (cluster, namespace, job, status) (deliverystat_promised_deliveries)
       - record: status:deliverystat_overdue_deliveries:max
-        expr: max by (namespace, job, status) (deliverystat_overdue_deliveries)
+        expr: max by (cluster, namespace, job, status) (deliverystat_overdue_deliveries)
       - record: status:deliverystat_at_risk_deliveries:max
-        expr: max by (namespace, job, status) (deliverystat_at_risk_deliveries)
+        expr: max by (cluster, namespace, job, status) (deliverystat_at_risk_deliveries)
       - record: promise:deliverystat_successful_deliveries:max
-        expr: max by (namespace, job, promise) (deliverystat_successful_deliveries)
+        expr: max by (cluster, namespace, job, promise) (deliverystat_successful_deliveries)
       - record: job:deliverystat_lag_records:sum
-        expr: sum by (namespace, job) (max by (namespace, job, partition) (deliverystat_lag_records))
+        expr: sum by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (deliverystat_lag_records))
       - record: job:deliverystat_events:rate5m
-        expr: sum by (namespace, job) (rate(deliverystat_events_total[5m]))
+        expr: sum by (cluster, namespace, job) (rate(deliverystat_events_total[5m]))
       - record: instance:deliverystat_recovery_remaining_records:sum
-        expr: sum by (namespace, job, instance) (deliverystat_recovery_remaining_records)
+        expr: sum by (cluster, namespace, job, instance) (deliverystat_recovery_remaining_records)
       - record: job:deliverystat_http_errors:ratio_rate5m
         expr: |
-          sum by (namespace, job) (rate(deliverystat_http_request_duration_seconds_count{code=~"5.."}[5m]))
-            / sum by (namespace, job) (rate(deliverystat_http_request_duration_seconds_count[5m]))
+          sum by (cluster, namespace, job) (rate(deliverystat_http_request_duration_seconds_count{code=~"5.."}[5m]))
+            / sum by (cluster, namespace, job) (rate(deliverystat_http_request_duration_seconds_count[5m]))
       # 09:00 to 21:00 in Seoul, every day; Prometheus uses UTC. Set your own hours
       # here: the series must exist only while events are expected.
       - record: deliverystat:business_hours
@@ -43,15 +43,69 @@ groups:
       # of several sources is interrupted.
       - record: job:deliverystat_feed_interrupted:group
         expr: |
-          group by (namespace, job, alertname) (
+          group by (cluster, namespace, job, alertname) (
             ALERTS{alertname="DeliverystatInputSilent"}
               or deliverystat_source_interrupted{source!~"^$"} == 1
               or deliverystat_source_interrupted{source=""} == 1
               or (
                 last_over_time(job:deliverystat_feed_interrupted:group{alertname!=""}[10m])
                   or max_over_time(
-                    (count_over_time((sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6)[2h:10m]
+                    (count_over_time((sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[10m])) > 0)[80m:10m]) >= 6)[2h:10m]
                   )
               )
-              and on (namespace, job) sum by (namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
+              and on (cluster, namespace, job) sum by (cluster, namespace, job) (increase(deliverystat_events_total{result!~"ignored|reread"}[15m])) == 0
           )
+  - name: deliverystat-roles
+    rules:
+      # The chart records deliverystat:declared_replicas for each release. A declaration without the label
+      # cluster is left out if the replicas have one, because it could belong to any cluster.
+      - record: role:deliverystat_declared_replicas:max
+        expr: |
+          max by (cluster, namespace, job, role, separate) (
+            last_over_time(deliverystat:declared_replicas{cluster!=""}[2m])
+              or (
+                last_over_time(deliverystat:declared_replicas{cluster=""}[2m])
+                  unless on (namespace, job) last_over_time(deliverystat_build_info{cluster!=""}[2h])
+              )
+          )
+      # 1 for each ready replica of a role, and 0 for the others. The metrics that a replica exports from
+      # startup on show its roles. A target that is down has the roles that it had in the last two hours.
+      - record: instance_role:deliverystat_ready:max
+        labels: {role: processors}
+        expr: |
+          max by (cluster, namespace, job, instance) (
+            (deliverystat_ready and deliverystat_abandoned_total)
+              or (up == 0 and last_over_time(deliverystat_abandoned_total[2h]))
+          )
+      # Beside separate API pods, processors can have the role api too, but they get no requests.
+      - record: instance_role:deliverystat_ready:max
+        labels: {role: api}
+        expr: |
+          max by (cluster, namespace, job, instance) (
+            (deliverystat_ready and deliverystat_limits_version)
+              or (up == 0 and last_over_time(deliverystat_limits_version[2h]))
+          ) unless on (cluster, namespace, job, instance) (
+            instance_role:deliverystat_ready:max{role="processors"}
+              and on (cluster, namespace, job) role:deliverystat_declared_replicas:max{separate="true"}
+          )
+      - record: instance_role:deliverystat_ready:max
+        labels: {role: counts}
+        expr: |
+          max by (cluster, namespace, job, instance) (
+            (deliverystat_ready and deliverystat_stream_clients unless deliverystat_limits_version)
+              or (up == 0 and last_over_time(deliverystat_stream_clients[2h]) unless last_over_time(deliverystat_limits_version[2h]))
+          )
+      # Without a declaration, the scrape targets are the wanted replicas. One whose roles are unknown may have any.
+      - record: role:deliverystat_wanted_replicas:max
+        expr: |
+          max by (cluster, namespace, job, role) (role:deliverystat_declared_replicas:max)
+            or on (cluster, namespace, job) (
+              count by (cluster, namespace, job, role) (instance_role:deliverystat_ready:max)
+                + on (cluster, namespace, job) group_left ()
+                  count by (cluster, namespace, job) (up == 0 unless last_over_time(deliverystat_ready[2h]))
+              or count by (cluster, namespace, job, role) (instance_role:deliverystat_ready:max)
+            )
+      - record: role:deliverystat_ready:sum
+        expr: |
+          (sum by (cluster, namespace, job, role) (instance_role:deliverystat_ready:max) and role:deliverystat_wanted_replicas:max)
+            or 0 * role:deliverystat_wanted_replicas:max

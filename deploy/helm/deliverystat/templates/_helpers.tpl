@@ -41,11 +41,11 @@ helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name 
 {{- end }}
 
 {{- define "deliverystat.defaultInput" -}}
-{{- .Values.config | dig "topic-prefix" "" }}delivery-events
+{{- include "deliverystat.settings" . | fromYaml | dig "topic-prefix" "" }}delivery-events
 {{- end }}
 
 {{- define "deliverystat.input" -}}
-{{- .Values.config | dig "events-topic" "" | default (include "deliverystat.defaultInput" .) -}}
+{{- include "deliverystat.settings" . | fromYaml | dig "events-topic" "" | default (include "deliverystat.defaultInput" .) -}}
 {{- end }}
 
 {{- /*
@@ -71,7 +71,8 @@ and shortens the retention. Neither can be undone, and a topic with another name
 
 {{- /* The settings as the file that --config names. */ -}}
 {{- define "deliverystat.config" -}}
-{{- $c := deepCopy .Values.config -}}
+{{- $c := include "deliverystat.settings" . | fromYaml -}}
+{{- include "deliverystat.locateProfiles" (dict "root" . "settings" $c) -}}
 {{- $secrets := "/etc/deliverystat/secrets" -}}
 {{- $_ := set $c "log-format" ($c | dig "log-format" "json") -}}
 {{- $_ := set $c "http-address" ":8080" -}}
@@ -80,7 +81,6 @@ and shortens the retention. Neither can be undone, and a topic with another name
 {{- if .Values.kafka.configSecret }}
 {{- $_ := set $c "kafka-config-file" (printf "%s/%s" (include "deliverystat.kafkaConfigPath" .) (.Values.kafka.configKey | default "client.properties")) }}
 {{- end }}
-{{- if not (get $c "kafka-brokers") }}{{ $_ := unset $c "kafka-brokers" }}{{ end }}
 {{- with .Values.kafka.tls }}
 {{- if .caSecret }}{{ $_ := set $c "kafka-tls-ca-file" (printf "%s/kafka-ca/%s" $secrets .caKey) }}{{ end }}
 {{- if .clientSecret }}
@@ -91,7 +91,7 @@ and shortens the retention. Neither can be undone, and a topic with another name
 {{- with .Values.kafka.sasl }}
 {{- if .mechanism }}{{ $_ := set $c "kafka-sasl-mechanism" .mechanism }}{{ end }}
 {{- if .user }}{{ $_ := set $c "kafka-sasl-user" .user }}{{ end }}
-{{- $token := and (eq .mechanism "OAUTHBEARER") (not ($c | dig "kafka-sasl-token-url" "")) -}}
+{{- $token := and (eq (get $c "kafka-sasl-mechanism") "OAUTHBEARER") (not ($c | dig "kafka-sasl-token-url" "")) -}}
 {{- if and $token .secret $.Values.kafka.configSecret }}
 {{- fail "kafka.sasl.secret would be sent to the brokers as the token, even if kafka.configSecret names a token endpoint: put the client secret into that file, or set config.kafka-sasl-token-url" }}
 {{- end }}
@@ -112,6 +112,7 @@ and shortens the retention. Neither can be undone, and a topic with another name
 {{- $_ := set $c "http-tls-cert-file" (printf "%s/api-tls/tls.crt" $secrets) }}
 {{- $_ := set $c "http-tls-key-file" (printf "%s/api-tls/tls.key" $secrets) }}
 {{- end }}
+{{- include "deliverystat.refuseLocalFiles" (dict "root" . "settings" $c) }}
 {{- toYaml $c }}
 {{- end }}
 

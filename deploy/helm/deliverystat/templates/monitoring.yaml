@@ -25,7 +25,8 @@ spec:
           sourceLabels: [__name__, exported_service]
           regex: deliverystat_[a-z_]*_service;(.*)
           targetLabel: service
-{{- if .Values.monitoring.rules }}
+{{- /* A release without the alerts declares its replicas to those of another, unless the cluster has no such kind. */}}
+{{- if or .Values.monitoring.rules (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule") }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -36,6 +37,8 @@ metadata:
     {{- with .Values.monitoring.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 spec:
   groups:
+    {{- include "deliverystat.declaredReplicas" . | nindent 4 }}
+    {{- if .Values.monitoring.rules }}
     {{- range list "recording" "alerts" }}
     {{- $rules := $.Files.Get (printf "files/%s.yaml" .) | replace "https://deliverystat.example/runbooks" $.Values.monitoring.runbookURL }}
     {{- with $.Values.monitoring.silentSources }}
@@ -50,9 +53,11 @@ spec:
     {{- toYaml ($rules | fromYaml).groups | nindent 4 }}
     {{- end }}
     {{- end }}
+    {{- end }}
 {{- end }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
+{{- $type := .Values.monitoring.datasourceType | default "prometheus" | quote }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -63,7 +68,7 @@ metadata:
     {{- with .Values.monitoring.dashboardLabels }}{{ toYaml . | nindent 4 }}{{ end }}
 data:
   deliverystat.json: |
-    {{- .Files.Get "files/deliverystat.json" | replace "http://localhost:8080" $board | nindent 4 }}
+    {{- .Files.Get "files/deliverystat.json" | replace "http://localhost:8080" $board | replace `"prometheus"` $type | nindent 4 }}
   deliverystat-health.json: |
-    {{- .Files.Get "files/deliverystat-health.json" | nindent 4 }}
+    {{- .Files.Get "files/deliverystat-health.json" | replace `"prometheus"` $type | nindent 4 }}
 {{- end }}

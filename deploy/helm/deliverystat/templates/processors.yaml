@@ -1,6 +1,6 @@
 {{- $volume := dict "name" "state" "emptyDir" (dict "sizeLimit" .Values.persistence.size) -}}
 {{- /* Any processor may come to write the history and the notifications, for which it needs the rows of the role api. */ -}}
-{{- $allRows := or (not .Values.api.separate) .Values.api.stuckHistory .Values.config.notify -}}
+{{- $allRows := or (not .Values.api.separate) .Values.api.stuckHistory (include "deliverystat.settings" . | fromYaml).notify -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

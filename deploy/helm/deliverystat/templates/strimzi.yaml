@@ -1,11 +1,12 @@
 {{- if .Values.strimzi.enabled -}}
 {{- $s := .Values.strimzi -}}
+{{- $settings := include "deliverystat.settings" . | fromYaml -}}
 {{- $name := include "deliverystat.name" . -}}
 {{- $namespace := $s.namespace | default .Release.Namespace -}}
-{{- $prefix := .Values.config | dig "topic-prefix" "" -}}
+{{- $prefix := $settings | dig "topic-prefix" "" -}}
 {{- $input := include "deliverystat.input" . -}}
-{{- $desk := .Values.config | dig "desk-topic" "" | default (print $prefix "delivery-desk") -}}
-{{- $history := .Values.config | dig "history-topic" "" | default (print $prefix "counts-history") -}}
+{{- $desk := $settings | dig "desk-topic" "" | default (print $prefix "delivery-desk") -}}
+{{- $history := $settings | dig "history-topic" "" | default (print $prefix "counts-history") -}}
 {{- $hour := 3600000 -}}
 {{- $compact := dict "cleanup.policy" "compact" "min.compaction.lag.ms" (mul 2 $hour) "delete.retention.ms" (mul 168 $hour) "segment.bytes" 134217728 -}}
 {{- $inputHours := $s.inputRetention | trimSuffix "h" | trimSuffix "d" | int | mul (hasSuffix "d" $s.inputRetention | ternary 24 1) -}}
@@ -18,7 +19,7 @@
   (dict "name" (print $prefix "delivery-summaries") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 168 $hour)))
   (dict "name" $desk "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))
   (dict "name" $history "partitions" 1 "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 864 $hour) "message.timestamp.type" "LogAppendTime")) -}}
-{{- if .Values.config.notify -}}
+{{- if $settings.notify -}}
 {{- $topics = concat $topics (list
   (dict "name" (print $prefix "delivery-notifications") "partitions" $s.partitions "config" (dict "cleanup.policy" "delete" "retention.ms" (mul 168 $hour)))
   (dict "name" (print $prefix "delivery-notifications-open") "partitions" 1 "config" (merge (dict "segment.bytes" 16777216) $compact))) -}}
@@ -54,7 +55,7 @@ spec:
 {{- end }}
 {{- if $s.user.enabled }}
 {{- $sources := list -}}
-{{- range kindIs "string" (.Values.config | dig "sources" list) | ternary (splitList "," (.Values.config | dig "sources" "" | toString)) (.Values.config | dig "sources" list) }}
+{{- range kindIs "string" ($settings | dig "sources" list) | ternary (splitList "," ($settings | dig "sources" "" | toString)) ($settings | dig "sources" list) }}
 {{- with regexReplaceAll "=.*" . "" | trim }}{{ $sources = append $sources . }}{{ end }}
 {{- end }}
 ---
@@ -86,7 +87,7 @@ spec:
       {{- end }}
       - resource: {type: transactionalId, name: {{ $desk }}/, patternType: prefix}
         operations: [Write]
-      {{- if .Values.config.notify }}
+      {{- if $settings.notify }}
       - resource: {type: topic, name: {{ $prefix }}delivery-notifications, patternType: literal}
         operations: [Write, DescribeConfigs]
       - resource: {type: topic, name: {{ $prefix }}delivery-notifications-open, patternType: literal}

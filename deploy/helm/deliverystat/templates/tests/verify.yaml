@@ -24,7 +24,7 @@ spec:
         - verify
         - --config=/etc/deliverystat/config/deliverystat.yaml
         {{- /* With sign-in and no tokens, it cannot call the API, and checks the counts table. */}}
-        {{- if or .Values.api.tokenSecret (not (get .Values.config "api-jwt-issuer")) }}
+        {{- if or .Values.api.tokenSecret (not (get (include "deliverystat.settings" . | fromYaml) "api-jwt-issuer")) }}
         - --url={{ .Values.tests.url | default (printf "%s://%s:%v" (include "deliverystat.scheme" .) (include "deliverystat.name" .) .Values.service.port) }}
         {{- if .Values.api.tlsSecret }}
         - --api-ca-file=/etc/deliverystat/secrets/api-tls/tls.crt
