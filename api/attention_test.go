@@ -22,6 +22,7 @@ func TestAttentionCombinesWithOtherFilters(t *testing.T) {
 	for query, want := range map[string]selection{
 		"attention=true":                {attention.Any, true, attention.ByUrgency},
 		"attention=true&order=urgency":  {attention.Any, true, attention.ByUrgency},
+		"attention=true&order=priority": {attention.Any, true, attention.ByPriority},
 		"attention=true&order=id":       {attention.Any, true, codecs.ByID},
 		"attention=true&older_than=1h":  {attention.Any, true, attention.ByUrgency},
 		"attention=true&stuck=true":     {codecs.NotJudged, true, attention.ByUrgency},
@@ -42,7 +43,8 @@ func TestAttentionRejectsWhatItCannotList(t *testing.T) {
 	a := newWorld(t).api(t)
 	for query, parameter := range map[string]string{
 		"attention=yes": "attention", "attention=true&closed=true": "attention", "attention=true&status=DELIVERED": "attention",
-		"order=urgency": "order", "attention=true&order=promise": "order", "attention=true&order=excess": "order", "attention=true&order=recent": "order",
+		"order=urgency": "order", "order=priority": "order",
+		"attention=true&order=promise": "order", "attention=true&order=excess": "order", "attention=true&order=recent": "order",
 	} {
 		errs := requireProblem(t, get(t, a, "/v1/deliveries?"+query), "invalid-parameters")["errors"].([]any)
 		require.Len(t, errs, 1, query)

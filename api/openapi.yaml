@@ -478,8 +478,9 @@ paths:
             `recent`: those that became stuck, or else overdue, most recently first; it requires `stuck` or `overdue`.
             `urgency`: those at risk and stuck, then those at risk, each with the least time left first; then the overdue ones,
             then those that are only stuck, each with the most recent first. It is the default with `attention`, which it requires.
+            `priority`: as `urgency`, but those that are only at risk come last; it requires `attention`.
             Closed deliveries can be ordered by `id`, or by `closed_at`: most recent first; their default.
-          schema: {type: string, enum: [id, since, excess, promise, recent, urgency, closed_at]}
+          schema: {type: string, enum: [id, since, excess, promise, recent, urgency, priority, closed_at]}
         - name: snoozed
           in: query
           description: Puts snoozed deliveries after all others, except in the order `id`.

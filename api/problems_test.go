@@ -56,7 +56,7 @@ func TestEveryErrorOfAQueryIsReported(t *testing.T) {
 		"/v1/deliveries?order_id=":                {{"order_id", "must not be empty"}},
 		"/v1/deliveries?search=+":                 {{"search", "must be a substring of 1 to 256 bytes"}},
 		"/v1/deliveries?stuck=":                   {{"stuck", "must be true or false"}},
-		"/v1/deliveries?order=":                   {{"order", "must be id, since, excess, promise, recent or urgency"}},
+		"/v1/deliveries?order=":                   {{"order", "must be id, since, excess, promise, recent, urgency or priority"}},
 		"/v1/deliveries?order=excess":             {{"order", "excess requires stuck"}},
 		"/v1/deliveries?cursor=":                  {{"cursor", "must be the next_cursor of a response to the same query"}},
 		"/v1/deliveries?cursor=x&limit=x":         {{"cursor", "must be the next_cursor of a response to the same query"}, {"limit", "must be a number from 1 to 500"}},

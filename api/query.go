@@ -175,7 +175,7 @@ func consistencyParams() []string { return []string{paramMinPosition, paramWait,
 func listOrders() map[string]codecs.ListOrder {
 	return map[string]codecs.ListOrder{
 		"id": codecs.ByID, "since": codecs.BySince, "excess": codecs.ByExcess, "closed_at": codecs.ByClosing, "promise": codecs.ByPromise, "recent": codecs.ByRecency,
-		"urgency": attention.ByUrgency,
+		"urgency": attention.ByUrgency, "priority": attention.ByPriority,
 	}
 }
 

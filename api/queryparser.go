@@ -328,15 +328,15 @@ func (p *queryParser) checkList() {
 	case p.closed && (!known || order != codecs.ByID && order != codecs.ByClosing):
 		p.reject(paramOrder, "must be id or closed_at for closed deliveries")
 	case !known || !p.closed && order == codecs.ByClosing:
-		p.reject(paramOrder, "must be id, since, excess, promise, recent or urgency")
+		p.reject(paramOrder, "must be id, since, excess, promise, recent, urgency or priority")
 	case order == codecs.ByExcess && !p.stuck:
 		p.reject(paramOrder, "excess requires %s", paramStuck)
 	case order == codecs.ByPromise && !p.overdue && !p.atRisk:
 		p.reject(paramOrder, "promise requires %s or %s", paramOverdue, paramAtRisk)
 	case order == codecs.ByRecency && !p.stuck && !p.overdue:
 		p.reject(paramOrder, "recent requires %s or %s", paramStuck, paramOverdue)
-	case order == attention.ByUrgency && !p.attention:
-		p.reject(paramOrder, "urgency requires %s", paramAttention)
+	case attention.Ranks(order) && !p.attention:
+		p.reject(paramOrder, "%s requires %s", p.values.Get(paramOrder), paramAttention)
 	}
 	p.order = order
 }

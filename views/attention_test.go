@@ -50,7 +50,8 @@ func TestAttentionFindsTheMostRecentlyStuckAmongMany(t *testing.T) {
 			want = append(want, row.id)
 		}
 
-		q := &codecs.LiveQuery{Promise: attention.Any, Order: attention.ByUrgency, Stuck: limits, Now: now, Limit: 1 + int(seed)}
+		order := []codecs.ListOrder{attention.ByUrgency, attention.ByPriority}[seed%2]
+		q := &codecs.LiveQuery{Promise: attention.Any, Order: order, Stuck: limits, Now: now, Limit: 1 + int(seed)}
 		for more := true; more; more = q.After != nil {
 			page, ready := indexed(m.deliveries).List(t.Context(), q)
 			require.True(t, ready)

@@ -70,13 +70,15 @@ func (m modelled) atRisk(q *codecs.LiveQuery) bool {
 
 // sortKey is what a list is ordered by.
 func (m modelled) sortKey(q *codecs.LiveQuery) []int64 {
-	switch urgency := q.Order == attention.ByUrgency; {
+	switch urgency := q.Order == attention.ByUrgency || q.Order == attention.ByPriority; {
 	case q.Order == codecs.BySince:
 		return []int64{m.since}
 	case q.Order == codecs.ByExcess:
 		return []int64{m.since + m.threshold(q.Stuck)}
 	case urgency && m.atRisk(q) && m.stuck(q):
 		return []int64{0, m.promise}
+	case q.Order == attention.ByPriority && m.atRisk(q):
+		return []int64{4, m.promise}
 	case urgency && m.atRisk(q):
 		return []int64{1, m.promise}
 	case urgency && m.overdue(q):
@@ -326,7 +328,9 @@ func TestPropertyAttentionListsEachDeliveryOnceByUrgency(t *testing.T) {
 			q.Stuck, q.Margins = limits("threshold"), limits("margin")
 			q.Now = epoch + rapid.SampledFrom([]int64{0, 0, minute}).Draw(t, "later") + int64(rapid.IntRange(0, 20).Draw(t, "now"))
 			q.Promise = rapid.SampledFrom([]codecs.Punctuality{attention.Any, attention.Any, attention.Any, codecs.NotJudged, codecs.Overdue, codecs.AtRisk}).Draw(t, "part")
-			q.Order = rapid.SampledFrom([]codecs.ListOrder{attention.ByUrgency, attention.ByUrgency, attention.ByUrgency, codecs.ByID, codecs.BySince}).Draw(t, "order")
+			q.Order = rapid.SampledFrom([]codecs.ListOrder{
+				attention.ByUrgency, attention.ByUrgency, attention.ByPriority, attention.ByPriority, codecs.ByID, codecs.BySince,
+			}).Draw(t, "order")
 			m.check(t, q)
 		}
 	})

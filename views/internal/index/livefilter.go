@@ -64,7 +64,7 @@ func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) 
 	limits := *cmp.Or(q.Stuck, &codecs.Limits{})
 	limits.AtRisk = q.Margins
 	j := newJudge(p.rows, &limits, q.Now)
-	if q.Promise != codecs.NotJudged || q.Order == attention.ByUrgency || j.needsRows() {
+	if q.Promise != codecs.NotJudged || attention.Ranks(q.Order) || j.needsRows() {
 		f.judge = j
 		return f
 	}

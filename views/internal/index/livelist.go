@@ -62,7 +62,7 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 		f := newLiveFilter(q, p, search)
 		f.addSnoozed(&first)
 		switch {
-		case q.Promise == attention.Any && q.Order == attention.ByUrgency && !f.hasCandidates():
+		case q.Promise == attention.Any && attention.Ranks(q.Order) && !f.hasCandidates():
 			f.scanUrgent(&first, out.counts)
 		case f.needsLookup():
 			f.lookUp(&first, out.counts)
@@ -182,7 +182,7 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 		return f.stuckAt(n)
 	case order == codecs.ByPromise:
 		return f.rows.plan(n).promise
-	case order == attention.ByUrgency:
+	case attention.Ranks(order):
 		return f.urgency(n)
 	case order == codecs.ByRecency && f.q.Stuck != nil:
 		return -f.stuckAt(n)

@@ -9,12 +9,12 @@ import (
 func (f *liveFilter) urgency(n uint32) int64 {
 	promise := f.judge.punctuality(n)
 	if promise == codecs.NotJudged {
-		return attention.Key(true, promise, f.stuckAt(n), f.q.Now)
+		return attention.Key(f.q.Order, true, promise, f.stuckAt(n), f.q.Now)
 	}
-	return attention.Key(promise == codecs.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
+	return attention.Key(f.q.Order, promise == codecs.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
 }
 
-// scanUrgent is lookUp for all rows that need attention, by urgency. In an outage that is nearly every row, so it
+// scanUrgent is lookUp for all rows that need attention, by urgency or priority. In an outage that is nearly every row, so it
 // avoids two costs, which BenchmarkAttention shows.
 //
 // Rows are roughly in the order of arrival, in which each would displace an earlier one from the page. So a sample fills
@@ -25,7 +25,9 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 	var tooEarly *judge
 	for _, step := range []int{sample, 1} {
 		if tooEarly == nil && first.last != nil && first.last.time < snoozedLater {
-			tooEarly = newJudge(f.rows, f.q.Stuck, attention.StuckFrom(first.last.time, f.q.Now))
+			if from, some := attention.StuckFrom(f.q.Order, first.last.time, f.q.Now); some {
+				tooEarly = newJudge(f.rows, f.q.Stuck, from)
+			}
 		}
 		for i := 0; i < len(f.rows.rows); i += step {
 			n, r := uint32(i), &f.rows.rows[i]
