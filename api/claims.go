@@ -73,7 +73,7 @@ func (a *API) changeClaim(w http.ResponseWriter, r *http.Request) *problemError 
 		return changeProblem(r, err)
 	}
 	out := claimResponse{ID: id}
-	if t, ok := a.inForce().State.Taken[id]; ok && r.Method == http.MethodPut {
+	if t, ok := a.inForce().State.Taken[id]; ok && !t.Released && r.Method == http.MethodPut {
 		out.Taken = showClaim(&t)
 	}
 	respondChanged(w, r, &out)

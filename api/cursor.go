@@ -50,6 +50,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 	if q.claimedBy != nil {
 		canonical = fmt.Appendf(canonical, " taken by %q", *q.claimedBy)
 	}
+	add(q.owner != "", " owner %q", q.owner)
 	add(q.stuck, " stuck")
 	add(q.overdue || q.atRisk, " %s", q.promise())
 	add(q.attention, " attention")

@@ -8,7 +8,6 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/deliveryjson"
 )
 
 const detailDeliveryID = "a delivery ID is 1 to 256 bytes of UTF-8 without control characters, percent-encoded once"
@@ -47,7 +46,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError 
 		asOf := a.asOfTail(asOfHead(nil, position, at.EventTime), f)
 		return &problemError{problemType: problemDeliveryNotFound, Detail: "not live, and not closed within the window of " + a.window, AsOf: asOf}
 	}
-	row := mustMarshal(deliveryjson.Of(a.options.Lifecycle, &d, a.claims(), a.thresholds(), time.Now().UnixNano()))
+	row := mustMarshal(a.showDelivery(&d, a.viewDesk(), time.Now().UnixNano()))
 	head := append(row[:len(row)-1], a.rowWarnings()...)
 	etag := etagOf(at.TopicID, position, string(head))
 	respond(w, r, etag, a.appendAsOf(head, position, at.EventTime, f))

@@ -12,7 +12,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
-	"deliverystat/internal/deliveryjson"
 )
 
 const pathList = "/v1/deliveries"
@@ -38,8 +37,8 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	}
 	now := time.Now().UnixNano()
 	q.judgedAt = cmp.Or(q.judgedAt, now)
-	live := a.liveQuery(&q)
-	page, ready := a.options.Deliveries.List(r.Context(), ignoreNameCase(live))
+	view := a.viewDesk()
+	page, ready := a.options.Deliveries.List(r.Context(), ignoreNameCase(a.liveQuery(&q, view)))
 	if !ready {
 		return problemRecovering.with(detailNoLists)
 	}
@@ -50,7 +49,7 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
 		warnings = a.withUnknownValues(warnings, &q)
 	}
-	head := slices.Concat([]byte{'{'}, members(a.showPage(&q, live, &page, now)), []byte(warnings))
+	head := slices.Concat([]byte{'{'}, members(a.showPage(&q, view, &page, now)), []byte(warnings))
 	f := a.freshnessOf(page.At.Position)
 	if problem := staleProblem(w, q, f); problem != nil {
 		return problem
@@ -64,27 +63,30 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
 // replica's wall clock; nothing stored or counted depends on it. The closed deliveries of an order get
 // a member of their own, so that total keeps its meaning.
-func (a *API) liveQuery(q *query) *codecs.LiveQuery {
+func (a *API) liveQuery(q *query, view deskView) *codecs.LiveQuery {
 	out := &codecs.LiveQuery{
 		Status: q.status, Where: q.where, OrderID: q.orderID, Search: q.search,
-		TakenBy: q.claimedBy, Taken: a.claims(),
+		TakenBy: q.claimedBy, Taken: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince,
-		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.claimedBy == nil && !q.stuck && q.olderThan < 0 &&
-			q.promise() == codecs.NotJudged,
+		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.claimedBy == nil && q.owner == "" &&
+			!q.stuck && q.olderThan < 0 && q.promise() == codecs.NotJudged,
 		Promise: q.promise(),
+	}
+	if q.owner != "" {
+		out.IDs = a.ownedBy(q.owner, view)
 	}
 	if q.olderThan >= 0 {
 		out.Before = q.judgedAt - int64(q.olderThan)
 	}
 	if q.stuck || out.Promise == attention.Any {
-		out.Stuck = a.thresholds()
+		out.Stuck = view.thresholds
 	}
 	if q.stuck || out.Promise != codecs.NotJudged {
 		out.Now = q.judgedAt
 	}
 	if q.atRisk || q.attention {
-		out.Margins = a.thresholds().AtRisk
+		out.Margins = view.thresholds.AtRisk
 	}
 	return out
 }
@@ -129,19 +131,18 @@ func (a *API) awaitRows(r *http.Request, q *query) *problemError {
 
 // deliveryList is the response of GET /v1/deliveries.
 type deliveryList struct {
-	Deliveries []codecs.DeliveryObject `json:"deliveries"`
-	Total      *int64                  `json:"total,omitempty"`
-	Stuck      json.RawMessage         `json:"stuck,omitempty"`
-	Closed     json.RawMessage         `json:"closed,omitempty"`
-	OfOrder    []codecs.DeliveryObject `json:"closed_deliveries,omitempty"`
-	NextCursor *string                 `json:"next_cursor"`
+	Deliveries []shownDelivery `json:"deliveries"`
+	Total      *int64          `json:"total,omitempty"`
+	Stuck      json.RawMessage `json:"stuck,omitempty"`
+	Closed     json.RawMessage `json:"closed,omitempty"`
+	OfOrder    []shownDelivery `json:"closed_deliveries,omitempty"`
+	NextCursor *string         `json:"next_cursor"`
 }
 
-func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage, now int64) *deliveryList {
-	out := &deliveryList{Deliveries: make([]codecs.DeliveryObject, 0, len(page.Deliveries))}
-	thresholds := a.thresholds()
+func (a *API) showPage(q *query, view deskView, page *codecs.LivePage, now int64) *deliveryList {
+	out := &deliveryList{Deliveries: make([]shownDelivery, 0, len(page.Deliveries))}
 	for i := range page.Deliveries {
-		out.Deliveries = append(out.Deliveries, deliveryjson.Of(a.options.Lifecycle, &page.Deliveries[i], live.Taken, thresholds, now))
+		out.Deliveries = append(out.Deliveries, a.showDelivery(&page.Deliveries[i], view, now))
 	}
 	if q.cursor == "" {
 		out.Total = &page.Total
@@ -154,7 +155,7 @@ func (a *API) showPage(q *query, live *codecs.LiveQuery, page *codecs.LivePage, 
 		}
 	}
 	for i := range page.Closed {
-		out.OfOrder = append(out.OfOrder, deliveryjson.Of(a.options.Lifecycle, &page.Closed[i], nil, thresholds, now))
+		out.OfOrder = append(out.OfOrder, a.showDelivery(&page.Closed[i], view, now))
 	}
 	if page.Next != nil {
 		out.NextCursor = new(q.nextCursor(page.Next))

@@ -143,7 +143,7 @@ func TestACursorBelongsToItsQuery(t *testing.T) {
 		"/v1/deliveries?status=PICKED_UP&region=seoul&order_id=O-7&older_than=1m",
 		"/v1/deliveries?status=CREATED&region=seoul&order_id=O-77&older_than=1m",
 		"/v1/deliveries?region=seoul&order_id=O-77&older_than=1m",
-		question + "&service=a", question + "&search=a", question + "&taken_by=", question + "&stuck=true", question + "&order=id",
+		question + "&service=a", question + "&search=a", question + "&taken_by=", question + "&owner=a", question + "&stuck=true", question + "&order=id",
 	}
 	for _, path := range other {
 		requireCursorError(t, get(t, a, path+"&cursor="+cursor))

@@ -399,7 +399,7 @@ paths:
 
         The list has live deliveries, unless `closed` is true or `status` is terminal. It then has the closed deliveries that are
         not evicted yet, which may reach further back than the window of the counts. `attention`, `stuck`, `overdue`, `at_risk`,
-        `older_than`, `taken_by` and `snoozed` apply only to live deliveries.
+        `older_than`, `taken_by`, `owner` and `snoozed` apply only to live deliveries.
 
         A delivery must match all filters. `order` sets the sort order. `older_than` and `stuck` compare `since`, an event time,
         with the replica's clock at the time of the request, as `deliverystat_stuck_deliveries` does.
@@ -458,6 +458,11 @@ paths:
           schema: {type: string}
           allowEmptyValue: true
           example: kim
+        - name: owner
+          in: query
+          description: Only deliveries whose `owner` is this name, ignoring case. Unlike with `taken_by`, the claim may have ended.
+          schema: {type: string, minLength: 1}
+          example: early shift
         - name: stuck
           in: query
           description: |
@@ -588,7 +593,7 @@ paths:
         It ends at the delivery's next status or at `until`, and never changes a count. The request is idempotent: repeating
         your own claim only updates its note and end. A takeover (`from`) keeps the note and the end unless the body has them.
         Of two concurrent claims, one succeeds and the other gets 409. A stale
-        replica rejects a claim on an unclaimed delivery with `too-stale`.
+        replica rejects a claim on an unclaimed delivery with `too-stale`. An ended claim stays in the delivery's `past_claims`.
       parameters:
         - &deliveryID
           name: id
@@ -643,7 +648,9 @@ paths:
       operationId: releaseDelivery
       tags: [desk]
       summary: Release a claim
-      description: Afterwards the delivery is unclaimed. The request is idempotent and succeeds if there was no claim.
+      description: |
+        Afterwards the delivery is unclaimed, and you are no longer its `owner`. The note stays in `past_claims`.
+        The request is idempotent and succeeds if there was no claim.
       parameters:
         - *deliveryID
         - name: from
@@ -1791,6 +1798,15 @@ components:
           exclusiveMinimum: 0
           description: Its stuck threshold; null if it has none or is closed.
         taken: {$ref: "#/components/schemas/Taken"}
+        owner:
+          type: string
+          description: Who made the latest claim, even if a status or the end of a snooze has ended it. Absent after a release, and if the delivery is closed.
+        past_claims:
+          type: array
+          description: |
+            The claims that have ended, the latest first: the last claim, unless it still holds or was released without a note, and up to five
+            earlier ones that have a note. Absent if there are none, or if the delivery is closed.
+          items: {$ref: "#/components/schemas/PastClaim"}
         last_event_at: {type: string, format: date-time, description: "The greatest event time, from which silence is measured. A correction that only keeps the delivery live does not move it."}
         silent_after_seconds: {type: number, exclusiveMinimum: 0, description: Its silence threshold; absent if it has none or is closed.}
         silent_at: {type: string, format: date-time, description: "When it exceeded that threshold, or will without a further event."}
@@ -1823,6 +1839,13 @@ components:
         note: {type: string}
         until: {type: [string, "null"], format: date-time, description: The delivery is snoozed until this time; null if the claim has no expiry.}
         at: {type: string, format: date-time, description: When it was claimed.}
+    PastClaim:
+      type: object
+      required: [by, note, at]
+      properties:
+        by: {type: string, description: The name of the person or system.}
+        note: {type: string}
+        at: {type: string, format: date-time, description: When it was claimed.}
     Delivery:
       description: A delivery, and the position that the response reflects.
       allOf:
@@ -1851,7 +1874,7 @@ components:
           type: array
           description: >-
             The closed deliveries of `order_id`, most recent first, at most `limit`; absent if there are none. Only on the first page
-            of live deliveries, and not with `status`, `attention`, `stuck`, `overdue`, `at_risk`, `older_than` or `taken_by`.
+            of live deliveries, and not with `status`, `attention`, `stuck`, `overdue`, `at_risk`, `older_than`, `taken_by` or `owner`.
           maxItems: 500
           items: {$ref: "#/components/schemas/Row"}
         next_cursor: {type: [string, "null"], description: The cursor of the next page; null on the last one.}

@@ -25,6 +25,7 @@ const (
 	paramOrderID   = "order_id"
 	paramSearch    = "search"
 	paramTakenBy   = "taken_by"
+	paramOwner     = "owner"
 	paramStuck     = "stuck"
 	paramOlderThan = "older_than"
 	paramOrder     = "order"
@@ -71,6 +72,7 @@ type query struct {
 	orderID         string         // and of this order, if not ""
 	search          string         // and with this in their ID or that of the order, if not ""
 	claimedBy       *string        // and claimed by this person, if not nil; "" is unclaimed
+	owner           string         // and last claimed, but not released, by this person, if not ""
 	stuck           bool           // and in their status for longer than its threshold
 	overdue, atRisk bool           // and past its promise, or within the margin of it
 	attention       bool           // and stuck, overdue or at risk
@@ -165,7 +167,7 @@ func (s *querySpec) notCounted(name string) error {
 func listParams() []string {
 	return []string{
 		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
-		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk, paramAttention,
+		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk, paramAttention, paramOwner,
 	}
 }
 

@@ -38,6 +38,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramOrderID:      func(p *queryParser, v string) error { return parseNonEmpty(&p.orderID, v, "must not be empty") },
 	paramSearch:       (*queryParser).parseSearch,
 	paramTakenBy:      func(p *queryParser, v string) error { p.claimedBy = &v; return nil },
+	paramOwner:        func(p *queryParser, v string) error { return parseNonEmpty(&p.owner, v, "must not be empty") },
 	paramStuck:        func(p *queryParser, v string) error { return parseBool(&p.stuck, v) },
 	paramOlderThan:    func(p *queryParser, v string) error { return parseAge(&p.olderThan, v, "30m") },
 	paramOrder:        func(*queryParser, string) error { return nil }, // see checkGroups and checkList
@@ -308,7 +309,7 @@ func (p *queryParser) checkList() {
 	}
 	for name, given := range map[string]bool{
 		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,
-		paramOverdue: p.overdue, paramAtRisk: p.atRisk, paramAttention: p.attention,
+		paramOverdue: p.overdue, paramAtRisk: p.atRisk, paramAttention: p.attention, paramOwner: p.owner != "",
 	} {
 		if given && p.closed {
 			p.reject(name, "applies only to live deliveries")

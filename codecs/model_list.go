@@ -7,6 +7,8 @@ type LiveQuery struct {
 	Where   []DimensionValue // all must match
 	OrderID string           // "" = any
 	Search  string           // a part of the delivery ID or of the order ID, in any letter case; "" = any
+	// IDs selects the live deliveries whose ID is a key with the value true; nil: any.
+	IDs map[string]bool
 	// TakenBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for
 	// any.
 	TakenBy *string

@@ -6,20 +6,19 @@ import (
 	"deliverystat/codecs"
 )
 
-// Bounds of the claims, far above normal use.
+// Bounds of one record.
 const (
-	maxClaims     = 10_000
-	maxClaimBytes = 8 << 20
-	maxNote       = 500 // characters
-	maxName       = 64  // characters
-	cleanupBatch  = 200 // claims that one change checks for expiry
+	maxNote     = 500 // characters
+	maxName     = 64  // characters
+	maxPrevious = 5   // earlier claims
 )
 
 // maxClaimAge is the age at which a claim expires regardless of its delivery, which another deployment
 // may have counted.
 const maxClaimAge = 35 * 24 * time.Hour
 
-// Taken is the record of a claim on a delivery.
+// Taken is the record of the latest claim on a delivery. It outlasts the claim until the delivery closes,
+// so that the next person finds the note.
 type Taken struct {
 	By    string     `json:"by"`
 	Note  string     `json:"note"`
@@ -33,6 +32,11 @@ type Taken struct {
 	Since    time.Time `json:"since"`
 	Position string    `json:"position"`
 	TopicID  string    `json:"topic_id"`
+
+	// Released marks a claim that was given back. Its Until is in the past, because that is how
+	// release 0.5.0 recognizes an ended claim.
+	Released bool   `json:"released,omitempty"`
+	Previous *Taken `json:"previous,omitempty"` // the last claim before this one that had a note
 
 	size int // of the record, in bytes
 }
@@ -50,19 +54,39 @@ type Standing struct {
 // Standings looks up the state of a delivery on this replica.
 type Standings func(id string) Standing
 
-// ended reports whether the claim has expired, or its delivery has changed status since. In doubt, the
-// claim stays.
+// ended reports whether the claim was released or has expired, or its delivery has changed status since.
+// In doubt, the claim stays.
 func (t *Taken) ended(now time.Time, d Standing) bool {
 	switch {
-	case t.Until != nil && !now.Before(*t.Until), now.Sub(t.At) > maxClaimAge:
+	case t.Released, t.Until != nil && !now.Before(*t.Until), now.Sub(t.At) > maxClaimAge:
 		return true
 	case d.Unknown, d.Live && d.Status == t.Status && !d.Since.After(t.Since):
 		return false
 	case d.At.TopicID != t.TopicID: // the offsets of different input topics are not comparable
 		return d.Live && d.Since.After(t.Since)
 	}
+	return t.reachedBy(d)
+}
+
+// reachedBy reports whether d is at least as recent as the state in which the claim was made.
+func (t *Taken) reachedBy(d Standing) bool {
 	position, err := codecs.ParsePosition(t.Position, 0)
-	return err == nil && d.At.Reaches(position)
+	return err == nil && d.At.TopicID == t.TopicID && d.At.Reaches(position)
+}
+
+// notesBefore returns a copy of the chain of claims from t, for the record of next. It has at most room
+// claims, each with a note that next does not repeat.
+func (t *Taken) notesBefore(next *Taken, room int) *Taken {
+	if t == nil || room == 0 {
+		return nil
+	}
+	repeated := t.By == next.By && t.Note == next.Note
+	if t.Note == "" || repeated {
+		return t.Previous.notesBefore(next, room)
+	}
+	kept := *t
+	kept.Previous = t.Previous.notesBefore(next, room-1)
+	return &kept
 }
 
 // Taking is a request to claim a delivery.
@@ -88,12 +112,14 @@ func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record
 		By: request.By, Note: request.Note, Until: optional(request.Until), At: now,
 		Status: d.Status, Since: d.Since.UTC(), Position: d.At.String(), TopicID: d.At.TopicID,
 	}
-	if existing, ok := s.Taken[request.ID]; ok && !existing.ended(now, d) {
+	existing, recorded := s.Taken[request.ID]
+	past := &existing
+	if recorded && !existing.ended(now, d) {
 		if existing.By != request.By && existing.By != request.From {
 			return nil, &TakenError{existing}
 		}
 		if existing.By == request.By {
-			t.At = existing.At
+			t.At, past = existing.At, existing.Previous
 		}
 		if request.From != "" && request.KeepNote {
 			t.Note = existing.Note
@@ -106,44 +132,34 @@ func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record
 	} else if d.Stale {
 		return nil, ErrStale
 	}
-	records := []Record{{Key: claimPrefix + request.ID, Value: encode(&t)}}
-	tombstones := s.cleanUp(request.ID, now, lookup)
-	if _, again := s.Taken[request.ID]; !again && len(s.Taken)-len(tombstones) >= maxClaims {
-		return nil, reject("id", "%d deliveries are already claimed, and the maximum is %d: release unused claims", len(s.Taken), maxClaims)
+	t.Previous = past.notesBefore(&t, maxPrevious)
+	record := Record{Key: claimPrefix + request.ID, Value: encode(&t)}
+	removed, err := s.makeRoom(request.ID, record, now, lookup)
+	if err != nil {
+		return nil, err
 	}
-	if s.bytes+len(records[0].Value) > maxClaimBytes && len(tombstones) == 0 {
-		return nil, reject("note", "the notes exceed %d bytes in total: release unused claims", maxClaimBytes)
-	}
-	return append(records, tombstones...), nil
+	return append([]Record{record}, tombstones(removed)...), nil
 }
 
-// Release returns the records that release a claim, or none if the delivery is unclaimed. It returns a
-// *TakenError if the holder is neither by nor from.
+// Release returns the records that release a claim, or none if by and from have nothing to release. The
+// notes stay. It returns a *TakenError if the holder is neither by nor from.
 func (s *State) Release(id, by, from string, now time.Time, lookup Standings) ([]Record, error) {
-	existing, ok := s.Taken[id]
-	if !ok {
+	t, ok := s.Taken[id]
+	if !ok || t.Released {
 		return nil, nil
 	}
-	if existing.By != by && existing.By != from && !existing.ended(now, lookup(id)) {
-		return nil, &TakenError{existing}
-	}
-	return append([]Record{{Key: claimPrefix + id}}, s.cleanUp(id, now, lookup)...), nil
-}
-
-// cleanUp returns tombstones for ended claims, other than that on delivery except. It checks a sample
-// of the claims, or all of them once a bound is reached.
-func (s *State) cleanUp(except string, now time.Time, lookup Standings) []Record {
-	var tombstones []Record
-	checked := 0
-	for id, t := range s.Taken { // map order is random, so every claim is sampled eventually
-		if checked++; checked > cleanupBatch && len(s.Taken) < maxClaims && s.bytes < maxClaimBytes || len(tombstones) == cleanupBatch {
-			break
+	if t.By != by && t.By != from {
+		if t.ended(now, lookup(id)) {
+			return nil, nil
 		}
-		if id != except && t.ended(now, lookup(id)) {
-			tombstones = append(tombstones, Record{Key: claimPrefix + id})
-		}
+		return nil, &TakenError{t}
 	}
-	return tombstones
+	record := Record{Key: claimPrefix + id}
+	if t.Note != "" || t.Previous != nil {
+		t.Released, t.Until = true, new(t.At)
+		record.Value = encode(&t)
+	}
+	return append([]Record{record}, tombstones(s.sampleObsolete(id, now, lookup))...), nil
 }
 
 // inForce returns the unexpired claims in the form that lists use, and the next expiry.
@@ -152,7 +168,7 @@ func (s *State) inForce(lifecycle *codecs.Lifecycle, now time.Time) (map[string]
 	var ends time.Time
 	for id, t := range s.Taken {
 		status, known := lifecycle.Lookup(t.Status)
-		if !known {
+		if !known || t.Released {
 			continue
 		}
 		claim := codecs.Taken{By: t.By, Note: t.Note, At: t.At.UnixNano(), Until: codecs.None, Status: status, Since: t.Since.UnixNano()}

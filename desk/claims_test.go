@@ -54,7 +54,7 @@ func TestADeliveryHasAtMostOneClaim(t *testing.T) {
 	records, err := s.Release("D", "lee", "park", now, m.lookup)
 	require.NoError(t, err)
 	s = applied(t, s, records)
-	require.Empty(t, s.Taken)
+	require.Empty(t, s.InForce(codecs.BuiltinLifecycle(), nil, now).Taken)
 	records, err = s.Release("D", "lee", "", now, m.lookup)
 	require.NoError(t, err)
 	require.Empty(t, records)
@@ -96,7 +96,7 @@ func TestAClaimEndsWithTheNextStatus(t *testing.T) {
 	require.False(t, until.InForce(lifecycle, nil, now).Holds(until, now.Add(time.Hour)))
 }
 
-// The next write removes ended claims, so that the topic stays small.
+// The next write removes the claims of closed deliveries, so that the topic stays small.
 func TestTheNextWriterCleansUp(t *testing.T) {
 	t.Parallel()
 	m := market{}

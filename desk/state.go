@@ -31,7 +31,7 @@ type State struct {
 	Next         int64  // the first offset that it does not reflect
 	Limits       Limits // of StuckAfter; see Thresholds
 	WorkingDays  WorkingDays
-	Taken        map[string]Taken // claims by delivery ID
+	Taken        map[string]Taken // the latest claim by delivery ID, which may have ended
 	TakenVersion int64            // the offset after the last claim record; 0 if there was none
 
 	silence, atRisk     Limits

@@ -102,6 +102,9 @@ func (m modelled) wants(q *codecs.LiveQuery) bool {
 			return false
 		}
 	}
+	if q.IDs != nil && !q.IDs[m.id] {
+		return false
+	}
 	if q.Promise == attention.Any {
 		if !m.stuck(q) && !m.overdue(q) && !m.atRisk(q) {
 			return false
@@ -138,6 +141,9 @@ func anyQuery(t *rapid.T) *codecs.LiveQuery {
 	}
 	if with("a search") {
 		q.Search = rapid.SampledFrom([]string{"d", "D-1", "-1", "o-2", "2배", "É", "é", "x"}).Draw(t, "search")
+	}
+	if with("IDs") {
+		q.IDs = rapid.MapOf(rapid.SampledFrom(someIDs), rapid.Bool()).Draw(t, "IDs")
 	}
 	if with("claims") {
 		by := rapid.SampledFrom([]string{"", "kim", "park"}).Draw(t, "claimed by")

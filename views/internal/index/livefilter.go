@@ -2,6 +2,8 @@ package index
 
 import (
 	"cmp"
+	"iter"
+	"maps"
 	"math"
 	"math/bits"
 	"slices"
@@ -97,7 +99,7 @@ func (f *liveFilter) needsLookup() bool { return f.judge != nil || f.hasCandidat
 
 // hasCandidates reports whether the query names rows that can be found without a scan.
 func (f *liveFilter) hasCandidates() bool {
-	return f.q.OrderID != "" || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
+	return f.q.OrderID != "" || f.q.IDs != nil || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
 }
 
 func (f *liveFilter) matches(n uint32) bool {
@@ -106,6 +108,7 @@ func (f *liveFilter) matches(n uint32) bool {
 		(f.judge == nil || f.judged(n)) &&
 		(f.search == nil || f.found(r.text)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
+		(f.q.IDs == nil || f.q.IDs[string(f.rows.id(n))]) &&
 		(f.q.TakenBy == nil || *f.q.TakenBy == f.claimedBy(n))
 }
 
@@ -140,12 +143,10 @@ func (f *liveFilter) candidates(yield func(n uint32)) {
 	switch {
 	case f.q.OrderID != "":
 		f.rows.ofOrder(f.q.OrderID, yield)
+	case f.q.IDs != nil:
+		f.rowsOf(maps.Keys(f.q.IDs), yield)
 	case f.q.TakenBy != nil && *f.q.TakenBy != "":
-		for id := range f.q.Taken {
-			if n := f.rows.find(id); n != 0 {
-				yield(n)
-			}
-		}
+		f.rowsOf(maps.Keys(f.q.Taken), yield)
 	case f.search == nil || f.search.n > len(f.rows.rows)/16:
 		for n := range f.rows.rows {
 			if f.rows.rows[n].text != 0 {
@@ -154,6 +155,15 @@ func (f *liveFilter) candidates(yield func(n uint32)) {
 		}
 	default:
 		f.foundRows(yield)
+	}
+}
+
+// rowsOf yields the rows of those deliveries that the partition has.
+func (f *liveFilter) rowsOf(ids iter.Seq[string], yield func(n uint32)) {
+	for id := range ids {
+		if n := f.rows.find(id); n != 0 {
+			yield(n)
+		}
 	}
 }
 

@@ -1,0 +1,79 @@
+package api
+
+import (
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/internal/deliveryjson"
+)
+
+// shownDelivery is a delivery in a response, with what remains of its claims after they have ended.
+type shownDelivery struct {
+	codecs.DeliveryObject
+
+	Owner      string      `json:"owner,omitempty"`
+	PastClaims []pastClaim `json:"past_claims,omitempty"` // the latest first
+}
+
+// pastClaim is a claim that has ended.
+type pastClaim struct {
+	By   string `json:"by"`
+	Note string `json:"note"`
+	At   string `json:"at"`
+}
+
+// deskView is what a response needs of the desk, read once for all its deliveries.
+type deskView struct {
+	claims     map[string]codecs.Taken
+	records    map[string]desk.Taken
+	thresholds *codecs.Limits
+}
+
+func (a *API) viewDesk() deskView {
+	now := a.inForce()
+	return deskView{claims: a.claims(), records: now.State.Taken, thresholds: now.Limits}
+}
+
+// showDelivery returns the JSON form of d at the time now.
+func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDelivery {
+	out := shownDelivery{DeliveryObject: deliveryjson.Of(a.options.Lifecycle, d, view.claims, view.thresholds, now)}
+	latest, recorded := view.records[d.ID]
+	if !recorded || d.Closed || precedes(&latest, d) {
+		return out
+	}
+	if !latest.Released {
+		out.Owner = latest.By
+	}
+	past := &latest
+	if out.Taken != nil || latest.Released && latest.Note == "" {
+		past = latest.Previous
+	}
+	for ; past != nil && !precedes(past, d); past = past.Previous {
+		out.PastClaims = append(out.PastClaims, pastClaim{By: past.By, Note: past.Note, At: deliveryjson.Time(past.At.UnixNano())})
+	}
+	return out
+}
+
+// precedes reports whether a claim was about an earlier delivery with the ID of d. Its record stays until the
+// next change of the desk, which may come after the ID is used again.
+func precedes(t *desk.Taken, d *codecs.Delivery) bool {
+	began := d.Since
+	for _, status := range d.Timeline {
+		began = min(began, status.First)
+	}
+	return began > max(t.At.UnixNano(), t.Since.UnixNano())
+}
+
+// ownedBy returns the IDs of the deliveries whose owner has this name, in any letter case. Some may be closed.
+func (a *API) ownedBy(name string, view deskView) map[string]bool {
+	ids := map[string]bool{}
+	for id, t := range view.records {
+		if t.Released || !strings.EqualFold(t.By, name) {
+			continue
+		}
+		d, _, found, _ := a.options.Deliveries.Get(id)
+		ids[id] = !found || !precedes(&t, &d) // the list may find one that has arrived since
+	}
+	return ids
+}

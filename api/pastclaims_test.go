@@ -1,0 +1,78 @@
+package api_test
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestEndedClaimsStayInTheDelivery(t *testing.T) {
+	loadValidator()
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := deskWorld(t)
+		row := rowOf("D")
+		w.deliveries.set(at(-1, -1, 17), row)
+		a := w.api(t)
+		change := func(method, query, body string) {
+			t.Helper()
+			require.Equal(t, http.StatusOK, send(t, a, method, "/v1/deliveries/D/taken"+query, body).StatusCode)
+		}
+		// shown has the holder, the owner and the past claims.
+		shown := func() string {
+			d := get(t, a, "/v1/deliveries/D").object(t)
+			taken, _ := d["taken"].(map[string]any)
+			return fmt.Sprintf("%v, %v, %v", taken["by"], d["owner"], d["past_claims"])
+		}
+		owns := func(name string) bool {
+			require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?owner="+name).StatusCode)
+			require.NotNil(t, w.deliveries.asked.IDs)
+			return w.deliveries.asked.IDs["D"]
+		}
+		const refund = "map[at:2000-01-01T00:00:00Z by:early note:refund promised]"
+		const callBack = "map[at:2000-01-01T00:00:00Z by:late note:call back]"
+
+		change(http.MethodPut, "", `{"by":"early","note":"refund promised"}`)
+		require.Equal(t, "early, early, <nil>", shown())
+
+		row.Status++
+		w.deliveries.set(at(-1, -1, 18), row)
+		require.Equal(t, "<nil>, early, ["+refund+"]", shown(), "the next status")
+
+		change(http.MethodPut, "", `{"by":"late","note":"call back","until":"15m"}`)
+		require.Equal(t, "late, late, ["+refund+"]", shown())
+		<-time.After(15 * time.Minute)
+		require.Equal(t, "<nil>, late, ["+callBack+" "+refund+"]", shown(), "the end of the snooze")
+		require.Equal(t, []bool{true, false}, []bool{owns("LATE"), owns("early")})
+
+		before := row
+		row.Since += int64(48 * time.Hour)
+		row.Timeline = []codecs.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
+		w.deliveries.set(at(-1, -1, 19), row)
+		require.Equal(t, "<nil>, <nil>, <nil>", shown(), "a later delivery with the same ID")
+		require.False(t, owns("late"))
+
+		row = before
+		w.deliveries.set(at(-1, -1, 20), row)
+		change(http.MethodDelete, "?by=late", "")
+		require.Equal(t, "<nil>, <nil>, ["+callBack+" "+refund+"]", shown(), "released")
+		require.False(t, owns("late"))
+
+		row.Closed, row.ClosedAt = true, row.Since
+		w.deliveries.set(at(-1, -1, 21), row)
+		require.Equal(t, "<nil>, <nil>, <nil>", shown(), "closed")
+	})
+}
+
+func TestOwnerNeedsANameAndLiveDeliveries(t *testing.T) {
+	t.Parallel()
+	a := newWorld(t).api(t)
+	for _, query := range []string{"owner=", "owner=desk&closed=true"} {
+		require.Equal(t, []string{"owner"}, errorsOf(t, get(t, a, "/v1/deliveries?"+query)), query)
+	}
+}

@@ -1,0 +1,89 @@
+package desk
+
+import (
+	"slices"
+	"time"
+)
+
+// Bounds of all claim records together, far above normal use.
+const (
+	maxClaims     = 10_000
+	maxClaimBytes = 8 << 20
+)
+
+// cleanupBatch is how many records one change checks, and how many it deletes at most.
+const cleanupBatch = 200
+
+// obsolete reports whether the record has expired, or its delivery has closed. In doubt, the record stays.
+func (t *Taken) obsolete(now time.Time, d Standing) bool {
+	closed := !d.Unknown && !d.Live && t.reachedBy(d)
+	return closed || now.Sub(t.At) > maxClaimAge
+}
+
+// makeRoom returns the deliveries whose records to delete along with writing record, which is that of delivery id.
+// At a bound, ended claims give way, so that old notes never keep the desk from working.
+func (s *State) makeRoom(id string, record Record, now time.Time, lookup Standings) ([]string, error) {
+	removed := s.sampleObsolete(id, now, lookup)
+	if s.checkBounds(id, record, removed) != nil {
+		removed = s.leastNeeded(id, now, lookup)
+	}
+	return removed, s.checkBounds(id, record, removed)
+}
+
+// checkBounds returns an error if writing record and deleting the removed ones would grow the state beyond a bound.
+func (s *State) checkBounds(id string, record Record, removed []string) error {
+	replaced, again := s.Taken[id]
+	if !again && len(s.Taken)-len(removed) >= maxClaims {
+		return reject("id", "%d deliveries are already claimed, and the maximum is %d: release unused claims", len(s.Taken), maxClaims)
+	}
+	growth := len(record.Key) + len(record.Value) - replaced.size
+	for _, other := range removed {
+		growth -= s.Taken[other].size
+	}
+	if growth > 0 && s.bytes+growth > maxClaimBytes {
+		return reject("note", "the notes exceed %d bytes in total: release unused claims", maxClaimBytes)
+	}
+	return nil
+}
+
+// sampleObsolete returns the deliveries, other than except, whose records are obsolete, among a sample.
+func (s *State) sampleObsolete(except string, now time.Time, lookup Standings) []string {
+	var found []string
+	checked := 0
+	for id, t := range s.Taken { // map order is random, so every record is sampled eventually
+		if checked == cleanupBatch {
+			break
+		}
+		checked++
+		if id != except && t.obsolete(now, lookup(id)) {
+			found = append(found, id)
+		}
+	}
+	return found
+}
+
+// leastNeeded returns a batch of deliveries, other than except, whose claims have ended: first those with an
+// obsolete record, then the oldest.
+func (s *State) leastNeeded(except string, now time.Time, lookup Standings) []string {
+	var obsolete, ended []string
+	for id, t := range s.Taken {
+		switch d := lookup(id); {
+		case id == except:
+		case t.obsolete(now, d):
+			obsolete = append(obsolete, id)
+		case t.ended(now, d):
+			ended = append(ended, id)
+		}
+	}
+	slices.SortFunc(ended, func(a, b string) int { return s.Taken[a].At.Compare(s.Taken[b].At) })
+	found := slices.Concat(obsolete, ended)
+	return found[:min(len(found), cleanupBatch)]
+}
+
+func tombstones(ids []string) []Record {
+	records := make([]Record, len(ids))
+	for i, id := range ids {
+		records[i].Key = claimPrefix + id
+	}
+	return records
+}

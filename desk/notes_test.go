@@ -1,0 +1,132 @@
+package desk_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/internal/testtier"
+)
+
+// notesOf returns the claims in the record of a delivery, the latest first.
+func notesOf(s *desk.State, id string) (notes []string) {
+	record, ok := s.Taken[id]
+	for t := &record; ok && t != nil; t = t.Previous {
+		notes = append(notes, t.By+": "+t.Note)
+	}
+	return notes
+}
+
+func release(t *testing.T, s *desk.State, m market, id, by string) *desk.State {
+	t.Helper()
+	records, err := s.Release(id, by, "", now, m.lookup)
+	require.NoError(t, err)
+	return applied(t, s, records)
+}
+
+func TestANoteStaysUntilTheDeliveryCloses(t *testing.T) {
+	t.Parallel()
+	m, s := market{}, &desk.State{}
+	for id, until := range map[string]time.Time{"moved": {}, "snoozed": now, "released": {}} {
+		m[id] = live("PICKED_UP", -time.Hour, 17)
+		s = claim(t, s, m, desk.Taking{ID: id, By: "early shift", Note: "refund promised", Until: until})
+	}
+	m["moved"], m["other"] = live("DELIVERING", 0, 20), live("CREATED", 0, 20)
+	s = release(t, s, m, "released", "early shift")
+	s = release(t, s, m, "snoozed", "late shift") // succeeds, and changes nothing
+	s = claim(t, s, m, desk.Taking{ID: "other", By: "late shift"})
+
+	for _, id := range []string{"moved", "snoozed", "released"} {
+		require.Equal(t, []string{"early shift: refund promised"}, notesOf(s, id), id)
+		require.Equal(t, id == "released", s.Taken[id].Released, id)
+		s = claim(t, s, m, desk.Taking{ID: id, By: "late shift"})
+		require.Equal(t, []string{"late shift: ", "early shift: refund promised"}, notesOf(s, id), id)
+		m[id] = desk.Standing{At: at(21)} // closed
+	}
+	require.Empty(t, release(t, s, m, "other", "late shift").Taken)
+}
+
+func TestARecordKeepsTheLastFiveEarlierNotes(t *testing.T) {
+	t.Parallel()
+	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
+	for i := range 20 {
+		s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: "a draft"})
+		s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: fmt.Sprint("call ", i)})
+		s = release(t, s, m, "D", "desk")
+	}
+	want := []string{"desk: call 19", "desk: call 18", "desk: call 17", "desk: call 16", "desk: call 15", "desk: call 14"}
+	require.Equal(t, want, notesOf(s, "D"))
+
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: "call 19"})
+	require.Equal(t, want, notesOf(s, "D"), "undoing the release repeats no note")
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "lead", From: "desk", Note: "escalated"})
+	require.Equal(t, append([]string{"lead: escalated"}, want[:5]...), notesOf(s, "D"))
+}
+
+// Release 0.5.0 knows neither released nor previous, and ends a claim at its until.
+func TestAReleasedClaimIsStoredAsAnExpiredOne(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "desk", Note: "called"})
+	records, err := s.Release("D", "desk", "", now, m.lookup)
+	require.NoError(t, err)
+	require.JSONEq(t, `{"by":"desk","note":"called","until":"2026-12-24T11:30:00Z","at":"2026-12-24T11:30:00Z","status":"PICKED_UP",
+		"since":"2026-12-24T10:30:00Z","position":"1:17","topic_id":"t1","released":true}`, string(records[0].Value))
+	slowClock := now.Add(-time.Minute)
+	require.Empty(t, applied(t, s, records).InForce(codecs.BuiltinLifecycle(), nil, slowClock).Taken)
+}
+
+// No delivery closes, so only the bounds remove notes.
+func TestTheOldestNotesGiveWayAtTheBounds(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const maxRecords, maxBytes = 10_000, 8 << 20
+	allLive := func(string) desk.Standing { return live("CREATED", 0, 5) }
+	for name, test := range map[string]struct {
+		note   string
+		before int // records, somewhat below the bound
+	}{
+		"the number of records": {"called", 9_900},
+		"their size":            {strings.Repeat("배", 500), 4_900},
+	} {
+		sizes := map[string]int{} // of the compacted topic, by key
+		// take returns the records of a snooze that has ended. Only the oldest claim is no snooze.
+		take := func(s *desk.State, i int) []desk.Record {
+			when := now.Add(time.Duration(i) * time.Second)
+			request := desk.Taking{ID: fmt.Sprint(i), By: "desk", Note: test.note}
+			if i > 0 {
+				request.Until = when
+			}
+			records, err := s.Take(&request, when, allLive)
+			require.NoError(t, err, name)
+			for _, r := range records {
+				sizes[r.Key] = len(r.Key) + len(r.Value)
+				if r.Value == nil {
+					delete(sizes, r.Key)
+				}
+			}
+			return records
+		}
+		var records []desk.Record
+		for i := range test.before {
+			records = append(records, take(&desk.State{}, i)...)
+		}
+		s := applied(t, &desk.State{}, records)
+		for i := range 500 {
+			s = applied(t, s, take(s, test.before+i))
+			bytes := 0
+			for _, size := range sizes {
+				bytes += size
+			}
+			require.LessOrEqual(t, len(sizes), maxRecords, name)
+			require.LessOrEqual(t, bytes, maxBytes, name)
+		}
+		kept := func(id string) bool { return notesOf(s, id) != nil }
+		require.Equal(t, []bool{true, false, true}, []bool{kept("0"), kept("1"), kept("1000")}, name)
+	}
+}
