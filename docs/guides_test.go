@@ -38,8 +38,10 @@ func TestGuidesRepeatTestedCommandsUnchanged(t *testing.T) {
 }
 
 // The tests of cmd/deliverystat/guides_test.go follow all marked examples of the pages that they name.
+// The page on two deployments is followed beside the command that reports them.
 func TestEveryGuideIsFollowed(t *testing.T) {
-	tests := files(t, "guides_test.go")["cmd/deliverystat/guides_test.go"]
+	all := files(t, "_test.go")
+	tests := all["cmd/deliverystat/guides_test.go"] + all["cmd/internal/statuscmd/merge_test.go"]
 	session := regexp.MustCompile("(?m)^(.*)\n```console$")
 	checked := 0
 	for path, page := range files(t, ".md") {

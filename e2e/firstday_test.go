@@ -52,14 +52,15 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 			o := newOutbox(t, c.dialect, c.start)
 			source := o.topic("my-events")
 			o.fillShop(t, source, c.topicAge)
-			settings := strings.NewReplacer("localhost:9092", o.cluster.Addresses(), "my-events", source).Replace(firstDayExamples(t, "settings"))
+			// The variables of o.shell override the brokers and the prefix.
+			o.writeFile("deliverystat.yaml", strings.ReplaceAll(firstDayExamples(t, "settings", "single-broker"), "my-events", source))
 			run := func(script string) replica.Result {
-				result := o.shell(t, settings+script, "LC_ALL=C") // as under cron
+				result := o.shell(t, firstDayExamples(t, "environment")+strings.ReplaceAll(script, "my-events", source), "LC_ALL=C") // as under cron
 				require.Zero(t, result.ExitCode, "%s\n%.3000s%s", script, result.Stdout, result.Stderr)
 				return result
 			}
 
-			run(firstDayExamples(t, "propose", "check", "topics"))
+			run(firstDayExamples(t, "token", "propose", "check", "topics"))
 			for p := int32(0); c.topicAge > 24*time.Hour && p < partitions; p++ { // tombstones date the input back
 				_, err := o.client.Produce(t.Context(), kafka.Record{Topic: o.events(), Partition: p, Key: []byte("start"), Timestamp: time.Now().Add(-c.topicAge)})
 				require.NoError(t, err)

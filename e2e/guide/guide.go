@@ -26,6 +26,8 @@ type Section struct {
 var (
 	shell = regexp.MustCompile("(?s)```sh\n(.*?)```")
 	named = regexp.MustCompile("(?s)```yaml\n# (\\S+)\n(.*?)```")
+	// continued joins the lines of one command.
+	continued = strings.NewReplacer("\\\n", "")
 )
 
 // Read reads the pages at paths, one after another. replace holds pairs of a placeholder, such as
@@ -51,7 +53,7 @@ func Read(paths []string, replace ...string) (*Guide, error) {
 			s.Name = m[1]
 		}
 		for _, block := range shell.FindAllStringSubmatch(text, -1) {
-			s.Commands = append(s.Commands, strings.Split(strings.TrimSpace(block[1]), "\n")...)
+			s.Commands = append(s.Commands, strings.Split(continued.Replace(strings.TrimSpace(block[1])), "\n")...)
 		}
 		if len(s.Commands) > 0 {
 			g.Sections = append(g.Sections, s)

@@ -80,20 +80,20 @@ func (l *lab) liveRows() (rows []string) {
 	}
 }
 
-// pushClient builds an image of dbclient, and of this machine's copies of the programs that the chart requires.
-func (l *lab) pushClient() (image string) {
+// pushClient builds an image of this machine's copies of a database client, and of the programs that the chart requires.
+func (l *lab) pushClient(client string) (image string) {
 	l.t.Helper()
-	root := filepath.Join(l.dir, "client")
-	for _, name := range []string{"dbclient", "sh", "date", "cat"} {
+	root := filepath.Join(l.dir, "image-of-"+filepath.Base(client))
+	for _, name := range []string{client, "sh", "date", "cat"} {
 		program, err := exec.LookPath(name)
 		require.NoError(l.t, err)
-		l.run("install", "-D", program, filepath.Join(root, "bin", name))
+		l.run("install", "-D", program, filepath.Join(root, "bin", filepath.Base(name)))
 		libraries, _, _ := try("ldd", program) // fails for a static program
 		for _, library := range regexp.MustCompile(`/\S+`).FindAllString(libraries, -1) {
 			l.run("install", "-D", library, filepath.Join(root, library))
 		}
 	}
-	image = registry + "/dbclient:1"
+	image = registry + "/" + filepath.Base(client) + ":1"
 	l.run("tar", "--create", "--file", root+".tar", "--directory", root, ".")
 	l.run("crane", "append", "--oci-empty-base", "--new_layer", root+".tar", "--new_tag", image)
 	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--env", "PATH=/bin", "--tag", image, image)
@@ -107,7 +107,7 @@ func (l *lab) scheduleComparison(d *database) {
 	l.kubectl("create", "secret", "generic", "database", "--from-literal=PASSWORD="+password)
 	values, err := json.Marshal(object{"comparison": object{
 		"query": query, "interval": "1m", "flags": object{"in-flight": "1s"},
-		"client": object{"image": l.pushClient(), "command": []string{"dbclient"}, "secret": "database", "env": object{"DATABASE": d.url}},
+		"client": object{"image": l.pushClient("dbclient"), "command": []string{"dbclient"}, "secret": "database", "env": object{"DATABASE": d.url}},
 	}})
 	require.NoError(l.t, err)
 	file := filepath.Join(l.dir, "comparison.json")

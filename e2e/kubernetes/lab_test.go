@@ -49,9 +49,25 @@ type lab struct {
 func newLab(t *testing.T) *lab {
 	t.Helper()
 	l := &lab{t: t, dir: os.Getenv(envDir)}
+	l.pushImages()
+	cluster, err := broker.StartAt(t.Context(), l.dir, nodeIP)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
+	l.brokers = cluster.Addresses()
+	l.run(filepath.Join(l.dir, "previous", "ko-app", "deliverystat"), "topics", "create", "--kafka-brokers="+l.brokers, "--partitions=8", "--replication-factor=1", "--allow-unsafe")
+	l.run("kubectl", "create", "namespace", namespace)
+	t.Cleanup(func() { l.removeNamespace(namespace) })
+	l.restrict(namespace)
+	l.client = newClient(t, l.dir)
+	return l
+}
+
+// pushImages fills the registry with the images of this revision and of the previous release, and with that of the pod sandbox.
+func (l *lab) pushImages() {
+	l.t.Helper()
 	l.run("crane", "push", "--index", filepath.Join(l.dir, "image", "layout"), registry+"/deliverystat:test")
 	pause, err := exec.LookPath("pause")
-	require.NoError(t, err)
+	require.NoError(l.t, err)
 	l.run("tar", "--create", "--file", filepath.Join(l.dir, "pause.tar"), "--directory", filepath.Dir(pause), "pause")
 	l.run("crane", "append", "--oci-empty-base", "--new_layer", filepath.Join(l.dir, "pause.tar"), "--new_tag", registry+"/pause:1")
 	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--entrypoint", "/pause", "--user", "65535:65535",
@@ -62,16 +78,44 @@ func newLab(t *testing.T) *lab {
 	l.run("crane", "append", "--oci-empty-base", "--new_layer", previous+".tar", "--new_tag", registry+"/deliverystat:previous")
 	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--entrypoint", "/ko-app/deliverystat", "--user", "65532:65532",
 		"--tag", registry+"/deliverystat:previous", registry+"/deliverystat:previous")
+}
 
-	cluster, err := broker.StartAt(t.Context(), l.dir, nodeIP)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
-	l.brokers = cluster.Addresses()
-	l.run(filepath.Join(previous, "ko-app", "deliverystat"), "topics", "create", "--kafka-brokers="+l.brokers, "--partitions=8", "--replication-factor=1", "--allow-unsafe")
-	l.run("kubectl", "create", "namespace", namespace)
-	l.run("kubectl", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
-	l.client = newClient(t, l.dir)
-	return l
+// restrict makes a namespace refuse pods that violate the "restricted" Pod Security Standard.
+func (l *lab) restrict(name string) {
+	l.t.Helper()
+	l.run("kubectl", "label", "namespace", name, "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
+}
+
+// removeNamespace makes room for the next test. After a failure, the pods stay, so that their logs are kept.
+func (l *lab) removeNamespace(name string) {
+	l.t.Helper()
+	if !l.t.Failed() {
+		l.run("kubectl", "delete", "namespace", name)
+	}
+}
+
+// defineKinds lets the API server store an operator's resources without validation, until the test ends.
+func (l *lab) defineKinds(group string, kinds ...string) {
+	l.t.Helper()
+	for _, kind := range kinds {
+		plural := strings.ToLower(kind) + "s"
+		file := filepath.Join(l.dir, plural+".yaml")
+		require.NoError(l.t, os.WriteFile(file, fmt.Appendf(nil, `apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: %[1]s.%[2]s}
+spec:
+  group: %[2]s
+  scope: Namespaced
+  names: {kind: %[3]s, plural: %[1]s}
+  versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}}]
+`, plural, group, kind), 0o600))
+		l.run("kubectl", "create", "--filename", file)
+		l.t.Cleanup(func() { l.run("kubectl", "delete", "--filename", file) })
+		l.eventually(kind+" is served", func() (string, bool) {
+			_, errs, err := try("kubectl", "get", plural+"."+group)
+			return errs, err == nil
+		})
+	}
 }
 
 // run runs a program that must succeed, and returns what it printed.

@@ -1,0 +1,54 @@
+package broker
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+)
+
+// StartWithLogin starts one node that requires TLS and SCRAM-SHA-512 at the IP address and port in login.
+// Its plaintext listener is on loopback, out of the reach of other network namespaces.
+// It returns the authority of the node's certificate too.
+func StartWithLogin(ctx context.Context, dir, login string) (*Cluster, *Authority, error) {
+	host, _, err := net.SplitHostPort(login)
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the broker's address: %w", err)
+	}
+	authority, err := NewAuthority()
+	if err != nil {
+		return nil, nil, err
+	}
+	subject := template("broker")
+	subject.IPAddresses = []net.IP{net.ParseIP(host)}
+	certificate, key, err := authority.issue(subject)
+	if err != nil {
+		return nil, nil, err
+	}
+	keystore := filepath.Join(dir, "broker.pem")
+	if err := os.WriteFile(keystore, append(key, certificate...), 0o600); err != nil {
+		return nil, nil, fmt.Errorf("writing the broker's certificate: %w", err)
+	}
+	// Kafka looks up the name of its own address at each login, which takes seconds where there is no DNS.
+	hosts := filepath.Join(dir, "hosts")
+	if err := os.WriteFile(hosts, []byte("127.0.0.1 localhost\n"+host+" broker\n"), 0o600); err != nil {
+		return nil, nil, fmt.Errorf("writing the broker's host names: %w", err)
+	}
+	c, err := allocate(ctx, dir, 1)
+	if err != nil {
+		return nil, nil, err
+	}
+	c.jvm = append(c.jvm, "-Djdk.net.hosts.file="+hosts)
+	clients := fmt.Sprintf("PLAINTEXT://%s,LOGIN://%s", c.nodes[0].address(), login)
+	c.overrides = []string{
+		fmt.Sprintf("listeners=%s,CONTROLLER://127.0.0.1:%d", clients, c.nodes[0].controllerPort),
+		"advertised.listeners=" + clients,
+		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL",
+		"ssl.keystore.type=PEM",
+		"ssl.keystore.location=" + keystore,
+		"sasl.enabled.mechanisms=SCRAM-SHA-512",
+		"listener.name.login.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
+	}
+	return c, authority, c.formatAndStart(ctx)
+}
