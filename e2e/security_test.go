@@ -241,10 +241,10 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 	}
 }
 
-// A password that is changed under a running replica is read from its file
+// A password and a CA that are changed under a running replica are read from their files
 // again; nobody restarts anything.
-func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
-	beforeRelease(t, "TestARotatedClientSecretIsUsedForTheNextToken and TestABrokenCredentialFileKeepsThePreviousValue")
+func TestARenewedPasswordOrCANeedsNoRestart(t *testing.T) {
+	beforeRelease(t, "TestARotatedClientSecretIsUsedForTheNextToken and TestARunningClientTrustsARenewedCA")
 	t.Parallel()
 	s := startSecured(t, time.Hour)
 	d := newDeploymentOn(t, s.Cluster)
@@ -255,6 +255,8 @@ func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
 
 	require.NoError(t, s.client.CreateUser(t.Context(), "me", "changed"))
 	s.file("me.password", []byte("changed\n"))
+	_, err := broker.InstallAuthority(s.dir) // also replaces the file of --kafka-tls-ca-file
+	require.NoError(t, err)
 	// All connections end and have to be recreated.
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -263,4 +265,8 @@ func TestARenewedPasswordNeedsNoRestart(t *testing.T) {
 	require.NoError(t, s.WaitReady(ctx))
 
 	d.requireExact(d.simulate("--events=2000", "--deliveries=100", "--seed=6").wait(t), one)
+	eventually(t, "the counts are fresh again", func() (string, bool) {
+		asOf := d.countsAtEnd(one).AsOf
+		return fmt.Sprintf("%+v", asOf), !asOf.Stale
+	})
 }

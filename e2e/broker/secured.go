@@ -34,26 +34,11 @@ type Secured struct {
 // StartSecured starts one node with everything in dir, which trusts the tokens
 // of issuer, and the tickets of kdc unless that is nil. overrides are lines of server.properties.
 func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, overrides ...string) (*Secured, error) {
-	authority, err := NewAuthority()
+	authority, err := InstallAuthority(dir)
 	if err != nil {
 		return nil, err
 	}
-	certificate, key, err := authority.Issue("broker")
-	if err != nil {
-		return nil, err
-	}
-	plainCertificate, plainKey, err := authority.IssueWithoutAlternativeNames("localhost")
-	if err != nil {
-		return nil, err
-	}
-	keystore, plainKeystore, truststore := filepath.Join(dir, "broker.pem"), filepath.Join(dir, "common-name.pem"), filepath.Join(dir, "authority.pem")
-	if err := errors.Join(
-		os.WriteFile(keystore, append(key, certificate...), 0o600),
-		os.WriteFile(plainKeystore, append(plainKey, plainCertificate...), 0o600),
-		os.WriteFile(truststore, authority.PEM, 0o600),
-	); err != nil {
-		return nil, fmt.Errorf("writing the broker's certificates: %w", err)
-	}
+	keystore, plainKeystore, truststore := certificateFiles(dir)
 	ports, err := process.FreePorts(4)
 	if err != nil {
 		return nil, err
@@ -97,6 +82,35 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, ove
 	c.jvm = append(c.jvm, "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls="+issuer.keysURL())
 	c.log4j = log4j + "logger.authorizer.name = kafka.authorizer.logger\nlogger.authorizer.level = DEBUG\n"
 	return s, c.formatAndStart(ctx)
+}
+
+func certificateFiles(dir string) (keystore, plainKeystore, truststore string) {
+	return filepath.Join(dir, "broker.pem"), filepath.Join(dir, "common-name.pem"), filepath.Join(dir, "authority.pem")
+}
+
+// InstallAuthority writes the certificates of a new CA for the node in dir, which uses them from its next start.
+func InstallAuthority(dir string) (*Authority, error) {
+	authority, err := NewAuthority()
+	if err != nil {
+		return nil, err
+	}
+	certificate, key, err := authority.Issue("broker")
+	if err != nil {
+		return nil, err
+	}
+	plainCertificate, plainKey, err := authority.IssueWithoutAlternativeNames("localhost")
+	if err != nil {
+		return nil, err
+	}
+	keystore, plainKeystore, truststore := certificateFiles(dir)
+	if err := errors.Join(
+		os.WriteFile(keystore, append(key, certificate...), 0o600),
+		os.WriteFile(plainKeystore, append(plainKey, plainCertificate...), 0o600),
+		os.WriteFile(truststore, authority.PEM, 0o600),
+	); err != nil {
+		return nil, fmt.Errorf("writing the broker's certificates: %w", err)
+	}
+	return authority, nil
 }
 
 // Decision is a decision of the broker's authorizer.

@@ -14,12 +14,10 @@ import (
 // cannot cancel a JoinGroup request, to which the broker responds only when all members
 // have rejoined: a shutdown would wait for them.
 func CloseAfter(ctx context.Context, s *sarama.Config) {
-	dial := (&net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}).Dial
-	if s.Net.Proxy.Enable {
-		dial = s.Net.Proxy.Dialer.Dial
-	}
-	s.Net.Proxy.Enable, s.Net.Proxy.Dialer = true, kafkaapi.DialFunc(func(network, address string) (net.Conn, error) {
-		c, err := dial(network, address)
+	dialer := kafkaapi.DialerOf(s)
+	open := dialer.Open
+	dialer.Open = func(network, address string) (net.Conn, error) {
+		c, err := open(network, address)
 		if _, datagrams := c.(net.PacketConn); err != nil || datagrams { // Sarama's resolver dials through this too, and needs that interface
 			return c, err
 		}
@@ -27,7 +25,8 @@ func CloseAfter(ctx context.Context, s *sarama.Config) {
 			time.AfterFunc(time.Second, func() { _ = c.Close() }) // its users get an error
 		})
 		return &closingConn{c, stop}, nil
-	})
+	}
+	dialer.Install(s)
 }
 
 type closingConn struct {

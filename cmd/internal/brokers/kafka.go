@@ -61,11 +61,12 @@ func Connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
 	s := cfg.Sarama()
 	s.Net.ReadTimeout = responseTimeout
-	s.Net.Proxy.Enable = true // the only way to dial with a context
 	// Stopping must not wait for a broker that does not respond.
-	s.Net.Proxy.Dialer = kafkaapi.DialFunc(func(network, address string) (net.Conn, error) {
+	dialer := kafkaapi.DialerOf(s)
+	dialer.Open = func(network, address string) (net.Conn, error) {
 		return (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(ctx, network, address)
-	})
+	}
+	dialer.Install(s)
 	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
 	s.Metadata.Full = true                         // to discover the brokers; the short retries below barely wait for leaders
 	s.Metadata.Retry.Max = 1

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"crypto/tls"
 	"errors"
 	"log/slog"
 	"net"
@@ -9,6 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/config/clientprops"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/tlsconfig"
 	"deliverystat/processors/kafka"
 )
@@ -77,10 +79,9 @@ func (k *Kafka) orInFile(property string) string {
 // Client builds the configuration of all Kafka clients. An error has one line for each flag
 // whose file is unusable. The clients share one token.
 //
-// Tokens, client secrets, client certificates and SCRAM passwords are reloaded for each
-// authentication. CA certificates and PLAIN passwords are reloaded for each new client, and some
-// clients live as long as the process. While a file is broken, logger gets a warning and the
-// previous value stays in use.
+// CA certificates, tokens, client secrets, client certificates and SCRAM passwords are reloaded for
+// each connection. PLAIN passwords are reloaded for each new client, and some clients live as long
+// as the process. While a file is broken, logger gets a warning and the previous value stays in use.
 func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kafka.ClientConfig, error) {
 	client := kafka.ClientConfig{Brokers: k.KafkaBrokers, ClientID: id, Hasher: hasher, Compression: kafka.Compression(k.KafkaCompression), Rack: k.KafkaRack}
 	client.PropertiesFile = k.KafkaConfigFile
@@ -91,11 +92,18 @@ func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kaf
 	}
 	var commonNames atomic.Bool
 	client.Adapt = func(err error) bool { return tlsconfig.LacksDNSNames(err) && !commonNames.Swap(true) }
+	connectionTLS := func() *tls.Config {
+		config := transport()
+		if commonNames.Load() {
+			tlsconfig.AcceptCommonName(config)
+		}
+		return config
+	}
 	client.Tune = func(c *sarama.Config) {
 		if transport != nil {
-			if c.Net.TLS.Enable, c.Net.TLS.Config = true, transport(); commonNames.Load() {
-				tlsconfig.AcceptCommonName(c.Net.TLS.Config)
-			}
+			dialer := kafkaapi.DialerOf(c)
+			dialer.TLS = connectionTLS
+			dialer.Install(c)
 		}
 		login(c)
 	}

@@ -136,12 +136,14 @@ func (c *kerberos) apply(s *sarama.Config) {
 	c.refresh() // a caller may replace the dialer
 	s.Net.SASL.GSSAPI = c.GSSAPIConfig
 	s.Net.SASL.GSSAPI.Password = s.Net.SASL.Password
-	s.Net.ResolveCanonicalBootstrapServers, s.Net.Proxy.Enable = c.canonicalBrokers, true
-	dialer := &net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}
-	s.Net.Proxy.Dialer = kafkaapi.DialFunc(func(network, address string) (net.Conn, error) {
+	s.Net.ResolveCanonicalBootstrapServers = c.canonicalBrokers
+	dialer := kafkaapi.DialerOf(s)
+	open := dialer.Open
+	dialer.Open = func(network, address string) (net.Conn, error) {
 		c.refresh()
-		return dialer.Dial(network, address)
-	})
+		return open(network, address)
+	}
+	dialer.Install(s)
 }
 
 func (c *kerberos) refresh() {

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/cmd/internal/config"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
@@ -135,7 +136,7 @@ func TestABrokenCredentialFileKeepsThePreviousValue(t *testing.T) {
 		"client certificate": {cert, cert, func(t *testing.T, path string, logger *slog.Logger) func() string {
 			c := running(t, config.Kafka{KafkaTLSCertFile: path, KafkaTLSKeyFile: file(t, key)}, logger)
 			return func() string {
-				pair, err := c.Net.TLS.Config.GetClientCertificate(nil)
+				pair, err := kafkaapi.DialerOf(c).TLS().GetClientCertificate(nil)
 				require.NoError(t, err)
 				return pemOf(pair.Certificate[0])
 			}
@@ -145,7 +146,9 @@ func TestABrokenCredentialFileKeepsThePreviousValue(t *testing.T) {
 			require.NoError(t, err)
 			want := x509.NewCertPool()
 			want.AppendCertsFromPEM([]byte(cert))
-			return func() string { return fmt.Sprint("trusted: ", want.Equal(client.Sarama().Net.TLS.Config.RootCAs)) }
+			return func() string {
+				return fmt.Sprint("trusted: ", want.Equal(kafkaapi.DialerOf(client.Sarama()).TLS().RootCAs))
+			}
 		}},
 		"registry password": {secret, secret, func(t *testing.T, path string, logger *slog.Logger) func() string {
 			return registrySees(t, config.SchemaRegistry{SchemaRegistryUser: "me", SchemaRegistryPasswordFile: path}, logger, func(r *http.Request) string {

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"deliverystat/cmd/internal/config/clientprops"
+	"deliverystat/internal/tlsconfig"
 )
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.
@@ -136,11 +137,11 @@ func redactedURL(address string) string {
 const schemaTimeout = 10 * time.Second
 
 // SchemaClient returns a client of the registry, or an error with one line for each flag whose
-// file is unusable. Secrets and the client certificate are reloaded for each use. While a file is
+// file is unusable. Secrets and certificates are reloaded for each use. While a file is
 // broken, logger gets a warning and the previous value stays in use.
 func (s *SchemaRegistry) SchemaClient(logger *slog.Logger) (*sr.Client, error) {
 	f := s.registryClient
-	tlsConfig, noTLS := f.tls(s.registryTLS(), logger).Config()
+	tlsConfig, noTLS := f.tls(s.registryTLS(), logger).Load()
 	authorization, noAuthorization := s.authorization(logger)
 	if err := errors.Join(noTLS, noAuthorization); err != nil {
 		return nil, err
@@ -156,7 +157,7 @@ func (s *SchemaRegistry) SchemaClient(logger *slog.Logger) (*sr.Client, error) {
 		}
 		return err
 	}
-	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig, ForceAttemptHTTP2: true, IdleConnTimeout: time.Minute}
+	transport := tlsconfig.NewTransport(tlsConfig)
 	return sr.NewClient(
 		sr.URLs(s.SchemaRegistryURL...), sr.HTTPClient(&http.Client{Transport: failover{transport, s.SchemaRegistryURL}, Timeout: schemaTimeout}), sr.PreReq(authenticate), sr.UserAgent("deliverystat"),
 	)

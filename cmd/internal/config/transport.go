@@ -22,7 +22,7 @@ func (k *Kafka) tlsFlags() tlsFlags {
 	}
 }
 
-// transport returns a function that creates the TLS configuration of a Kafka client, or nil if
+// transport returns a function that creates the TLS configuration of a connection to a broker, or nil if
 // TLS is disabled.
 func (k *Kafka) transport(logger *slog.Logger) (func() *tls.Config, error) {
 	c := k.client.tls(k.tlsFlags(), logger)
