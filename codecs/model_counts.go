@@ -31,6 +31,8 @@ type Counts struct {
 	// DifferSince is when the processors began to have different sources or source profiles, in
 	// Unix nanoseconds; 0 while they agree.
 	DifferSince int64
+	// Disjoint says that two processors have no source in common, as when two deployments use the same topics.
+	Disjoint bool
 
 	Dimensions []string // by which all partitions count, if they say so; see CountsBy
 

@@ -15,6 +15,7 @@ import (
 	"deliverystat/cmd/internal/rules"
 	"deliverystat/cmd/internal/serve"
 	"deliverystat/cmd/internal/simulate"
+	"deliverystat/cmd/internal/statuscmd"
 	"deliverystat/cmd/internal/topicscmd"
 	"deliverystat/cmd/internal/verify"
 	"deliverystat/cmd/internal/version"
@@ -31,6 +32,7 @@ type Grammar struct {
 	Serve       serve.Command          `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
 	Simulate    simulate.Command       `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      topicscmd.Command      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
+	Status      statuscmd.Command      `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Say whether all is well, and what to run next. Takes the settings of serve, and only reads.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
 	Verify      verify.Command         `cmd:"" help:"Recount and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
 	Explain     verify.ExplainCommand  `cmd:"" help:"Show each event of one delivery and its effect." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
 	DeadLetters deadletters.Command    `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`

@@ -256,17 +256,44 @@ func (p *Parsed) given() map[string]string {
 // CommandLine returns a command line for another command, with those of its flags that this invocation
 // has set, from any source.
 func (p *Parsed) CommandLine(command string) string {
+	return strings.Join(slices.Concat([]string{"deliverystat", command}, asArguments(p.flagsOf(command), p.given())), " ")
+}
+
+// NextCommand returns a command line for another command that runs in the same environment. So it repeats only the
+// flags that were arguments, and not the output format.
+func (p *Parsed) NextCommand(command string, args ...string) string {
+	given := p.given()
+	delete(given, "output")
+	for _, step := range p.Context.Path {
+		if step.Flag != nil && step.Resolved {
+			delete(given, step.Flag.Name)
+		}
+	}
+	words := []string{"deliverystat", command}
+	for _, arg := range args {
+		words = append(words, quoted(arg))
+	}
+	flags := slices.Concat(p.Context.Model.Flags, p.flagsOf(command))
+	return strings.Join(append(words, asArguments(flags, given)...), " ")
+}
+
+// flagsOf returns the flags of a command, without those that all commands have.
+func (p *Parsed) flagsOf(command string) []*kong.Flag {
 	node := p.Context.Model.Node
 	for name := range strings.FieldsSeq(command) {
 		node = node.Children[slices.IndexFunc(node.Children, func(child *kong.Node) bool { return child.Name == name })]
 	}
-	given, words := p.given(), []string{"deliverystat", command}
-	for _, flag := range node.Flags {
-		if value, has := given[flag.Name]; has {
+	return node.Flags
+}
+
+// asArguments returns an argument for each flag that has a value.
+func asArguments(flags []*kong.Flag, values map[string]string) (words []string) {
+	for _, flag := range flags {
+		if value, has := values[flag.Name]; has {
 			words = append(words, "--"+flag.Name+"="+quoted(value))
 		}
 	}
-	return strings.Join(words, " ")
+	return words
 }
 
 // Quoted joins words into a shell command line, quoting them where needed.

@@ -55,6 +55,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		return 0, err
 	}
 	findings := topics.Inspect(specs, existing, window)
+	s.noteOtherDeployment(ctx, cluster)
 	if !s.usesRows() {
 		// The checks below read the delivery table. The counts show what they would find, as the warnings
 		// settings_differ and input_repartitioned.
@@ -95,6 +96,15 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		}
 	}
 	return partitions, err
+}
+
+// noteOtherDeployment only logs, because the replacement of a deployment's only source looks the same and must start.
+func (s *Service) noteOtherDeployment(ctx context.Context, cluster *brokers.Cluster) {
+	note := brokers.OtherDeployment(ctx, cluster, s.topics, s.o.Names())
+	if note != "" && note != s.otherDeployment {
+		s.log.Warn("the topics may belong to another deployment", "finding", note)
+	}
+	s.otherDeployment = note
 }
 
 // usesRows reports whether a role of this replica reads the delivery table.

@@ -112,6 +112,9 @@ func knownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
 func (s *Service) checkChange(cluster *brokers.Cluster, change *processors.SettingsChange) error {
 	description := strings.Join(config.DescribeChange(change), ". ")
 	if !change.Addition && !s.o.AcceptNewMeaning {
+		if s.otherDeployment != "" { // first, because accepting the change would damage the counts of that deployment
+			description = s.otherDeployment + ". Otherwise, " + description
+		}
 		return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
 	}
 	if change.Stop != "" && s.o.Has(config.RoleProcessors) {

@@ -62,7 +62,8 @@ type Service struct {
 
 	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
 
-	createTopics string // Options.CreateTopics for this cluster; set by prepare
+	createTopics    string // Options.CreateTopics for this cluster; set by prepare
+	otherDeployment string // says whose topics these are, if that seems to be another deployment; set by prepare
 
 	silences warnings.Cache
 

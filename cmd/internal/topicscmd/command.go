@@ -14,8 +14,6 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
-	"deliverystat/codecs"
-	"deliverystat/internal/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"
@@ -60,13 +58,17 @@ type clusterTopics struct {
 	missing  []string // sources
 }
 
-// describe connects and describes the topics that exist.
-func (o *commonFlags) describe(ctx context.Context, p *command.Process) (*clusterTopics, error) {
+// connect connects, and describes the topics that exist.
+func (o *commonFlags) connect(ctx context.Context, p *command.Process) (*clusterTopics, error) {
 	cluster, err := p.Connect(ctx, "topics", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, err
 	}
-	c := &clusterTopics{Cluster: cluster, specs: topics.WithSources(topics.Specs(o.Topics(), o.window(), o.ReplicationFactor), o.Names())}
+	return o.describe(cluster)
+}
+
+func (o *commonFlags) describe(cluster *brokers.Cluster) (c *clusterTopics, err error) {
+	c = &clusterTopics{Cluster: cluster, specs: topics.WithSources(topics.Specs(o.Topics(), o.window(), o.ReplicationFactor), o.Names())}
 	if o.Notify {
 		c.specs = topics.WithNotifications(c.specs, o.Topics())
 	}
@@ -119,7 +121,7 @@ type createCommand struct {
 
 // Run implements command.Command.
 func (c *createCommand) Run(ctx context.Context, p *command.Process) error {
-	cluster, err := c.describe(ctx, p)
+	cluster, err := c.connect(ctx, p)
 	if err != nil {
 		return err
 	}
@@ -139,6 +141,9 @@ func (c *createCommand) Run(ctx context.Context, p *command.Process) error {
 		if err := c.create(ctx, p, cluster, plan); err != nil {
 			return err
 		}
+	}
+	if note := brokers.OtherDeployment(ctx, cluster.Cluster, c.Topics(), c.Names()); note != "" {
+		c.warn(p, "%s", note)
 	}
 	for _, name := range cluster.missing {
 		c.warn(p, "source %s does not exist: its owner must create it", name)
@@ -202,105 +207,4 @@ func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, ti
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return topics.Appear(ctx, cluster.Admin, specs)
-}
-
-type checkCommand struct {
-	commonFlags
-	config.Counting
-
-	AcceptNewMeaning bool `help:"Include an upgrade of the semantics version in the comparison, as serve does with this flag." group:"Counting"`
-}
-
-// Check implements config.Checker.
-func (c *checkCommand) Check(problems *config.Problems) {
-	c.commonFlags.Check(problems)
-	c.CheckDimensions(problems)
-}
-
-// describeChange returns what serve would say about the settings, if they differ from those of the table.
-func (c *checkCommand) describeChange(ctx context.Context, cluster *clusterTopics) ([]string, error) {
-	names := c.Topics()
-	table, ok := cluster.existing[names.DeliveryTable]
-	if !ok {
-		return nil, nil
-	}
-	settings, err := config.TableSettings(&c.Naming, &c.Format, &config.Semantics{Window: c.Window, Counting: c.Counting}, &c.Sourcing)
-	if err != nil {
-		return nil, err
-	}
-	if _, ok := cluster.existing[names.Endings]; !ok {
-		settings = settings.Under(codecs.Rules3)
-	}
-	ctx, cancel := context.WithTimeout(ctx, appearTimeout)
-	defer cancel()
-	rows, err := audit.Progress(ctx, cluster.Client, names.DeliveryTable, table.Partitions)
-	if err != nil {
-		return nil, err
-	}
-	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, false)
-	if err != nil {
-		return nil, err
-	}
-	notes, err := config.DescribeSourceChanges(&config.Serve{Format: c.Format, Sourcing: c.Sourcing}, rows)
-	if change != nil {
-		notes = append(config.DescribeChange(change), notes...)
-	}
-	return notes, err
-}
-
-// notes returns what does not affect the exit code.
-func (c *checkCommand) notes(ctx context.Context, cluster *clusterTopics) (notes []string) {
-	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
-		notes = append(notes, f.Text)
-	}
-	change, err := c.describeChange(ctx, cluster)
-	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspect
-		return append(notes, "the settings were not compared with those of the table: "+err.Error())
-	}
-	return append(notes, change...)
-}
-
-// Run implements command.Command.
-func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
-	cluster, err := c.describe(ctx, p)
-	if err != nil {
-		return err
-	}
-	findings, added := c.inspect(ctx, cluster)
-	for _, name := range cluster.missing {
-		findings = append(findings, topics.Finding{Topic: name, Weight: topics.Broken, Text: "source " + name + " does not exist"})
-	}
-	failures, missing, settings := 0, false, false
-	for _, f := range findings {
-		accepted := f.Weight == topics.Warning || f.Weight == topics.Unsafe && c.AllowUnsafe
-		label := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}[f.Weight]
-		if !accepted {
-			failures++
-			settings = settings || f.Setting != ""
-		}
-		missing = missing || f.Missing
-		p.Printf("%s: %s\n", label, f.Text)
-	}
-	for _, note := range c.notes(ctx, cluster) {
-		p.Printf("note: %s\n", note)
-	}
-	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
-	switch {
-	case failures == 0:
-		if missing {
-			p.Printf("create the missing topics with: %s\n", create)
-		}
-		checked := plural.Count(len(cluster.existing), "topic")
-		if len(c.Names()) > 0 {
-			checked += " and " + plural.Count(len(c.Names()), "source")
-		}
-		p.Printf("%s are configured correctly\n", checked)
-		return nil
-	case missing && !added:
-		return fmt.Errorf("topic check failed with %s; create the missing topics with: %s", plural.Count(failures, "error"), create)
-	case settings:
-		return fmt.Errorf("topic check failed with %s; to print the commands that fix the settings, run: %s --dry-run", plural.Count(failures, "error"), create)
-	default:
-		return fmt.Errorf("topic check failed with %s", plural.Count(failures, "error"))
-	}
 }

@@ -27,17 +27,17 @@ func stateLines(facts *warnings.Facts, input string, notifying bool) (lines []st
 	if !notifying {
 		return lines
 	}
-	for _, pause := range pauses(facts, input) {
+	for _, pause := range Pauses(facts, input) {
 		lines = append(lines, "pause "+string(pause.Cause)+": "+pause.String())
 	}
-	return append(lines, gapLines(facts, input)...)
+	return append(lines, GapLines(facts, input)...)
 }
 
 // recentGaps is how long most deliveries stay live without an event.
 const recentGaps = 7 * 24 * time.Hour
 
-// gapLines names the newest gap of each topic, because a gap without a warning also makes notifications unsafe.
-func gapLines(facts *warnings.Facts, input string) (lines []string) {
+// GapLines names the newest gap of each topic, because a gap without a warning also makes notifications unsafe.
+func GapLines(facts *warnings.Facts, input string) (lines []string) {
 	newest := map[string]warnings.Gap{}
 	for _, gap := range warnings.CompletenessOf(facts).Gaps {
 		if facts.Now.Sub(gap.To) <= recentGaps {
@@ -52,8 +52,8 @@ func gapLines(facts *warnings.Facts, input string) (lines []string) {
 	return lines
 }
 
-// pauses returns what holds the notifications back, as far as Kafka shows it.
-func pauses(facts *warnings.Facts, input string) (all []notify.Pause) {
+// Pauses returns what holds the notifications back, as far as Kafka shows it.
+func Pauses(facts *warnings.Facts, input string) (all []notify.Pause) {
 	countedUntil := facts.Now
 	if facts.ReadUntil == nil { // nothing has been counted
 		return nil

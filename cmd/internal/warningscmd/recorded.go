@@ -10,7 +10,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/audit"
@@ -26,18 +25,21 @@ func RecordedFacts(ctx context.Context, cluster *brokers.Cluster, topics process
 	if err != nil {
 		return nil, err
 	}
-	facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Now().In(zone), Cache: &warnings.Cache{}}
+	facts := &warnings.Facts{Counts: &codecs.Counts{EventTime: codecs.None}, Now: time.Now().In(zone), Cache: &warnings.Cache{}}
+	var incidents []codecs.Incident // the counts may not have the newest ones yet
 	for _, row := range rows {
-		facts.Counts.Incidents = append(facts.Counts.Incidents, row.Incidents...)
+		incidents = append(incidents, row.Incidents...)
 	}
+	facts.Counts.Incidents = incidents
 	counted, err := audit.CountsProgress(ctx, cluster.Client, topics.CountsTable)
 	if err != nil || counted == nil {
 		return facts, err
 	}
-	if err := attachPasts(ctx, cluster.Client, topics.CountsTable, counted); err != nil {
+	facts.Counts, err = totalCounts(ctx, cluster.Client, topics.CountsTable, counted)
+	if err != nil {
 		return nil, fmt.Errorf("reading %s: %w", topics.CountsTable, err)
 	}
-	ledger.Summarize(counted, facts.Counts)
+	facts.Counts.Incidents = incidents
 	read := &progress{client: cluster.Client, topics: topics, counted: counted.Partitions, now: facts.Now, known: map[string]time.Time{}}
 	facts.ReadUntil = func(source string) time.Time { return read.readUntil(ctx, source) }
 	facts.Removed = views.ProbeRemoved(ctx, &views.Config{Client: cluster.Config, Topics: topics}, facts.Counts.Removed)

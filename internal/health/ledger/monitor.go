@@ -3,7 +3,6 @@ package ledger
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -183,7 +182,7 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 		stored.Hours = oneAlarmPerDay(keep(t.Hours, func(w *codecs.Window) bool { return w.Alarm.Rejected > 0 }))
 		stored.Days = keep(t.Days, func(w *codecs.Window) bool { return len(w.Rejected) > 0 })
 		stored.Consumed = slices.Clone(t.Consumed)
-		if len(t.Consumed) > 0 && slices.Contains(sources(p.Partitions), t.Source) {
+		if len(t.Consumed) > 0 && slices.Contains(Sources(p.Partitions), t.Source) {
 			stored.Consumed, stored.TopicID = nil, ""
 		}
 		p.Topics = append(p.Topics, stored)
@@ -250,33 +249,4 @@ func keep(all []codecs.Window, needed func(*codecs.Window) bool) (kept []codecs.
 		}
 	}
 	return kept
-}
-
-// differ reports whether the processors have different sources or source profiles.
-func differ(partitions []codecs.PartitionCounts) bool {
-	var first uint64
-	for i := range partitions {
-		for _, hash := range []uint64{partitions[i].SourcesHash, partitions[i].OtherHash} {
-			if first = cmp.Or(first, hash); hash != 0 && hash != first {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// sources returns the topics that any owner of a partition has in --sources.
-func sources(partitions []codecs.PartitionCounts) (all []string) {
-	last := ""
-	for i := range partitions {
-		if list := partitions[i].Sources; list != "" && list != last {
-			for topic := range strings.SplitSeq(list, ",") {
-				if !slices.Contains(all, topic) {
-					all = append(all, topic)
-				}
-			}
-			last = list
-		}
-	}
-	return all
 }

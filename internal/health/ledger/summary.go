@@ -12,9 +12,9 @@ import (
 
 // Summarize fills the topic and rejection fields of c from a checkpoint row of count-per-status.
 func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
-	c.Sources, c.DifferSince, c.Dimensions = sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
+	c.Sources, c.DifferSince, c.Dimensions = Sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
-	c.LastEvents = lastEvents(p.Partitions)
+	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), disjoint(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
 		total := codecs.Rejected{Source: first.Source, Reason: first.Reason}

@@ -86,9 +86,12 @@ const (
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + "${afterwards}"
 	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export${afterwards}"
 	// With a file that is dated only by its end, reconcile undoes no delete that is later than every row.
-	restoreDeleted = "run deliverystat reconcile FILE --as-of=START --apply --remove-missing --allow-mass-close with a current export whose query began at the time START${afterwards}"
-	fixField       = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile +
-		", which corrects the live deliveries, then ${acknowledge}"
+	restoreDeleted      = "run deliverystat reconcile FILE --as-of=START --apply --remove-missing --allow-mass-close with a current export whose query began at the time START${afterwards}"
+	fixField            = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then ${acknowledge}"
+	restartOtherSources = "restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run deliverystat reread"
+	stopOtherDeployment = "two processors have no source in common. If two deployments use these topics, their counts are being merged: " +
+		"stop the newer deployment, give it its own --topic-prefix, and undo the merge (docs/troubleshooting/two-deployments.md). " +
+		"If you are replacing the sources, finish the rollout"
 	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
 )
 
@@ -195,7 +198,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	{Type: ClosedInexact, Expiry: WithCondition, Reach: NoRow, Text: "closed counts may include deliveries from before the window, " +
 		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},
 	{Type: SettingsDiffer, Reason: "sources", Expiry: WithCondition, Text: "the processors have had different --sources or source profiles since ${since}, " +
-		"so whether an event is counted depends on who reads it: restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run ${reread}"},
+		"so whether an event is counted depends on who reads it: ${advice}"},
 	{Type: SettingsDiffer, Reason: "table", Expiry: WithCondition, Text: "this replica has other settings than the table, so it may show a delivery in another status than the table " +
 		"counts it in: finish the rollout, because new settings apply once all processors have them; or restart this replica with the settings of the table"},
 

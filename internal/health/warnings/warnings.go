@@ -79,8 +79,8 @@ func Of(f *Facts) []codecs.Warning {
 		stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
 		return stillAhead || !f.acknowledged(in)
 	})
-	if since := f.Counts.DifferSince; since != 0 && f.Now.Sub(time.Unix(0, since)) >= differGrace {
-		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "sources"}, map[string]string{"since": time.Unix(0, since).UTC().Format(time.RFC3339)}))
+	if w, ok := ofDifferentSources(f); ok {
+		all = append(all, w)
 	}
 	if f.OtherSettings {
 		all = append(all, Described(codecs.Warning{Type: SettingsDiffer, Reason: "table"}, nil))
@@ -102,8 +102,26 @@ func Of(f *Facts) []codecs.Warning {
 	return all
 }
 
-// differGrace is longer than a rolling restart that changes the sources.
-const differGrace = 15 * time.Minute
+const (
+	// differGrace is longer than a rolling restart that changes the sources.
+	differGrace = 15 * time.Minute
+	// disjointGrace applies if two processors have no source in common, because each second then mixes the counts of
+	// two deployments. It only covers the recovery of the partitions after all processors were restarted at once.
+	disjointGrace = 20 * time.Second
+)
+
+func ofDifferentSources(f *Facts) (codecs.Warning, bool) {
+	grace, advice := differGrace, restartOtherSources
+	if f.Counts.Disjoint {
+		grace, advice = disjointGrace, stopOtherDeployment
+	}
+	since := time.Unix(0, f.Counts.DifferSince)
+	if f.Counts.DifferSince == 0 || f.Now.Sub(since) < grace {
+		return codecs.Warning{}, false
+	}
+	values := map[string]string{"since": since.UTC().Format(time.RFC3339), "advice": advice}
+	return Described(codecs.Warning{Type: SettingsDiffer, Reason: "sources"}, values), true
+}
 
 func roundShare(share float64) float64 { return math.Ceil(share*100) / 100 }
 

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/health/warnings"
 )
 
@@ -135,4 +136,27 @@ func TestMissingEndingsAreLostEvents(t *testing.T) {
 	require.Len(t, all, 1)
 	require.Equal(t, codecs.Warning{Type: "events_lost", Reason: "endings_missing", Detail: all[0].Detail}, all[0])
 	require.Contains(t, all[0].Detail, "the table has lost its endings (partition 1, 4)")
+}
+
+func TestProcessorsWithoutACommonSourceWarnWithinAMinute(t *testing.T) {
+	since := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
+	for lists, want := range map[[2]string]int{
+		{"food", "parcel"}:      1,
+		{"food", "food,parcel"}: 0, // a rollout adds a source
+		{"food", "food"}:        0, // or changes a profile
+		{"", "parcel"}:          0, // or adds the first source
+	} {
+		facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: since.Add(30 * time.Second)}
+		ledger.Summarize(&codecs.CountsProgress{
+			DifferSince: since.UnixNano(), Partitions: []codecs.PartitionCounts{{Sources: lists[0]}, {Sources: lists[1]}},
+		}, facts.Counts)
+
+		all := warnings.Of(facts)
+
+		require.Len(t, all, want, lists)
+		if want > 0 {
+			require.Equal(t, codecs.Warning{Type: "settings_differ", Reason: "sources", Detail: all[0].Detail}, all[0])
+			require.Contains(t, all[0].Detail, "--topic-prefix")
+		}
+	}
 }

@@ -1,0 +1,180 @@
+package statuscmd_test
+
+import (
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/codecs"
+	"deliverystat/internal/testtier"
+	"deliverystat/processors/audit"
+)
+
+func TestStatusLeadsFromAnEmptyBrokerToCounts(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d := newDeployment(t, clitest.StartBroker(t), "my-events")
+	d.createSource()
+
+	require.Zero(t, d.runAsPrinted(d.await("topics_missing").Problems[0].Command).Code)
+	stop := d.serveAsPrinted(d.await("no_processor", "nothing_counted").Problems[0].Command)
+	checked := d.runAsPrinted(d.await("nothing_counted").Problems[0].Command)
+	require.Contains(t, checked.Stdout+checked.Stderr, "no records")
+
+	clitest.SendTo(t, d.broker, d.source, twoLive()...)
+	d.awaitLive(2)
+	require.Equal(t, strings.Join(example(t, "reference/status.md", "well")[1:], "\n")+"\n", strings.Replace(d.invoke("status").Stdout, "my-events-0", "one", 1))
+
+	require.Zero(t, stop().Code)
+	clitest.SendTo(t, d.broker, d.source, clitest.Event("D-4", "CREATED", 0))
+	d.awaitLive(2, "no_processor")
+	got := d.invoke("status")
+	require.Contains(t, got.Stdout, "my-events: lag 1,")
+	require.Contains(t, got.Stdout, "problem: no processor is running, so the counts stand still\n    run: deliverystat serve "+d.config()+"\n")
+}
+
+func TestStatusExitsLikeTheOtherCommands(t *testing.T) {
+	t.Parallel()
+	require.Equal(t, 2, clitest.Invoke(t, "status").Code)
+	require.Equal(t, 3, clitest.Invoke(t, "status", "--kafka-brokers="+clitest.FreeAddress(t), "--api-token-file=only-in-the-pod").Code)
+}
+
+func TestAMisconfiguredTopicLeadsToItsRepair(t *testing.T) {
+	t.Parallel()
+	d := newDeployment(t, clitest.StartBroker(t), "my-events")
+	d.createSource()
+	clitest.MakeTopic(t, d.broker, "count-per-status-table", 1, map[string]string{"cleanup.policy": "delete"})
+	d.runAsPrinted(d.await("topics_missing", "topic_misconfigured").Problems[0].Command)
+
+	got := d.runAsPrinted(d.await("topic_misconfigured", "no_processor", "nothing_counted").Problems[0].Command)
+
+	require.Regexp(t, `kafka-configs\.sh .*count-per-status-table .*cleanup\.policy=compact`, got.Stdout)
+}
+
+func TestProcessorsThatDoNotAdvanceAreAProblem(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, stop := install(t, twoLive())
+	d.awaitLive(2)
+	stop()
+	// Kafka keeps a stopped replica in its groups, so the processor seems to hang.
+	_, stop = clitest.Background(t, "serve", d.config(), "--session-timeout=2m")
+	clitest.AwaitReady(t, d.admin)
+	d.await()
+	stop()
+	clitest.SendTo(t, d.broker, d.source, clitest.Event("D-4", "CREATED", 0))
+
+	found := d.await("behind").Problems[0]
+
+	require.Contains(t, found.Detail, "topic my-events has 1 unprocessed record, and the processors do not advance")
+	d.serve()
+	code, _ := clitest.Get(t, strings.TrimPrefix(found.Command, "curl "))
+	require.Equal(t, http.StatusOK, code)
+	d.awaitLive(3)
+}
+
+func TestASourceThatIsMissingOrNotConsumedIsAProblem(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, stop := install(t, twoLive())
+	d.source = "my-events,partner"
+	d.configure()
+	require.Equal(t, "kafka-topics.sh --bootstrap-server "+d.broker+" --list", d.awaitLive(2, "source_unavailable").Problems[0].Command)
+
+	clitest.MakeTopic(t, d.broker, "partner", 1, nil)
+	clitest.SendTo(t, d.broker, "partner", clitest.Event("P-1", "CREATED", 0))
+	found := d.await("source_unavailable").Problems[0]
+	require.Contains(t, found.Detail, "source partner has no consumer")
+	stop()
+	d.serveAsPrinted(found.Command)
+
+	d.awaitLive(3)
+}
+
+func TestEachKindOfWarningHasItsFirstStep(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	unlisted := []clitest.Record{clitest.Event("U-1", "LOST", 0), clitest.Event("U-2", "LOST", 0), clitest.Event("U-3", "LOST", 0)}
+	broken := []clitest.Record{{Value: "{"}, {Value: "{"}, {Value: "{"}}
+	d, stop := install(t, append(append(twoLive(), unlisted...), broken...))
+
+	found := d.awaitLive(5, "events_refused", "unknown_statuses").Problems
+	require.Contains(t, d.runAsPrinted(found[0].Command).Stdout, "my-events/0/6")
+	require.Contains(t, d.runAsPrinted(found[1].Command).Stdout, "LOST")
+	require.Regexp(t, `Rejected events  3 \w+ in my-events\nWarnings +events_refused, unknown_statuses\n`, d.invoke("status").Stdout)
+	require.Zero(t, d.invoke("warnings", "acknowledge", "events_refused").Code)
+	d.await("unknown_statuses")
+
+	stop()
+	d.configure("profile: " + clitest.ProfileWithEvent(t, "except: {status: [LOST]}"))
+	d.serve()
+	repaired := d.runAsPrinted(d.await("profile_changed", "unknown_statuses").Problems[0].Command)
+	require.Contains(t, repaired.Stdout, "corrected 3 deliveries")
+	d.awaitLive(2)
+}
+
+func TestAFeedThatHasStoppedLeadsToTheDatabase(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	var events []clitest.Record
+	for ago := 3 * time.Hour; ago > 50*time.Minute; ago -= 10 * time.Second {
+		events = append(events, clitest.OldEvent(fmt.Sprint("D-", int(ago.Minutes())%5), "CREATED", ago))
+	}
+	d, _ := install(t, events, "notify: true")
+
+	found := d.awaitLive(5, "source_interrupted").Problems[0]
+
+	require.Contains(t, d.invoke("status").Stdout, "Notifications    paused by source_interrupted")
+	d.export(clitest.ExportRow("D-0", "DELIVERED", 20*time.Minute))
+	got := d.runAsPrinted(found.Command)
+	require.Equal(t, 1, got.Code)
+	require.Contains(t, got.Stdout, "D-0")
+}
+
+func TestAnOverdueComparisonIsRecordedAsPrinted(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, _ := install(t, twoLive())
+	d.awaitLive(2)
+	export := func() {
+		d.export(clitest.ExportRow("D-1", "CREATED", 5*time.Minute), clitest.ExportRow("D-2", "PICKED_UP", 5*time.Minute))
+	}
+	export()
+	first := d.invoke("reconcile", filepath.Join(d.dir, "export.csv"), "--as-of=now", "--record=1s")
+	require.Zero(t, first.Code, first.Stderr)
+	found := d.await("comparison_overdue").Problems[0]
+	before := gjson.Get(d.invoke("status", "--output=json").Stdout, "comparison.compared_at").Time()
+
+	export()
+	require.Zero(t, d.runAsPrinted(found.Command).Code)
+
+	require.True(t, gjson.Get(d.invoke("status", "--output=json").Stdout, "comparison.compared_at").Time().After(before))
+	require.Regexp(t, `Database +compared \d+ s ago: no differences`, d.invoke("status").Stdout)
+}
+
+func TestDriftLeadsToVerify(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	const table = "count-per-status-table"
+	d, stop := install(t, twoLive())
+	d.awaitLive(2)
+	stop()
+	row, err := audit.CountsProgress(t.Context(), clitest.ClientOf(t, d.broker), table)
+	require.NoError(t, err)
+	row.Partitions[0].Audit.Rows = []codecs.StatusCount{{Status: "CREATED", Live: -7}}
+	clitest.SendTo(t, d.broker, table,
+		clitest.Record{Key: codecs.TotalKey(""), Value: string(codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: 8}}))},
+		clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, row))})
+
+	got := d.runAsPrinted(d.await("no_processor", "count_drift").Problems[1].Command)
+
+	require.Equal(t, 1, got.Code)
+	require.Contains(t, got.Stdout, "CREATED")
+}

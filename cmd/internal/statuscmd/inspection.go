@@ -1,0 +1,210 @@
+package statuscmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/topicscmd"
+	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/codecs"
+	"deliverystat/desk/store"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/notify"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// inspection fills a report. It adds causes before their effects, so the first problem is the one to begin with.
+type inspection struct {
+	settings *Command
+	topics   processors.Topics
+	cluster  *brokers.Cluster
+	parsed   *config.Parsed
+	report   *report
+}
+
+func (in *inspection) run(ctx context.Context) error {
+	hasTables, err := in.checkTopics(ctx)
+	if err == nil && hasTables {
+		err = in.checkCounting(ctx)
+	}
+	in.report.OK = len(in.report.Problems) == 0
+	return err
+}
+
+func (in *inspection) addProblem(kind, detail, command string) {
+	in.report.Problems = append(in.report.Problems, problem{Type: kind, Detail: codecs.Printable(detail), Command: command})
+}
+
+func (in *inspection) addNotes(notes ...string) { in.report.Notes = append(in.report.Notes, notes...) }
+
+// checkTopics reports whether the topics exist that the other checks read.
+func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err error) {
+	result, err := topicscmd.Check(ctx, in.cluster, &in.settings.Serve)
+	if err != nil {
+		return false, err
+	}
+	in.addNotes(result.Notes...)
+	var missing []string
+	for _, f := range result.Findings {
+		if f.Missing {
+			missing = append(missing, f.Topic)
+		}
+	}
+	in.report.Topics = topicsState{Prefix: in.settings.TopicPrefix, Existing: result.Existing, Missing: len(missing)}
+	switch {
+	case result.Existing == 0:
+		in.addProblem(topicsMissing, "the topics do not exist; if the deployment does, check --topic-prefix", in.createTopics())
+	case len(missing) > 0 && !result.PartitionsAdded:
+		in.addProblem(topicsMissing, "topics are missing: "+strings.Join(missing, ", "), in.createTopics())
+	}
+	for _, f := range result.Failures {
+		switch {
+		case f.Missing:
+		case f.Setting != "":
+			in.addProblem(topicMisconfigured, f.Text, in.createTopics("--dry-run"))
+		default:
+			in.addProblem(topicMisconfigured, f.Text, in.parsed.NextCommand("topics check"))
+		}
+	}
+	required := []string{in.topics.Events, in.topics.DeliveryTable, in.topics.CountsTable}
+	return !slices.ContainsFunc(required, func(topic string) bool { return slices.Contains(missing, topic) }), nil
+}
+
+func (in *inspection) checkCounting(ctx context.Context) error {
+	if err := in.checkProcessors(); err != nil {
+		return err
+	}
+	watched, err := in.watchProgress(ctx)
+	if err != nil {
+		return err
+	}
+	facts, err := warningscmd.RecordedFacts(ctx, in.cluster, in.topics, cmp.Or(codecs.Zone(in.settings.TimeZone), time.UTC))
+	if err != nil {
+		return err
+	}
+	if err := in.addDesk(ctx, facts); err != nil {
+		return err
+	}
+	in.checkProgress(watched, facts)
+	in.checkWarnings(facts)
+	in.checkCounts(facts.Counts)
+	in.checkComparison(facts)
+	return in.checkNotifications(ctx, facts)
+}
+
+func (in *inspection) checkProcessors() error {
+	members, err := kafka.Members(in.cluster.Admin, in.topics.DeliveryGroup)
+	if kafkaapi.Forbidden(err) {
+		in.addNotes("the processors are unknown without the Describe permission on consumer group " + in.topics.DeliveryGroup)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	in.report.Processors = slices.AppendSeq([]string{}, maps.Keys(members))
+	slices.Sort(in.report.Processors)
+	if in.stopped() {
+		in.addProblem(noProcessor, "no processor is running, so the counts stand still", in.parsed.NextCommand("serve"))
+	}
+	return nil
+}
+
+// stopped reports whether it is known that no processor is running.
+func (in *inspection) stopped() bool {
+	return in.report.Processors != nil && len(in.report.Processors) == 0
+}
+
+// addDesk adds the acknowledgments and the comparison. The desk topic and its ACL are optional.
+func (in *inspection) addDesk(ctx context.Context, facts *warnings.Facts) error {
+	state, err := (&store.Topic{Name: in.topics.Desk}).Read(ctx, in.cluster.Client)
+	if err != nil {
+		in.addNotes(fmt.Sprintf("acknowledgments and the last comparison are unknown: %v", err))
+		return ctx.Err()
+	}
+	warningscmd.AddDesk(facts, state)
+	return nil
+}
+
+func (in *inspection) checkWarnings(facts *warnings.Facts) {
+	for _, w := range warnings.Of(facts) {
+		in.report.Warnings = append(in.report.Warnings, w)
+		in.addProblem(w.Type, w.Detail, in.commandFor(&w))
+	}
+	for _, stop := range warnings.Interrupted(facts) {
+		detail := fmt.Sprintf("topic %s was busy, and has had no event since %s: check its producer, and whether the database has newer changes",
+			cmp.Or(stop.Source, in.topics.Events), stop.EventTime.Format(time.RFC3339))
+		in.addProblem(sourceInterrupted, detail, in.reconcile())
+	}
+}
+
+func (in *inspection) checkCounts(counts *codecs.Counts) {
+	var live int64
+	for _, c := range counts.All.Counts {
+		live += c.Live
+	}
+	in.report.Live = &live
+	for _, r := range counts.Rejected {
+		in.report.Rejected = append(in.report.Rejected, rejected{Topic: cmp.Or(r.Source, in.topics.Events), Reason: r.Reason, Count: r.Count})
+	}
+	if len(counts.Drift) > 0 {
+		statuses := strings.Join(slices.Sorted(maps.Keys(counts.Drift)), ", ")
+		in.addProblem(countDrift, "an audit found that the counts of "+statuses+" differ from the rows", in.parsed.NextCommand("verify"))
+	}
+	if counts.EventTime == codecs.None {
+		detail := "nothing has been counted yet: check that topic " + in.eventsTopic("") + " has events, and that the profile reads them"
+		if len(in.report.Sources) == 0 {
+			detail += "; to count an existing topic, set --sources"
+		}
+		in.addProblem(nothingCounted, detail, in.checkProfile(""))
+	}
+}
+
+func (in *inspection) checkComparison(facts *warnings.Facts) {
+	record := facts.Comparison
+	if record == nil {
+		return
+	}
+	in.report.Comparison = &lastComparison{Differences: record.Differences(), Overdue: record.Overdue(facts.Now)}
+	if !record.ComparedAt.IsZero() {
+		in.report.Comparison.ComparedAt = new(record.ComparedAt.UTC())
+	}
+	if in.report.Comparison.Overdue {
+		in.addProblem(comparisonOverdue, "three promised comparisons with the database are missing: repair the job, or record a current export yourself",
+			in.reconcile("--record="+record.Interval().String()))
+	}
+}
+
+func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Facts) error {
+	n := &in.report.Notifications
+	n.Enabled = in.settings.Notify && in.cluster.Require(in.topics.Notifications) == nil
+	if !n.Enabled {
+		return nil
+	}
+	for _, pause := range warningscmd.Pauses(facts, in.topics.Events) {
+		n.Pauses = append(n.Pauses, string(pause.Cause))
+		if pause.Cause == notify.SourceBehind { // the other causes are problems already
+			in.addProblem(notificationsPaused, pause.String(), in.reconcile())
+		}
+	}
+	in.addNotes(warningscmd.GapLines(facts, in.topics.Events)...)
+	const enoughRecords = 1000 // to get past the transaction markers of all partitions
+	partitions, err := brokers.Last(ctx, in.cluster.Client, in.topics.Notifications, enoughRecords)
+	if kafkaapi.Forbidden(err) { // the replicas only write this topic
+		return nil
+	}
+	for _, r := range slices.Concat(partitions...) {
+		if n.LastWritten == nil || r.Timestamp.After(*n.LastWritten) {
+			n.LastWritten = new(r.Timestamp.UTC())
+		}
+	}
+	return err
+}

@@ -1,0 +1,84 @@
+package statuscmd_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
+)
+
+// team returns a deployment whose source has live deliveries and a closed one, and the rows of its database.
+func team(t *testing.T, broker, source string, live int, closedAgo time.Duration) (d *deployment, rows []string) {
+	t.Helper()
+	d = newDeployment(t, broker, source)
+	events := []clitest.Record{clitest.Event(source+"-done", "DELIVERED", closedAgo)}
+	rows = []string{clitest.ExportRow(source+"-done", "DELIVERED", closedAgo)}
+	for i := range live {
+		id := fmt.Sprint(source, "-", i)
+		events, rows = append(events, clitest.Event(id, "CREATED", time.Hour)), append(rows, clitest.ExportRow(id, "CREATED", time.Hour))
+	}
+	d.createSource(events...)
+	return d, rows
+}
+
+func (d *deployment) counts(path string) string {
+	_, body := clitest.Get(d.t, "http://"+d.http+"/v1/counts")
+	return gjson.Get(body, path).String()
+}
+
+func TestASecondTeamIsToldAndItsMergeIsUndoneAsPrinted(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	broker := clitest.StartBroker(t)
+	food, database := team(t, broker, "food", 43, 5*time.Hour)
+	parcel, _ := team(t, broker, "parcel", 24, time.Hour)
+	require.Zero(t, food.invoke("topics", "create").Code)
+	food.serve()
+	require.Empty(t, food.awaitLive(43).Notes)
+
+	const note = "these topics belong to a deployment that reads food, and the events of parcel would be added to its counts: for a separate deployment, set --topic-prefix"
+	for _, command := range []string{"topics create", "topics check"} {
+		got := parcel.invoke(strings.Fields(command)...)
+		require.Zero(t, got.Code, command)
+		require.Contains(t, got.Stdout, note, command)
+	}
+	require.Equal(t, []string{note}, parcel.await("source_unavailable").Notes)
+	refused := parcel.invoke("serve", "--abandon-after=2d")
+	require.Equal(t, 2, refused.Code)
+	require.Contains(t, refused.Stderr, "deliverystat: "+note)
+
+	stop := parcel.serve()
+	clitest.Eventually(t, "both teams have the warning", func() (string, bool) {
+		both := food.counts("warnings.#.type") + parcel.counts("warnings.#.type")
+		return both, both == `["settings_differ"]["settings_differ"]`
+	})
+	food.awaitLive(67, "settings_differ")
+	require.Contains(t, stop().Stderr, note)
+
+	parcel.dir = t.TempDir()
+	parcel.configure("topic-prefix: parcel.")
+	require.Zero(t, parcel.invoke("topics", "create").Code)
+	parcel.serve()
+	clitest.SendTo(t, broker, "parcel", clitest.Event("parcel-new", "CREATED", 0))
+	require.Empty(t, parcel.awaitLive(25).Notes)
+
+	clitest.Eventually(t, "the partitions have moved back", func() (string, bool) {
+		got := food.invoke("status").Stdout
+		return got, strings.Contains(got, "no processor consumes source parcel")
+	})
+	food.export(database...)
+	for _, command := range example(t, "troubleshooting/two-deployments.md", "undo") {
+		got := food.runAsPrinted(command + " " + food.config())
+		require.Zero(t, got.Code, got.Stdout+got.Stderr)
+	}
+	food.awaitLive(43)
+	clitest.Eventually(t, "the closed counts are those of food", func() (string, bool) {
+		return food.counts("closed"), food.counts("closed.DELIVERED") == "1"
+	})
+}

@@ -1,0 +1,83 @@
+package statuscmd
+
+import (
+	"cmp"
+	"net"
+	"strings"
+
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/processors/topics"
+)
+
+// commandFor returns the first step for a warning, whose text has the whole repair. Where the repair needs a
+// decision, the command shows the evidence and changes nothing.
+func (in *inspection) commandFor(w *codecs.Warning) string {
+	switch w.Type {
+	case warnings.EventsRefused, warnings.EventsMisplaced:
+		return in.parsed.NextCommand("dead-letters list")
+	case warnings.UnknownStatuses, warnings.EventsIgnored, warnings.FieldMissing, warnings.EventTimeShifted:
+		return in.checkProfile(w.Source)
+	case warnings.SettingsDiffer, warnings.ClosedInexact:
+		return in.parsed.NextCommand("topics check")
+	case warnings.SourceUnverified:
+		return in.parsed.NextCommand("topics acls")
+	case warnings.SourceUnavailable:
+		if w.Reason == string(codecs.SourceNotFound) {
+			return in.listTopics()
+		}
+		return in.parsed.NextCommand("serve")
+	}
+	switch repair := warnings.Describing(w).Repair; {
+	case repair == warnings.RereadAll:
+		return in.parsed.NextCommand("reread")
+	case repair == warnings.RereadOffsets:
+		return in.parsed.NextCommand("reread", in.eventsTopic(w.Source))
+	default:
+		return in.reconcile()
+	}
+}
+
+func (in *inspection) createTopics(args ...string) string {
+	return topics.OnBrokers(in.parsed.NextCommand("topics create", args...), len(in.cluster.Client.Brokers()))
+}
+
+// exportFile is the name that the manual gives an export of the database.
+const exportFile = "export.csv"
+
+func (in *inspection) reconcile(args ...string) string {
+	return in.parsed.NextCommand("reconcile", append([]string{exportFile, "--as-of=now"}, args...)...)
+}
+
+// eventsTopic returns the topic to which the producers write: the given source, or else the first source, or else the input.
+func (in *inspection) eventsTopic(source string) string {
+	if source == "" && len(in.report.Sources) > 0 {
+		return in.report.Sources[0].Topic
+	}
+	return cmp.Or(source, in.topics.Events)
+}
+
+func (in *inspection) checkProfile(source string) string {
+	topic, profile := in.eventsTopic(source), in.settings.Profile
+	for _, s := range in.settings.SourceList() {
+		if s.Topic == topic {
+			profile = cmp.Or(s.Profile, profile)
+		}
+	}
+	return in.parsed.NextCommand("profile check", profile, "--topic="+topic)
+}
+
+func (in *inspection) listTopics() string {
+	words := []string{"kafka-topics.sh", "--bootstrap-server", strings.Join(in.settings.KafkaBrokers, ","), "--list"}
+	return config.Quoted(append(words, in.settings.ToolFlags()...)...)
+}
+
+// readiness returns the request for the readiness of a replica on this machine.
+func (in *inspection) readiness() string {
+	host, port, _ := net.SplitHostPort(in.settings.AdminAddress) // serve has checked the address
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = "localhost"
+	}
+	return config.Quoted("curl", "http://"+net.JoinHostPort(host, port)+"/readyz")
+}

@@ -1,0 +1,80 @@
+package statuscmd
+
+import (
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// report is the output of --output=json. A member is null while it cannot be known.
+type report struct {
+	OK            bool             `json:"ok"`
+	Topics        topicsState      `json:"topics"`
+	Processors    []string         `json:"processors"`
+	Sources       []topicProgress  `json:"sources"`
+	Input         *topicProgress   `json:"input"`
+	Live          *int64           `json:"live"`
+	Rejected      []rejected       `json:"rejected_events"`
+	Warnings      []codecs.Warning `json:"warnings"`
+	Notifications notifications    `json:"notifications"`
+	Comparison    *lastComparison  `json:"comparison"`
+	Problems      []problem        `json:"problems"`
+	Notes         []string         `json:"notes"`
+}
+
+func newReport() *report {
+	return &report{
+		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []codecs.Warning{}, Problems: []problem{}, Notes: []string{},
+		Notifications: notifications{Pauses: []string{}},
+	}
+}
+
+type topicsState struct {
+	Prefix   string `json:"prefix"`
+	Existing int    `json:"existing"`
+	Missing  int    `json:"missing"`
+}
+
+type topicProgress struct {
+	Topic       string     `json:"topic"`
+	Lag         *int64     `json:"lag_records"`
+	NewestEvent *time.Time `json:"event_time"`
+}
+
+type rejected struct {
+	Topic  string        `json:"topic"`
+	Reason codecs.Reason `json:"reason"`
+	Count  int64         `json:"count"`
+}
+
+type notifications struct {
+	Enabled     bool       `json:"enabled"`
+	Pauses      []string   `json:"pauses"`
+	LastWritten *time.Time `json:"last_written_at"`
+}
+
+type lastComparison struct {
+	ComparedAt  *time.Time `json:"compared_at"`
+	Differences int64      `json:"differences"`
+	Overdue     bool       `json:"overdue"`
+}
+
+// problem is something that needs attention. The type is one of those below, or that of a warning.
+type problem struct {
+	Type    string `json:"type"`
+	Detail  string `json:"detail"`
+	Command string `json:"command"`
+}
+
+// The types of problems that are no warnings.
+const (
+	topicsMissing       = "topics_missing"
+	topicMisconfigured  = "topic_misconfigured"
+	noProcessor         = "no_processor"
+	nothingCounted      = "nothing_counted"
+	behind              = "behind"
+	sourceInterrupted   = "source_interrupted"
+	countDrift          = "count_drift"
+	notificationsPaused = "notifications_paused"
+	comparisonOverdue   = "comparison_overdue"
+)
