@@ -155,7 +155,7 @@ scrape_configs:
 		require.ElementsMatch(t, []string{"bike", "car", ""}, services)
 	})
 	t.Run("scrape intervals of 15 s and 1 m, and last week", func(t *testing.T) {
-		replayed, end := p.replay(t, at)
+		replayed, end := p.replay(t, at, copyOf{"every15s", "", 15, 1}, copyOf{"every60s", "", 60, 1})
 		for view, panels := range replayed.render(t, end, deliveriesView+"every15s", deliveriesView+"every60s", healthView+"every15s", healthView+"every60s") {
 			for title, values := range panels {
 				if strings.HasPrefix(title, "link: ") {
@@ -168,6 +168,17 @@ scrape_configs:
 				if title == "Delivery time, and last week" {
 					require.Equal(t, []string{"median", "90th percentile", "median, last week", "90th percentile, last week"}, namesOf(values))
 				}
+			}
+		}
+	})
+	t.Run("a second cluster changes no panel", func(t *testing.T) {
+		replayed, end := p.replay(t, at, copyOf{"alone", "", 60, 1}, copyOf{"shared", "production", 60, 1}, copyOf{"shared", "staging", 60, 0.5})
+		for _, view := range []string{deliveriesView, healthView} {
+			alone, production, staging := view+"alone", view+"shared&cluster=production", view+"shared&cluster=staging"
+			rendered := replayed.render(t, end, alone, production, staging)
+			require.NotEqual(t, rendered[alone], rendered[staging])
+			for title, values := range rendered[alone] {
+				require.ElementsMatch(t, valuesOf(values), valuesOf(rendered[production][title]), title)
 			}
 		}
 	})
@@ -231,9 +242,16 @@ func (p *prometheus) scrapedAfter(settled time.Time) (at time.Time) {
 	return at
 }
 
-// replay starts another Prometheus with the samples of one moment repeated for six minutes, at
-// intervals of 15 s and 1 m, now and a week ago. Counters grow, and last week's gauges are doubled.
-func (p *prometheus) replay(t *testing.T, at time.Time) (replayed *prometheus, end time.Time) {
+// copyOf describes one copy of a deployment's samples.
+type copyOf struct {
+	namespace, cluster string
+	interval           int64   // in seconds
+	factor             float64 // of every value
+}
+
+// replay starts another Prometheus with copies of the samples of one moment, repeated for six minutes,
+// now and a week ago. Counters grow, and last week's gauges are doubled.
+func (p *prometheus) replay(t *testing.T, at time.Time, copies ...copyOf) (replayed *prometheus, end time.Time) {
 	t.Helper()
 	used := deployedFile(t, "grafana/deliverystat.json") + deployedFile(t, "grafana/deliverystat-health.json")
 	counter := regexp.MustCompile(`_(total|bucket|count)$`)
@@ -252,17 +270,17 @@ func (p *prometheus) replay(t *testing.T, at time.Time) (replayed *prometheus, e
 				labels += fmt.Sprintf(",%s=%q", label, s.Metric[label])
 			}
 		}
-		for _, interval := range []int64{15, 60} {
+		for _, c := range copies {
 			for _, weeks := range []int64{1, 0} {
 				if weeks == 1 && !strings.Contains(name, "deliveries") && !strings.Contains(name, "delivery_duration") && name != "deliverystat_staleness_seconds" {
 					continue
 				}
-				for second := int64(0); second <= 360; second += interval {
+				for second := int64(0); second <= 360; second += c.interval {
 					v := value * float64(1+weeks)
 					if counter.MatchString(name) {
 						v = value * float64(second)
 					}
-					fmt.Fprintf(&samples, "%s{namespace=\"every%ds\"%s} %v %d\n", name, interval, labels, v, end.Unix()-weeks*7*86400-360+second)
+					fmt.Fprintf(&samples, "%s{cluster=%q,namespace=%q%s} %v %d\n", name, c.cluster, c.namespace, labels, v*c.factor, end.Unix()-weeks*7*86400-360+second)
 				}
 			}
 		}

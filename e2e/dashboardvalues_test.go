@@ -225,6 +225,8 @@ func requireStates(t *testing.T, at time.Time) {
 		"indexing":  {[2]state{{"1", 0, false}, {"45", 0, true}}, "200 delayed orange"},
 		"index":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 delayed orange"},
 		"unscraped": {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 delayed orange"},
+		"replaced":  {[2]state{{"1", 0, true}, {"2", 0, true}}, "200 current green"},
+		"mixed":     {[2]state{{"1", 0, true}, {"2", 0, true}}, "100 unreliable red"},
 		"unindexed": {[2]state{{"1", 0, false}, {"45", 0, false}}, "100 current green"},
 	}
 	indexBehind, scrapeMissed := map[string]int{"index": 40}, map[string]int64{"unscraped": 120} // seconds
@@ -240,6 +242,7 @@ func requireStates(t *testing.T, at time.Time) {
 		"hours":   {"source_silent", "orders", 50 * 3600, []string{"No events from orders for 50 h" + tooHigh, lost}},
 		"input":   {kind: "source_silent", want: []string{"No recent events" + tooHigh}},
 		"stopped": {source: "orders", age: 26 * 60, want: []string{"No events from orders for 26 min" + tooHigh}},
+		"mixed":   {want: []string{"Two replicas have one instance ID, so these counts may belong to another deployment. Tell your platform team"}},
 		"newer":   {kind: "of_a_later_release", want: []string{"The service reports a problem. Tell your platform team"}},
 	}
 	var samples strings.Builder
@@ -247,9 +250,17 @@ func requireStates(t *testing.T, at time.Time) {
 	for namespace, c := range cases {
 		views = append(views, deliveriesView+namespace)
 		for i, r := range c.replicas {
-			add := func(metric, labels string, value any) {
-				fmt.Fprintf(&samples, "deliverystat_%s{namespace=%q,job=\"deliverystat\",instance=\"r%d\"%s} %v %d\n", metric, namespace, i, labels, value, at.Unix()-10-scrapeMissed[namespace])
+			scraped, instanceID := at.Unix()-10-scrapeMissed[namespace], fmt.Sprint("pod-", i)
+			if namespace == "replaced" || namespace == "mixed" {
+				instanceID = "pod-0"
 			}
+			if namespace == "replaced" && i == 0 { // its last sample got no stale marker
+				scraped -= 180
+			}
+			add := func(metric, labels string, value any) {
+				fmt.Fprintf(&samples, "deliverystat_%s{namespace=%q,job=\"deliverystat\",instance=\"r%d\"%s} %v %d\n", metric, namespace, i, labels, value, scraped)
+			}
+			add("replica_info", fmt.Sprintf(",instance_id=%q", instanceID), 1)
 			add("staleness_seconds", "", r.staleness)
 			add("warnings", `,type="events_lost"`, r.warnings)
 			add("warnings", `,type="events_refused"`, 0)
