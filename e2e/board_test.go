@@ -562,7 +562,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			`const {question} = await import("/board/deliveries.js"); const q = (more) => question({filter: {region: "a b"}, status: null, find: null, whose: null, stuck: false, order: "since", ...more}, 50);
 			return [q({stuck: true, order: "excess"}), q({status: "A", whose: ""}), q({find: "0&1", whose: "kim", order: "id"})];`,
 			`["v1/deliveries?region=a+b&stuck=true&order=excess&limit=50","v1/deliveries?region=a+b&status=A&taken_by=&order=since&limit=50",` +
-				`"v1/deliveries?region=a+b&search=0%261&taken_by=kim&order=id&limit=50"]`,
+				`"v1/deliveries?region=a+b&search=0%261&owner=kim&order=id&limit=50"]`,
 		},
 		"why numbers are old": {
 			`const {whyOld} = await import("/board/freshness.js"); const why = (asOf, now = 1000) => whyOld({at: 0, asOf}, now);
@@ -587,7 +587,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			const all = [{promise: "at_risk", promised_by: t(4)}, {promise: "at_risk", promised_by: t(-0.5)}, {promise: "overdue", promised_by: t(-37), stuck_at: t(-12)},
 				{stuck_at: t(-60), silent_at: t(-60), last_event_at: t(-2880)}, {promised_by: t(60), stuck_at: t(1)}, {closed: true, promised_by: t(-5)}];
 			return [...all.map((d) => [d, "en"]), [all[2], "ko"]].map(([d, language]) => reasons({since: t(-42), ...d}, new Words(language), 0).join());`,
-			`["4 min left","<1 min late","37 min late,stuck for 12 min","no scan for 2 d","","","37분 지연,12분째 정체"]`,
+			`["due in 4 min","1 min late","37 min late,12 min over","no scan for 2 d","","","37분 지연,12분 초과"]`,
 		},
 		"a held list keeps its rows, and adds only its continuation": {
 			`const {Lineup} = await import("/board/lineup.js"); const l = new Lineup();
@@ -614,6 +614,18 @@ func TestModulesOfTheBoard(t *testing.T) {
 			for (now of [0, 3540_000]) b.numbers.take({counts: {A: now ? 7 : 100}, live: 0, closed: {}, as_of: {position: "0:1"}});
 			return b.numbers.tile("A", 7).querySelector(".moved").textContent;`,
 			`"−93 in 1 h"`,
+		},
+		"stuck and overdue have the change of the last hour": {
+			`const {Board} = await import("/board/board.js"); const {numbers} = new Board(() => 3540_000);
+			numbers.precede([{at: new Date(0), counts: {}, live: 50, position: "0:1", stuck_total: 20, promises: {overdue: 9}}]);
+			numbers.takeProblems("stuck", 32); numbers.takeProblems("overdue", 4);
+			return ["stuck-change", "overdue-change"].map((id) => document.getElementById(id).textContent);`,
+			`["+12 in 1 h","−5 in 1 h"]`,
+		},
+		"a status without a label gets one from its name": {
+			`const {Board} = await import("/board/board.js"); const b = new Board(); b.statuses = [{name: "OUT", labels: {en: "Out for delivery"}}];
+			return ["COURIER_FOUND", "DONE", "OUT", "배달_중"].map((name) => b.label(name));`,
+			`["Courier found","Done","Out for delivery","배달 중"]`,
 		},
 		"beyond its limit": {
 			`const {row} = await import("/board/deliveries.js"); const d = (stuck_after_seconds, closed = false) => row({since: new Date(0).toISOString(), stuck_after_seconds, closed}, 60_000);

@@ -102,7 +102,7 @@ func TestPromisesOnTheBoard(t *testing.T) {
 
 	waitValue(t, page, texts("#promises .figure, #on-time, #closed-share"), "2|1|66.7% on time today\n75.0% had a promise|20.0% unsuccessful")
 	waitValue(t, page, texts("#overview tbody tr:has([data-value=seoul]) > :nth-child(-n+5)"), "seoul|3|1|1|1")
-	waitValue(t, page, listedIDs, "at-risk,just-overdue,leftover") // the scheduled order has not started
+	waitValue(t, page, listedIDs, "just-overdue,leftover,at-risk") // the scheduled order has not started
 	click(t, page, "#show-overdue")
 	waitText(t, page, "list-title", "Overdue deliveries 2")
 	waitValue(t, page, listedIDs, "just-overdue,leftover")

@@ -21,13 +21,15 @@ const (
 	offered = `((b) => b.checkVisibility() && b.textContent)(document.getElementById("fresh"))`
 	// redIDs are the rows whose reason has the color of problems.
 	redIDs = `Array.from(document.querySelectorAll("#list tbody tr")).filter((r) => getComputedStyle(r.querySelector(".why")).color === "rgb(179, 38, 30)").map((r) => r.dataset.id)`
+	// amberIDs are those whose reason has the color of a risk.
+	amberIDs = `Array.from(document.querySelectorAll("#list tbody tr")).filter((r) => getComputedStyle(r.querySelector(".why")).color === "rgb(138, 83, 0)").map((r) => r.dataset.id)`
 	// checkedIDs are the selected rows.
 	checkedIDs = `Array.from(document.querySelectorAll("#list tbody tr:has(:checked)"), (r) => r.dataset.id)`
 	escape     = "\x1b"
 )
 
 // batchResult is the result of the last action on several deliveries, without times.
-var batchResult = texts("#batch-done, #batch-failures li") + `.replace(/(\d+ \w{3,}(,| at) )?\d\d:\d\d/g, "TIME")`
+var batchResult = withoutTimes("#batch-done, #batch-failures li")
 
 // serveQueue starts a replica at which a delivery is stuck after 5 hours in its status or, if it is delivering, 36 hours
 // without an event, and at risk from 3 hours before its promise. No test lasts long enough to cross one of these.
@@ -116,7 +118,7 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 		d.eventWith("late", "CREATED", -100, "promised_by", d.minutesOn(-70), "region", "jeju"),
 		d.eventWith("risk", "CREATED", -10, "promised_by", d.minutesOn(115), "region", "jeju"),
 		d.eventWith("risk-stuck", "CREATED", -300-70, "promised_by", d.minutesOn(175)))
-	const all = "risk-stuck,risk,late,late-stuck,stuck,silent"
+	const all = "risk-stuck,late,late-stuck,stuck,silent,risk"
 	page := openQueue(t, r, "of-kim")
 	waitValue(t, page, listedIDs, all)
 	open := func(query string) { require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&theme=light"+query)) }
@@ -124,11 +126,15 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 	t.Run("each once, the most urgent first, with its reasons", func(t *testing.T) {
 		waitText(t, page, "list-title", "Needs attention 6")
 		waitValue(t, page, texts("#list td.why")+`.replace(/ \d+ min/g, "")`, // the minutes depend on how long the test takes
-			"2 h left stuck for 1 h|1 h left|1 h late|3 h late stuck for 1 h|stuck for 2 h|no scan for 2 d 1 h")
-		waitValue(t, page, redIDs, all)
+			"due in 2 h 1 h over|1 h late|3 h late 1 h over|2 h over|no scan for 2 d 1 h|due in 1 h")
+		waitValue(t, page, redIDs, "risk-stuck,late,late-stuck,stuck,silent")
+		waitValue(t, page, amberIDs, "risk")
 	})
 	t.Run("the API has the same list in pages", func(t *testing.T) {
-		for query, want := range map[string]string{"": all, "&region=jeju": "risk,late", "&stuck=true": "risk-stuck,late-stuck,stuck,silent", "&search=LATE": "late,late-stuck"} {
+		for query, want := range map[string]string{
+			"&order=priority": all, "&order=priority&region=jeju": "late,risk",
+			"": "risk-stuck,risk,late,late-stuck,stuck,silent", "&region=jeju": "risk,late", "&stuck=true": "risk-stuck,late-stuck,stuck,silent", "&search=LATE": "late,late-stuck",
+		} {
 			var ids []string
 			for cursor := ""; ; {
 				code, body := send(t, r, "kim", http.MethodGet, "/v1/deliveries?attention=true&limit=2"+query+cursor, "")
@@ -165,45 +171,45 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 		press(t, page, "jjt")
 		waitText(t, page, "list-title", "Needs attention 5")
 		press(t, page, "j")
-		waitValue(t, page, openID, "late")
+		waitValue(t, page, openID, "late-stuck")
 		press(t, page, "z")
 		waitText(t, page, "list-title", "Needs attention 4")
 		press(t, page, "jn<b>called</b>\rj")
-		waitValue(t, page, openID, "stuck")
-		waitValue(t, page, redIDs, "risk-stuck,stuck,silent")
-		waitValue(t, page, texts("#list [data-id=late-stuck] .taken"), "you <b>called</b>")
+		waitValue(t, page, openID, "silent")
+		waitValue(t, page, redIDs, "risk-stuck,silent")
+		waitValue(t, page, texts("#list [data-id=stuck] .taken"), "you <b>called</b>")
 		waitValue(t, page, listedIDs, all)
-		require.Equal(t, []string{`late "" true`, `late-stuck "<b>called</b>" false`, `risk "" false`}, claimsOf(t, r, "kim"))
+		require.Equal(t, []string{`late "" false`, `late-stuck "" true`, `stuck "<b>called</b>" false`}, claimsOf(t, r, "kim"))
 		press(t, page, "r")
-		waitValue(t, page, listedIDs, "risk-stuck,stuck,silent")
-		waitValue(t, page, focusedID, "stuck")
+		waitValue(t, page, listedIDs, "risk-stuck,silent,risk")
+		waitValue(t, page, focusedID, "silent")
 	})
 	t.Run("several at once, of which somebody else has taken one", func(t *testing.T) {
 		press(t, page, "*")
-		waitValue(t, page, checkedIDs, "risk-stuck,stuck,silent")
-		claimAs(t, r, "park", "stuck")
+		waitValue(t, page, checkedIDs, "risk-stuck,silent,risk")
+		claimAs(t, r, "park", "silent")
 		press(t, page, "nstorm\r")
-		waitValue(t, page, batchResult, "Claimed 2 of 3.|Not saved: claimed by park since TIME. stuck")
-		require.Subset(t, claimsOf(t, r, "kim"), []string{`risk-stuck "storm" false`, `silent "storm" false`})
-		require.Equal(t, []string{`stuck "" false`}, claimsOf(t, r, "park"))
+		waitValue(t, page, batchResult, "Claimed 2 of 3.|Not saved: claimed by park since TIME. silent")
+		require.Subset(t, claimsOf(t, r, "kim"), []string{`risk-stuck "storm" false`, `risk "storm" false`})
+		require.Equal(t, []string{`silent "" false`}, claimsOf(t, r, "park"))
 		waitValue(t, page, redIDs, "")
 	})
 	t.Run("rows stay under the pointer, and new ones are offered", func(t *testing.T) {
 		open("")
-		const before = "risk-stuck,risk,late-stuck,stuck,silent,late" // the snoozed one is last
+		const before = "risk-stuck,late,stuck,silent,risk,late-stuck" // the snoozed one is last
 		waitValue(t, page, listedIDs, before)
 		x, y := middleOf(t, page, "#list [data-id=stuck] .status")
 		require.NoError(t, page.Point(x, y))
-		d.produce(d.eventWith("risk", "DELIVERED", -1))
+		d.produce(d.eventWith("risk", "FAILED", -1))
 		for i := range 3 {
-			d.produce(d.eventWith(fmt.Sprint("new-", i), "CREATED", -10, "promised_by", d.minutesOn(100+i)))
+			d.produce(d.eventWith(fmt.Sprint("new-", i), "CREATED", -300-70, "promised_by", d.minutesOn(100+i)))
 		}
 		waitValue(t, page, offered, "3 new")
-		waitValue(t, page, texts("#list [data-id=risk] :is(.why, .status)"), "resolved|Delivered")
+		waitValue(t, page, texts("#list [data-id=risk] :is(.why, .status)"), "Failed|Failed")
 		waitValue(t, page, listedIDs, before)
 		waitValue(t, page, fmt.Sprintf(`document.elementFromPoint(%v, %v).closest("tr").dataset.id`, x, y), "stuck")
 		mouseClick(t, page, "#fresh", false)
-		waitValue(t, page, listedIDs, "risk-stuck,new-0,new-1,new-2,late-stuck,stuck,silent,late")
+		waitValue(t, page, listedIDs, "new-0,new-1,new-2,risk-stuck,late,stuck,silent,late-stuck")
 		waitValue(t, page, focusedID, "new-0")
 	})
 	require.Empty(t, page.Problems())
@@ -261,6 +267,7 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		mouseClick(t, page, "#batch-undo", false)
 		waitValue(t, page, batchResult, "Restored 3 of 3.")
 		require.Equal(t, before, claimsOf(t, r, "kim"))
+		waitValue(t, page, texts("#list [data-id=S-06] .taken"), "") // the wrong note is gone
 
 		mouseClick(t, page, box("S-01"), false)
 		mouseClick(t, page, box("S-05"), true)
@@ -302,7 +309,7 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		require.Empty(t, claimsOf(t, r, "kim"))
 	})
 	t.Run("a held list goes on with its next page", func(t *testing.T) {
-		d.produce(d.eventWith("urgent", "CREATED", -10, "promised_by", d.minutesOn(100)))
+		d.produce(d.eventWith("urgent", "CREATED", -300-70, "promised_by", d.minutesOn(100)))
 		waitValue(t, page, offered, "1 new")
 		waitValue(t, page, `(scrollTo(0, 1e6), `+listedIDs+")", strings.Join(ids, ","))
 		waitValue(t, page, offered, "1 new")

@@ -1,7 +1,7 @@
 // The alarm: a sound and a notification when more deliveries are stuck than the desk wants.
 
 import { row } from "./deliveries.js";
-import { at, put, unbroken } from "./dom.js";
+import { at, make, put, unbroken } from "./dom.js";
 import { aboutCounts, meaning } from "./warnings.js";
 
 /** calm is how long the number has to be back before it may ring again, in milliseconds:
@@ -85,8 +85,12 @@ export class Alarm {
     const judged = statuses.length === 0 || statuses.some((s) => s.stuck_after_seconds) || set.some((l) => l.after_seconds) || stuck?.total > 0;
     put(at("stuck-total"), w.number(judged ? stuck?.total : undefined));
     const worst = stuck?.deliveries[0];
-    put(at("longest"), ...unbroken(!judged ? w.text("noLimits") : !stuck ? "" : !worst ? w.text("noneStuck") :
-      w.text("worst", { age: w.age((now - (row(worst, now).stuckAt ?? now)) / 1000) })));
+    if (worst) {
+      const text = w.text("worst", { age: w.age((now - (row(worst, now).stuckAt ?? now)) / 1000) });
+      put(at("longest"), make("button", { type: "button", value: worst.delivery_id, title: worst.delivery_id }, ...unbroken(text)));
+    } else {
+      put(at("longest"), !judged ? w.text("noLimits") : stuck ? w.text("noneStuck") : "");
+    }
     at("alarm").classList.toggle("any", stuck?.total > 0);
     at("alarm").classList.toggle("rings", above !== null && stuck?.total > above);
     at("show-stuck").setAttribute("aria-pressed", String(list.question(0, { order: "excess" }) === list.plain(0)));

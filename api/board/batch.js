@@ -5,6 +5,15 @@ import { until } from "./desk.js";
 import { at, make, put } from "./dom.js";
 import { inTurns } from "./pool.js";
 
+/** @typedef {[method: string, path: string, body: object]} Change */
+
+/**
+ * @param {string} path of a delivery's claim
+ * @param {string} from the reader's name
+ * @returns {Change}
+ */
+const releasing = (path, from) => ["DELETE", path + "?" + new URLSearchParams({ from }), {}];
+
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
 
@@ -80,17 +89,19 @@ export class Batch {
   claim(end = field("batch-until").value) {
     const note = field("batch-note").value.trim();
     // Naming the reader as the holder keeps their own note and snooze where none is given, and takes over from nobody else.
-    return this.send(end.trim() ? "snoozedSome" : "claimedSome", (path, from) => ["PUT", path, { from, ...note && { note }, ...until(end) }]);
+    return this.send(end.trim() ? "snoozedSome" : "claimedSome", (path, from) => [["PUT", path, { from, ...note && { note }, ...until(end) }]]);
   }
 
-  release() { return this.send("releasedSome", (path, from) => ["DELETE", path + "?" + new URLSearchParams({ from }), {}]); }
+  release() { return this.send("releasedSome", (path, from) => [releasing(path, from)]); }
 
   /** Gives the deliveries of the last batch the claims that they had before, with their notes and snoozes. */
   undo() {
     const before = new Map(this.replaced);
     return this.send("undoneSome", (path, from, id) => {
       const claim = before.get(id), ended = !claim || claim.by !== from || Date.parse(claim.until ?? "") < this.board.serverNow();
-      return ended ? ["DELETE", path + "?" + new URLSearchParams({ from }), {}] : ["PUT", path, { from, note: claim.note, until: claim.until ?? "" }];
+      if (!ended) return [["PUT", path, { from, note: claim.note, until: claim.until ?? "" }]];
+      // A release keeps the note, so the note of the batch is taken back first.
+      return [["PUT", path, { from, note: claim?.by === from ? claim.note : "" }], releasing(path, from)];
     }, [...before.keys()]);
   }
 
@@ -98,11 +109,23 @@ export class Batch {
   get selected() { return this.board.selection.all.filter((id) => this.board.selection.ids.has(id)); }
 
   /**
+   * Sends the changes of one delivery in their order, and returns the first refusal.
+   * @param {Change[]} changes
+   */
+  async attempt(changes) {
+    for (const change of changes) {
+      const result = await this.board.desk.attempt(...change);
+      if (result.why) return result;
+    }
+    return { why: "", status: 0 };
+  }
+
+  /**
    * @param {string} action the name of the result's text
-   * @param {(path: string, name: string, id: string) => [method: string, path: string, body: object]} request
+   * @param {(path: string, name: string, id: string) => Change[]} changes
    * @param {string[]} [ids]
    */
-  async send(action, request, ids = this.selected) {
+  async send(action, changes, ids = this.selected) {
     const { board } = this, { desk, selection, queue } = board;
     if (this.sending || ids.length === 0 || !board.list.answered || !await desk.me()) return;
     const progress = this.progress = { action, saved: 0, of: ids.length };
@@ -116,10 +139,11 @@ export class Batch {
     let stopped = false; // a failure that is not about one delivery would repeat, and each may take many seconds
     await inTurns(ids, async (id) => {
       const { why, status } = stopped ? { why: board.words?.text("notSent"), status: 0 } :
-        await desk.attempt(...request(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
+        await this.attempt(changes(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
       if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
       else progress.saved++;
-      if (!why && action !== "undoneSome") this.replaced.set(id, claims.get(id));
+      const undoable = action === "releasedSome" ? Boolean(claims.get(id)) : action !== "undoneSome";
+      if (!why && undoable) this.replaced.set(id, claims.get(id));
       if (!why || status === 404 || status === 409) selection.ids.delete(id);
       else stopped = true; // it stays selected, for another attempt
       selection.show();

@@ -29,7 +29,7 @@ import { Today } from "./today.js";
 import { ValueSearch } from "./valuesearch.js";
 import { Wall } from "./wall.js";
 import { Warnings } from "./warnings.js";
-import { languages, Words } from "./words.js";
+import { languages, readable, Words } from "./words.js";
 import { Yesterday } from "./yesterday.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
@@ -241,9 +241,12 @@ export class Board {
 
   // ---- what is shown
 
-  label(name) {
+  label(name) { return this.givenLabel(name) ?? readable(name); }
+
+  /** givenLabel is the label that the profile gives a status, if any. */
+  givenLabel(name) {
     const labels = this.statuses.find((s) => s.name === name)?.labels ?? {};
-    return labels[this.words.language] ?? labels.en ?? name;
+    return labels[this.words.language] ?? labels.en;
   }
 
   /** inOrder returns the live statuses to show. Unknown is usually empty, so it comes last, and only if it is in use. */

@@ -5,14 +5,14 @@ export const page = 50;
 export const most = 500;
 
 /** question asks for live deliveries: those of a filter by dimension, with a status, a part
- * of an ID (find) and a person (whose, "" for nobody) unless they are null. attention asks for
+ * of an ID (find) and an owner (whose, "" for the unclaimed ones) unless they are null. attention asks for
  * those that need it, and promise is "overdue" or "at_risk" for only those. With closed, it asks for closed ones
  * instead, since a time if there is one. */
 export function question({ filter, status, find, whose, attention, stuck, promise, order, closed, since }, limit) {
   const query = new URLSearchParams(filter);
   if (status !== null) query.set("status", status);
   if (find !== null) query.set("search", find);
-  if (whose !== null) query.set("taken_by", whose);
+  if (whose !== null) query.set(whose ? "owner" : "taken_by", whose);
   if (attention) query.set("attention", "true");
   if (stuck) query.set("stuck", "true");
   if (promise) query.set(promise, "true");
@@ -22,6 +22,9 @@ export function question({ filter, status, find, whose, attention, stuck, promis
   query.set("limit", String(limit));
   return "v1/deliveries?" + query;
 }
+
+/** forOlderRelease returns a question without the parameters that release 0.5.0 rejects. */
+export const forOlderRelease = (path) => path.replace(/(?<=[?&])order=priority\b/, "order=urgency").replace(/(?<=[?&])owner=/, "taken_by=");
 
 /** row is a delivery as a list shows it: for how many seconds it is in its status, when it is stuck
  * (null: never), whether it is stuck by now, and for how many seconds it has had no event, if that

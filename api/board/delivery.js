@@ -3,7 +3,7 @@
 import { correctionLine } from "./closing.js";
 import { legs, link, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
-import { reasons } from "./reasons.js";
+import { onlyAtRisk, reasons } from "./reasons.js";
 
 export class Delivery {
   constructor(board) {
@@ -90,7 +90,8 @@ export class Delivery {
     const { words: w } = this.board, { seconds, limit, silence } = row(found, now), age = w.age(seconds), why = reasons(found, w, now);
     const status = this.board.label(found.status) + (found.raw_status ? " (" + found.raw_status + ")" : "");
     const standing = limit === null ? w.text("isFor", { status, age }) : w.text("isForOf", { status, age, limit: w.span(limit) });
-    return [...(why.length > 0 ? [make("p", { class: found.taken ? "why" : "why unclaimed" }, why.join(" · "))] : []), make("p", {}, found.closed ? status : standing),
+    const classes = ["why", !found.taken && "unclaimed", onlyAtRisk(found, now) && "only-at-risk"].filter(Boolean).join(" ");
+    return [...(why.length > 0 ? [make("p", { class: classes }, why.join(" · "))] : []), make("p", {}, found.closed ? status : standing),
       ...(silence === null ? [] : [make("p", {}, w.text("silentOver", { age: w.age(silence), limit: w.span(found.silent_after_seconds) }))])];
   }
 

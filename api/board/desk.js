@@ -30,8 +30,11 @@ export class Desk {
   /** shared says whether anybody takes deliveries here. */
   get shared() { return this.may || this.versions.taken > 0; }
 
-  /** whyNot says why they may not. */
-  get whyNot() { return this.may ? "" : this.rules?.you.why_not ?? ""; }
+  /** readOnly says whether the service has told that the reader may not. */
+  get readOnly() { return Boolean(this.rules) && !this.may; }
+
+  /** whyNot says that they may not, and what would allow it. */
+  get whyNot() { return this.readOnly ? this.board.words.text("readOnlyWhy", { why: this.rules.you.why_not }) : ""; }
 
   rename(name) {
     if (name.trim()) localStorage.setItem("name", name.trim());
@@ -100,5 +103,7 @@ export class Desk {
     at("me-row").hidden = !this.rules || Boolean(this.rules.you.name) || !this.may;
     if (document.activeElement !== at("me")) at("me").value = this.name;
     at("limits-button").hidden = !this.rules;
+    at("read-only").hidden = !this.readOnly;
+    put(at("read-only-why"), this.whyNot);
   }
 }

@@ -37,7 +37,7 @@ export const english = {
   others: { one: "{n} other", other: "{n} others" }, asOfTime: "at {time}", someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
 
   attention: "Needs attention", attentionList: "Needs attention", urgentFirst: "most urgent first", none_attention: "No delivery is stuck, overdue or at risk.",
-  reason: "Reason", timeLeft: "{age} left", timeLate: "{age} late", stuckFor: "stuck for {age}", resolved: "resolved", noLongerKnown: "no longer known",
+  reason: "Reason", timeLeft: "due in {age}", timeLate: "{age} late", stuckFor: "{age} over", resolved: "resolved", noLongerKnown: "no longer known",
   newRows: "{n} new", refresh: "Refresh list",
   selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
   savingSome: "Saving: {n} of {total}", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
@@ -49,7 +49,7 @@ export const english = {
   longestFirst: "longest in their status first", firstOf: "The first {n} of {total}. The CSV file has all of them.",
   which: "Which deliveries", allLive: "All live", whose: "Whose deliveries", nobodys: "Unclaimed", mine: "Mine",
   none_stuck: "No delivery has exceeded its threshold.", nobodyHere: "No deliveries match.", nothingMine: "You have no claims.",
-  nothingFound: "No delivery has this in its delivery ID or order ID. Closed deliveries can be found for {window}.",
+  nothingFound: "No delivery has this in its delivery ID or order ID. Stores and notes are not searched. Closed deliveries can be found for {window}.",
   notFoundHere: "No results with the current filters ({filters}).", everywhere: "Search everywhere", foundClosed: "{id} is closed, and does not match the current filters.",
   unknownValue: "{dimension} “{value}”: no delivery has this value. Check its spelling.",
   notAsked: "Request failed: {why}.", csv: "CSV", csvRead: "{n} read – stop",
@@ -63,9 +63,11 @@ export const english = {
   notFound: "No delivery with this ID is live or closed within the last {window}.",
 
   you: "you", takenByNobody: "Unclaimed.", youHave: "Claimed by you since {time}", hasIt: "Claimed by {by} since {time}", aloneUntil: "snoozed until {time}",
+  pastClaims: "Earlier claims", pastNote: "{by}, {time}: {note}", pastClaim: "last claimed by {by} at {time}",
   note: "Note", alone: "Snooze until", notSnoozed: "not snoozed", snoozeFor: "Snooze for",
   take: "Claim", save: "Save", takeOver: "Take over from {by}", giveBack: "Release",
   alreadyTaken: "Not saved: claimed by {by} since {time}.", notSaved: "Not saved: {why}.", maybeSaved: "No response. The next update shows whether the change was saved.", needName: "Not saved: enter your name.",
+  readOnly: "Read-only", readOnlyWhy: "This board is read-only: you cannot claim deliveries or change thresholds. To get write access, send this to your platform team: “{why}”.",
   whoAreYou: "Your name", whoWhy: "Others at the desk see it next to your claims. It is stored in this browser.", whoUse: "Continue", myName: "My name",
 
   limits: "Thresholds", limitsTitle: "Thresholds", whichRule: "Rule", limitsWhy: "Changes apply to everybody immediately. A setting for some deliveries takes precedence over the one for all.",
@@ -89,7 +91,7 @@ export const english = {
   keySnooze: "Snooze for 15 min", keySelect: "Select the row", keySelectNext: "Extend the selection down", keySelectPrevious: "Extend the selection up", keyRefresh: "Show new rows",
   keyTake: "Claim or release the selection, or the current row", keyNote: "Write a note; Enter claims", keyStuck: "Stuck deliveries", keyAll: "All live deliveries", keyNobodys: "Unclaimed", keyMine: "Mine",
   keyFind: "Find a delivery or order", keyStatus: "Select a status, in tile order", keyFilter: "Choose a filter", keyLimits: "Thresholds", keyCSV: "Save the list as CSV", keyMenu: "Options",
-  keyWall: "Wall view", keyEscape: "Clear the selection, or close the panel", findLabel: "Find a delivery or order",
+  keyWall: "Wall view", keyEscape: "Clear the selection, or close the panel", findLabel: "Find by delivery or order ID", findHint: "Delivery or order ID",
 
   exactUpTo: "Exact up to position", answeredBy: "served by {replica}", api: "API description",
   waiting: "No numbers yet", current: "Current", mayBeWrong: "May be wrong", notCurrent: "Not current", atMost: "at most {age} old", old: "numbers from {time}, {age} old",

@@ -37,7 +37,7 @@ export const korean = {
   others: { other: "그 외 {n}개" }, asOfTime: "{time} 기준", someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
 
   attention: "조치 필요", attentionList: "조치 필요", urgentFirst: "긴급한 순", none_attention: "정체, 지연 또는 지연 위험인 배달이 없습니다.",
-  reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age}째 정체", resolved: "해소됨", noLongerKnown: "조회되지 않음",
+  reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age} 초과", resolved: "해소됨", noLongerKnown: "조회되지 않음",
   newRows: "새 항목 {n}건", refresh: "목록 새로 고침",
   selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
   savingSome: "저장 중: {total}건 중 {n}건", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
@@ -49,7 +49,7 @@ export const korean = {
   longestFirst: "상태에 오래 머문 순", firstOf: "{total}건 중 처음 {n}건입니다. CSV 파일에는 모두 들어 있습니다.",
   which: "표시할 배달", allLive: "전체", whose: "담당자별 배달", nobodys: "담당 없음", mine: "내 담당",
   none_stuck: "기준보다 오래 머문 배달이 없습니다.", nobodyHere: "해당하는 배달이 없습니다.", nothingMine: "내가 맡은 배달이 없습니다.",
-  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있는 배달이 없습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
+  nothingFound: "배달 ID나 주문 ID에 이 문자가 들어 있는 배달이 없습니다. 매장과 메모는 검색되지 않습니다. 종료된 배달은 {window} 동안 찾을 수 있습니다.",
   notFoundHere: "필터({filters})가 적용되어 있으며, 이 범위에는 검색 결과가 없습니다.", everywhere: "전체에서 찾기", foundClosed: "{id} 배달은 종료되었으며 현재 필터에 해당하지 않습니다.",
   unknownValue: "{dimension} “{value}”: 이 값을 가진 배달이 없습니다. 철자를 확인하세요.",
   notAsked: "조회할 수 없습니다: {why}.", csv: "CSV", csvRead: "{n}건 읽음 – 중지",
@@ -63,9 +63,11 @@ export const korean = {
   notFound: "이 ID의 배달은 진행 중이 아니며 최근 {window} 안에 종료되지도 않았습니다.",
 
   you: "나", takenByNobody: "담당자가 없습니다.", youHave: "{time}부터 내가 담당", hasIt: "{time}부터 {by} 담당", aloneUntil: "{time}까지 보류",
+  pastClaims: "이전 담당", pastNote: "{by}, {time}: {note}", pastClaim: "이전 담당 {by}, {time}",
   note: "메모", alone: "보류 기한", notSnoozed: "보류 안 함", snoozeFor: "보류 시간",
   take: "내가 맡기", save: "저장", takeOver: "{by}에게서 넘겨받기", giveBack: "담당 해제",
   alreadyTaken: "저장되지 않았습니다. {time}부터 {by} 담당입니다.", notSaved: "저장되지 않았습니다: {why}.", maybeSaved: "응답이 없습니다. 다음에 표시되는 내용이 저장된 내용입니다.", needName: "저장되지 않았습니다. 이름이 필요합니다.",
+  readOnly: "읽기 전용", readOnlyWhy: "이 보드는 읽기 전용이므로 배달을 맡거나 기준을 바꿀 수 없습니다. 쓰기 권한이 필요하면 다음 내용을 플랫폼 팀에 전달하세요: “{why}”.",
   whoAreYou: "이름", whoWhy: "맡은 배달 옆에 표시되어 다른 담당자도 볼 수 있습니다. 이 브라우저에 저장됩니다.", whoUse: "사용", myName: "내 이름",
 
   limits: "기준", limitsTitle: "기준", whichRule: "규칙", limitsWhy: "변경하면 모두에게 바로 적용됩니다. 대상을 지정한 설정이 전체 설정보다 우선합니다.",
@@ -89,7 +91,7 @@ export const korean = {
   keySnooze: "15분 보류", keySelect: "행 선택", keySelectNext: "아래로 선택 확장", keySelectPrevious: "위로 선택 확장", keyRefresh: "새 항목 표시",
   keyTake: "선택한 배달 또는 현재 행 맡기, 담당 해제", keyNote: "메모 쓰기(Enter로 맡기)", keyStuck: "정체된 배달", keyAll: "진행 중인 전체 배달", keyNobodys: "담당 없음", keyMine: "내 담당",
   keyFind: "배달 또는 주문 찾기", keyStatus: "상태 선택(타일 순서)", keyFilter: "필터 선택", keyLimits: "기준", keyCSV: "목록을 CSV로 저장", keyMenu: "설정",
-  keyWall: "벽면 보기", keyEscape: "선택 해제 또는 패널 닫기", findLabel: "배달 또는 주문 찾기",
+  keyWall: "벽면 보기", keyEscape: "선택 해제 또는 패널 닫기", findLabel: "배달 ID 또는 주문 ID로 찾기", findHint: "배달 ID 또는 주문 ID",
 
   exactUpTo: "정확한 위치:", answeredBy: "응답: {replica}", api: "API 설명",
   waiting: "아직 숫자 없음", current: "최신", mayBeWrong: "부정확할 수 있음", notCurrent: "최신 아님", atMost: "{age} 이내", old: "{time} 기준 숫자, {age} 전",

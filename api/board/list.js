@@ -1,11 +1,14 @@
 // The list of deliveries: those that need attention, unless the reader chose others.
 
-import { most, page, question, row } from "./deliveries.js";
+import { forOlderRelease, most, page, question, row } from "./deliveries.js";
 import { at, reveal } from "./dom.js";
 import { Rows } from "./rows.js";
 
 /** retryAfter is how long the list does without attention=true after a replica has rejected it, in milliseconds. */
 const retryAfter = 300_000;
+
+/** longID is the length above which an ID, such as a UUID, takes the room of other columns. */
+const longID = 24;
 
 export class List {
   constructor(board) {
@@ -19,6 +22,7 @@ export class List {
     this.why = "";       // what went wrong with the question
     this.seen = null;    // how current all of it was: {at, asOf}
     this.hasLastEvents = false; // a listed delivery has had an event after entering its status, or has a silence threshold
+    this.hasLongIDs = false; // it stays true, because columns that come and go would move what the pointer is on
     this.rejectedAt = null; // when a replica could not list those that need attention
     this.turn = 0;
     this.drawing = new Rows(board, this);
@@ -26,7 +30,13 @@ export class List {
 
   listen() {
     const { address } = this.board;
-    at("show-stuck").addEventListener("click", () => this.everything({ show: "stuck" }));
+    at("show-stuck").addEventListener("click", () => this.everything({ show: "stuck", order: "excess" }));
+    at("longest").addEventListener("click", (e) => {
+      const id = e.target.closest("button")?.value;
+      if (!id) return;
+      this.everything({ show: "stuck", order: "excess" });
+      this.board.delivery.open(id, false); // its row is not the first one if it is snoozed
+    });
     at("list").tBodies[0].addEventListener("click", (e) => {
       const line = e.target.closest("tr");
       if (!line || e.target.closest(".pick")) return;
@@ -76,7 +86,7 @@ export class List {
    * just become stuck or overdue can still be saved, unlike the leftovers of earlier days. */
   get orders() {
     if (this.closed) return ["closed_at", "id"];
-    const own = this.attention ? ["urgency"] : this.onlyStuck ? ["recent", "excess"] : { overdue: ["recent", "promise"], at_risk: ["promise"] }[this.promise] ?? [];
+    const own = this.attention ? ["priority"] : this.onlyStuck ? ["recent", "excess"] : { overdue: ["recent", "promise"], at_risk: ["promise"] }[this.promise] ?? [];
     return [...own, "since", "id"];
   }
 
@@ -99,13 +109,24 @@ export class List {
     return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 
+  /** get asks a question. If a replica rejects it during an upgrade, get asks the nearest one that release 0.5.0 knows. */
+  async get(path) {
+    try {
+      return await this.board.get(path);
+    } catch (error) {
+      const older = forOlderRelease(path);
+      if (error.status !== 400 || older === path) throw error;
+      return this.board.get(older);
+    }
+  }
+
   /** answer asks for the list. During an upgrade, a replica of an older release rejects
    * snoozed, closed and the order recent; the live deliveries are still worth showing. */
   async answer() {
     const { board } = this, [first, second] = this.questions(this.many);
     const otherwise = (answer) => (error) => error.status === 400 ? answer() : Promise.reject(error);
     const older = this.order === "recent" && this.onlyStuck ? this.question(this.many, { order: "excess" }) : first;
-    const listed = await (this.closed ? board.get(first) : board.get(first + "&snoozed=last").catch(otherwise(() => board.get(older))));
+    const listed = await (this.closed ? board.get(first) : this.get(first + "&snoozed=last").catch(otherwise(() => this.get(older))));
     const closed = second && await board.get(second).catch(otherwise(() => null));
     if (!closed) return listed;
     const ended = new Set(closed.deliveries.map((d) => d.delivery_id)), live = listed.deliveries.filter((d) => !ended.has(d.delivery_id));
@@ -169,7 +190,7 @@ export class List {
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
     const { shared, name } = board.desk;
-    const count = async (whose, possible) => possible && !this.closed ? (await board.get(this.question(1, { whose, order: "since" }))).total : undefined;
+    const count = async (whose, possible) => possible && !this.closed ? (await this.get(this.question(1, { whose, order: "since" }))).total : undefined;
     try {
       const [listed, all, nobody, mine] = await Promise.all([this.answer(), board.get(this.plain(1)), count("", shared), count(name, shared && name)]);
       if (turn !== this.turn) return this.looking;
@@ -178,7 +199,9 @@ export class List {
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
       board.queue.take(listed, asked === this.asked);
       Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });
+      board.numbers.takeProblems("stuck", all.total);
       this.hasLastEvents ||= listed.deliveries.some((d) => !d.closed && (d.silent_after_seconds || Date.parse(d.last_event_at) > Date.parse(d.since)));
+      this.hasLongIDs ||= listed.deliveries.some((d) => d.delivery_id.length > longID);
       if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
     } catch (error) {
       if (turn === this.turn && this.attention && unsupported(error)) {

@@ -27,6 +27,7 @@ export class Numbers {
   forget() {
     this.answer = null;
     this.series = new Map(); // by status, and "" for all
+    this.problems = { stuck: new Series(20_000, 3600_000, false), overdue: new Series(20_000, 3600_000, false) };
   }
 
   /** of returns the series of a status. */
@@ -48,6 +49,12 @@ export class Numbers {
     for (const [name, n] of [["", answer.live], ...Object.entries(answer.counts)]) this.of(name).add(now, n);
   }
 
+  /** takeProblems takes in how many deliveries are "stuck" or "overdue", which the stream does not bring. */
+  takeProblems(kind, n) {
+    this.problems[kind].add(this.board.now(), n);
+    this.showProblems();
+  }
+
   /** precede takes in what was answered before the page was opened. */
   precede(points) {
     const times = points.map((p) => Date.parse(p.at) - this.board.ahead);
@@ -57,6 +64,8 @@ export class Numbers {
       series.precede(times.map((at, i) => ({ at, value: value(points[i], i), reach: reach(i) })).filter((v) => v.value !== undefined));
     for (const name of Object.keys(points.at(-1).counts)) before(this.of(name), (p) => p.counts[name]);
     before(this.of(""), (p) => p.live);
+    before(this.problems.stuck, (p) => p.stuck_total);
+    before(this.problems.overdue, (p) => p.promises?.overdue);
     before(this.flow, (_, i) => read[i - 1] ? Math.max(0, Math.round((read[i] - read[i - 1]) / (times[i] - times[i - 1]) * 60_000)) : undefined);
     if (read.at(-1) && this.board.now() - times.at(-1) < 120_000) this.perMinute ??= this.flow.last ?? null;
     this.show();
@@ -68,6 +77,14 @@ export class Numbers {
     return moved ? w.text("moved", { change: w.change(moved.by), age: w.age(roughly(moved.seconds)) }) : "";
   }
 
+  /** change says how a series has moved; nothing if it has not. */
+  change(series) {
+    const { words: w } = this.board, moved = series?.change();
+    return moved?.by ? w.text("moved", { change: w.change(moved.by), age: w.age(roughly(moved.seconds)) }) : "";
+  }
+
+  showProblems() { for (const [kind, series] of Object.entries(this.problems)) put(at(kind + "-change"), this.change(series)); }
+
   /** show draws them; dashes before there are any. */
   show() {
     const { words: w, statuses, filters } = this.board, { answer } = this;
@@ -77,6 +94,7 @@ export class Numbers {
     put(at("flow-title"), w.text(Object.keys(filters.value).length ? "flowOfAll" : "flow"));
     put(at("flow"), w.number(this.perMinute));
     put(at("flow-line"), line(this.flow));
+    this.showProblems();
     // In the order of the answer, which is that of the lifecycle.
     const names = statuses.filter((s) => !s.terminal).map((s) => s.name);
     const shown = this.board.inOrder(answer ? Object.keys(answer.counts) : names, answer?.counts.UNKNOWN > 0 || this.board.list.status === "UNKNOWN");
@@ -86,13 +104,13 @@ export class Numbers {
   /** tile is one live status; it lists the deliveries in it. */
   tile(name, n) {
     const { words: w, list } = this.board;
-    const series = this.series.get(name), moved = series?.change(), stuck = list.stuck?.stuck[name];
+    const series = this.series.get(name), stuck = list.stuck?.stuck[name];
     return make("li", { "data-status": name, class: n ? "" : "zero" },
       make("button", { type: "button", "aria-pressed": String(list.status === name) },
         make("span", { class: "name" }, this.board.label(name)), " ",
         make("span", { class: "late" }, stuck ? w.text("stuckHere", { n: w.number(stuck) }) : ""), " ",
         make("b", {}, w.number(n)), " ",
-        make("span", { class: "moved" }, moved?.by ? w.text("moved", { change: w.change(moved.by), age: w.age(roughly(moved.seconds)) }) : ""), " ",
+        make("span", { class: "moved" }, this.change(series)), " ",
         make("span", { class: "line" }, line(series))));
   }
 }

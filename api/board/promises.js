@@ -68,6 +68,7 @@ export class Promises {
     const answer = await board.get(path).catch(() => null);
     if (turn !== this.turn) return;
     if (answer) Object.assign(this, { answer, seen: { at: board.now(), asOf: answer.as_of } }); // otherwise the last one grows old
+    if (answer?.promises) board.numbers.takeProblems("overdue", answer.promises.overdue);
     this.show();
   }
 

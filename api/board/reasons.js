@@ -4,6 +4,7 @@ import { row } from "./deliveries.js";
 
 /**
  * @typedef {{by: string, note: string, until: string | null, at: string}} Claim
+ * @typedef {{by: string, note: string, at: string}} PastClaim
  * @typedef {object} Delivery As the API sends it.
  * @property {string} delivery_id
  * @property {string} since
@@ -12,10 +13,20 @@ import { row } from "./deliveries.js";
  * @property {string} [promised_by]
  * @property {string} [silent_at]
  * @property {Claim} [taken]
+ * @property {PastClaim[]} [past_claims]
  */
 
 /** The page knows the server's clock only to about a second. A delivery that the server lists as stuck must have a reason. */
 const skew = 2_000;
+
+/**
+ * Returns whether a delivery is near its promise, but neither late nor stuck. Most such deliveries arrive on time.
+ * @param {Delivery} delivery
+ * @param {number} now by the clock of the server
+ */
+export function onlyAtRisk(delivery, now) {
+  return delivery.promise === "at_risk" && Date.parse(delivery.promised_by ?? "") >= now && !row(delivery, now + skew).over;
+}
 
 /**
  * Returns the reasons of a delivery, the most urgent first; none if it needs no attention.

@@ -2,7 +2,8 @@
 
 import { most } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
-import { reasons } from "./reasons.js";
+import { pastClaimOfRow, pastClaimText } from "./notes.js";
+import { onlyAtRisk, reasons } from "./reasons.js";
 
 const cell = (text, name = "") => make("td", { class: name }, text);
 
@@ -24,30 +25,21 @@ export class Rows {
     put(at("list-why"), this.order());
     at("list-card").dataset.extra = String(Number(list.hasLastEvents) + Number(this.board.promises.used)); // columns that need space
     this.buttons();
+    at("list").classList.toggle("long-ids", list.hasLongIDs);
     at("list").classList.toggle("asking", !list.answered);
     at("list").hidden = this.board.queue.lineup.entries.length === 0;
     this.heads();
     this.lines();
     put(at("list-end"), ...(list.find && total === 0 ? this.notListed() : [this.end()]));
-    this.fit();
     this.board.wall.fit();
-  }
-
-  /** fit leaves out columns until the table is no wider than its card, so that who has claimed a row stays in sight.
-   * They return only with another width, because columns that come and go would move what the pointer is on. */
-  fit() {
-    const table = at("list"), width = at("list-end").offsetWidth;
-    if (width !== this.width) delete table.dataset.tight;
-    this.width = width;
-    for (let level = Number(table.dataset.tight ?? 0) + 1; level <= 3 && table.offsetWidth > width + 1; level++) table.dataset.tight = level;
   }
 
   /** order names the order. Where the most recent ones come first by default, it is a button for the reverse. */
   order() {
     const { words: w } = this.board, { order, orders: [usual, reverse], onlyStuck } = this.list;
-    const name = { urgency: "urgentFirst", since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst" }[order];
-    if (usual === "urgency" && order !== usual) return make("button", { type: "button", value: usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
-    if (usual !== "recent") return name ? w.text(name) : "";
+    const name = { priority: "urgentFirst", since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst" }[order];
+    if (usual === "priority" && order !== usual) return make("button", { type: "button", value: usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
+    if (usual !== "recent") return make("span", {}, name ? w.text(name) : "");
     return make("button", { type: "button", value: order === usual ? reverse : usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
   }
 
@@ -93,9 +85,9 @@ export class Rows {
       return make("th", { scope: "col", class: name, "aria-sort": sort }, content);
     };
     put(at("list").tHead.rows[0], ...(selection.possible ? [make("td", { class: "pick" }, selection.checkbox())] : []),
-      head("delivery", "id", "id"), ...(closed ? [] : [head("reason", "why", attention ? "urgency" : "")]), head("status", "status"),
+      head("delivery", "id", "id"), ...(closed ? [] : [head("reason", "why", attention ? "priority" : "")]), head("status", "status"),
       closed ? head("closedAt", "number age", "closed_at") : head("inStatus", "number age", "since"),
-      head("limit", "number side", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
+      head("limit", "number side limit", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
       ...(promises.used ? [head("promised", "number side promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
       ...(desk.shared ? [head("takenBy", "taken")] : []));
   }
@@ -109,26 +101,37 @@ export class Rows {
     else if (id) focused.blur();
   }
 
-  /** line is red only if the delivery needs attention and is known to be unclaimed. */
+  /** line is red or amber only if the delivery needs attention and is known to be unclaimed. */
   line({ delivery: d, absent, checked, gone, seconds, limit }) {
     const { words: w, dimensions, delivery, desk, promises, queue, selection } = this.board, id = d.delivery_id, now = this.board.serverNow();
     const why = gone ? [] : reasons(d, w, now), resolved = why.length === 0 && absent && !this.list.closed && (gone || d.closed || this.list.kind !== "all");
-    const classes = { chosen: id === delivery.id, selected: selection.ids.has(id), fresh: queue.fresh.has(id), resolved, unclaimed: why.length > 0 && !d.taken && (!absent || checked) };
+    const classes = {
+      chosen: id === delivery.id, selected: selection.ids.has(id), fresh: queue.fresh.has(id), resolved,
+      unclaimed: why.length > 0 && !d.taken && (!absent || checked), "only-at-risk": onlyAtRisk(d, now),
+    };
     const time = (when) => when ? w.minute(when, now) : "";
     const start = !d.closed && Date.parse(d.starts_at) > Date.parse(d.since) ? [" ", make("span", { class: "note" }, w.text("startsAtTime", { time: time(d.starts_at) }))] : [];
     return make("tr", { "data-id": id, class: Object.keys(classes).filter((name) => classes[name]).join(" ") },
       ...(selection.possible ? [make("td", { class: "pick" }, ...(gone || d.closed ? [] : [selection.checkbox(id)]))] : []),
       make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(id === delivery.id) }, id),
-        make("small", {}, ...(d.taken ? [make("b", {}, this.person(d.taken)), " · "] : []), [this.board.label(d.status), d.dimensions[dimensions[0]]].filter(Boolean).join(" · "))),
-      ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [w.text(gone ? "noLongerKnown" : "resolved")] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
+        make("small", {}, ...(d.taken ? [make("b", {}, this.person(d.taken)), " · "] : []), [this.board.label(d.status), d.dimensions[dimensions[0]]].filter(Boolean).join(" · ")),
+        make("small", {}, this.note(d))),
+      ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [this.outcome(d, gone)] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
       make("td", { class: "status" }, this.board.label(d.status), ...start),
       cell(d.closed ? this.closing(d) : w.age(seconds), "number age"),
-      cell(limit === null ? "–" : w.span(limit), "number side"),
+      cell(limit === null ? "–" : w.span(limit), "number side limit"),
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
       ...(promises.used ? [cell([d.closed && d.promise && w.text("promise_" + d.promise), time(d.promised_by)].filter(Boolean).join(" "), "number side promise")] : []),
       ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
       cell(d.order_id, "side more"),
-      ...(desk.shared ? [this.takenBy(d.taken)] : []));
+      ...(desk.shared ? [this.takenBy(d)] : []));
+  }
+
+  /** outcome says why a delivery has left the list. */
+  outcome(d, gone) {
+    const { words: w } = this.board;
+    if (gone) return w.text("noLongerKnown");
+    return d.closed ? this.board.label(d.status) : w.text("resolved");
   }
 
   closing(d) {
@@ -136,12 +139,22 @@ export class Rows {
     return this.list.closed ? time : w.text("closedAtTime", { time });
   }
 
-  takenBy(taken) {
-    const { words: w } = this.board;
-    if (!taken) return cell("", "taken");
+  takenBy(d) {
+    const { words: w } = this.board, { taken } = d, note = this.note(d);
+    if (!taken) return make("td", { class: "taken", title: note }, note);
     const until = taken.until && w.text("aloneUntil", { time: w.minute(taken.until, this.board.serverNow()) });
-    return make("td", { class: "taken" }, make("b", {}, this.person(taken)), " " + [until, taken.note].filter(Boolean).join(" · "));
+    return make("td", { class: "taken", title: note }, make("b", {}, this.person(taken)), " " + [until, note].filter(Boolean).join(" · "));
   }
 
-  person(taken) { return taken.by === this.board.desk.name ? this.board.words.text("you") : taken.by; }
+  /** note is that of the claim, or else an ended claim with its author and time. */
+  note(d) {
+    const past = pastClaimOfRow(d);
+    return past ? pastClaimText({ ...past, by: this.person(past) }, this.board.words, this.board.serverNow()) : d.taken?.note ?? "";
+  }
+
+  /** person is the author of a claim. Everybody reads a wall, so nobody is "you" there. */
+  person({ by }) {
+    const { desk, wall, words: w } = this.board;
+    return by === desk.name && !wall.on ? w.text("you") : by;
+  }
 }

@@ -2,7 +2,8 @@
 // or give it back.
 
 import { until } from "./desk.js";
-import { at, put } from "./dom.js";
+import { at, make, put } from "./dom.js";
+import { pastClaimText } from "./notes.js";
 
 /** toRead is how long a refusal must have been shown, in milliseconds, to count as seen when the reader goes on. */
 const toRead = 3_000;
@@ -59,7 +60,7 @@ export class Taking {
     return this.send("PUT", "", body);
   }
 
-  giveBack() { return this.send("DELETE", "?" + new URLSearchParams({ from: this.taken.by }), {}); }
+  giveBack() { return this.send("DELETE", "?" + new URLSearchParams({ from: this.board.desk.name }), {}); }
 
   async send(method, query, body) {
     const { board } = this, { id } = board.delivery;
@@ -79,7 +80,7 @@ export class Taking {
 
   show() {
     const { words: w, desk, delivery: { found } } = this.board, taken = found?.taken, now = this.board.serverNow();
-    at("taking").hidden = !desk.shared || !found || found.closed;
+    at("taking").hidden = !desk.rules && !desk.shared || !found || found.closed;
     if (this.why && this.id !== this.board.delivery.id) {
       if (this.board.now() - this.refusedAt < toRead) this.board.batch.report(this.id, this.why);
       this.why = "";
@@ -89,16 +90,19 @@ export class Taking {
     const present = { note: taken?.note ?? "", alone: taken?.until ? w.typed(taken.until, now) : "" };
     const other = this.id !== found.delivery_id;
     for (const [id, value] of Object.entries(present)) {
-      // A note that is being written stays while others take the delivery.
-      if (other || of !== this.of && (this.mine || this.had) || at(id).value === this.filled[id] && value !== this.filled[id]) at(id).value = value;
+      // A note that is being written stays when others take the delivery, and when the reader's claim ends.
+      const replaced = of !== this.of && (this.mine || this.had && id !== "note");
+      const outdated = at(id).value === this.filled[id] && value !== this.filled[id];
+      if (other || replaced || outdated) at(id).value = value;
     }
     Object.assign(this, { of, id: found.delivery_id, had: this.mine, filled: present });
     const who = !taken ? w.text("takenByNobody") : w.text(this.mine ? "youHave" : "hasIt", { by: taken.by, time: w.minute(taken.at, now) });
     put(at("taken"), [who, taken?.note, taken?.until && w.text("aloneUntil", { time: w.minute(taken.until, now) })].filter(Boolean).join(" · "));
+    put(at("past-claims"), ...(found.past_claims ?? []).map((claim) => make("li", {}, pastClaimText(claim, w, now))));
     at("taking-fields").hidden = !desk.may;
     put(at("taking-not"), desk.whyNot);
     put(at("take"), !taken ? w.text("take") : this.mine ? w.text("save") : w.text("takeOver", taken));
-    at("give-back").hidden = !this.mine;
+    at("give-back").hidden = !this.mine && found.owner !== desk.name;
     for (const button of at("taking").querySelectorAll("button")) button.disabled = this.sending.has(found.delivery_id) || this.others && Boolean(button.value);
     put(at("taking-why"), this.why);
   }

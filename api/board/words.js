@@ -71,8 +71,8 @@ export class Words {
     return this.two(Math.floor(s / 86400) + unit.d, Math.floor(s % 86400 / 3600), unit.h);
   }
 
-  /** minutes is age without seconds, for what is redrawn too seldom to show them: "<1 min", "1 min". */
-  minutes(seconds) { return seconds < 120 ? (seconds < 60 ? "<1" : "1") + units[this.language].min : this.age(seconds); }
+  /** minutes is age without seconds, for what is redrawn too seldom to show them. The least is "1 min". */
+  minutes(seconds) { return seconds < 120 ? "1" + units[this.language].min : this.age(seconds); }
 
   two(first, rest, unit) { return rest === 0 ? first : first + " " + rest + unit; }
 
@@ -104,6 +104,12 @@ export class Words {
     const [at, today] = [new Date(when), new Date(now)];
     return (at.toDateString() === today.toDateString() ? time : dated).format(at);
   }
+}
+
+/** readable turns the name of a status into a label: COURIER_FOUND into "Courier found". */
+export function readable(name) {
+  const words = (name === name.toUpperCase() ? name.toLowerCase() : name).replaceAll("_", " ").trim();
+  return words ? words[0].toUpperCase() + words.slice(1) : name;
 }
 
 const fill = (text, values) => text.replace(/\{(\w+)\}/g, (place, key) => key in values ? values[key] : place);
