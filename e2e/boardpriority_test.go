@@ -80,7 +80,7 @@ func TestTroubleComesFirstOnTheBoard(t *testing.T) {
 	t.Run("a board without write access says so", func(t *testing.T) {
 		require.NoError(t, page.Before(`sessionStorage.setItem("token", "of-the-wall");`))
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"))
-		mouseClick(t, page, "#read-only", false)
+		click(t, page, "#read-only")
 		waitValue(t, page, visibleText("#read-only-why"), readOnlyText+"“this token is read-only: its line in the token file must be TOKEN NAME write”.")
 	})
 	t.Run("a replica of release 0.5.0 lists by urgency, and the current claims as Mine", func(t *testing.T) {
