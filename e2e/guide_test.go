@@ -16,6 +16,7 @@ import (
 
 	"deliverystat/e2e/broker"
 	"deliverystat/e2e/guide"
+	"deliverystat/e2e/kafka"
 )
 
 // The pages of deploy, run unchanged, section by section, on a real Kafka while events flow. Helm renders the
@@ -29,11 +30,16 @@ func TestTheGuideHolds(t *testing.T) {
 	var flow *simulation
 	var names []string
 	for _, s := range d.Sections {
+		if s.Name == "mirror-settings" || s.Name == "moved-settings" { // TestAMoveKeepsWhatOnlyThreeTopicsHave
+			continue
+		}
 		names = append(names, s.Name)
 		t.Logf("== %s", s.Title)
 		switch s.Name {
+		case "secrets": // the section that installs the chart
+			d.liveTheFirstDay()
 		case "upgrade":
-			d.changeValues("config:\n", "config:\n  stale-after: 20s\n")
+			d.change("deliverystat.yaml", "\nsources:", "\nstale-after: 20s\nsources:")
 		case "rebuild": // first in the variant that keeps the input
 			d.rebuildOnTheSameInput(s.Commands)
 		case "restore":
@@ -43,7 +49,7 @@ func TestTheGuideHolds(t *testing.T) {
 			t.Log(line)
 			d.typed(line)
 		}
-		if s.Name == "install" {
+		if s.Name == "secrets" {
 			flow = d.installs["deliverystat"].simulate("--events=30000", "--deliveries=6000", "--rate=500", "--seed=53",
 				"--duplicates=0.1", "--out-of-order=0.1")
 		}
@@ -51,10 +57,10 @@ func TestTheGuideHolds(t *testing.T) {
 			in.requireModel()
 		}
 	}
-	require.Subset(t, names, []string{"install", "upgrade", "restore", "rebuild"}, "something is done to each")
+	require.Subset(t, names, []string{"secrets", "upgrade", "restore", "rebuild"}, "something is done to each")
 	truth := flow.wait(t)
 	require.Len(t, d.installs, 1)
-	d.waitLag("v2-normalize-delivery-events", 0)
+	d.waitLag("v2-normalize-acme-delivery-events", 0)
 	last := d.installs["deliverystat"]
 	require.Equal(t, "v2-delivery-events", last.events())
 	last.requireExact(truth, last.pods...)
@@ -69,8 +75,8 @@ func TestTheGuideHolds(t *testing.T) {
 func (d *desk) rebuildOnTheSameInput(commands []string) {
 	d.t.Helper()
 	adapt := strings.NewReplacer(
-		"v2-delivery-events", "delivery-events", "sources: [delivery-events]", "", "--partitions=24", "--events-topic=delivery-events",
-		"v2-normalize-delivery-events", "same-latest-delivery", "v2.yaml", "same.yaml", "deliverystat-v2", "deliverystat-same", "v2-", "same-",
+		"v2-delivery-events", "acme-delivery-events", ", acme-delivery-events=built-in", "", "--partitions=24", "--events-topic=acme-delivery-events",
+		"v2.yaml", "same.yaml", "deliverystat-v2", "deliverystat-same", "v2-", "same-",
 	)
 	values, err := os.ReadFile(filepath.Join(d.dir, "v2.yaml"))
 	require.NoError(d.t, err)
@@ -79,6 +85,18 @@ func (d *desk) rebuildOnTheSameInput(commands []string) {
 		d.typed(adapt.Replace(line))
 	}
 	d.installs["deliverystat"].requireModel()
+}
+
+// liveTheFirstDay creates the topics, and runs the replica that the pods replace.
+func (d *desk) liveTheFirstDay() {
+	d.t.Helper()
+	first := &deployment{t: d.t, cluster: d.cluster, client: connect(d.t, d.cluster), dir: d.dir, prefix: "acme-"}
+	require.NoError(d.t, first.client.CreateTopics(d.t.Context(), kafka.Topic{Name: "my-events", Partitions: 1}))
+	d.typed(firstDayExamples(d.t, "topics"))
+	one := first.serve("one", "--config="+filepath.Join(d.dir, "deliverystat.yaml"), "--profile="+filepath.Join(d.dir, "acme.yaml"))
+	waitReady(d.t, one)
+	_, err := one.Stop()
+	require.NoError(d.t, err)
 }
 
 // desk is where the commands of the pages are typed.
@@ -107,17 +125,23 @@ func newDesk(t *testing.T) *desk {
 	read, err := guide.Read(pages, "my-kafka:9092", cluster.Addresses())
 	require.NoError(t, err)
 	require.NoError(t, read.Write(dir))
-	return &desk{
-		Guide: read, t: t, cluster: cluster, dir: dir, installs: map[string]*installed{},
-		// One broker is all there is.
-		env: []string{"DELIVERYSTAT_KAFKA_BROKERS=" + cluster.Addresses(), "DELIVERYSTAT_ALLOW_UNSAFE=true", "DELIVERYSTAT_REPLICATION_FACTOR=1"},
+	d := &desk{Guide: read, t: t, cluster: cluster, dir: dir, installs: map[string]*installed{}}
+	settings := strings.ReplaceAll(firstDayExamples(t, "settings", "single-broker"), "my-kafka:9092", cluster.Addresses())
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "deliverystat.yaml"), []byte(settings), 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "acme.yaml"), []byte("name: acme\naliases: {SHIPPED: DELIVERING}\n"), 0o600))
+	d.env = []string{"DELIVERYSTAT_CONFIG=" + filepath.Join(dir, "deliverystat.yaml"), "DELIVERYSTAT_PROFILE=" + filepath.Join(dir, "acme.yaml")}
+	// Processes have no Secrets. e2e/kubernetes follows those steps.
+	d.change("deliverystat.yaml", "api-token-file:", "#")
+	for _, value := range []string{"api:", "  tokenSecret:", "kafka:", "  sasl:", "  tls:"} {
+		d.change("values.yaml", "\n"+value, "\n#")
 	}
+	return d
 }
 
-// changeValues edits the values of the chart that the document has written.
-func (d *desk) changeValues(from, to string) {
+// change edits a file that a page has written.
+func (d *desk) change(file, from, to string) {
 	d.t.Helper()
-	path := filepath.Join(d.dir, "values.yaml")
+	path := filepath.Join(d.dir, file)
 	text, err := os.ReadFile(path)
 	require.NoError(d.t, err)
 	require.Contains(d.t, string(text), from)
@@ -127,17 +151,17 @@ func (d *desk) changeValues(from, to string) {
 // typed does what a line says.
 func (d *desk) typed(line string) {
 	d.t.Helper()
-	words := strings.Fields(strings.NewReplacer("'", "", "$DELIVERYSTAT_KAFKA_BROKERS", d.cluster.Addresses()).Replace(line))
+	words := strings.Fields(strings.ReplaceAll(line, "'", ""))
 	switch words[0] {
-	case "make", "go", "export": // .ci/image builds and pushes the image
+	case "make", "go": // .ci/image builds and pushes the image
 	case "kubectl": // there are processes here, whose ends are waited for
+		if strings.Contains(line, "exec statefulset/deliverystat-v2 ") { // status, until it shows no lag
+			d.waitLag("v2-normalize-acme-delivery-events", 100) // as small as new events make it
+		}
 	case "deliverystat":
 		result, err := binary.Run(d.t.Context(), d.env, words[1:]...)
 		require.NoError(d.t, err)
 		require.Zero(d.t, result.ExitCode, "%s\n%s%s", line, result.Stdout, result.Stderr)
-	case "kafka-consumer-groups.sh":
-		require.Equal(d.t, "--describe", words[2])
-		d.waitLag(strings.TrimPrefix(words[3], "--group="), 100) // as small as new events make it
 	case "kafka-topics.sh":
 		d.tool("org.apache.kafka.tools.TopicCommand", words[1:]...)
 	case "helm":
@@ -166,7 +190,7 @@ func kafkaTool(t *testing.T, class string, args ...string) string {
 	return string(out)
 }
 
-// waitLag repeats what the document says until at most so many events are left in each
+// waitLag waits until at most so many events are left in each
 // partition.
 func (d *desk) waitLag(group string, maxLag int) {
 	d.t.Helper()

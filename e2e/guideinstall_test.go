@@ -91,7 +91,7 @@ func (d *desk) render(args []string) (r revision) {
 		case "StatefulSet":
 			r.replicas, r.args = object.Spec.Replicas, object.Spec.Template.Spec.Containers[0].Args
 		case "ConfigMap":
-			r.settings = object.Data["deliverystat.yaml"]
+			r.settings += object.Data["deliverystat.yaml"]
 		}
 	}
 	require.Positive(d.t, r.replicas)
@@ -110,11 +110,11 @@ func (d *desk) roll(name string, in *installed, r revision) {
 		History string `yaml:"history-topic"`
 	}
 	require.NoError(d.t, yaml.Unmarshal([]byte(r.settings), &settings))
-	require.Equal(d.t, "delivery-desk", cmp.Or(settings.Desk, settings.Prefix+"delivery-desk"), "all installs have one desk")
+	require.Equal(d.t, "acme-delivery-desk", cmp.Or(settings.Desk, settings.Prefix+"delivery-desk"), "all installs have one desk")
 	history := cmp.Or(settings.History, settings.Prefix+"counts-history")
-	require.Equal(d.t, name == "deliverystat", history == "counts-history", "only the install that clients ask writes the history: %s writes %s", name, history)
+	require.Equal(d.t, name == "deliverystat", history == "acme-counts-history", "only the install that clients ask writes the history: %s writes %s", name, history)
 	file := filepath.Join(d.dir, fmt.Sprintf("%s-%d.yaml", name, len(in.revisions)))
-	require.NoError(d.t, os.WriteFile(file, []byte(r.settings), 0o600))
+	require.NoError(d.t, os.WriteFile(file, []byte(strings.ReplaceAll(r.settings, "/etc/deliverystat/profiles", d.dir)), 0o600))
 	in.deployment = &deployment{
 		t: d.t, cluster: d.cluster, client: connect(d.t, d.cluster), dir: d.dir, prefix: settings.Prefix, input: settings.Events,
 		flags: []string{"--config=" + file},

@@ -27,6 +27,7 @@ const (
 type acme struct {
 	*reader
 
+	prefix  string // of its topics
 	now     time.Time
 	table   map[int]*acmeRow // its database, by the number of the delivery
 	pending []*kgo.Record
@@ -79,7 +80,7 @@ func (a *acme) open() {
 	// Eviction begins a day after the first record of an input partition, which these date back. The header tells them from tombstones.
 	for partition := range int32(2) {
 		a.pending = append(a.pending, &kgo.Record{
-			Topic: "delivery-events", Partition: partition, Key: []byte("start"), Timestamp: a.now.Add(-74 * time.Hour),
+			Topic: a.prefix + "delivery-events", Partition: partition, Key: []byte("start"), Timestamp: a.now.Add(-74 * time.Hour),
 			Headers: []kgo.RecordHeader{{Key: "deliverystat.start"}},
 		})
 	}

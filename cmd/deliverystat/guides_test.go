@@ -190,10 +190,13 @@ func TestGuideUpgrade(t *testing.T) {
 	a.finish("upgrade") // docs/guides_test.go compares it with deploy/README.md
 }
 
+// The rebuild keeps a correction, a closing, a removal, a threshold and a calendar, without any export being applied to it.
 func TestGuideRebuild(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/rebuild.md")
+	a.prefix = "acme-"
+	a.do("export DELIVERYSTAT_TOPIC_PREFIX=" + a.prefix)
 	a.edit = func(number int, event string) string {
 		if number == 990 { // as if it were older than the topic
 			return ""
@@ -202,10 +205,25 @@ func TestGuideRebuild(t *testing.T) {
 	}
 	a.open()
 	a.do("psql > export.csv && deliverystat reconcile export.csv --as-of=now --apply")
+	a.do("deliverystat close D-991 --status=CANCELLED --reason=test && deliverystat remove D-992 --reason=test")
+	a.table[991] = &acmeRow{"CANCELLED", a.now}
+	delete(a.table, 992)
+	a.flush()
+	a.do("psql > export.csv")
+	a.do("deliverystat rules set stuck-after PICKED_UP=4h && deliverystat rules set working-days Mon-Fri --zone=Asia/Seoul --holidays=2027-02-08")
+	_, rules := a.get("8080", "/v1/rules")
+	require.Contains(t, rules, "2027-02-08")
+
 	a.follow("fill", "compare")
 	a.follow("reconcile", "switch")
 	a.stop("rebuild")
 	a.follow("leave")
+
+	a.requireCountsOfTheTable()
+	_, rebuilt := a.get("8080", "/v1/rules")
+	require.JSONEq(t, rules, rebuilt)
+	a.do("export DELIVERYSTAT_SOURCES=my-events") // as the page says for afterwards
+	a.do(acmeServe)
 	a.requireCountsOfTheTable()
 	a.finish("rebuild") // TestTheGuideHolds
 }
