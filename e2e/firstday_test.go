@@ -81,7 +81,7 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, c.topicAge > 24*time.Hour, metrics[`deliverystat_transitions_total{from="DELIVERED",to="none"}`] > 1000, "evictions")
 			require.Contains(t, run(firstDayExamples(t, "compare")).Stderr, " 0 different\n")
-			run("deliverystat reread " + source + " --since=96h")
+			run("deliverystat reread my-events --since=96h")
 			o.requireSelected(t, r)
 			run("deliverystat verify --from=events")
 		})
