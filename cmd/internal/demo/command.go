@@ -1,7 +1,6 @@
 package demo
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
@@ -20,12 +19,9 @@ type Command struct {
 	config.Listen
 
 	Events string  `help:"Read events from this JSON or CSV file instead of simulating them; - for stdin." placeholder:"FILE"`
-	Rate   float64 `help:"Events per second; 0 means 50 when simulating, and unlimited for a file." default:"0"`
+	Rate   float64 `help:"Events per second; 0 means about 2 when simulating, and unlimited for a file. A higher rate makes the simulated deliveries faster." default:"0"`
 	Seed   int64   `help:"Random seed of the simulation." default:"1"`
 }
-
-// simulatedRate, in events per second, keeps the board moving and lets memory last for days.
-const simulatedRate = 50
 
 // Check implements config.Checker.
 func (c *Command) Check(problems *config.Problems) {
@@ -64,7 +60,6 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		options.Logger = command.NewLogger(p.Stderr, &config.Common{LogFormat: p.Common.LogFormat, LogLevel: "warn"})
 	}
 	if c.Events == "" {
-		options.Rate = cmp.Or(c.Rate, simulatedRate)
 		return Run(ctx, options)
 	}
 	stdin := p.Stdin

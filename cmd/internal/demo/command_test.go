@@ -25,7 +25,7 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	t.Setenv("TMPDIR", temp)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 
-	out, stop := clitest.Background(t, "demo", "--rate=500", "--seed=7", "--http-address="+httpAddress, "--admin-address="+admin)
+	out, stop := clitest.Background(t, "demo", "--seed=7", "--http-address="+httpAddress, "--admin-address="+admin)
 
 	clitest.Eventually(t, "deliveries are counted", func() (string, bool) {
 		_, body := clitest.Get(t, "http://"+httpAddress+"/v1/counts")

@@ -24,10 +24,10 @@ type database struct {
 	rows map[string]delivery
 }
 
-// delivery is the last event of a delivery, with its first promise and its start.
+// delivery is the last event of a delivery, with its start.
 type delivery struct {
 	codecs.Event
-	firstPromise, start int64
+	start int64
 }
 
 // observe stores the change that a record reports.
@@ -41,7 +41,6 @@ func (db *database) observe(r *simulator.Record) {
 	if r.Event.OccurredAt >= d.OccurredAt {
 		d.Event = r.Event
 	}
-	d.firstPromise = cmp.Or(d.firstPromise, r.Event.PromisedBy)
 	d.start = cmp.Or(d.start, r.Event.StartsAt)
 	db.rows[r.Key] = d
 }

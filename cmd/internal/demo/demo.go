@@ -29,7 +29,7 @@ type Options struct {
 	config.Serve
 	config.Listen
 
-	Rate      float64         // events a second; 0 for as fast as possible
+	Rate      float64         // events a second; 0 for those of a real evening, or to read Events as fast as possible
 	Seed      uint64          // of the simulated market
 	Events    *samples.Reader // events to produce instead of the simulated market; nil for none
 	Out       io.Writer       // receives the URLs, and the results of Events

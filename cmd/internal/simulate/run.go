@@ -27,20 +27,6 @@ func Produce(ctx context.Context, next func() (simulator.Record, bool), to *Prod
 	}
 }
 
-// ProducePast immediately sends the records that m would have produced between from and until, at rate records
-// per second. It calls seen for each.
-func ProducePast(ctx context.Context, m *simulator.Live, to *Producer, from, until time.Time, rate float64, seen func(*simulator.Record)) error {
-	interval := time.Duration(float64(time.Second) / rate)
-	for at := from; at.Before(until); at = at.Add(interval) {
-		r := m.Next(at)
-		seen(&r)
-		if err := to.Send(ctx, Record{Key: []byte(r.Key), Value: r.Value}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // Progress shows on one line of a terminal how many of total records are sent,
 // until stop is called.
 func Progress(w io.Writer, total int, sent func() int64) (stop func()) {
