@@ -52,7 +52,7 @@ type Collector struct {
 }
 
 // howToAggregate ends the help of each metric that has the same value on every replica.
-const howToAggregate = " Every API replica exports the same value: aggregate with max by (namespace, job, "
+const howToAggregate = " Every API replica exports the same value: aggregate with max by (cluster, namespace, job, "
 
 // NewCollector returns a Collector.
 func NewCollector(cfg CollectorConfig) *Collector {
