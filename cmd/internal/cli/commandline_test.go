@@ -31,7 +31,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		want []string
 	}{
 		{"no command", "", []string{
-			`expected one of "demo", "serve", "simulate", "topics", "verify", ...`,
+			`expected one of "demo", "serve", "simulate", "topics", "status", ...`,
 		}},
 		{"unknown command", "count", []string{
 			`unexpected argument count`,

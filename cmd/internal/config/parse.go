@@ -260,10 +260,11 @@ func (p *Parsed) CommandLine(command string) string {
 }
 
 // NextCommand returns a command line for another command that runs in the same environment. So it repeats only the
-// flags that were arguments, and not the output format.
+// flags that were arguments, and not the output format or the timeout, which differ between commands.
 func (p *Parsed) NextCommand(command string, args ...string) string {
 	given := p.given()
 	delete(given, "output")
+	delete(given, "timeout")
 	for _, step := range p.Context.Path {
 		if step.Flag != nil && step.Resolved {
 			delete(given, step.Flag.Name)

@@ -98,6 +98,21 @@ func TestASourceThatIsMissingOrNotConsumedIsAProblem(t *testing.T) {
 	d.awaitLive(3)
 }
 
+func TestOtherSettingsAreAProblemAndAMissingOptionalTopicIsNone(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, _ := install(t, twoLive())
+	d.awaitLive(2)
+
+	d.configure("history-topic: absent")
+	require.Len(t, d.await().Notes, 1)
+
+	d.configure("abandon-after: 2d")
+	require.Contains(t, d.runAsPrinted(d.await("settings_differ").Problems[0].Command).Stdout, "--accept-new-meaning")
+	command := gjson.Get(d.invoke("status", "--output=json", "--timeout=50s", "--stuck-after=1h").Stdout, "problems.0.command")
+	require.Equal(t, "deliverystat topics check "+d.config(), command.String())
+}
+
 func TestEachKindOfWarningHasItsFirstStep(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
@@ -136,6 +151,9 @@ func TestAFeedThatHasStoppedLeadsToTheDatabase(t *testing.T) {
 	got := d.runAsPrinted(found.Command)
 	require.Equal(t, 1, got.Code)
 	require.Contains(t, got.Stdout, "D-0")
+	_, acknowledge, _ := strings.Cut(found.Detail, "if the pause is expected, run ")
+	require.Zero(t, d.runAsPrinted(acknowledge+" "+d.config()).Code)
+	d.await()
 }
 
 func TestAnOverdueComparisonIsRecordedAsPrinted(t *testing.T) {
@@ -169,12 +187,15 @@ func TestDriftLeadsToVerify(t *testing.T) {
 	row, err := audit.CountsProgress(t.Context(), clitest.ClientOf(t, d.broker), table)
 	require.NoError(t, err)
 	row.Partitions[0].Audit.Rows = []codecs.StatusCount{{Status: "CREATED", Live: -7}}
+	totals := []codecs.StatusCount{{Status: "CREATED", Live: 8}, {Status: "PICKED_UP", Live: -1}}
 	clitest.SendTo(t, d.broker, table,
-		clitest.Record{Key: codecs.TotalKey(""), Value: string(codecs.AppendCounts(nil, []codecs.StatusCount{{Status: "CREATED", Live: 8}}))},
+		clitest.Record{Key: codecs.TotalKey(""), Value: string(codecs.AppendCounts(nil, totals))},
 		clitest.Record{Key: codecs.ProgressKey, Value: string(codecs.AppendCountsProgress(nil, row))})
 
-	got := d.runAsPrinted(d.await("no_processor", "count_drift").Problems[1].Command)
+	found := d.await("no_processor", "count_drift").Problems[1]
 
+	require.Equal(t, "the counts of CREATED, PICKED_UP differ from the rows", found.Detail)
+	got := d.runAsPrinted(found.Command)
 	require.Equal(t, 1, got.Code)
 	require.Contains(t, got.Stdout, "CREATED")
 }

@@ -29,6 +29,9 @@ type inspection struct {
 	cluster  *brokers.Cluster
 	parsed   *config.Parsed
 	report   *report
+
+	missingTopics   []string
+	otherDeployment bool // the topics seem to belong to one
 }
 
 func (in *inspection) run(ctx context.Context) error {
@@ -53,18 +56,26 @@ func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err erro
 		return false, err
 	}
 	in.addNotes(result.Notes...)
-	var missing []string
+	in.otherDeployment = result.OtherDeployment != ""
+	var needed []string
 	for _, f := range result.Findings {
-		if f.Missing {
-			missing = append(missing, f.Topic)
+		if !f.Missing {
+			continue
+		}
+		in.missingTopics = append(in.missingTopics, f.Topic)
+		askedFor := f.Topic == in.topics.Notifications || f.Topic == in.topics.OpenNotifications // only checked with --notify
+		if f.Without == "" || askedFor {
+			needed = append(needed, f.Topic)
+		} else if result.Existing > 0 {
+			in.addNotes(f.Text)
 		}
 	}
-	in.report.Topics = topicsState{Prefix: in.settings.TopicPrefix, Existing: result.Existing, Missing: len(missing)}
+	in.report.Topics = topicsState{Prefix: in.settings.TopicPrefix, Existing: result.Existing, Missing: len(in.missingTopics)}
 	switch {
 	case result.Existing == 0:
 		in.addProblem(topicsMissing, "the topics do not exist; if the deployment does, check --topic-prefix", in.createTopics())
-	case len(missing) > 0 && !result.PartitionsAdded:
-		in.addProblem(topicsMissing, "topics are missing: "+strings.Join(missing, ", "), in.createTopics())
+	case len(needed) > 0 && !result.PartitionsAdded:
+		in.addProblem(topicsMissing, "topics are missing: "+strings.Join(needed, ", "), in.createTopics())
 	}
 	for _, f := range result.Failures {
 		switch {
@@ -75,8 +86,11 @@ func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err erro
 			in.addProblem(topicMisconfigured, f.Text, in.parsed.NextCommand("topics check"))
 		}
 	}
+	if len(result.Change) > 0 { // a replica with these settings has the warning of that name, or refuses to start
+		in.addProblem(warnings.SettingsDiffer, result.Change[0], in.parsed.NextCommand("topics check"))
+	}
 	required := []string{in.topics.Events, in.topics.DeliveryTable, in.topics.CountsTable}
-	return !slices.ContainsFunc(required, func(topic string) bool { return slices.Contains(missing, topic) }), nil
+	return !slices.ContainsFunc(required, func(topic string) bool { return slices.Contains(needed, topic) }), nil
 }
 
 func (in *inspection) checkCounting(ctx context.Context) error {
@@ -113,7 +127,7 @@ func (in *inspection) checkProcessors() error {
 	in.report.Processors = slices.AppendSeq([]string{}, maps.Keys(members))
 	slices.Sort(in.report.Processors)
 	if in.stopped() {
-		in.addProblem(noProcessor, "no processor is running, so the counts stand still", in.parsed.NextCommand("serve"))
+		in.addProblem(noProcessor, "no processor is running, so the counts stand still", in.serve())
 	}
 	return nil
 }
@@ -125,12 +139,19 @@ func (in *inspection) stopped() bool {
 
 // addDesk adds the acknowledgments and the comparison. The desk topic and its ACL are optional.
 func (in *inspection) addDesk(ctx context.Context, facts *warnings.Facts) error {
+	if slices.Contains(in.missingTopics, in.topics.Desk) {
+		return nil
+	}
 	state, err := (&store.Topic{Name: in.topics.Desk}).Read(ctx, in.cluster.Client)
+	if kafkaapi.Forbidden(err) {
+		in.addNotes("acknowledgments and the last comparison are unknown without the Read permission on topic " + in.topics.Desk)
+		return nil
+	}
 	if err != nil {
-		in.addNotes(fmt.Sprintf("acknowledgments and the last comparison are unknown: %v", err))
-		return ctx.Err()
+		return err
 	}
 	warningscmd.AddDesk(facts, state)
+	in.report.Comparison = &lastComparison{}
 	return nil
 }
 
@@ -140,7 +161,8 @@ func (in *inspection) checkWarnings(facts *warnings.Facts) {
 		in.addProblem(w.Type, w.Detail, in.commandFor(&w))
 	}
 	for _, stop := range warnings.Interrupted(facts) {
-		detail := fmt.Sprintf("topic %s was busy, and has had no event since %s: check its producer, and whether the database has newer changes",
+		detail := fmt.Sprintf("topic %s was busy, and has had no event since %s: check its producer, and whether the database has newer changes; "+
+			"if the pause is expected, run deliverystat warnings acknowledge source_silent %[1]s",
 			cmp.Or(stop.Source, in.topics.Events), stop.EventTime.Format(time.RFC3339))
 		in.addProblem(sourceInterrupted, detail, in.reconcile())
 	}
@@ -148,16 +170,23 @@ func (in *inspection) checkWarnings(facts *warnings.Facts) {
 
 func (in *inspection) checkCounts(counts *codecs.Counts) {
 	var live int64
+	wrong := slices.Collect(maps.Keys(counts.Drift)) // as the last audits have found
 	for _, c := range counts.All.Counts {
 		live += c.Live
+		if c.Live < 0 {
+			wrong = append(wrong, c.Status)
+		}
 	}
 	in.report.Live = &live
 	for _, r := range counts.Rejected {
 		in.report.Rejected = append(in.report.Rejected, rejected{Topic: cmp.Or(r.Source, in.topics.Events), Reason: r.Reason, Count: r.Count})
 	}
-	if len(counts.Drift) > 0 {
-		statuses := strings.Join(slices.Sorted(maps.Keys(counts.Drift)), ", ")
-		in.addProblem(countDrift, "an audit found that the counts of "+statuses+" differ from the rows", in.parsed.NextCommand("verify"))
+	for _, removed := range counts.Removed {
+		in.addNotes("the counts may include deliveries of " + removed.Source + ", which is no source of any processor now")
+	}
+	if len(wrong) > 0 {
+		slices.Sort(wrong)
+		in.addProblem(countDrift, "the counts of "+strings.Join(slices.Compact(wrong), ", ")+" differ from the rows", in.parsed.NextCommand("verify"))
 	}
 	if counts.EventTime == codecs.None {
 		detail := "nothing has been counted yet: check that topic " + in.eventsTopic("") + " has events, and that the profile reads them"

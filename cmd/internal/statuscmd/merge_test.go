@@ -21,7 +21,9 @@ func team(t *testing.T, broker, source string, live int, closedAgo time.Duration
 	rows = []string{clitest.ExportRow(source+"-done", "DELIVERED", closedAgo)}
 	for i := range live {
 		id := fmt.Sprint(source, "-", i)
-		events, rows = append(events, clitest.Event(id, "CREATED", time.Hour)), append(rows, clitest.ExportRow(id, "CREATED", time.Hour))
+		event := clitest.Event(id, "CREATED", time.Hour)
+		event.Value = strings.Replace(event.Value, "{", `{"region":"city of `+source+`",`, 1)
+		events, rows = append(events, event), append(rows, clitest.ExportRow(id, "CREATED", time.Hour))
 	}
 	d.createSource(events...)
 	return d, rows
@@ -48,7 +50,9 @@ func TestASecondTeamIsToldAndItsMergeIsUndoneAsPrinted(t *testing.T) {
 		require.Zero(t, got.Code, command)
 		require.Contains(t, got.Stdout, note, command)
 	}
-	require.Equal(t, []string{note}, parcel.await("source_unavailable").Notes)
+	status := parcel.await("source_unavailable")
+	require.Equal(t, []string{note}, status.Notes)
+	require.Contains(t, parcel.runAsPrinted(status.Problems[0].Command).Stdout, "run: deliverystat topics create "+parcel.config()+" --topic-prefix=parcel.")
 	refused := parcel.invoke("serve", "--abandon-after=2d")
 	require.Equal(t, 2, refused.Code)
 	require.Contains(t, refused.Stderr, "deliverystat: "+note)
@@ -72,6 +76,7 @@ func TestASecondTeamIsToldAndItsMergeIsUndoneAsPrinted(t *testing.T) {
 		got := food.invoke("status").Stdout
 		return got, strings.Contains(got, "no processor consumes source parcel")
 	})
+	require.Contains(t, food.invoke("status").Stdout, "note: the counts may include deliveries of parcel")
 	food.export(database...)
 	for _, command := range example(t, "troubleshooting/two-deployments.md", "undo") {
 		got := food.runAsPrinted(command + " " + food.config())

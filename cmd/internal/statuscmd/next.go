@@ -27,7 +27,7 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 		if w.Reason == string(codecs.SourceNotFound) {
 			return in.listTopics()
 		}
-		return in.parsed.NextCommand("serve")
+		return in.serve()
 	}
 	switch repair := warnings.Describing(w).Repair; {
 	case repair == warnings.RereadAll:
@@ -37,6 +37,14 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 	default:
 		return in.reconcile()
 	}
+}
+
+// serve never advises a second deployment to start on the topics of the first, which would merge their counts.
+func (in *inspection) serve() string {
+	if in.otherDeployment {
+		return in.parsed.NextCommand("status") + " --topic-prefix=" + in.settings.Names()[0] + "."
+	}
+	return in.parsed.NextCommand("serve")
 }
 
 func (in *inspection) createTopics(args ...string) string {

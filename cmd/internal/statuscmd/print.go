@@ -103,7 +103,10 @@ func describeNotifications(n notifications, now time.Time) string {
 }
 
 func describeComparison(c *lastComparison, now time.Time) string {
-	if c == nil || c.ComparedAt == nil {
+	if c == nil {
+		return "unknown"
+	}
+	if c.ComparedAt == nil {
 		return "never compared"
 	}
 	verdict := "no differences"

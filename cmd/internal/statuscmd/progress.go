@@ -160,7 +160,7 @@ func (in *inspection) checkProgress(all []*watch, facts *warnings.Facts) {
 
 // checkBacklog accepts a backlog that shrinks, as long as responses are not stale.
 func (in *inspection) checkBacklog(w *watch, topic string, facts *warnings.Facts) {
-	const advice = ": check that the replicas are running and ready, and read their logs"
+	const advice = ": check that the replicas are running and ready; the partitions of a stopped replica move after --session-timeout"
 	unread := "topic " + topic + " has " + plural.Count(w.lag, "unprocessed record")
 	switch {
 	case w.lag == w.firstLag:

@@ -30,16 +30,16 @@ func (c *checkCommand) Check(problems *config.Problems) {
 	c.CheckDimensions(problems)
 }
 
-// describeChange returns what serve would say about the settings, if they differ from those of the table.
-func (c *checkCommand) describeChange(ctx context.Context, cluster *clusterTopics) ([]string, error) {
+// compareSettings adds what serve would say about the settings, if they differ from those of the table.
+func (c *checkCommand) compareSettings(ctx context.Context, cluster *clusterTopics, r *Result) error {
 	names := c.Topics()
 	table, ok := cluster.existing[names.DeliveryTable]
 	if !ok {
-		return nil, nil
+		return nil
 	}
 	settings, err := config.TableSettings(&c.Naming, &c.Format, &config.Semantics{Window: c.Window, Counting: c.Counting}, &c.Sourcing)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if _, ok := cluster.existing[names.Endings]; !ok {
 		settings = settings.Under(codecs.Rules3)
@@ -48,32 +48,18 @@ func (c *checkCommand) describeChange(ctx context.Context, cluster *clusterTopic
 	defer cancel()
 	rows, err := audit.Progress(ctx, cluster.Client, names.DeliveryTable, table.Partitions)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, false)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	notes, err := config.DescribeSourceChanges(&config.Serve{Format: c.Format, Sourcing: c.Sourcing}, rows)
 	if change != nil {
-		notes = append(config.DescribeChange(change), notes...)
+		r.Change = config.DescribeChange(change)
 	}
-	return notes, err
-}
-
-// notes returns what does not affect the exit code.
-func (c *checkCommand) notes(ctx context.Context, cluster *clusterTopics) (notes []string) {
-	if note := brokers.OtherDeployment(ctx, cluster.Cluster, c.Topics(), c.Names()); note != "" {
-		notes = append(notes, note)
-	}
-	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
-		notes = append(notes, f.Text)
-	}
-	change, err := c.describeChange(ctx, cluster)
-	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspect
-		return append(notes, "the settings were not compared with those of the table: "+err.Error())
-	}
-	return append(notes, change...)
+	sources, err := config.DescribeSourceChanges(&config.Serve{Format: c.Format, Sourcing: c.Sourcing}, rows)
+	r.Notes = append(r.Notes, sources...)
+	return err
 }
 
 // Result is what topics check finds.
@@ -83,6 +69,10 @@ type Result struct {
 	Failures        []topics.Finding // the findings that fail the check
 	MissingSources  []string
 	PartitionsAdded bool // to the input, which no topic under this prefix repairs
+
+	// These do not affect the exit code.
+	OtherDeployment string   // see brokers.OtherDeployment
+	Change          []string // how the settings differ from those of the table, and how to apply them
 	Notes           []string
 }
 
@@ -100,7 +90,18 @@ func Check(ctx context.Context, cluster *brokers.Cluster, s *config.Serve) (*Res
 }
 
 func (c *checkCommand) examine(ctx context.Context, cluster *clusterTopics) *Result {
-	r := &Result{Existing: len(cluster.existing), MissingSources: cluster.missing, Notes: c.notes(ctx, cluster)}
+	r := &Result{Existing: len(cluster.existing), MissingSources: cluster.missing}
+	r.OtherDeployment = brokers.OtherDeployment(ctx, cluster.Cluster, c.Topics(), c.Names())
+	if r.OtherDeployment != "" {
+		r.Notes = append(r.Notes, r.OtherDeployment)
+	}
+	for _, f := range topics.CompactedSources(cluster.Admin, c.Names()) {
+		r.Notes = append(r.Notes, f.Text)
+	}
+	err := c.compareSettings(ctx, cluster, r)
+	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspect
+		r.Notes = append(r.Notes, "the settings were not compared with those of the table: "+err.Error())
+	}
 	r.Findings, r.PartitionsAdded = c.inspect(ctx, cluster)
 	r.Failures = slices.DeleteFunc(slices.Clone(r.Findings), func(f topics.Finding) bool {
 		return f.Weight == topics.Warning || f.Weight == topics.Unsafe && c.AllowUnsafe
@@ -122,7 +123,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	for _, name := range r.MissingSources {
 		p.Printf("wrong: source %s does not exist\n", name)
 	}
-	for _, note := range r.Notes {
+	for _, note := range slices.Concat(r.Notes, r.Change) {
 		p.Printf("note: %s\n", note)
 	}
 	failures := len(r.Failures) + len(r.MissingSources)
