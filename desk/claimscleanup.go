@@ -24,8 +24,12 @@ func (t *Taken) obsolete(now time.Time, d Standing) bool {
 // At a bound, ended claims give way, so that old notes never keep the desk from working.
 func (s *State) makeRoom(id string, record Record, now time.Time, lookup Standings) ([]string, error) {
 	removed := s.sampleObsolete(id, now, lookup)
-	if s.checkBounds(id, record, removed) != nil {
-		removed = s.leastNeeded(id, now, lookup)
+	if s.checkBounds(id, record, removed) == nil {
+		return removed, nil
+	}
+	removed, ended := s.removable(id, now, lookup)
+	for len(ended) > 0 && len(removed) < cleanupBatch && s.checkBounds(id, record, removed) != nil {
+		removed, ended = append(removed, ended[0]), ended[1:]
 	}
 	return removed, s.checkBounds(id, record, removed)
 }
@@ -62,10 +66,9 @@ func (s *State) sampleObsolete(except string, now time.Time, lookup Standings) [
 	return found
 }
 
-// leastNeeded returns a batch of deliveries, other than except, whose claims have ended: first those with an
-// obsolete record, then the oldest.
-func (s *State) leastNeeded(except string, now time.Time, lookup Standings) []string {
-	var obsolete, ended []string
+// removable returns the deliveries, other than except, whose claims have ended: a batch with obsolete records,
+// and all whose notes are still shown, the oldest first.
+func (s *State) removable(except string, now time.Time, lookup Standings) (obsolete, ended []string) {
 	for id, t := range s.Taken {
 		switch d := lookup(id); {
 		case id == except:
@@ -76,8 +79,7 @@ func (s *State) leastNeeded(except string, now time.Time, lookup Standings) []st
 		}
 	}
 	slices.SortFunc(ended, func(a, b string) int { return s.Taken[a].At.Compare(s.Taken[b].At) })
-	found := slices.Concat(obsolete, ended)
-	return found[:min(len(found), cleanupBatch)]
+	return obsolete[:min(len(obsolete), cleanupBatch)], ended
 }
 
 func tombstones(ids []string) []Record {
