@@ -245,7 +245,7 @@ monitoring:
   # -- Also install the alerts and recording rules. They cover all scraped deployments, so enable them in only one release.
   # Each release records its wanted number of replicas for them.
   rules: true
-  # -- Value of the label `cluster`, only if a central ruler evaluates the rules on the series of several clusters.
+  # -- Value of the label `cluster`, if the series have that label where the rules are evaluated: in a central ruler, or after relabeling.
   # Leave it empty if each cluster's Prometheus evaluates them, and adds `cluster` as an external label.
   cluster: ""
   # -- PromQL condition, in UTC, for when events are expected from a topic without a usable past. The default is 09:00 to 21:00 in Seoul.
