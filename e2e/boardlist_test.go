@@ -121,7 +121,7 @@ func TestTheListOfTheBoard(t *testing.T) {
 		for _, cells := range lines {
 			got = append(got, cells[0]+"|"+strings.Join(cells[5:8], "|"))
 		}
-		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone", "Last event"}, lines[0][8:])
+		require.Equal(t, []string{"Taken by", "Note", "Store", "Snoozed until", "Time zone", "Last event", "Earlier claims"}, lines[0][8:])
 		require.NotEmpty(t, lines[1][12])
 		require.Equal(t, []string{"\ufeffDelivery|Limit in minutes|Region|Service", "D-Abc-1|30|seoul|bike", "D-Abc-2|30|seoul|car", `="000123"|30|jeju|bike`}, got)
 	})
