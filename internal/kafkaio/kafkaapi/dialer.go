@@ -79,7 +79,7 @@ func (d Dialer) handshake(plain net.Conn, address string) (net.Conn, error) {
 	if err := secure.SetDeadline(time.Now().Add(d.config.Net.ReadTimeout)); err != nil {
 		return nil, err
 	}
-	if err := secure.Handshake(); err != nil {
+	if err := secure.HandshakeContext(context.Background()); err != nil { // Sarama passes no context
 		return nil, err
 	}
 	return secure, secure.SetDeadline(time.Time{})
