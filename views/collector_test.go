@@ -106,14 +106,14 @@ func TestCollectorExportsTheViews(t *testing.T) {
 # HELP deliverystat_audit_last_success_timestamp_seconds End time of the least recent partition audit; absent until every partition has been audited. Specific to this replica.
 # TYPE deliverystat_audit_last_success_timestamp_seconds gauge
 deliverystat_audit_last_success_timestamp_seconds 99
-# HELP deliverystat_closed_deliveries Deliveries that closed within the window, by terminal status. Every API replica exports the same value: aggregate with max by (namespace, job, status), never sum.
+# HELP deliverystat_closed_deliveries Deliveries that closed within the window, by terminal status. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, status), never sum.
 # TYPE deliverystat_closed_deliveries gauge
 deliverystat_closed_deliveries{status="ABANDONED"} 0
 deliverystat_closed_deliveries{status="CANCELLED"} 0
 deliverystat_closed_deliveries{status="DELIVERED"} 7
 deliverystat_closed_deliveries{status="FAILED"} 0
 deliverystat_closed_deliveries{status="RETURNED"} 0
-# HELP deliverystat_count_drift Recounted minus counted deliveries in the last audit; any value other than 0 is an error. Every API replica exports the same value: aggregate with max by (namespace, job, status), never sum.
+# HELP deliverystat_count_drift Recounted minus counted deliveries in the last audit; any value other than 0 is an error. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, status), never sum.
 # TYPE deliverystat_count_drift gauge
 deliverystat_count_drift{status="ABANDONED"} 0
 deliverystat_count_drift{status="ASSIGNED"} 0
@@ -127,7 +127,7 @@ deliverystat_count_drift{status="PICKUP_REQUESTED"} 0
 deliverystat_count_drift{status="RETURNED"} 0
 deliverystat_count_drift{status="RETURNING"} 0
 deliverystat_count_drift{status="UNKNOWN"} 0
-# HELP deliverystat_deliveries Live deliveries by latest status. Every API replica exports the same value: aggregate with max by (namespace, job, status), never sum.
+# HELP deliverystat_deliveries Live deliveries by latest status. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, status), never sum.
 # TYPE deliverystat_deliveries gauge
 deliverystat_deliveries{status="ASSIGNED"} 1
 deliverystat_deliveries{status="CREATED"} 2
@@ -136,7 +136,7 @@ deliverystat_deliveries{status="PICKED_UP"} 0
 deliverystat_deliveries{status="PICKUP_REQUESTED"} 0
 deliverystat_deliveries{status="RETURNING"} 0
 deliverystat_deliveries{status="UNKNOWN"} 0
-# HELP deliverystat_deliveries_by_region Live deliveries by region and latest status; less frequent values are summed as _other. Every API replica exports the same value: aggregate with max by (namespace, job, region, status), never sum.
+# HELP deliverystat_deliveries_by_region Live deliveries by region and latest status; less frequent values are summed as _other. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, region, status), never sum.
 # TYPE deliverystat_deliveries_by_region gauge
 deliverystat_deliveries_by_region{region="",status="ASSIGNED"} 1
 deliverystat_deliveries_by_region{region="",status="CREATED"} 0
@@ -152,21 +152,21 @@ deliverystat_deliveries_by_region{region="seoul",status="PICKED_UP"} 0
 deliverystat_deliveries_by_region{region="seoul",status="PICKUP_REQUESTED"} 0
 deliverystat_deliveries_by_region{region="seoul",status="RETURNING"} 0
 deliverystat_deliveries_by_region{region="seoul",status="UNKNOWN"} 0
-# HELP deliverystat_dimension_values Distinct values of a dimension; metrics export the most frequent and sum the rest as _other. Every API replica exports the same value: aggregate with max by (namespace, job, dimension), never sum.
+# HELP deliverystat_dimension_values Distinct values of a dimension; metrics export the most frequent and sum the rest as _other. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, dimension), never sum.
 # TYPE deliverystat_dimension_values gauge
 deliverystat_dimension_values{dimension="region"} 2
-# HELP deliverystat_lag_records Offsets of the input between the counts and the last committed record. Every API replica exports the same value: aggregate with max by (namespace, job, partition), never sum.
+# HELP deliverystat_lag_records Offsets of the input between the counts and the last committed record. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, partition), never sum.
 # TYPE deliverystat_lag_records gauge
 deliverystat_lag_records{partition="0"} 1
 deliverystat_lag_records{partition="1"} 0
-# HELP deliverystat_newest_event_timestamp_seconds Event time of the newest event that the counts reflect. Every API replica exports the same value: aggregate with max by (namespace, job), never sum.
+# HELP deliverystat_newest_event_timestamp_seconds Event time of the newest event that the counts reflect. Every API replica exports the same value: aggregate with max by (cluster, namespace, job), never sum.
 # TYPE deliverystat_newest_event_timestamp_seconds gauge
 deliverystat_newest_event_timestamp_seconds 6
-# HELP deliverystat_open_transaction_records Input offsets held back by open producer transactions: high watermark minus last stable offset. Every API replica exports the same value: aggregate with max by (namespace, job, partition), never sum.
+# HELP deliverystat_open_transaction_records Input offsets held back by open producer transactions: high watermark minus last stable offset. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, partition), never sum.
 # TYPE deliverystat_open_transaction_records gauge
 deliverystat_open_transaction_records{partition="0"} 0
 deliverystat_open_transaction_records{partition="1"} 3
-# HELP deliverystat_rejected_events Rejected events that have not been counted since; source is empty for the input. Every API replica exports the same value: aggregate with max by (namespace, job, source, reason), never sum.
+# HELP deliverystat_rejected_events Rejected events that have not been counted since; source is empty for the input. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, source, reason), never sum.
 # TYPE deliverystat_rejected_events gauge
 deliverystat_rejected_events{reason="attribute_too_long",source=""} 0
 deliverystat_rejected_events{reason="future",source=""} 0
@@ -183,7 +183,7 @@ deliverystat_rejected_events{reason="wrong_type",source=""} 0
 # HELP deliverystat_staleness_seconds Upper bound on the age of the counts: they reflect every record that was readable that long ago. Specific to this replica.
 # TYPE deliverystat_staleness_seconds gauge
 deliverystat_staleness_seconds 0.2
-# HELP deliverystat_stuck_deliveries Live deliveries that have been in this status for longer than their threshold, by the replica's clock. Every API replica exports the same value: aggregate with max by (namespace, job, status), never sum.
+# HELP deliverystat_stuck_deliveries Live deliveries that have been in this status for longer than their threshold, by the replica's clock. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, status), never sum.
 # TYPE deliverystat_stuck_deliveries gauge
 deliverystat_stuck_deliveries{status="ASSIGNED"} 0
 deliverystat_stuck_deliveries{status="CREATED"} 1
@@ -192,7 +192,7 @@ deliverystat_stuck_deliveries{status="PICKED_UP"} 0
 deliverystat_stuck_deliveries{status="PICKUP_REQUESTED"} 0
 deliverystat_stuck_deliveries{status="RETURNING"} 0
 deliverystat_stuck_deliveries{status="UNKNOWN"} 0
-# HELP deliverystat_stuck_deliveries_by_region Stuck deliveries by region and status, for the same values as deliverystat_deliveries_by_region. Every API replica exports the same value: aggregate with max by (namespace, job, region, status), never sum.
+# HELP deliverystat_stuck_deliveries_by_region Stuck deliveries by region and status, for the same values as deliverystat_deliveries_by_region. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, region, status), never sum.
 # TYPE deliverystat_stuck_deliveries_by_region gauge
 deliverystat_stuck_deliveries_by_region{region="",status="ASSIGNED"} 0
 deliverystat_stuck_deliveries_by_region{region="",status="CREATED"} 1
@@ -211,7 +211,7 @@ deliverystat_stuck_deliveries_by_region{region="seoul",status="UNKNOWN"} 0
 # HELP deliverystat_stuck_staleness_seconds Upper bound on how far the stuck and promise counts are behind the input topic; exported only with them. Specific to this replica.
 # TYPE deliverystat_stuck_staleness_seconds gauge
 deliverystat_stuck_staleness_seconds 0.2
-# HELP deliverystat_successful_status Always 1: the terminal statuses that the profile calls successful. Every API replica exports the same value: aggregate with max by (namespace, job, status), never sum.
+# HELP deliverystat_successful_status Always 1: the terminal statuses that the profile calls successful. Every API replica exports the same value: aggregate with max by (cluster, namespace, job, status), never sum.
 # TYPE deliverystat_successful_status gauge
 deliverystat_successful_status{status="DELIVERED"} 1
 `
