@@ -53,3 +53,21 @@ func TestOnlyUpgradePagesMentionOlderReleases(t *testing.T) {
 		}
 	}
 }
+
+// A reader decides from the highlights whether a release matters. Other changes are listed below them.
+func TestNoReleaseHasMoreThanFiveHighlights(t *testing.T) {
+	sections := strings.Split(files(t, "CHANGELOG.md")["CHANGELOG.md"], "\n## ")[1:]
+	require.NotEmpty(t, sections)
+	listItem := regexp.MustCompile(`(?m)^ *(?:[-*]|\d+\.) `)
+	for _, section := range sections {
+		name, _, _ := strings.Cut(section, "\n")
+		_, highlights, found := strings.Cut(section, "\n### Highlights\n")
+		if !found && name != "Unreleased" {
+			t.Errorf("CHANGELOG.md: %s has no highlights", name)
+		}
+		highlights, _, _ = strings.Cut(highlights, "\n### ")
+		if count := len(listItem.FindAllString(highlights, -1)); count > 5 {
+			t.Errorf("CHANGELOG.md: %s has %d highlights, want at most 5", name, count)
+		}
+	}
+}
