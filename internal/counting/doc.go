@@ -9,8 +9,9 @@
 //	history.go      derives any other row from a list of its events
 //	reports.go      the place of an event that was reported later than it happened
 //	deletes.go      which deletes concern a row, and which events undo them
-//	yielding.go     when a delete, a guessed closing or a repeated status has no effect
+//	yielding.go     when a delete, an estimated closing or a repeated status has no effect
 //	reuse.go        when an event starts a new delivery under the same ID
+//	replace.go      how reread replaces the events that an earlier profile has read
 //	expiry.go       stream time, and when a delivery is closed, abandoned and evicted
 //	ending.go       what remains of an evicted row
 //	legacy*.go      the merge and the row state of semantics versions 1 to 3, which are frozen

@@ -10,10 +10,17 @@ import (
 )
 
 // An ending is what remains of an evicted row: a history with only the event times, dimensions and promises that a
-// count can still depend on. It is read as a row again, so the same rules merge an event before and after
+// count can still depend on. An ending is read as a row again, so the same rules merge an event before and after
 // the eviction.
+//
+// Example: a delivery is DELIVERED at 10:00, and its row is evicted when stream time passes 11:00. Then a delayed
+// PICKED_UP at 09:30 arrives. Without the ending, that event would be counted as a new live delivery.
 
 // Reach returns the order time up to which endings have expired or were never recorded, or codecs.None.
+// An event of an unknown delivery is late if its order time is not after the reach.
+//
+// Example: endings are remembered for 5 hours, stream time is 18:00, and rows up to 17:00 have been evicted.
+// The reach is 13:00.
 func (s *Settings) Reach(at StreamTime) int64 {
 	if !s.HasEndings() {
 		return at.Horizon
@@ -21,7 +28,10 @@ func (s *Settings) Reach(at StreamTime) int64 {
 	return max(at.Reach, min(at.Horizon, max(AddDuration(at.Clock, -s.RememberEndings), AddDuration(at.InputStart, -1))))
 }
 
-// Evict advances the watermarks past a row that is evicted, given its state and its [Settings.GreatestOrderTime].
+// Evict advances the watermarks past an evicted row, given its state and its [Settings.GreatestOrderTime].
+//
+// Example: the row closed at 10:00. The eviction watermark rises to 10:00. EndingsUntil rises to 11:00, because
+// an event up to that time still belongs to the evicted delivery.
 func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
 	at.Horizon = max(at.Horizon, orderTime)
 	if s.LeavesEnding(st) {
@@ -29,27 +39,38 @@ func (s *Settings) Evict(at *StreamTime, st RowState, orderTime int64) {
 	}
 }
 
-// NoteYielding makes the events that can change whether e yields look up the ending that its row will leave. The eviction
-// cannot do that, because it does not read the row.
+// NoteYielding raises at.EndingsUntil to the latest time of an event that could change whether e counts.
+// Such an event then looks up the ending of its delivery, if the row has been evicted by then.
+// [Settings.Evict] cannot raise EndingsUntil that far, because an eviction does not read the row.
+//
+// Example: e is a closing at 10:01 that reconcile has estimated from an export of 14:00. An event up to 15:00 can
+// refute the estimate, so EndingsUntil rises to 15:00.
 func (s *Settings) NoteYielding(at *StreamTime, e *codecs.Event) {
 	if e.Correction != nil && s.HasEndings() {
 		at.EndingsUntil = max(at.EndingsUntil, refutableUntil(new(codecs.CorrectedEventOf(s.Lifecycle, e))))
 	}
-	// An event before the report of a closing yields to it. The eviction covers the allowed lateness after the closing itself.
+	// A closing also wins over the events between its event time and its report. The eviction covers only the
+	// allowed lateness after the event time. So a closing at 10:00 that is reported at 13:00 needs 13:00 here.
 	if s.HasEndings() && e.ReportedAt > AddDuration(e.OccurredAt, s.Lateness) && s.Lifecycle.Terminal(e.Status) {
 		at.EndingsUntil = max(at.EndingsUntil, e.ReportedAt)
 	}
 }
 
-// LeavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or
-// removed one has kept its row instead, because any event can continue it.
+// LeavesEnding reports whether the eviction of a delivery in this state leaves an ending. An abandoned or removed
+// delivery leaves none. Any event can continue such a delivery, so the table keeps the whole row instead, for as
+// long as an ending would last.
 func (s *Settings) LeavesEnding(st RowState) bool {
 	return s.HasEndings() && st.Status != s.Lifecycle.Abandoned() && !st.Removed
 }
 
-// MayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. A lookup
-// costs more than all events of a delivery, so the usual ones need none: an event that is not older than
-// its row, and a first event that is too new to reopen any ended delivery.
+// MayHaveEnded reports whether an ending could change the effect of e on row, which may be nil. One lookup of an
+// ending costs more than all events of a delivery, so the two usual cases need no lookup:
+//
+//   - The delivery has a row, and e is not older than all events of that row.
+//   - The delivery has no row, and e is so new that it would start a new delivery after any ending.
+//
+// Example: EndingsUntil is 11:00, and the delivery has no row. CREATED at 11:30 needs no lookup. CREATED at 10:30
+// needs one, and so does DELIVERED at 11:30, which may repeat an outcome.
 func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime) bool {
 	if at.EndingsUntil == codecs.None {
 		return false
@@ -58,14 +79,17 @@ func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime
 	if row == nil {
 		return orderTime <= at.EndingsUntil || !s.CanBegin(e)
 	}
-	return row.Horizon != codecs.None &&
-		!slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime })
+	notAfterEvent := func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime }
+	return row.Horizon != codecs.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
 }
 
-// CanBegin reports whether e starts a new delivery after any ending, if it is stamped late enough. It saves lookups
-// that [ReuseRule.StartsDelivery] would make useless, so it must follow a change of that rule.
+// CanBegin reports whether e starts a new delivery after any ending, provided that e is stamped late enough.
+// CanBegin saves the lookups that [ReuseRule.StartsDelivery] makes useless, so the two must change together.
 func (s *Settings) CanBegin(e *codecs.Event) bool {
-	return !s.Lifecycle.Terminal(e.Status) && !isDelete(e.Correction) && (e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal())
+	if s.Lifecycle.Terminal(e.Status) || isDelete(e.Correction) {
+		return false
+	}
+	return e.Status == s.Lifecycle.First() || !s.Lifecycle.HasFinal()
 }
 
 // EndingCodec encodes and decodes endings, and reuses its memory. It is not safe for concurrent use.
@@ -74,7 +98,8 @@ type EndingCodec struct{ history }
 // NewEndingCodec returns a codec for the endings of a table with these settings.
 func (s *Settings) NewEndingCodec() *EndingCodec { return &EndingCodec{history{settings: s}} }
 
-// Decode returns an ending as a row, or nil if it has expired or belongs to an earlier table. The row points into value.
+// Decode returns an ending as a row, which points into value. It returns nil if the ending has expired, or
+// belongs to an earlier table.
 func (h *EndingCodec) Decode(value []byte, generation, reach int64) (*codecs.Row, error) {
 	if valid, err := h.Load(value, generation, reach); !valid {
 		return nil, err
@@ -100,7 +125,7 @@ func (h *EndingCodec) Load(value []byte, generation, reach int64) (valid bool, e
 	return slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) > reach }), nil
 }
 
-// Recall returns what a row and an ending of one ID say together. Either may be nil.
+// Recall merges a row and an ending of one ID into one row. Either may be nil.
 func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 	if row == nil || ending == nil {
 		return cmp.Or(row, ending)
@@ -113,17 +138,30 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 	return both
 }
 
-// Absorbs reports whether a delivery stays ended although an event has changed its ending to merged. It
-// does after an older event or a repeated terminal status, and if two systems have stamped the closing a little
-// differently. If the closing was much earlier, the last summary had the time of a mere repeat, and is replaced.
+// Absorbs reports whether a delivery stays ended although an event has changed its ending to merged.
+// The event then changes no count and causes no summary.
+//
+// Example: an evicted delivery was DELIVERED at 10:00. Its ending absorbs each of these events:
+//
+//   - PICKED_UP at 09:30, an older event.
+//   - DELIVERED at 15:00, a repeat of the outcome.
+//   - DELIVERED at 09:58, the same closing as another system has stamped it.
+//
+// The ending does not absorb DELIVERED at 08:30, which is earlier by more than the allowed lateness. The event of
+// 10:00 was then only a repeat, and the summary with that time must be replaced.
 func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 	outcome, was, is := ending.Winner.Status, s.ClosedAt(ending), s.ClosedAt(merged)
-	return s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome && is <= was && was <= AddDuration(is, s.Lateness) && !removed(merged)
+	sameOutcome := s.Lifecycle.Terminal(outcome) && merged.Winner.Status == outcome
+	sameClosing := is <= was && was <= AddDuration(is, s.Lateness)
+	return sameOutcome && sameClosing && !removed(merged)
 }
 
-// AffectsUntil returns the latest order time of an event that needs an ending even if it is not terminal
-// and follows no final status. A repeated terminal status usually leaves the closing where it is, so that
-// settlements do not cause a lookup for each new delivery.
+// AffectsUntil returns the order time up to which every event must look up this ending. A later event needs the
+// ending only if the event is terminal or follows a final status.
+//
+// Example: for DELIVERED at 10:00, the result is 11:00. After a settlement that repeats DELIVERED at 15:00, the
+// result is 15:00 and not 16:00, because the closing has not moved. Otherwise each settlement would make all new
+// deliveries of the next hour look up an ending.
 func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
 	h := &history{settings: s}
 	h.addRow(ending)
@@ -158,14 +196,21 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	h.sort()
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return !slices.Contains(s.Dimensions, a.attribute) })
 	// Whether a delete yields depends on the event just before it, and so does the place of a report.
-	kept, keepsAll := h.events[:0], len(h.reports) > 0 || slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return isDelete(&c.Correction) })
+	hasDelete := slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
+		return isDelete(&c.Correction)
+	})
+	keepsAll := hasDelete || len(h.reports) > 0
+	kept := h.events[:0]
 	for i, e := range h.events {
-		compared := sameTimeAndStatus(&e, &row.Winner) || slices.ContainsFunc(h.attributes, func(a carried) bool { return sameTimeAndStatus(&e, &a.by) })
-		if !compared && !keepsAll {
-			if i > 0 && i+1 < len(h.events) && s.bridged(&kept[len(kept)-1], &e, &h.events[i+1]) {
+		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }
+		setsStatusOrDimension := sameTimeAndStatus(&e, &row.Winner) || slices.ContainsFunc(h.attributes, carriedByEvent)
+		if !setsStatusOrDimension && !keepsAll {
+			if i > 0 && i+1 < len(h.events) && s.isRedundantStep(&kept[len(kept)-1], &e, &h.events[i+1]) {
 				continue
 			}
-			if s.OrderBy != BySequence && h.orderTime(&e) < h.orderTime(&row.Winner) { // else it can become the latest of a new delivery, or before a delete
+			// The sequence is needed only if the event can still become the latest one: that of a new delivery,
+			// or the last one before a delete.
+			if s.OrderBy != BySequence && h.orderTime(&e) < h.orderTime(&row.Winner) {
 				e.Sequence, e.ZeroSequence = 0, false
 			}
 		}
@@ -175,10 +220,15 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	return h.appendTo(b, h.kept(row.Corrections))
 }
 
-// bridged reports whether e decides nothing that its neighbors do not: wherever a late closing falls
-// between them, a live status follows it within the allowed lateness.
-func (s *Settings) bridged(before, e, after *codecs.OrderKey) bool {
+// isRedundantStep reports whether an ending can omit e, given the events before and after e. That requires three live
+// events within the allowed lateness. Wherever a late closing falls between them, the event after e reopens the
+// delivery, with or without e. An event with the first status is never omitted, because it can start a delivery.
+//
+// Example: between CREATED at 09:00 and PICKED_UP at 09:40, the ending omits ASSIGNED at 09:20. With PICKED_UP at
+// 10:15, the ending keeps ASSIGNED. Without it, a late CANCELLED at 09:10 would make PICKED_UP a new delivery.
+func (s *Settings) isRedundantStep(before, e, after *codecs.OrderKey) bool {
 	l := s.Lifecycle
-	return e.Status != l.First() && !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status) &&
-		after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
+	allLive := !l.Terminal(before.Status) && !l.Terminal(e.Status) && !l.Terminal(after.Status)
+	withinLateness := after.OccurredAt <= AddDuration(before.OccurredAt, s.Lateness-s.TerminalSkew)
+	return allLive && withinLateness && e.Status != l.First()
 }

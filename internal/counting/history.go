@@ -9,11 +9,13 @@ import (
 )
 
 // Most rows are simple: their statuses follow each other, and at most one is terminal and comes last.
-// The first and last time of each status then says everything, and transition.go merges an event in place.
+// The first and last time of each status then describe the row, and transition.go merges an event in place.
 //
 // Any other row of semantics version 4 lists its events in codecs.Row.History, and is derived from that
-// list anew after each event. That is slower, but no order of arrival needs a rule of its own: a late event
-// may end a delivery in the past, so that the later events are a new one, or may join two again.
+// list anew after each event. That is slower, but no order of arrival needs a rule of its own.
+//
+// Example: CREATED at 09:00 and ASSIGNED at 12:00 are one delivery. A late CANCELLED at 10:00 ends that delivery,
+// so ASSIGNED starts a second one. A late CREATED at 10:30 then reopens the first, which joins the two again.
 
 // maxHistory bounds the events of a history; see [history.limit].
 const maxHistory = 64
@@ -35,20 +37,20 @@ type history struct {
 	stored      codecs.History       // memory for decoding and encoding
 }
 
-// carried is a value that an event has carried.
+// carried is the value of an attribute or a raw status, with the event that has carried it.
 type carried struct {
 	attribute codecs.Attribute
 	value     string
 	by        codecs.OrderKey
 }
 
-// needsHistory reports whether row is not simple after e.
+// needsHistory reports whether row is not simple after e. For example, a row with DELIVERED at 10:00 stays simple
+// after PICKED_UP at 09:30. That row needs a history after PICKED_UP at 10:30, and after CANCELLED at any time.
 func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	if row.History != "" {
 		return true
 	}
-	// The timeline orders equal times by rank, which would put the following stay into the wrong status.
-	if w := &row.Winner; e.OccurredAt == w.OccurredAt && e.Sequenced && w.Sequenced() && cmp.Compare(e.Sequence, w.Sequence)*cmp.Compare(e.Status, w.Status) < 0 {
+	if sequenceContradictsRank(e, &row.Winner) {
 		return true
 	}
 	closing, closedAt, lastLive := codecs.Unknown, int64(0), e.OccurredAt
@@ -56,9 +58,7 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 		closing, closedAt, lastLive = e.Status, e.OccurredAt, codecs.None
 	}
 	for _, t := range row.Timeline {
-		// The timeline would lose the middle one of three times, which may be all that bridges a gap.
-		if t.Status == e.Status && t.First != t.Last && t.First != e.OccurredAt && t.Last != e.OccurredAt &&
-			max(t.Last, e.OccurredAt) > AddDuration(min(t.First, e.OccurredAt), s.Lateness) {
+		if t.Status == e.Status && s.needsMiddleTime(t, e.OccurredAt) {
 			return true
 		}
 		switch {
@@ -73,6 +73,27 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 		}
 	}
 	return closing != codecs.Unknown && lastLive > closedAt
+}
+
+// sequenceContradictsRank reports whether two events have the same time, and their sequences order them against
+// the ranks of their statuses. A timeline orders equal times by rank, so it would give the following stay to the
+// wrong status. An example is PICKED_UP at 10:00 with sequence 1, and ASSIGNED at 10:00 with sequence 2.
+func sequenceContradictsRank(e *codecs.Event, latest *codecs.OrderKey) bool {
+	if e.OccurredAt != latest.OccurredAt || !e.Sequenced || !latest.Sequenced() {
+		return false
+	}
+	return cmp.Compare(e.Sequence, latest.Sequence)*cmp.Compare(e.Status, latest.Status) < 0
+}
+
+// needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the
+// allowed lateness. A timeline has only the first and the last time, but the middle one can decide whether a late
+// closing splits the delivery.
+//
+// Example: ASSIGNED is sent at 09:00, 09:50 and 10:40. After a late CANCELLED at 09:10, only the event of 09:50
+// shows that the delivery was reopened, and that 10:40 starts no new one.
+func (s *Settings) needsMiddleTime(t codecs.StatusTimes, occurredAt int64) bool {
+	isThirdTime := t.First != t.Last && t.First != occurredAt && t.Last != occurredAt
+	return isThirdTime && max(t.Last, occurredAt) > AddDuration(min(t.First, occurredAt), s.Lateness)
 }
 
 // mergeHistory returns row after e, or row itself if e adds nothing. row may be nil. It reuses the memory of buffer.
@@ -95,18 +116,34 @@ func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime,
 	}
 	h.addEvent(e)
 	merged := h.row()
-	if merged.Horizon = row.Horizon; merged.History == row.History && merged.Winner == row.Winner && sameDelivery(merged, row) && sameKeys(merged, row) &&
-		slices.Equal(merged.Schedule, row.Schedule) && merged.ThinnedUntil == row.ThinnedUntil && merged.PartialUntil == row.PartialUntil {
+	merged.Horizon = row.Horizon
+	if sameStoredRow(merged, row) {
 		return row
 	}
 	return merged
 }
 
-// interruptedBy reports whether e is a new event between two of another status. The stay after it starts at a repeat.
+// sameStoredRow reports whether two rows agree in all that [history.row] derives.
+func sameStoredRow(a, b *codecs.Row) bool {
+	if a.History != b.History || a.Winner != b.Winner {
+		return false
+	}
+	if a.ThinnedUntil != b.ThinnedUntil || a.PartialUntil != b.PartialUntil {
+		return false
+	}
+	return sameDelivery(a, b) && sameKeys(a, b) && slices.Equal(a.Schedule, b.Schedule)
+}
+
+// interruptedBy reports whether e is a new event between two events that share another status. An example is
+// PICKED_UP at 09:30 between ASSIGNED at 09:00 and ASSIGNED at 10:00. The stay after e then starts at the next
+// repeat, so its start is uncertain if repeats have been dropped.
 func (h *history) interruptedBy(e *codecs.Event) bool {
 	events := h.byEventTime()
 	i, known := slices.BinarySearchFunc(events, KeyOf(e), compareEventTimes)
-	return !known && i > 0 && i < len(events) && events[i-1].Status == events[i].Status && events[i].Status != e.Status
+	if known || i == 0 || i == len(events) {
+		return false
+	}
+	return events[i-1].Status == events[i].Status && events[i].Status != e.Status
 }
 
 // byEventTime returns the events in the order of stays, which ignores the terminal skew.
@@ -121,25 +158,39 @@ func compareEventTimes(a, b codecs.OrderKey) int {
 // SameSummary reports whether two rows with the same closing have the same summary. Legacy tables emit one for
 // every change.
 func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
-	return !Legacy(s.Rules) && sameDelivery(a, b) && a.Schedule.Times() == b.Schedule.Times() && a.Partial() == b.Partial() &&
-		slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
+	if Legacy(s.Rules) || !sameDelivery(a, b) {
+		return false
+	}
+	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {
+		return false
+	}
+	return slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
 }
 
 // sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
 func sameDelivery(a, b *codecs.Row) bool {
-	return sameTimeAndStatus(&a.Winner, &b.Winner) && a.RawStatus == b.RawStatus && slices.Equal(a.Timeline, b.Timeline) &&
-		a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash) &&
-		slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool { return x.Value == y.Value })
+	if !sameTimeAndStatus(&a.Winner, &b.Winner) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
+		return false
+	}
+	// The hash of the latest event tells whether that event is one of the corrections.
+	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash)
+	sameValue := func(x, y codecs.AttributeValue) bool { return x.Value == y.Value }
+	return sameCorrections && slices.EqualFunc(a.Attributes[:], b.Attributes[:], sameValue)
 }
 
+// sameKeys reports whether each attribute comes from the same event in both rows.
 func sameKeys(a, b *codecs.Row) bool {
 	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool {
-		return x.Key == y.Key || x.Key != nil && y.Key != nil && *x.Key == *y.Key
+		if x.Key == nil || y.Key == nil {
+			return x.Key == y.Key
+		}
+		return *x.Key == *y.Key
 	})
 }
 
 func (h *history) reset() {
-	h.events, h.attributes, h.rawStatuses, h.corrections = h.events[:0], h.attributes[:0], h.rawStatuses[:0], h.corrections[:0]
+	h.events, h.corrections = h.events[:0], h.corrections[:0]
+	h.attributes, h.rawStatuses = h.attributes[:0], h.rawStatuses[:0]
 	h.schedule, h.thinned, h.partial = h.schedule[:0], 0, 0
 	h.reports, h.placements, h.unmarked = h.reports[:0], h.placements[:0], 0
 }
@@ -149,7 +200,8 @@ func (h *history) addStored(encoded string) error {
 	if err := h.settings.Lifecycle.ReadHistory(encoded, &h.stored); err != nil {
 		return err //nolint:wrapcheck // callers name the row or the ending
 	}
-	for _, c := range h.stored.Corrections.All() { // a row recognizes their events by the hash, which a history lacks
+	// A row recognizes the event of a correction by its hash, which the stored events lack.
+	for _, c := range h.stored.Corrections.All() {
 		h.addCorrections(c)
 		for i := range h.stored.Events {
 			if e := &h.stored.Events[i]; h.isEventOf(&c, e) {
@@ -177,7 +229,8 @@ func (h *history) addRow(row *codecs.Row) {
 			h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Since, Status: t.Status})
 		}
 	}
-	h.schedule, h.thinned, h.partial = append(h.schedule, row.Schedule...), max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
+	h.schedule = append(h.schedule, row.Schedule...)
+	h.thinned, h.partial = max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
 	h.events, h.unmarked = append(h.events, row.Winner), max(h.unmarked, row.UnmarkedAt)
 	if row.RawStatus != "" {
 		h.rawStatuses = append(h.rawStatuses, carried{value: row.RawStatus, by: row.Winner})
@@ -245,8 +298,11 @@ func (h *history) compare(a, b codecs.OrderKey) int {
 	return h.settings.Compare(&b, &a)
 }
 
-// current returns the index of the first of the sorted events of the ID's current delivery. closing is the event from
-// which the start of the next one is measured, or nil.
+// current returns the index at which the current delivery of the ID starts in the sorted events. closing is the
+// event that has closed that delivery, or nil. The allowed lateness before the next delivery counts from closing.
+//
+// Example: of DELIVERED at 10:00, CREATED at 12:00, DELIVERED at 13:00 and DELIVERED at 13:30, the current delivery
+// starts at 12:00, and its closing is the event of 13:00.
 func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.OrderKey) {
 	l, reuse := h.settings.Lifecycle, ReuseRule{h.settings.Lifecycle, h.settings.Lateness}
 	for i := range events {
@@ -255,7 +311,7 @@ func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.
 			start, closing = i, nil
 		}
 		switch {
-		case closing != nil && (e.Status == closing.Status || l.Final(closing.Status) && !l.Final(e.Status)):
+		case closing != nil && keepsClosing(l, closing.Status, e.Status):
 		case l.Terminal(e.Status):
 			closing = e
 		default:
@@ -268,12 +324,19 @@ func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.
 	return start, closing
 }
 
+// keepsClosing reports whether an event with this status leaves an earlier closing in place: the event repeats the
+// outcome, or a final outcome outranks the event.
+func keepsClosing(l *codecs.Lifecycle, outcome, status codecs.Status) bool {
+	return status == outcome || l.Final(outcome) && !l.Final(status)
+}
+
 // row derives the row of the current delivery. Its strings point into what was added.
 func (h *history) row() *codecs.Row {
 	events, shown := h.counted()
 	first, _ := h.current(events)
 	start := int64(math.MinInt64) // an event that yields still has its attributes, and may be the first
-	if events = events[first:]; first > 0 {
+	events = events[first:]
+	if first > 0 {
 		start = h.orderTime(&events[0])
 	}
 	row := &codecs.Row{Horizon: codecs.None, Winner: h.latest(events)}
@@ -283,7 +346,8 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	for _, e := range events {
-		if n := slices.IndexFunc(row.Timeline, func(t codecs.StatusTimes) bool { return t.Status == e.Status }); n >= 0 {
+		n := slices.IndexFunc(row.Timeline, func(t codecs.StatusTimes) bool { return t.Status == e.Status })
+		if n >= 0 {
 			t := &row.Timeline[n]
 			t.First, t.Last = min(t.First, e.OccurredAt), max(t.Last, e.OccurredAt)
 		} else {
@@ -297,9 +361,13 @@ func (h *history) row() *codecs.Row {
 	h.keepCandidates()
 	others := h.attributes[:0] // they stay in the history, in case a late event moves the start of the delivery
 	for _, a := range h.attributes {
-		if shown := &row.Attributes[a.attribute]; shown.Value != "" || h.orderTime(&a.by) < start {
+		shown := &row.Attributes[a.attribute]
+		if shown.Value != "" || h.orderTime(&a.by) < start {
 			others = append(others, a)
-		} else if shown.Value = a.value; a.by != row.Winner {
+			continue
+		}
+		shown.Value = a.value
+		if a.by != row.Winner {
 			shown.Key = &a.by
 		}
 	}
@@ -314,30 +382,41 @@ func (h *history) row() *codecs.Row {
 	return row
 }
 
-// keepCandidates leaves the values that an attribute has for some start of the delivery, the latest first.
-// That is usually one. A final status or a reused sequence outranks events with later order times, whose
-// values count if a new delivery starts between them.
+// keepCandidates keeps each value that an attribute would have for some start of the delivery, the latest first.
+// That is usually one value. There are more if a final status or a reused sequence outranks a later event.
+//
+// Example: a final DELIVERED at 10:00 has the region north, and a scan at 13:00 has the region south. The row
+// shows north. After a late CREATED at 12:00, the scan belongs to a new delivery, and the row shows south.
 func (h *history) keepCandidates() {
 	slices.SortFunc(h.attributes, func(a, b carried) int {
 		return cmp.Or(cmp.Compare(a.attribute, b.attribute), h.compareRanked(b.by, a.by))
 	})
 	kept := h.attributes[:0]
 	for _, a := range h.attributes {
-		if n := len(kept); n == 0 || kept[n-1].attribute != a.attribute || h.orderTime(&a.by) > h.orderTime(&kept[n-1].by) {
+		n := len(kept)
+		firstOfAttribute := n == 0 || kept[n-1].attribute != a.attribute
+		if firstOfAttribute || h.orderTime(&a.by) > h.orderTime(&kept[n-1].by) {
 			kept = append(kept, a)
 		}
 	}
 	h.attributes = kept
 }
 
-// since returns when the status of row began; events are those of its delivery. Only another final
-// status interrupts a final one, and a closing that was a correction and was superseded interrupts nothing.
+// since returns when the status of row began. events are those of its current delivery. An event with another
+// status interrupts the stay, with two exceptions. A final status is interrupted only by another final status.
+// A closing that came from a correction, and was superseded, interrupts nothing.
+//
+// Example: with ASSIGNED at 09:00 and at 10:00, the status began at 09:00. After a late PICKED_UP at 09:30, the
+// status began at 10:00.
 func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
 	l, latest, corrections := h.settings.Lifecycle, &row.Winner, row.Corrections.All()
 	since, interrupted := latest.OccurredAt, int64(codecs.None)
 	for _, e := range events {
-		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool { return c.Terminal && IsAt(l, &c, &e) })
-		if e.Status != latest.Status && !undone && (l.Final(e.Status) || !l.Final(latest.Status)) {
+		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+			return c.Terminal && IsAt(l, &c, &e)
+		})
+		outranked := l.Final(latest.Status) && !l.Final(e.Status)
+		if e.Status != latest.Status && !undone && !outranked {
 			interrupted = h.orderTime(&e)
 		}
 	}
@@ -349,13 +428,21 @@ func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
 	return since
 }
 
-// limit drops events until maxHistory are left: the earlier deliveries of the ID, then the oldest
-// repeats within a stay, and then the oldest other events on which the state of row does not depend. Its delivery has the order time start.
+// limit drops events until at most maxHistory are left. start is the order time at which the delivery of row starts.
+// The events are dropped in this order:
+//
+//  1. All events of earlier deliveries of the ID.
+//  2. The oldest repeats within a stay.
+//  3. The oldest other events on which the state of row does not depend.
+//
+// Example: a delivery is CANCELLED at 09:58, and then has PICKED_UP each minute from 10:00 to 11:09. Of those 71
+// events, the history drops the seven from 10:01 to 10:07.
 func (h *history) limit(row *codecs.Row, start int64) {
 	if len(h.events) <= maxHistory {
 		return
 	}
-	if first := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start }); first > 0 {
+	first := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return h.orderTime(&e) >= start })
+	if first > 0 {
 		h.events, h.attributes, h.schedule = h.events[first:], nil, nil
 	}
 	l := h.settings.Lifecycle
@@ -364,10 +451,9 @@ func (h *history) limit(row *codecs.Row, start int64) {
 		for i := len(h.events) - 2; i > 0; i-- {
 			before, e, after := &h.events[i-1], &h.events[i], &h.events[i+1]
 			within := before.Status == e.Status && e.Status == after.Status
-			repeat := within || !withinStay && !l.Terminal(before.Status) && !l.Terminal(e.Status)
-			if repeat && e.OccurredAt != row.Since && !slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
-				return t.Status == e.Status && (t.First == e.OccurredAt || t.Last == e.OccurredAt)
-			}) {
+			liveAfterLive := !l.Terminal(before.Status) && !l.Terminal(e.Status)
+			droppable := within || !withinStay && liveAfterLive
+			if droppable && !showsTimeOf(row, e) {
 				drop, withinStay = i, within
 			}
 		}
@@ -378,6 +464,13 @@ func (h *history) limit(row *codecs.Row, start int64) {
 		}
 		h.events = slices.Delete(h.events, drop, drop+1)
 	}
+}
+
+// showsTimeOf reports whether row shows the time of e, as the start of its status or in its timeline.
+func showsTimeOf(row *codecs.Row, e *codecs.OrderKey) bool {
+	return e.OccurredAt == row.Since || slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
+		return t.Status == e.Status && (t.First == e.OccurredAt || t.Last == e.OccurredAt)
+	})
 }
 
 // appendTo appends the encoded events and attributes, with corrections unless a row holds them all.
@@ -397,6 +490,9 @@ func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 }
 
 // Joins reports whether next includes a closing that belonged to an earlier delivery in row.
+//
+// Example: row has CANCELLED at 10:00, and a second delivery from ASSIGNED at 12:00. A late CREATED at 10:30
+// reopens the first delivery, so next includes the closing of 10:00.
 func (s *Settings) Joins(row, next *codecs.Row) bool {
 	if row.History == "" || next.OpenedAt() >= row.OpenedAt() {
 		return false

@@ -6,39 +6,28 @@ import (
 	"deliverystat/codecs"
 )
 
-// Replacement corrects what an earlier profile has counted of one delivery ID. Rows do not know the records that
-// they were made from, so it names events by their times. Those that it does not name stay, because no topic may have them any more.
+// Replacement corrects what an earlier profile has counted for one delivery ID. A row does not know the records
+// that it was made from, so a replacement names events by their times. The events that it does not name stay,
+// because their records may have expired from every topic.
+//
+// Example: a row has CREATED at 09:00, and DELIVERED at 10:00 from a wrongly mapped status. A replacement retracts
+// 10:00 and adds PICKED_UP at 10:00. The delivery is then PICKED_UP, and still opened at 09:00.
 type Replacement struct {
 	DeliveryID string
 	Retract    []int64 // event times, in ascending order
 	Add        []codecs.Event
-	// Summarize asks for a new summary even if nothing changes: an ending takes the outcome that new settings give it, and sends none.
+	// Summarize asks for a new summary even if nothing changes. New settings can change the outcome that is read
+	// from an ending, and no summary has said so.
 	Summarize bool
 }
 
-// Replace returns the row that takes the place of a row and an ending after r, or nil if no event remains. Either may be nil.
-// changed is false if they can stay as they are. No event of r is late: its sender has compared it with the table.
+// Replace applies r to the row and the ending of a delivery ID, either of which may be nil. It returns the row that
+// takes the place of both, or nil if no event remains. changed is false if both can stay as they are, as they can
+// when a replacement is repeated. No event of r is late, because reread has compared r with the table.
 func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTime) (next *codecs.Row, changed bool) {
-	withEvents := func(to *codecs.Row) *codecs.Row {
-		merge := func(e *codecs.Event) { to = s.mergeReplaced(to, *e, at) }
-		for _, last := range []bool{false, true} { // a delete that depends on the row needs the other events first
-			for i := range r.Add {
-				if s.DependsOnRow(&r.Add[i]) == last {
-					merge(&r.Add[i])
-				}
-			}
-		}
-		// A history keeps the raw status, ID and hash only of its latest event. One that a later merge has made the latest
-		// has lost them, and repeating the replacement would change the row by bringing them back.
-		for i := range r.Add {
-			if key := KeyOf(&r.Add[i]); to != nil && to.History != "" && sameTimeAndStatus(&key, &to.Winner) {
-				merge(&r.Add[i])
-			}
-		}
-		return to
-	}
-	known, added := s.Recall(row, ending), withEvents(nil)
-	standsFor := func(other *codecs.Row) bool {
+	known := s.Recall(row, ending)
+	added := s.withAddedEvents(nil, r, at)
+	isStored := func(other *codecs.Row) bool {
 		switch {
 		case known == nil || other == nil:
 			return known == other
@@ -47,34 +36,72 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 		}
 		return s.sameRow(row, other) && (ending == nil || s.sameRow(known, other))
 	}
-	if standsFor(added) && (known == nil || !s.Reused(known) && (row == nil || row.History == "")) { // the usual case needs no history
-		return known, false
+	if isStored(added) {
+		// In the usual case, the stored row has no other events that r could retract.
+		rowHasHistory := row != nil && row.History != ""
+		if known == nil || !rowHasHistory && !s.Reused(known) {
+			return known, false
+		}
 	}
-	h, lost := &history{settings: s}, false // lost: an event is gone, be it of an earlier delivery of the ID
+	h := &history{settings: s}
+	losesEvent := false // also if the event belongs to an earlier delivery of the ID
 	if known != nil {
 		h.addRow(known)
-		lost = slices.ContainsFunc(h.retract(r.Retract), func(e codecs.OrderKey) bool {
-			return !slices.ContainsFunc(r.Add, func(again codecs.Event) bool { return again.OccurredAt == e.OccurredAt && again.Status == e.Status })
-		})
+		retracted := h.retract(r.Retract)
+		losesEvent = slices.ContainsFunc(retracted, func(e codecs.OrderKey) bool { return !r.adds(&e) })
 	}
-	if next = added; len(h.events) > 0 {
-		// A simple row is smaller, and is not partial as an ending is.
-		if merged := withEvents(h.row()); added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
+	next = added
+	if len(h.events) > 0 {
+		// added is preferred if the remaining events change nothing: a simple row is smaller, and is not partial
+		// as a row from an ending is.
+		merged := s.withAddedEvents(h.row(), r, at)
+		if added == nil || !s.sameRow(merged, added) || s.Reused(merged) {
 			next = merged
 		}
 	}
-	if !lost && standsFor(next) {
+	if !losesEvent && isStored(next) {
 		return known, false
 	}
 	if next != nil {
-		next.Changed = 0 // it need not be held, because no further events of it are on their way
+		next.Changed = 0 // no further events are on their way, so the row need not be held
 		s.keepAbandoned(known, next)
 	}
 	return next, true
 }
 
-// mergeReplaced is Merge for an event of a replacement. Its sender has placed the undated deletes by the log of their
-// partition, so any event that is stamped after one has also arrived after it.
+// adds reports whether r adds an event with the time and the status of e.
+func (r *Replacement) adds(e *codecs.OrderKey) bool {
+	return slices.ContainsFunc(r.Add, func(added codecs.Event) bool {
+		return added.OccurredAt == e.OccurredAt && added.Status == e.Status
+	})
+}
+
+// withAddedEvents returns row, which may be nil, after the events that r adds.
+func (s *Settings) withAddedEvents(row *codecs.Row, r *Replacement, at StreamTime) *codecs.Row {
+	for _, dependsOnRow := range []bool{false, true} { // a delete that depends on the row needs the other events first
+		for i := range r.Add {
+			if s.DependsOnRow(&r.Add[i]) == dependsOnRow {
+				row = s.mergeReplaced(row, r.Add[i], at)
+			}
+		}
+	}
+	// A history keeps the raw status, ID and hash only of its latest event. An event that became the latest through
+	// a later merge has lost those values, so it is merged again. Otherwise a repeat of the replacement would bring
+	// the values back, and change the row.
+	for i := range r.Add {
+		key := KeyOf(&r.Add[i])
+		if row != nil && row.History != "" && sameTimeAndStatus(&key, &row.Winner) {
+			row = s.mergeReplaced(row, r.Add[i], at)
+		}
+	}
+	return row
+}
+
+// mergeReplaced is Merge for an event of a replacement. reread has already placed the undated deletes by the log of
+// their partition. So an event that is stamped after such a delete has also arrived after it.
+//
+// Example: a replacement adds an undated delete at 10:00 and PICKED_UP at 10:30. The delete is dropped, and the
+// delivery is PICKED_UP. A soft delete would be kept.
 func (s *Settings) mergeReplaced(row *codecs.Row, e codecs.Event, at StreamTime) *codecs.Row {
 	switch {
 	case !s.DependsOnRow(&e):
@@ -92,12 +119,18 @@ func (s *Settings) mergeReplaced(row *codecs.Row, e codecs.Event, at StreamTime)
 func (s *Settings) sameRow(a, b *codecs.Row) bool {
 	// A latest event that was recalled from an ending has lost its hash.
 	sameEvent := a.Winner.Hash == b.Winner.Hash || a.Winner.Hash == 0 && a.Winner.Sequence == b.Winner.Sequence
-	return sameEvent && sameDelivery(a, b) && a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times() &&
-		(a.History == "" && b.History == "" || slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b))
+	sameTimes := a.StatusSince() == b.StatusSince() && a.Schedule.Times() == b.Schedule.Times()
+	if !sameEvent || !sameTimes || !sameDelivery(a, b) {
+		return false
+	}
+	if a.History == "" && b.History == "" {
+		return true
+	}
+	return slices.Equal(s.statusChanges(a), s.statusChanges(b)) && s.CleanedUp(a) == s.CleanedUp(b)
 }
 
-// statusChanges returns the events of the current delivery that change its status. Unlike its stays, they do not depend on
-// the sequences that a row happens to have kept.
+// statusChanges returns the events of the current delivery that change its status. Unlike the stays of the row, the
+// result does not depend on which sequences the row has kept.
 func (s *Settings) statusChanges(row *codecs.Row) (changes []codecs.StatusStart) {
 	h := &history{settings: s}
 	h.addRow(row)
@@ -109,11 +142,18 @@ func (s *Settings) statusChanges(row *codecs.Row) (changes []codecs.StatusStart)
 	return changes
 }
 
-// sameOutcome is sameRow for what an ending keeps. One whose status is no longer terminal has to become a row again.
+// sameOutcome is sameRow for what an ending keeps. It is false if the status of b is not terminal, because the
+// ending must then become a row again.
 func (s *Settings) sameOutcome(ending, b *codecs.Row) bool {
-	return s.Lifecycle.Terminal(b.Winner.Status) && sameTimeAndStatus(&ending.Winner, &b.Winner) && s.ClosedAt(ending) == s.ClosedAt(b) &&
-		ending.OpenedAt() == b.OpenedAt() && ending.Schedule.Times() == b.Schedule.Times() && ending.Corrections == b.Corrections &&
-		!slices.ContainsFunc(s.Dimensions, func(d codecs.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value })
+	if !s.Lifecycle.Terminal(b.Winner.Status) || !sameTimeAndStatus(&ending.Winner, &b.Winner) {
+		return false
+	}
+	sameSpan := ending.OpenedAt() == b.OpenedAt() && s.ClosedAt(ending) == s.ClosedAt(b)
+	if !sameSpan || ending.Schedule.Times() != b.Schedule.Times() || ending.Corrections != b.Corrections {
+		return false
+	}
+	differs := func(d codecs.Attribute) bool { return ending.Attributes[d].Value != b.Attributes[d].Value }
+	return !slices.ContainsFunc(s.Dimensions, differs)
 }
 
 // Reused reports whether row has an earlier delivery of its ID before the current one.
@@ -128,20 +168,26 @@ func (s *Settings) Reused(row *codecs.Row) bool {
 	return start > 0
 }
 
-// retract removes and returns the events at the given times, with all that they carried. Corrections stay, because no
-// profile has read them, unlike the deletes of a change stream.
+// retract removes and returns the events at the given times, with all that they carried. It leaves the corrections
+// of operators and of reconcile, because no profile has read those. It does remove the deletes of a change stream.
+//
+// Example: a row has ASSIGNED at 09:00, and an operator's correction to PICKED_UP at 10:00. After the retraction of
+// both times, only the correction is left.
 func (h *history) retract(times []int64) (removed []codecs.OrderKey) {
 	named := func(at int64) bool {
 		_, found := slices.BinarySearch(times, at)
 		return found
 	}
 	for _, c := range h.corrections {
-		if c.Undated && named(c.AsOf.UnixNano()) { // its record has that time, and AdmitDelete may have given it another
+		// A replacement names an undated delete by the time of its record, but AdmitDelete may have moved the delete.
+		if c.Undated && named(c.AsOf.UnixNano()) {
 			times = append(slices.Clip(times), c.OccurredAt)
 			slices.Sort(times)
 		}
 	}
-	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return c.FromStream() && named(c.OccurredAt) })
+	h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
+		return c.FromStream() && named(c.OccurredAt)
+	})
 	retracted := func(e codecs.OrderKey) bool { return named(e.OccurredAt) && h.correctionOf(&e) == nil }
 	removed = slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool { return !retracted(e) })
 	h.removeEvents(retracted)

@@ -7,14 +7,18 @@ import (
 	"deliverystat/codecs"
 )
 
-// An event may have been reported later than it happened: see codecs.Event.ReportedAt. The report then orders the
-// event, and the event time only dates it.
+// An event may have been reported later than it happened: see codecs.Event.ReportedAt. The time of the report then
+// orders the event, and the event time only dates it.
 //
-// Ordering by the time of the report itself would let the backlog of one connector overtake the events of all other
-// sources. So an event is placed at the latest event time of those that it must follow, and the reports break that tie.
-// Where both times agree on the order, each event keeps its place.
+// Comparing the time of a report with event times would let the backlog of one connector overtake the events of all
+// other sources. So an event is placed at the latest event time of the events that it must follow, and the times of
+// the reports break that tie. Where both kinds of time agree on the order, each event keeps its place.
+//
+// Example: a topic reports PICKED_UP of 10:00 at 10:05. At 10:20, the same topic reports ASSIGNED of 09:30, because
+// a dispatcher has taken the pickup back. ASSIGNED is placed at 10:00 and wins the tie, so the delivery is ASSIGNED.
+// If another topic had reported ASSIGNED, the event times would decide, and the delivery would stay PICKED_UP.
 
-// report is the time at which the events with one event time and status were last reported.
+// report says when the events with one event time and status were last reported, and in which topic.
 type report struct {
 	event codecs.OrderKey
 	at    int64
@@ -37,8 +41,9 @@ func (h *history) addReport(added report) {
 	}
 }
 
-// place derives the placements from the reports. An event follows the earlier reports of its own topic, and the earlier
-// deletes. A delete or a correction counts as reported at its as_of, and follows the earlier reports of all topics.
+// place derives the placements from the reports. An event follows the earlier reports of its own topic, and the
+// earlier deletes. A delete or a correction counts as reported at its as_of, and follows the earlier reports of all
+// topics. A closing also follows the events of [history.lastOfOthersBefore].
 func (h *history) place() {
 	h.placements = h.placements[:0]
 	if len(h.reports) == 0 {
@@ -48,7 +53,8 @@ func (h *history) place() {
 		h.placements = append(h.placements, placement{report: r})
 	}
 	for _, c := range h.corrections {
-		h.placements = append(h.placements, placement{report: report{event: h.keyOf(&c), at: max(c.OccurredAt, c.AsOf.UnixNano())}, correction: &c})
+		reported := report{event: h.keyOf(&c), at: max(c.OccurredAt, c.AsOf.UnixNano())}
+		h.placements = append(h.placements, placement{report: reported, correction: &c})
 	}
 	slices.SortFunc(h.placements, func(a, b placement) int { return h.compareReports(a.report, b.report) })
 	for i := range h.placements {
@@ -68,8 +74,11 @@ func (h *history) place() {
 	}
 }
 
-// follows reports whether p must be placed after an earlier report. An operator has decided on a correction, so a change
-// that is merely reported later need not follow that.
+// follows reports whether p must be placed after an earlier report. An ordinary event need not follow an earlier
+// correction, because a mere delay of its report must not overrule an operator.
+//
+// Example: an operator corrects a delivery to PICKED_UP at 10:00. ASSIGNED of 09:30, reported at 10:20, does not
+// change the status.
 func (p *placement) follows(earlier *placement) bool {
 	if earlier.correction != nil {
 		return isDelete(&earlier.correction.Correction)
@@ -79,12 +88,15 @@ func (p *placement) follows(earlier *placement) bool {
 
 // affectsOrder reports whether p moves its event, or may break a tie.
 func (h *history) affectsOrder(p placement) bool {
-	return p.time != p.event.OccurredAt || p.correction != nil ||
-		slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return e.OccurredAt == p.time && e.Status != p.event.Status })
+	ties := func(e codecs.OrderKey) bool { return e.OccurredAt == p.time && e.Status != p.event.Status }
+	return p.time != p.event.OccurredAt || p.correction != nil || slices.ContainsFunc(h.events, ties)
 }
 
-// lastOfOthersBefore returns the latest time of the events that precede a report by their event times, and have no report of the
-// same topic. The steps before a closing with closed_at are such events.
+// lastOfOthersBefore returns the latest time of the events that happened before the report r, and that have no
+// report in the topic of r. A closing is placed after those events.
+//
+// Example: a record of 10:30 says DELIVERED with the closing time 10:00, and PICKED_UP is stamped 10:10.
+// The closing is placed at 10:10, so PICKED_UP does not reopen the delivery.
 func (h *history) lastOfOthersBefore(r report) int64 {
 	last := int64(codecs.None)
 	for _, e := range slices.Backward(h.events) {
@@ -107,7 +119,8 @@ func (h *history) compareReports(a, b report) int {
 	return h.unskewed().compareOccurrence(&a.event, &b.event)
 }
 
-// placementOf returns nil for an event that has its own place. A delete may have the time and the status of another event.
+// placementOf returns the placement of e, or nil if e is placed at its event time. A delete may share its time and
+// status with another event, so the placement of a correction must match e itself.
 func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
 	for i := range h.placements {
 		switch p := &h.placements[i]; {
@@ -129,10 +142,15 @@ func (h *history) placedAt(e *codecs.OrderKey) int64 {
 	return e.OccurredAt
 }
 
-// breakTie orders two events that are placed at the same time by their reports. If both have that time themselves, their
-// sequences decide as usual: a source of release 0.5.0 may have sent one of them, without a report.
+// breakTie orders two events that are placed at the same time by the times of their reports. It returns 0 for two
+// events with the same event time and different sequences, so that the sequences decide as usual. A source of
+// release 0.5.0 may have sent one of the two without a report.
 func (h *history) breakTie(a, b *codecs.OrderKey) int {
-	if len(h.placements) == 0 || a.OccurredAt == b.OccurredAt && a.Sequenced() && b.Sequenced() && a.Sequence != b.Sequence {
+	if len(h.placements) == 0 {
+		return 0
+	}
+	sequencesDiffer := a.Sequenced() && b.Sequenced() && a.Sequence != b.Sequence
+	if a.OccurredAt == b.OccurredAt && sequencesDiffer {
 		return 0
 	}
 	reported := func(e *codecs.OrderKey) int64 {
@@ -167,7 +185,8 @@ func (h *history) compareRanked(a, b codecs.OrderKey) int {
 	return h.comparePlaced(h.settings, a, b)
 }
 
-// compareUnskewed orders events as they happened: without the terminal skew, and without the precedence of final statuses.
+// compareUnskewed orders events as they happened: without the terminal skew, and without the precedence of final
+// statuses.
 func (h *history) compareUnskewed(a, b codecs.OrderKey) int {
 	return h.comparePlaced(h.unskewed(), a, b)
 }
@@ -179,7 +198,8 @@ func (h *history) unskewed() *Settings {
 // storedReports appends the reports of the events that h still has.
 func (h *history) storedReports(all []codecs.EventReport) []codecs.EventReport {
 	for i := 0; i < len(h.events) && len(h.reports) > 0; i++ {
-		if n := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, &h.events[i]) }); n >= 0 {
+		n := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, &h.events[i]) })
+		if n >= 0 {
 			all = append(all, codecs.EventReport{Event: i, At: h.reports[n].at, In: h.reports[n].in})
 		}
 	}

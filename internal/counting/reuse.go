@@ -16,8 +16,17 @@ type ReuseRule struct {
 func (r ReuseRule) ReusableAfter(closedAt int64) int64 { return AddDuration(closedAt, r.Lateness) }
 
 // StartsDelivery reports whether an event with a status and an event time starts a new delivery after a closing.
-// Settlements repeat the outcome for weeks, so that starts none. Scans follow a final status for as long, so
-// only the first status starts one then.
+// The event must be later than the closing by more than the allowed lateness. Two kinds of events start no
+// delivery even then, because they can follow a closing for weeks:
+//
+//   - An event that repeats the outcome, such as a settlement.
+//   - After a final outcome, an event with any status but the first, such as a scan.
+//
+// Example: after DELIVERED at 10:00, ASSIGNED at 10:30 reopens the same delivery, and ASSIGNED at 11:30 starts a
+// new one. DELIVERED at 11:30 starts none. If DELIVERED is final, only CREATED starts one at 11:30.
 func (r ReuseRule) StartsDelivery(outcome codecs.Status, closedAt int64, status codecs.Status, occurredAt int64) bool {
-	return status != outcome && occurredAt > r.ReusableAfter(closedAt) && (!r.Lifecycle.Final(outcome) || status == r.Lifecycle.First())
+	if status == outcome || occurredAt <= r.ReusableAfter(closedAt) {
+		return false
+	}
+	return !r.Lifecycle.Final(outcome) || status == r.Lifecycle.First()
 }

@@ -56,14 +56,18 @@ func pruned(schedule codecs.Schedule) codecs.Schedule {
 	for i := len(schedule) - 2; i >= 0; i-- {
 		e, before, after := &schedule[i], schedule[:i], schedule[i+1:]
 		samePromise := func(other codecs.Scheduled) bool { return other.PromisedBy == e.PromisedBy }
-		if (e.PromisedBy == 0 || slices.ContainsFunc(before, samePromise) && slices.ContainsFunc(after, samePromise)) &&
-			(e.StartsAt == 0 || slices.ContainsFunc(after, func(other codecs.Scheduled) bool { return other.StartsAt == e.StartsAt })) {
+		sameStart := func(other codecs.Scheduled) bool { return other.StartsAt == e.StartsAt }
+		promiseIsRedundant := e.PromisedBy == 0 ||
+			slices.ContainsFunc(before, samePromise) && slices.ContainsFunc(after, samePromise)
+		if promiseIsRedundant && (e.StartsAt == 0 || slices.ContainsFunc(after, sameStart)) {
 			schedule = slices.Delete(schedule, i, i+1)
 		}
 	}
 	for i := 0; len(schedule) > maxScheduled; {
 		e, before, after := &schedule[i], schedule[:i].Times(), schedule[i+1:].Times()
-		if e.PromisedBy != 0 && (before.PromisedBy == 0 || after.PromisedBy == 0) || e.StartsAt != 0 && after.StartsAt == 0 {
+		isFirstOrLastPromise := e.PromisedBy != 0 && (before.PromisedBy == 0 || after.PromisedBy == 0)
+		isLastStart := e.StartsAt != 0 && after.StartsAt == 0
+		if isFirstOrLastPromise || isLastStart {
 			i++
 		} else {
 			schedule = slices.Delete(schedule, i, i+1)

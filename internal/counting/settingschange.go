@@ -227,7 +227,8 @@ func (c *SettingsChange) addMapping(was, is []string) {
 			c.add(onlyNewRecords, needsFlag|needsReread)
 		}
 	}
-	if c.changes["mapping"] = strings.Join(changes, ", "); len(changes) == 0 {
+	c.changes["mapping"] = strings.Join(changes, ", ")
+	if len(changes) == 0 {
 		c.changes["mapping"] = "the order of its filters changed"
 		c.add(onlyNewRecords, needsFlag|needsReread)
 	}

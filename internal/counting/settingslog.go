@@ -57,7 +57,8 @@ func SettingsOf(recorded *codecs.NumberedSettings) (*Settings, *codecs.Decoder, 
 	}
 	if s.Mapping != "" {
 		mapping := s.Mapping
-		if s.SetDecoder(d); s.Mapping != mapping {
+		s.SetDecoder(d)
+		if s.Mapping != mapping {
 			return nil, nil, fmt.Errorf("reading settings %d of the table: this release reads their profile differently", recorded.Number)
 		}
 	}
@@ -121,7 +122,8 @@ func NewestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []code
 		if err != nil {
 			return nil, nil, err //nolint:wrapcheck // names the checkpoint row
 		}
-		if newest = cmp.Or(newest, row); len(its) > 0 && its[len(its)-1].Number > number {
+		newest = cmp.Or(newest, row)
+		if len(its) > 0 && its[len(its)-1].Number > number {
 			newest, entries, number = row, its, its[len(its)-1].Number
 		}
 	}
@@ -130,7 +132,8 @@ func NewestRow(rows []*codecs.Progress) (newest *codecs.Progress, entries []code
 
 // Inherit returns the stream time of a partition whose settings change from former to s.
 func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
-	if at.Reach = former.Reach(at); at.EndingsUntil != codecs.None { // endings now affect later events
+	at.Reach = former.Reach(at)
+	if at.EndingsUntil != codecs.None { // endings now affect later events
 		at.EndingsUntil = AddDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
 	}
 	if former.HasEndings() && (s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version()) {

@@ -31,7 +31,8 @@ func addRepeats(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) {
 		return
 	}
 	buffer.repeats = slices.Insert(append(buffer.repeats[:0], row.Repeats...), i, middle)
-	if next.Repeats = buffer.repeats; len(next.Repeats) > maxRepeats {
+	next.Repeats = buffer.repeats
+	if len(next.Repeats) > maxRepeats {
 		next.Repeats, next.ThinnedUntil = next.Repeats[1:], max(next.ThinnedUntil, next.Repeats[0])
 	}
 }

@@ -109,20 +109,24 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 // the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete].
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	switch {
-	case order == Duplicate && (Legacy(s.Rules) || !isDelete(e.Correction) && e.ReportedAt == 0): // release 0.4.0 may have merged a delete as an event
+	case order == Duplicate && (Legacy(s.Rules) || !duplicateMayAdd(e)):
 		return Transition{Duplicate, row}
 	case Legacy(s.Rules):
 		return s.legacyMerge(row, e, order, at, buffer)
 	}
 	var merged *codecs.Row
-	simple := e.ReportedAt == 0 && !s.mayYield(row, e) && (row == nil || !s.needsHistory(row, e))
+	simple := e.ReportedAt == 0 && !s.mayYield(row, e)
+	if simple && row != nil {
+		simple = !s.needsHistory(row, e)
+	}
 	if simple {
 		merged = s.mergeSimple(row, e, order, at, buffer)
 		// The repeats have no status of their own, so they need statuses that follow each other.
 		simple = merged == row || len(merged.Repeats) == 0 || !merged.Interleaved()
 	}
 	if !simple {
-		if merged = s.mergeHistory(row, e, at, buffer); merged.Winner != KeyOf(e) {
+		merged = s.mergeHistory(row, e, at, buffer)
+		if merged.Winner != KeyOf(e) {
 			order = Stale
 		} else if order != Duplicate {
 			order = Applied // also if it starts a new delivery after a final status
@@ -135,10 +139,17 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 	return Transition{order, merged}
 }
 
+// duplicateMayAdd reports whether e can change a row although it equals the latest event. Its report may be new,
+// or release 0.4.0 may have merged the same delete as an ordinary event.
+func duplicateMayAdd(e *codecs.Event) bool { return isDelete(e.Correction) || e.ReportedAt != 0 }
+
 // keepAbandoned keeps the abandonment of row, which may be nil, unless merged has a later event. An older one
 // would otherwise revive the delivery if --abandon-after has been raised since.
 func (s *Settings) keepAbandoned(row, merged *codecs.Row) {
-	if row != nil && merged != row && row.Summarized.Status == s.Lifecycle.Abandoned() && ActiveAt(merged) == ActiveAt(row) {
+	if row == nil || merged == row {
+		return
+	}
+	if row.Summarized.Status == s.Lifecycle.Abandoned() && ActiveAt(merged) == ActiveAt(row) {
 		merged.Summarized = row.Summarized
 	}
 }
@@ -146,11 +157,15 @@ func (s *Settings) keepAbandoned(row, merged *codecs.Row) {
 // hold sets the time from which [Settings.heldUntil] keeps merged, which is row after e. Only a row of old events
 // needs one: any other stays long enough anyway.
 func (s *Settings) hold(row, merged *codecs.Row, e *codecs.Event, at StreamTime) {
-	if merged.Changed = 0; s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock {
-		merged.Changed = at.Clock
-		if row != nil && row.Winner == merged.Winner && sameDelivery(row, merged) && row.StatusSince() == merged.StatusSince() {
-			merged.Changed = row.Changed // no summary would differ
-		}
+	merged.Changed = 0
+	onlyOldEvents := s.heldUntil(e.OccurredAt) < at.Clock && s.heldUntil(MaxEventTime(merged)) < at.Clock
+	if !onlyOldEvents {
+		return
+	}
+	merged.Changed = at.Clock
+	sameLatest := row != nil && row.Winner == merged.Winner
+	if sameLatest && sameDelivery(row, merged) && row.StatusSince() == merged.StatusSince() {
+		merged.Changed = row.Changed // no summary would differ
 	}
 }
 
@@ -164,7 +179,8 @@ func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, a
 		addRepeats(next, row, e, buffer)
 		merged = s.withEvent(next, row, e, order, buffer)
 	}
-	if e.PromisedBy != 0 || e.StartsAt != 0 || row != nil && len(row.Schedule) > 0 {
+	rowHasSchedule := row != nil && len(row.Schedule) > 0
+	if e.PromisedBy != 0 || e.StartsAt != 0 || rowHasSchedule {
 		merged = s.withSchedule(row, merged, e, buffer)
 	}
 	return s.withCorrections(row, withUnmarked(row, merged, e, buffer), e, buffer)
@@ -234,7 +250,8 @@ func supersede(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *cod
 func (s *Settings) mergeStale(next, row *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
 	buffer.key = KeyOf(e)
 	attributes, changed := s.mergeAttributes(row, e, &buffer.key)
-	if !changed && timelineHas(row.Timeline, e.Status, e.OccurredAt) && slices.Equal(next.Repeats, row.Repeats) && next.ThinnedUntil == row.ThinnedUntil {
+	sameRepeats := slices.Equal(next.Repeats, row.Repeats) && next.ThinnedUntil == row.ThinnedUntil
+	if !changed && sameRepeats && timelineHas(row.Timeline, e.Status, e.OccurredAt) {
 		return row
 	}
 	next.Winner, next.RawStatus, next.Horizon = row.Winner, row.RawStatus, row.Horizon
@@ -248,7 +265,10 @@ func (s *Settings) mergeAttributes(row *codecs.Row, e *codecs.Event, key *codecs
 	attributes, changed := row.Attributes, false
 	for a := range attributes {
 		known := &attributes[a]
-		if e.Attributes[a] != "" && (known.Value == "" || known.Key != nil && s.Compare(key, known.Key) > 0) {
+		if e.Attributes[a] == "" {
+			continue
+		}
+		if known.Value == "" || known.Key != nil && s.Compare(key, known.Key) > 0 {
 			*known, changed = codecs.AttributeValue{Value: e.Attributes[a], Key: key}, true
 		}
 	}

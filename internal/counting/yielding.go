@@ -7,32 +7,56 @@ import (
 	"deliverystat/codecs"
 )
 
-// Three kinds of events yield to others: the delete of a change stream to an earlier closing, a closing that reconcile
-// has guessed to the real one, and a status that reconcile has repeated to a delayed change. A history keeps them even then, because a late event can change that.
+// An event that yields has no effect on the status of its delivery. Three kinds of events can yield:
+//
+//   - A delete from a change stream yields to an earlier closing. After DELIVERED at 10:00, a delete at 10:30
+//     is only a cleanup, and the delivery stays DELIVERED.
+//   - An estimated closing, which reconcile publishes if an export lacks the closing time, yields to the real
+//     closing. See [history.refutesEstimate].
+//   - A repeat, with which reconcile confirms a live status, yields to a delayed change of that status.
+//     See [Settings.overtakes].
+//
+// A history keeps an event that yields, because a late event can change the decision.
+//
+// The examples in this package use the built-in statuses and an allowed lateness of one hour, unless they say
+// otherwise. Their times are event times. examples_test.go runs them.
 
 const (
-	// maxYielding bounds them in a history. It is more than a row moves between the partitions of a table.
+	// maxYielding is how many events that may yield a history keeps. Each move of a database row between the
+	// partitions of its table is a delete, and the limit is above the number of such moves.
 	maxYielding = 8
-	// guessSlack is how much later than an export, or than its row, an event may be stamped that the export already reflects. Any
-	// later one only repeats the closing, as a rating does.
-	guessSlack = time.Hour
+	// estimateSlack allows for clocks that differ. An event that is stamped up to this long after an export may
+	// already be reflected in that export. A later event only repeats the closing, as a rating does.
+	estimateSlack = time.Hour
 )
 
-// isGuess reports whether c, which has a terminal status, lacks the true closing time.
-func isGuess(c *codecs.Correction) bool {
-	return c != nil && c.Kind == codecs.CorrectionReconcile && (c.ClosedAt.IsZero() || c.Estimated)
+// isEstimatedClosing reports whether reconcile has published c without the true closing time.
+// The caller must check that the status of the event is terminal.
+func isEstimatedClosing(c *codecs.Correction) bool {
+	if c == nil || c.Kind != codecs.CorrectionReconcile {
+		return false
+	}
+	return c.ClosedAt.IsZero() || c.Estimated
 }
 
-// isRepeat reports whether c repeats a live status later than any event had it.
+// isRepeat reports whether c confirms a live status at a time after the last event of the delivery.
 func isRepeat(c *codecs.Correction) bool { return c != nil && !c.LastEventAt.IsZero() }
 
-// overtakes reports whether the repeat c is stamped after an event that its author did not know, and that has another status.
+// overtakes reports whether c is a repeat that would hide a change of status which reconcile did not know.
+// The change is given by its status and its event time.
+//
+// Example: the last known event is ASSIGNED at 10:00, and reconcile repeats ASSIGNED at 12:00. Then PICKED_UP
+// at 11:00 arrives. The repeat overtakes that event, so the repeat yields and the delivery is PICKED_UP.
 func (s *Settings) overtakes(c *codecs.CorrectedEvent, status codecs.Status, occurredAt int64) bool {
 	repeated, _ := s.Lifecycle.Parse(c.Status)
-	return isRepeat(&c.Correction) && status != repeated && c.LastEventAt.UnixNano() < occurredAt && occurredAt <= c.OccurredAt
+	if !isRepeat(&c.Correction) || status == repeated {
+		return false
+	}
+	return c.LastEventAt.UnixNano() < occurredAt && occurredAt <= c.OccurredAt
 }
 
-// mayYield reports whether e may yield to an event of row, or the other way round. row may be nil.
+// mayYield reports whether e may yield to an event of row, or an event of row may yield to e.
+// The merge then needs a history. row may be nil.
 func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
 	switch {
 	case isDelete(e.Correction):
@@ -41,18 +65,28 @@ func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
 		return false
 	case isRepeat(e.Correction):
 		return true
-	case row.Corrections != "" && slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool { return s.overtakes(&c, e.Status, e.OccurredAt) }):
-		return true
-	case isGuess(e.Correction) && s.Lifecycle.Terminal(e.Status) && (e.OccurredAt < MaxEventTime(row) || s.Lifecycle.Terminal(row.Winner.Status)):
+	}
+	overtakesEvent := func(c codecs.CorrectedEvent) bool { return s.overtakes(&c, e.Status, e.OccurredAt) }
+	hasCorrections := row.Corrections != ""
+	if hasCorrections && slices.ContainsFunc(row.Corrections.All(), overtakesEvent) {
 		return true
 	}
-	return row.Corrections != "" && s.Lifecycle.Terminal(e.Status) && s.Lifecycle.Terminal(row.Winner.Status)
+	if !s.Lifecycle.Terminal(e.Status) {
+		return false
+	}
+	rowIsClosed := s.Lifecycle.Terminal(row.Winner.Status)
+	if isEstimatedClosing(e.Correction) && (rowIsClosed || e.OccurredAt < MaxEventTime(row)) {
+		return true
+	}
+	return hasCorrections && rowIsClosed
 }
 
-// addCorrections adds entries. A row repeats those of its history, without the mark of a delete.
+// addCorrections adds the corrections that h does not have yet. A row and its history may both hold a delete, but
+// only the copy in the history is marked as a delete. So a marked copy replaces the known one.
 func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
 	for _, c := range all {
-		if i := slices.IndexFunc(h.corrections, func(known codecs.CorrectedEvent) bool { return known.Hash == c.Hash }); i < 0 {
+		i := slices.IndexFunc(h.corrections, func(known codecs.CorrectedEvent) bool { return known.Hash == c.Hash })
+		if i < 0 {
 			h.corrections = append(h.corrections, c)
 		} else if isDelete(&c.Correction) {
 			h.corrections[i] = c
@@ -60,30 +94,36 @@ func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
 	}
 }
 
-// addCorrectionOf adds the correction of e, if it has one, before e itself is added. A guess and a real event with the same time
-// and status become one event of the history, which is then no guess.
+// addCorrectionOf adds the correction of e, if e has one. It must be called before e is added.
+// An estimated closing and a real event with the same time and status become one real event.
+//
+// Example: reconcile estimates DELIVERED at 10:00, and the source sends DELIVERED at 10:00. In either order of
+// arrival, the row shows no correction.
 func (h *history) addCorrectionOf(e *codecs.Event) {
 	key := KeyOf(e)
 	isReal := func(other codecs.OrderKey) bool {
 		return sameTimeAndStatus(&other, &key) && h.correctionOf(&other) == nil
 	}
 	switch terminal := h.settings.Lifecycle.Terminal(e.Status); {
-	case terminal && isGuess(e.Correction) && slices.ContainsFunc(h.events, isReal):
+	case terminal && isEstimatedClosing(e.Correction) && slices.ContainsFunc(h.events, isReal):
+		// The real event is known, so the estimate adds nothing.
 	case e.Correction.Recorded() || isDelete(e.Correction):
 		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
 	case terminal:
 		h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
-			return isGuess(&c.Correction) && sameTimeAndStatus(new(h.keyOf(&c)), &key)
+			return isEstimatedClosing(&c.Correction) && sameTimeAndStatus(new(h.keyOf(&c)), &key)
 		})
 	}
 }
 
 func (h *history) keyOf(c *codecs.CorrectedEvent) codecs.OrderKey {
 	status, _ := h.settings.Lifecycle.Parse(c.Status) // it may have been renamed
-	return KeyOf(&codecs.Event{OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash})
+	return KeyOf(&codecs.Event{
+		OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash,
+	})
 }
 
-// IsAt reports whether an event has the time and the status of a correction, whose status may have been renamed since.
+// IsAt reports whether e has the time and the status of the correction c. The status may have been renamed since.
 func IsAt(l *codecs.Lifecycle, c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
 	if e.OccurredAt != c.OccurredAt {
 		return false
@@ -92,9 +132,14 @@ func IsAt(l *codecs.Lifecycle, c *codecs.CorrectedEvent, e *codecs.OrderKey) boo
 	return e.Status == status
 }
 
-// isEventOf reports whether e is the event of a correction. A history has no hashes, and a timeline no sequences either.
+// isEventOf reports whether e is the event of the correction c. An event from a stored history has no hash, and
+// an event from a timeline has no sequence either. A missing value matches any value.
 func (h *history) isEventOf(c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
-	return IsAt(h.settings.Lifecycle, c, e) && (e.Hash == c.Hash || e.Hash == 0 && (!e.Sequenced() || !c.Sequenced || e.Sequence == c.Sequence))
+	if !IsAt(h.settings.Lifecycle, c, e) {
+		return false
+	}
+	sequencesDiffer := e.Sequenced() && c.Sequenced && e.Sequence != c.Sequence
+	return e.Hash == c.Hash || e.Hash == 0 && !sequencesDiffer
 }
 
 // correctionOf returns the correction of an event, or nil.
@@ -105,7 +150,8 @@ func (h *history) correctionOf(e *codecs.OrderKey) *codecs.CorrectedEvent {
 	return nil
 }
 
-// counted sorts the events, and returns those that do not yield, with the corrections that a row shows of them.
+// counted sorts the events of h. It returns the events that do not yield, and the corrections of those events
+// that a row shows.
 func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedEvent) {
 	h.place()
 	if len(h.corrections) == 0 {
@@ -116,7 +162,8 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	var deletes []codecs.CorrectedEvent
 	for _, c := range h.corrections {
 		if isDelete(&c.Correction) {
-			deletes, h.events = append(deletes, c), slices.DeleteFunc(h.events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
+			deletes = append(deletes, c)
+			h.events = slices.DeleteFunc(h.events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
 		}
 	}
 	h.sort()
@@ -124,7 +171,7 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	for _, c := range h.corrections {
 		switch {
 		case isDelete(&c.Correction):
-		case c.Terminal && isGuess(&c.Correction) && h.refutes(&c, deletes), isRepeat(&c.Correction) && h.changedBefore(&c, deletes):
+		case h.correctionYields(&c, deletes):
 			events = slices.DeleteFunc(events, func(e codecs.OrderKey) bool { return h.isEventOf(&c, &e) })
 		default:
 			shown = append(shown, c)
@@ -134,10 +181,18 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		key := h.keyOf(&c)
 		isLater := func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 }
 		before := slices.DeleteFunc(slices.Clone(events), isLater)
-		// A row that moves to another partition of its table is inserted again in the same transaction.
-		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return h.placedAt(&e) == h.placedAt(&key) && isLater(e) })
-		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey // the row may have been filtered out, or closed long ago
-		if moved || unknown && len(events) > 0 && !h.staysRemoved(&c) || len(before) > 0 && h.hasEnded(before) {
+		// A database row that moves to another partition of its table is deleted and inserted in one transaction.
+		// Example: a delete at 10:30 yields to PICKED_UP at 10:30 with a higher sequence.
+		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool {
+			return h.placedAt(&e) == h.placedAt(&key) && isLater(e)
+		})
+		// A delete that has only the key, and no event before it, does not show that the delivery was live:
+		// the database row may have been filtered out, or closed long ago.
+		// Example: such a delete at 10:00 yields to CREATED at 10:30. Alone, it leaves a row that is in no count.
+		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey
+		yieldsToLaterEvents := unknown && len(events) > 0 && !h.staysRemoved(&c)
+		isCleanup := len(before) > 0 && h.hasEnded(before)
+		if moved || yieldsToLaterEvents || isCleanup {
 			continue
 		}
 		if h.staysRemoved(&c) {
@@ -157,6 +212,14 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	return events, shown
 }
 
+// correctionYields reports whether c is an estimated closing or a repeat that yields.
+func (h *history) correctionYields(c *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
+	if c.Terminal && isEstimatedClosing(&c.Correction) && h.refutesEstimate(c, deletes) {
+		return true
+	}
+	return isRepeat(&c.Correction) && h.changedBefore(c, deletes)
+}
+
 // hasEnded reports whether sorted events leave their delivery closed or removed.
 func (h *history) hasEnded(events []codecs.OrderKey) bool {
 	start, _ := h.current(events)
@@ -165,8 +228,12 @@ func (h *history) hasEnded(events []codecs.OrderKey) bool {
 	return h.settings.Lifecycle.Terminal(latest.Status) || c != nil && c.Kind == codecs.CorrectionRemove
 }
 
-// latest returns the event that sets the status of a delivery. A removal holds against every older event, so neither a final
-// status nor the terminal skew outranks it. That does not apply to a delete, which yields to them.
+// latest returns the event that sets the status of a delivery. A removal by an operator or by reconcile wins over
+// every older event, even over a final status or a closing within the terminal skew. A delete from a change stream
+// has no such precedence.
+//
+// Example: with a terminal skew of 10 minutes, DELIVERED at 10:00 is ordered at 10:10. A removal at 10:05 is the
+// latest event all the same.
 func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	if len(h.corrections) > 0 {
 		last := slices.MaxFunc(events, h.compareUnskewed)
@@ -178,7 +245,11 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	return slices.MaxFunc(events, h.compareRanked)
 }
 
-// changedBefore reports whether a real event or a delete has changed the status between the last event that a repeat knew and the repeat.
+// changedBefore reports whether a real event or a delete has changed the status before a repeat, and after the last
+// event that reconcile knew. The repeat then yields.
+//
+// Example: the last known event is ASSIGNED at 10:00, and reconcile repeats ASSIGNED at 12:00. A delayed delete at
+// 11:00 still ends the delivery.
 func (h *history) changedBefore(repeat *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
 	changes := func(e codecs.OrderKey) bool {
 		return h.settings.overtakes(repeat, e.Status, e.OccurredAt) && h.correctionOf(&e) == nil
@@ -186,65 +257,111 @@ func (h *history) changedBefore(repeat *codecs.CorrectedEvent, deletes []codecs.
 	if slices.ContainsFunc(h.events, changes) {
 		return true
 	}
-	// If the last known event is a delete, the correction restores the row, and its author has seen the further deletes too.
+	// If the last known event is a delete, the correction restores the delivery. Reconcile has then seen the
+	// later deletes too, so those change nothing.
 	known := repeat.LastEventAt.UnixNano()
 	first := slices.IndexFunc(deletes, func(d codecs.CorrectedEvent) bool { return d.OccurredAt >= known })
 	return first >= 0 && known < deletes[first].OccurredAt && deletes[first].OccurredAt < repeat.OccurredAt
 }
 
-// refutes reports whether a real event that the export of a guess reflects shows when the delivery really closed: it is
-// the closing or a delete, or is so much later that the guess would make it another delivery.
-func (h *history) refutes(guess *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
-	if slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool {
-		return guess.OccurredAt < d.OccurredAt && d.OccurredAt <= guess.AsOf.UnixNano()
-	}) {
-		return true // without slack, because a later one is a cleanup
+// refutesEstimate reports whether a real event shows when the delivery closed, so that the estimated closing yields.
+// Only an event that the export already reflects can show that.
+//
+// Example: the last event is PICKED_UP at 10:00. An export of 14:00 says DELIVERED without a time, so reconcile
+// estimates DELIVERED at 10:01. The estimate yields to any one of these delayed events:
+//
+//   - DELIVERED at 11:00, which is the real closing.
+//   - A delete at 11:00.
+//   - PICKED_UP at 12:00. After a closing at 10:01, that event would wrongly start a new delivery.
+//
+// The estimate does not yield to DELIVERED at 16:00, which is too long after the export.
+func (h *history) refutesEstimate(estimate *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
+	// estimateSlack does not apply here, because a delete after the export is a cleanup.
+	deletedBeforeExport := slices.ContainsFunc(deletes, func(d codecs.CorrectedEvent) bool {
+		return estimate.OccurredAt < d.OccurredAt && d.OccurredAt <= estimate.AsOf.UnixNano()
+	})
+	if deletedBeforeExport {
+		return true
 	}
-	l, outcome := h.settings.Lifecycle, h.keyOf(guess).Status
 	events := h.byEventTime()
-	for _, e := range slices.Backward(events) { // a guess has the time of the row's last change, which may be after the closing
-		c := h.correctionOf(&e)
-		// A later correction has seen the row without the guess, and must not bring that back.
-		if e.OccurredAt > guess.OccurredAt || c != nil && (c.Terminal && isGuess(&c.Correction) || c.AsOf.After(guess.AsOf)) {
+	return h.closedBeforeEstimate(estimate, events) || h.refutedByLaterEvent(estimate, events)
+}
+
+// closedBeforeEstimate reports whether a real event had already given the delivery the estimated outcome.
+// An estimate may have the time of the last change of the database row, which can be after the closing.
+// events are in the order of their event times.
+//
+// Example: the database row was last changed at 12:00, so reconcile estimates DELIVERED at 12:00. A delayed
+// DELIVERED at 11:00 refutes the estimate.
+func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent, events []codecs.OrderKey) bool {
+	l, outcome := h.settings.Lifecycle, h.keyOf(estimate).Status
+	for _, e := range slices.Backward(events) {
+		if e.OccurredAt > estimate.OccurredAt {
 			continue
 		}
-		if c == nil && e.Status == outcome {
+		c := h.correctionOf(&e)
+		if c != nil {
+			isEstimate := c.Terminal && isEstimatedClosing(&c.Correction)
+			// A newer correction was made for the row as it looked after the estimate had yielded.
+			// If the search stopped at that correction, the estimate would count again.
+			isNewer := c.AsOf.After(estimate.AsOf)
+			if isEstimate || isNewer {
+				continue
+			}
+			return false
+		}
+		if e.Status == outcome {
 			return true
 		}
-		if c != nil || !l.Final(outcome) || l.Final(e.Status) || e.Status == l.First() { // else it is a scan
-			break
+		// A scan can follow a final status without reopening the delivery, so the closing may precede the scan.
+		mayBeScan := l.Final(outcome) && !l.Final(e.Status) && e.Status != l.First()
+		if !mayBeScan {
+			return false
 		}
 	}
+	return false
+}
+
+// refutedByLaterEvent reports whether a real event at or after an estimated closing is the real closing, or shows
+// that the delivery was still live. events are in the order of their event times.
+func (h *history) refutedByLaterEvent(estimate *codecs.CorrectedEvent, events []codecs.OrderKey) bool {
+	l, outcome := h.settings.Lifecycle, h.keyOf(estimate).Status
+	reuse := ReuseRule{l, h.settings.Lateness}
 	for _, e := range events {
-		if e.OccurredAt < guess.OccurredAt || h.correctionOf(&e) != nil {
+		if e.OccurredAt < estimate.OccurredAt || h.correctionOf(&e) != nil {
 			continue
 		}
-		starts := ReuseRule{l, h.settings.Lateness}.StartsDelivery(outcome, guess.OccurredAt, e.Status, e.OccurredAt)
-		if e.OccurredAt > refutableUntil(guess) || starts && e.Status == l.First() {
-			break
+		startsDelivery := reuse.StartsDelivery(outcome, estimate.OccurredAt, e.Status, e.OccurredAt)
+		reusesID := startsDelivery && e.Status == l.First()
+		if e.OccurredAt > refutableUntil(estimate) || reusesID {
+			return false
 		}
-		// A later closing with another outcome wins anyway, and then the timeline shows what it has replaced.
-		if starts || l.Terminal(e.Status) && (e.Status == outcome || l.Final(outcome) || e.OccurredAt == guess.OccurredAt) {
+		// A later closing with another outcome wins over an estimate that is not final. That estimate need not
+		// yield, and stays in the timeline.
+		replacesEstimate := e.Status == outcome || l.Final(outcome) || e.OccurredAt == estimate.OccurredAt
+		if startsDelivery || l.Terminal(e.Status) && replacesEstimate {
 			return true
 		}
 	}
 	return false
 }
 
-// refutableUntil returns the latest time of an event that can change whether c yields.
+// refutableUntil returns the latest time of an event that can change whether c yields, or codecs.None if c
+// never yields. For example, that time is 15:00 for a closing that was estimated from an export of 14:00.
 func refutableUntil(c *codecs.CorrectedEvent) int64 {
 	switch {
 	case isDelete(&c.Correction), isRepeat(&c.Correction):
 		return c.OccurredAt
-	case !c.Terminal || !isGuess(&c.Correction):
+	case !c.Terminal || !isEstimatedClosing(&c.Correction):
 		return codecs.None
-	case c.Estimated && c.OccurredAt > c.ClosedAt.UnixNano()+1: // it has the time of the row's last change
-		return max(c.AsOf.UnixNano(), AddDuration(c.OccurredAt, guessSlack))
+	case c.Estimated && c.OccurredAt > c.ClosedAt.UnixNano()+1: // stamped with the last change of the database row
+		return max(c.AsOf.UnixNano(), AddDuration(c.OccurredAt, estimateSlack))
 	}
-	return AddDuration(c.AsOf.UnixNano(), guessSlack)
+	return AddDuration(c.AsOf.UnixNano(), estimateSlack)
 }
 
-// kept returns the corrections that a history must store: those that a row shows, and the latest that may yield.
+// kept returns the corrections that a history must store: the corrections that the row shows, and the latest
+// maxYielding corrections that may yield.
 func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 	if len(h.corrections) == 0 {
 		return ""
@@ -263,11 +380,18 @@ func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 }
 
 func (h *history) sortCorrections() {
-	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int { return h.compareUnskewed(h.keyOf(&a), h.keyOf(&b)) })
+	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int {
+		return h.compareUnskewed(h.keyOf(&a), h.keyOf(&b))
+	})
 }
 
-// Restarts reports whether next is a later delivery of the ID than row, which may be nil. A delivery also opens later
-// once its first event yields.
+// Restarts reports whether next is a later delivery of the ID than row, which may be nil. A later opening time
+// alone does not prove that, because the opening time also moves when the first event of a delivery yields.
+//
+// Example: row closed with DELIVERED at 10:00. After CREATED at 12:00, next is a later delivery.
 func (s *Settings) Restarts(row, next *codecs.Row) bool {
-	return row != nil && next.OpenedAt() > row.OpenedAt() && (row.Corrections == "" || s.Reused(next))
+	if row == nil || next.OpenedAt() <= row.OpenedAt() {
+		return false
+	}
+	return row.Corrections == "" || s.Reused(next)
 }
