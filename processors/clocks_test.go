@@ -86,7 +86,12 @@ func runSource(t *testing.T, brokers []string, topics processors.Topics, now fun
 	require.NoError(t, err)
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{Runtime: runtime, Topics: topics, Settings: s, Decoder: decoder})
 	require.NoError(t, err)
-	for _, r := range []*exactlyonce.Runtime{source, deliveries} {
+	runUntilCleanup(t, source, deliveries)
+}
+
+func runUntilCleanup(t *testing.T, runtimes ...*exactlyonce.Runtime) {
+	t.Helper()
+	for _, r := range runtimes {
 		ctx, cancel := context.WithCancel(context.Background())
 		ended := make(chan error, 1)
 		go func() { ended <- r.Run(ctx) }()

@@ -61,6 +61,7 @@ func NewCountPerStatus(cfg CountPerStatusConfig) (*exactlyonce.Runtime, error) {
 	if rows := cfg.Runtime.CommitInterval; rows > 0 {
 		cfg.Runtime.CommitInterval = max(rows/4, time.Millisecond)
 	}
+	cfg.Runtime.SmallCommitInterval = 0 // the events of a tally have waited in an earlier stage
 	cfg.Runtime.InputWriters = []string{cfg.Topics.DeliveryGroup}
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newCountsState(&cfg) }
 	return exactlyonce.New(cfg.Runtime)

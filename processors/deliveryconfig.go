@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/exactlyonce"
+	"deliverystat/processors/internal/records"
 )
 
 // LatestDeliveryConfig configures the first stage of one process.
@@ -99,6 +100,7 @@ func NewLatestDelivery(cfg LatestDeliveryConfig) (*exactlyonce.Runtime, error) {
 	for _, source := range cfg.Sources {
 		cfg.Runtime.InputWriters = append(cfg.Runtime.InputWriters, cfg.Topics.NormalizeGroup(source))
 	}
+	cfg.Runtime.WaitedUpstream = records.IsRepublished
 	cfg.Runtime.PartitionsAdded = func(was, is int) error { return &PartitionsError{cfg.Topics.Events, was, is} }
 	cfg.Runtime.NewState = func(int32) exactlyonce.State { return newDeliveryState(&cfg) }
 	return exactlyonce.New(cfg.Runtime)

@@ -6,9 +6,10 @@ import (
 	"deliverystat/internal/backoff"
 )
 
-// commitLoop commits as soon as there is something to commit and commitDelay has passed. It also polls
-// the states for writes that no event caused: one interval after a commit, and then every idleDelay.
-func (s *session) commitLoop() {
+// commitLoop commits as soon as there is something to commit and commitDelay has passed; a small epoch also
+// waits for the [allowance]. The loop also polls the states for writes that no event caused: one interval after a
+// commit, and then every idleDelay.
+func (s *session) commitLoop(commit func(transaction) error) {
 	interval := s.a.cfg.CommitInterval
 	next := time.NewTimer(interval)
 	defer next.Stop()
@@ -16,6 +17,7 @@ func (s *session) commitLoop() {
 	var took time.Duration // its duration
 	var events float64     // see averageEvents
 	pending := s.pending   // nil while a commit is scheduled
+	small := allowance{interval: s.a.cfg.SmallCommitInterval}
 	for {
 		select {
 		case <-s.stop:
@@ -27,6 +29,11 @@ func (s *session) commitLoop() {
 		case <-next.C:
 			if s.grows(time.Since(began)) {
 				next.Reset(interval)
+				continue
+			}
+			if wait := small.wait(time.Now()); wait > 0 && s.runningEpochMayWait() {
+				pending = s.pending // each further record may end the wait
+				next.Reset(wait)
 				continue
 			}
 		case <-s.epochFull:
@@ -42,8 +49,11 @@ func (s *session) commitLoop() {
 		next.Reset(interval)
 		start := time.Now()
 		t := s.endEpoch()
-		if s.commit(t) != nil {
+		if commit(t) != nil {
 			return
+		}
+		if t.isSmall() {
+			small.use(start)
 		}
 		if len(t.epochs) > 0 {
 			began, took, events = start, time.Since(start), averageEvents(events, t.events())

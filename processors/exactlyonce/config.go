@@ -52,6 +52,12 @@ type Config struct {
 	RebalanceTimeout time.Duration // default 20s
 	CommitInterval   time.Duration // between the starts of two commits; half of it while they are fast, or under load with InputWriters; default 50ms
 	CommitTimeout    time.Duration // after it a commit's outcome is unknown, and the next may take twice as long; default 10s
+	// SmallCommitInterval, if not 0, is the time between commits of fewer than 32 events, once ten such commits have
+	// followed each other more closely. A lone event and a high rate of events do not wait for it.
+	SmallCommitInterval time.Duration
+	// WaitedUpstream, if not nil, reports whether the writer of a record has applied SmallCommitInterval already. An epoch
+	// with such a record does not wait again.
+	WaitedUpstream func(r *kafka.Record) bool
 	// FenceAfter is the age at which an open transaction of InputWriters is aborted. Open transactions
 	// are listed four times within it; default 2s.
 	FenceAfter time.Duration

@@ -30,6 +30,8 @@ type ownedPartition struct {
 	record     kafka.Record   // of the running callback
 	batch      []kafka.Record // consumed under one lock; its memory is reused
 
+	waitedUpstream bool // of a record of the running epoch; see Config.WaitedUpstream
+
 	next    atomic.Int64 // committed next offset of the first input
 	running atomic.Bool
 	missing atomic.Bool // see Config.Missing
@@ -103,6 +105,7 @@ func (op *ownedPartition) endEpoch() (p partitionEpoch, ok bool) {
 		return partitionEpoch{}, false
 	}
 	p = partitionEpoch{partition: op, epoch: epoch, events: op.events, size: op.size, full: op.size > 0 && op.size+int(op.lag) >= op.limit, lag: op.lag, consumed: make([]position, len(op.inputs))}
+	p.waitedUpstream = op.waitedUpstream
 	for i := range op.inputs {
 		in := &op.inputs[i]
 		if in.Topic == op.record.Topic {
@@ -111,7 +114,7 @@ func (op *ownedPartition) endEpoch() (p partitionEpoch, ok bool) {
 		p.consumed[i] = position{in.Topic, in.Start, offsetMetadata{in.TopicID, in.last, in.Goal}}
 	}
 	op.record = kafka.Record{} // releases the fetch response
-	op.events, op.size, op.offsetsDue = 0, 0, false
+	op.events, op.size, op.offsetsDue, op.waitedUpstream = 0, 0, false, false
 	op.epochEnded.Broadcast()
 	return p, true
 }
@@ -147,6 +150,9 @@ type partitionEpoch struct {
 	rows      []tablestore.Change
 	sideRows  []tablestore.Change
 	records   []Emitted
+
+	writes         int  // number of rows and records, which remains after recycle
+	waitedUpstream bool // as in ownedPartition
 }
 
 // changes returns the rows for each of [ownedPartition.tables].
@@ -179,6 +185,7 @@ func (t *transaction) write() error {
 			return errNoSideTable
 		}
 		p.rows, p.sideRows, p.records = w.Rows, w.SideRows, w.Records
+		p.writes = len(w.Rows) + len(w.SideRows) + len(w.Records)
 	}
 	return nil
 }

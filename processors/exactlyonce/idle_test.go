@@ -97,7 +97,7 @@ func TestAnIdleStateIsPolledOnceASecond(t *testing.T) {
 			a:    &Attempt{cfg: &Config{CommitInterval: 50 * time.Millisecond, pacer: &pacer{}}},
 			byID: []*ownedPartition{op}, stop: make(chan struct{}), pending: make(chan struct{}, 1),
 		}
-		go s.commitLoop()
+		go s.commitLoop(s.commit)
 		defer close(s.stop)
 
 		<-time.After(10*time.Second + 500*time.Millisecond)

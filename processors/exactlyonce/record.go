@@ -101,6 +101,9 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 			_ = s.a.fail(at("callback", fmt.Errorf("callback at %s/%d/%d: %w", r.Topic, r.Partition, r.Offset, err)))
 			return nil
 		}
+		if waited := s.a.cfg.WaitedUpstream; waited != nil && !op.waitedUpstream {
+			op.waitedUpstream = waited(r)
+		}
 		if op.consumed(r.Topic, r.Offset) {
 			notify(s.epochFull)
 		}

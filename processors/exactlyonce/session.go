@@ -96,7 +96,7 @@ func (s *session) begin(recoverTables func() error) error {
 	s.running = true
 	a.onRecovered()
 	close(recovered)
-	s.loop.Go(s.commitLoop)
+	s.loop.Go(func() { s.commitLoop(s.commit) })
 	a.cfg.Logger.Info("partitions assigned and recovered", "generation", s.GenerationID(),
 		"partitions", s.partitions(), "duration", time.Since(start).Round(time.Millisecond))
 	return nil

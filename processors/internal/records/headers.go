@@ -53,6 +53,17 @@ const HeaderSourceReport = "deliverystat.source.report"
 // HeaderSourceCheckpoint holds a [codecs.Checkpoint]. It is the last header of its record.
 const HeaderSourceCheckpoint = "deliverystat.source.checkpoint"
 
+// IsRepublished reports whether the processor of a source has written r: an event, a report or a checkpoint.
+func IsRepublished(r *kafka.Record) bool {
+	return slices.ContainsFunc(r.Headers, func(h *kafka.Header) bool {
+		switch string(h.Key) {
+		case HeaderSourceTopic, HeaderSourceReport, HeaderSourceCheckpoint:
+			return true
+		}
+		return false
+	})
+}
+
 // TicketOf returns the ticket of a record that is the replay of a dead letter.
 func TicketOf(r *kafka.Record) (ledger.Ticket, bool) {
 	for _, h := range r.Headers {

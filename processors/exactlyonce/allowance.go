@@ -1,0 +1,79 @@
+package exactlyonce
+
+import "time"
+
+// A transaction has a fixed cost of about six requests and 1 kB of log, in this stage and in each later one. At ten
+// events per second, a commit for each event costs several times as much as the events. So [Config.SmallCommitInterval]
+// limits how often an epoch with few events is committed.
+
+const (
+	// smallCommitBurst is the number of small commits that need not wait after a pause.
+	smallCommitBurst = 10
+	// manyWrites is more rows and records than an epoch with fewer than busyEvents events causes.
+	manyWrites = 8 * busyEvents
+)
+
+// allowance counts the small commits that are allowed without a wait. It gains one at each multiple of
+// the interval on the wall clock. So all replicas and sources commit at the same moment, and the next stage
+// needs one commit for all of them.
+type allowance struct {
+	interval time.Duration // 0 is no limit
+	used     int           // at most smallCommitBurst
+	period   time.Time     // the start of the interval to which used refers
+}
+
+// wait returns the time until a small commit is allowed.
+func (a *allowance) wait(now time.Time) time.Duration {
+	a.refill(now)
+	if a.used < smallCommitBurst {
+		return 0
+	}
+	return a.period.Add(a.interval).Sub(now)
+}
+
+// use records a small commit that began at the given time.
+func (a *allowance) use(began time.Time) {
+	a.refill(began)
+	a.used = min(a.used+1, smallCommitBurst)
+}
+
+func (a *allowance) refill(now time.Time) {
+	if a.interval == 0 {
+		a.used = 0
+		return
+	}
+	period := now.Truncate(a.interval)
+	passed := period.Sub(a.period).Abs() / a.interval // the clock may have been set back
+	a.used -= int(min(passed, time.Duration(a.used)))
+	a.period = period
+}
+
+// mayWait reports whether an epoch is small enough to wait for the allowance. An epoch without events does not
+// wait, because a state may spread its deferred writes over many such epochs.
+func mayWait(events int, waitedUpstream bool) bool {
+	return events > 0 && events < busyEvents && !waitedUpstream
+}
+
+// runningEpochMayWait is [mayWait] for the running epochs of all partitions.
+func (s *session) runningEpochMayWait() bool {
+	events, waitedUpstream := 0, false
+	for _, op := range s.owned() {
+		op.mu.Lock()
+		events += op.events
+		waitedUpstream = waitedUpstream || op.waitedUpstream
+		op.mu.Unlock()
+	}
+	return mayWait(events, waitedUpstream)
+}
+
+// isSmall reports whether a committed transaction uses the allowance. A transaction with many writes does not,
+// so that a few events per second do not slow down the deferred writes of a state.
+func (t *transaction) isSmall() bool {
+	writes, waitedUpstream := 0, false
+	for i := range t.epochs {
+		p := &t.epochs[i]
+		writes += p.writes
+		waitedUpstream = waitedUpstream || p.waitedUpstream
+	}
+	return mayWait(t.events(), waitedUpstream) && writes < manyWrites
+}
