@@ -69,6 +69,7 @@ func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, quer
 	if len(errs) > 0 {
 		return nil, q, invalid(errs...)
 	}
+	a.refresh(r, &q)
 	return snapshot, q, a.rowsProblem(&q)
 }
 
@@ -141,6 +142,13 @@ const detailRecovering = "this replica is still recovering its tables"
 
 func notReached(q query) *problemError {
 	return problemPositionNotReached.with(fmt.Sprintf("position %s was not reached within %s", q.position, q.wait))
+}
+
+// refresh lets a replica whose topics are idle fetch their end offsets, if q needs newer ones.
+func (a *API) refresh(r *http.Request, q *query) {
+	if q.maxStaleness >= 0 && a.options.Refresh != nil {
+		a.options.Refresh(r.Context(), q.maxStaleness)
+	}
 }
 
 // staleProblem sets the staleness header. It returns nil unless f exceeds max_staleness.

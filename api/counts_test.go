@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -200,6 +201,23 @@ func TestMaxStaleness(t *testing.T) {
 	w.freshness.known = false
 	requireProblem(t, get(t, w.api(t), "/v1/counts?max_staleness=1h"), "too-stale")
 	requireProblem(t, get(t, w.api(t), "/v1/deliveries/D-1?max_staleness=1h"), "too-stale")
+}
+
+// On idle topics, the staleness is small enough only once the replica has fetched the end offsets again.
+func TestMaxStalenessIsJudgedAfterARefresh(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{"/v1/counts", "/v1/counts/CREATED", "/v1/deliveries", "/v1/deliveries/D-1"} {
+		w := newWorld(t)
+		w.freshness.staleness = 900 * time.Millisecond
+		var asked []time.Duration
+		w.options.Refresh = func(_ context.Context, maxStaleness time.Duration) {
+			asked = append(asked, maxStaleness)
+			w.freshness.staleness = 2 * time.Millisecond
+		}
+		require.Equal(t, "0.9", get(t, w.api(t), path).Header.Get("Deliverystat-Staleness-Seconds"), path)
+		require.Equal(t, "0.002", get(t, w.api(t), path+"?max_staleness=300ms").Header.Get("Deliverystat-Staleness-Seconds"), path)
+		require.Equal(t, []time.Duration{300 * time.Millisecond}, asked, path)
+	}
 }
 
 func TestReadsFailBeforeRecovery(t *testing.T) {

@@ -27,6 +27,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError 
 	if len(errs) > 0 {
 		return invalid(errs...)
 	}
+	a.refresh(r, &q)
 	if ready && q.hasPosition {
 		if problem := a.awaitRows(r, &q); problem != nil {
 			return problem

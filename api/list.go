@@ -32,6 +32,7 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if snapshot := a.completeCounts(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
 		return windowProblem(snapshot.Window, q.closedSince)
 	}
+	a.refresh(r, &q)
 	if problem := a.awaitRows(r, &q); problem != nil {
 		return problem
 	}
@@ -60,6 +61,16 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	return nil
 }
 
+// listsWholeOrder reports whether q asks for the first page of an order's live deliveries, without a filter by
+// status, handler or time. The response then has the closed deliveries of the order too.
+func (q *query) listsWholeOrder() bool {
+	isFirstLivePage := !q.closed && q.cursor == ""
+	filtersByHandler := q.claimedBy != nil || q.owner != ""
+	filtersByTime := q.stuck || q.olderThan >= 0 || q.promise() != codecs.NotJudged
+	filtered := q.status != nil || filtersByHandler || filtersByTime
+	return q.orderID != "" && isFirstLivePage && !filtered
+}
+
 // liveQuery converts q to a query of the index. Being stuck describes the present, so it uses the
 // replica's wall clock; nothing stored or counted depends on it. The closed deliveries of an order get
 // a member of their own, so that total keeps its meaning.
@@ -69,9 +80,8 @@ func (a *API) liveQuery(q *query, view deskView) *codecs.LiveQuery {
 		TakenBy: q.claimedBy, Taken: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
 		Closed: q.closed, ClosedSince: q.closedSince,
-		WithClosed: q.orderID != "" && !q.closed && q.cursor == "" && q.status == nil && q.claimedBy == nil && q.owner == "" &&
-			!q.stuck && q.olderThan < 0 && q.promise() == codecs.NotJudged,
-		Promise: q.promise(),
+		WithClosed: q.listsWholeOrder(),
+		Promise:    q.promise(),
 	}
 	if q.owner != "" {
 		out.IDs = a.ownedBy(q.owner, view)

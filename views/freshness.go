@@ -38,14 +38,18 @@ type FreshnessConfig struct {
 	Interval      time.Duration // between probes; default 200ms
 	SettleTimeout time.Duration // for the checks that follow one probe; default 2s
 	Logger        *slog.Logger
+	// IdleInterval, if it is longer than Interval, is the time between probes while the positions are at the end of the log and
+	// nothing changes. See [Replica.Refresh].
+	IdleInterval time.Duration
 }
 
 // Freshness measures the lag and staleness of a position against the end offsets of the input,
 // which it fetches a few times a second. While the brokers do not respond, staleness grows.
 type Freshness struct {
-	cfg     FreshnessConfig
-	history atomic.Pointer[endHistory] // nil before the first probe
-	gaps    gapFinder
+	cfg      FreshnessConfig
+	history  atomic.Pointer[endHistory] // nil before the first probe
+	gaps     gapFinder
+	schedule *probeSchedule
 }
 
 // NewFreshness returns a Freshness, which probes once Run is called.
@@ -56,14 +60,14 @@ func NewFreshness(cfg FreshnessConfig) *Freshness {
 	if cfg.SettleTimeout <= 0 {
 		cfg.SettleTimeout = 2 * time.Second
 	}
-	return &Freshness{cfg: cfg}
+	return &Freshness{cfg: cfg, schedule: newProbeSchedule(&cfg)}
 }
 
 // Run probes until ctx ends, waits for the request in flight, and closes the log.
 func (f *Freshness) Run(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, f.cfg.Log.Close()) }()
 	failing := false
-	pollUntil(ctx, f.cfg.Interval, func() bool {
+	f.schedule.run(ctx, func() bool {
 		err := f.probe(ctx)
 		if ctx.Err() != nil {
 			return true
@@ -83,13 +87,18 @@ func (f *Freshness) Run(ctx context.Context) (err error) {
 func (f *Freshness) probe(ctx context.Context) error {
 	p, err := f.cfg.Log.Probe(ctx)
 	if err != nil {
+		f.schedule.activate(activeAfterChange)
 		return err
 	}
-	f.history.Store(f.history.Load().with(&observation{Probe: p}))
+	before, positions := f.history.Load(), f.cfg.Positions()
+	if !before.idle(p, positions) {
+		f.schedule.activate(activeAfterChange)
+	}
+	f.history.Store(before.with(&observation{Probe: p}))
 
 	ctx, cancel := context.WithTimeout(ctx, f.cfg.SettleTimeout)
 	defer cancel()
-	for _, q := range f.gaps.queries(f.history.Load(), f.cfg.Positions(), time.Now()) {
+	for _, q := range f.gaps.queries(f.history.Load(), positions, time.Now()) {
 		visible, err := f.cfg.Log.VisibleEnd(ctx, q.partition, q.from, q.end)
 		if err != nil {
 			f.gaps.failed(q, time.Now())

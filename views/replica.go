@@ -26,6 +26,8 @@ type Config struct {
 	Sources    []string      // topics that are republished to the input
 	StaleAfter time.Duration // a source with unread records is stalled if it does not advance for this long
 
+	// IdleInterval is as in [FreshnessConfig], for the input and the sources.
+	IdleInterval time.Duration
 	// Serving makes a [CountsAlone] probe the input as often as a [Replica] does, so that responses have the same staleness.
 	Serving bool
 	// OmitGroups is as in [CountsFold].
@@ -60,8 +62,9 @@ func New(cfg Config) (*Replica, error) {
 		Dir:      cfg.Dir,
 	}, deliveryTable)
 	r := NewReplica(counts, deliveries, FreshnessConfig{
-		Log:    NewKafkaLog(cfg.Client, cfg.Topics.Events),
-		Logger: cfg.Logger,
+		Log:          NewKafkaLog(cfg.Client, cfg.Topics.Events),
+		Logger:       cfg.Logger,
+		IdleInterval: cfg.IdleInterval,
 	})
 	r.Sources = newSources(&cfg, r.Freshness, counts.Snapshot)
 	return r, nil
@@ -168,6 +171,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 	}
 	r := &Replica{Counts: cfg.newCounts(table)}
 	probes := FreshnessConfig{Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Positions: r.positions}
+	probes.IdleInterval = cfg.IdleInterval
 	switch {
 	case cfg.Serving:
 	case len(cfg.Sources) > 0: // bounding their staleness takes several probes

@@ -109,6 +109,7 @@ func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter ti
 		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
 		Positions: func() []codecs.Position { return []codecs.Position{w.snapshot.Load().committed} },
 	})
+	w.ends.schedule = input.schedule
 	return w
 }
 
@@ -117,7 +118,7 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 	defer func() { _ = w.log.Close() }() // it only reads
 	var retryAt time.Time
 	failing := false
-	pollUntil(ctx, w.ends.cfg.Interval, func() bool {
+	w.ends.schedule.run(ctx, func() bool {
 		if time.Now().Before(retryAt) {
 			return false
 		}
@@ -134,6 +135,9 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 			w.ends.cfg.Logger.Warn("failed to probe source; staleness will grow", "err", err)
 		}
 		failing = err != nil
+		if failing || next.status.State != codecs.SourceConsuming {
+			w.ends.schedule.activate(activeAfterChange) // so that the recovery shows at once
+		}
 		return !wanted()
 	})
 }

@@ -1,0 +1,150 @@
+package views
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// idleReplica watches a sourceWorld with an IdleInterval of a second.
+type idleReplica struct {
+	*sourceWorld
+	replica *Replica
+	probes  atomic.Int64 // of the source and the input
+}
+
+// countedLog counts the probes of a log, each of which takes 2 ms.
+type countedLog struct {
+	sourceLog
+	probes *atomic.Int64
+}
+
+func (l countedLog) Probe(ctx context.Context) (*Probe, error) {
+	l.probes.Add(1)
+	p, err := l.sourceLog.Probe(ctx)
+	<-time.After(2 * time.Millisecond)
+	return p, err
+}
+
+// startIdle returns when 10 records were counted a minute and 900 ms ago.
+func startIdle(t *testing.T) *idleReplica {
+	t.Helper()
+	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
+	r := &idleReplica{sourceWorld: w, replica: &Replica{Counts: &Counts{}}}
+	r.count(10)
+	r.replica.Freshness = NewFreshness(FreshnessConfig{
+		Log: countedLog{worldInput{w}, &r.probes}, Logger: slog.New(slog.DiscardHandler), Positions: r.replica.positions, IdleInterval: time.Second,
+	})
+	w.sources = &Sources{
+		input: r.replica.Freshness, counts: r.replica.Counts.Snapshot, stallAfter: 30 * time.Second,
+		open: func(string) sourceLog { return countedLog{w, &r.probes} },
+	}
+	r.replica.Sources = w.sources
+	var running sync.WaitGroup
+	running.Go(func() { _ = r.replica.Freshness.Run(t.Context()) })
+	running.Go(func() { _ = w.sources.run(t.Context()) })
+	t.Cleanup(running.Wait)
+	w.after(time.Minute+900*time.Millisecond, 10, func() {})
+	return r
+}
+
+func (r *idleReplica) count(position int64) {
+	counts := &codecs.Counts{Sources: []string{"orders"}, Position: codecs.Position{TopicID: "input", Next: []int64{position}}}
+	r.replica.Counts.current.Store(&published{counts: counts})
+}
+
+// probesPerSecond returns the rate of probes of each topic in the next ten seconds.
+func (r *idleReplica) probesPerSecond() float64 {
+	r.probes.Store(0)
+	r.after(10*time.Second, 10, func() {})
+	return float64(r.probes.Load()) / 10 / 2
+}
+
+func TestIdleTopicsAreProbedOnceASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		require.InDelta(t, 1, r.probesPerSecond(), 0.01)
+		require.Equal(t, 900*time.Millisecond, r.after(0, 10, func() {}).Staleness, "the age of the last probe")
+	})
+}
+
+func TestAnyTroubleIsProbedFiveTimesASecond(t *testing.T) {
+	for name, change := range map[string]func(*sourceWorld){
+		"the input has unread records":  func(w *sourceWorld) { w.stable, w.high = 13, 13 },
+		"the source has unread records": func(w *sourceWorld) { w.ends = []int64{4, 9} },
+		"the source has no consumer":    func(w *sourceWorld) { w.unassigned = []int32{1} },
+		"the source is unreachable":     func(w *sourceWorld) { w.err = context.DeadlineExceeded },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := startIdle(t)
+				r.after(3*time.Second, 10, func() { change(r.sourceWorld) })
+				require.InDelta(t, 5, r.probesPerSecond(), 0.01)
+			})
+		})
+	}
+}
+
+func TestACountedEventEndsTheIdleProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		r.after(200*time.Millisecond, 10, func() {})
+
+		f := r.after(150*time.Millisecond, 13, func() {
+			r.ends, r.committed, r.stable, r.high = []int64{4, 9}, []int64{4, 9}, 13, 13
+			r.count(13)
+		})
+
+		require.Equal(t, []int64{4, 9}, f.Sources[0].Position.Next)
+		require.Equal(t, 50*time.Millisecond, f.Staleness)
+	})
+}
+
+func TestASmallMaxStalenessIsMetOnIdleTopics(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		request := func(maxStaleness time.Duration) (took, staleness time.Duration) {
+			began := time.Now()
+			r.replica.Refresh(t.Context(), maxStaleness)
+			return time.Since(began), r.after(0, 10, func() {}).Staleness
+		}
+		took, _ := request(10 * time.Second)
+		require.Zero(t, took)
+		require.InDelta(t, 1, r.probesPerSecond(), 0.01, "these probes suffice")
+
+		took, staleness := request(300 * time.Millisecond)
+		require.LessOrEqual(t, took, 3*time.Millisecond, "one probe")
+		require.LessOrEqual(t, staleness, 3*time.Millisecond)
+		for range 20 {
+			<-time.After(7130 * time.Millisecond)
+			took, staleness = request(300 * time.Millisecond)
+			require.Zero(t, took)
+			require.LessOrEqual(t, staleness, 300*time.Millisecond)
+		}
+
+		<-time.After(time.Minute)
+		require.InDelta(t, 1, r.probesPerSecond(), 0.01, "the client has gone")
+	})
+}
+
+func TestARequestWaitsOnlyBrieflyForAFailingProbe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		r.after(0, 10, func() { r.err = context.DeadlineExceeded })
+		began := time.Now()
+
+		r.replica.Refresh(t.Context(), 300*time.Millisecond)
+		r.replica.Refresh(t.Context(), 300*time.Millisecond)
+
+		require.Equal(t, 200*time.Millisecond, time.Since(began))
+		require.Equal(t, 1100*time.Millisecond, r.after(0, 10, func() {}).Staleness)
+	})
+}
