@@ -117,6 +117,20 @@ fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS.md (BENCHFLAGS)
 	go run ./e2e/bench -report BENCHMARKS.md $(BENCHFLAGS)
 
+.PHONY: bench-releases
+bench-releases: bin/0.4.0 bin/0.5.0 ## Compare a backlog with 0.4.0 and 0.5.0, and latency and an ordinary day with 0.5.0 (BENCHFLAGS)
+	go run ./e2e/bench -only throughput -systems ordinary,debezium -floors 0 -rounds 6 -more-rounds 0 -baseline bin/0.4.0,bin/0.5.0 $(BENCHFLAGS)
+	go run ./e2e/bench -only latency,day -timed deliverystat,company -day-systems notifying -day-rates 10 -baseline bin/0.5.0 $(BENCHFLAGS)
+
+# Benchmarks need a release as it was published, with its own profile.
+REVISION_0.4.0 := 5e38299
+REVISION_0.5.0 := 63e04dbb
+
+bin/0.4.0 bin/0.5.0:
+	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
+		git archive $(REVISION_$(@F)) | tar -x -C "$$tree"; \
+		go -C "$$tree" build -trimpath -pgo cmd/deliverystat/release.pgo -o $(abspath $@) ./cmd/deliverystat
+
 .PHONY: bench-short
 bench-short: ## Compare with Kafka Streams only, on a smaller backlog (BENCHFLAGS)
 	go run ./e2e/bench -only throughput,latency,recovery -systems processors,deliverystat,kafka-streams -timed deliverystat,kafka-streams \

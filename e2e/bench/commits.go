@@ -27,12 +27,13 @@ type commitCost struct {
 	largestRow       int // of that table; it has the past of the sources, and is written about once an hour
 }
 
-// commits measures the binary, and the baseline if there is one, with a source and without.
+// commits measures the binary, and the baselines, with a source and without.
 func (s *stage) commits(ctx context.Context, o options, r *results) error {
 	own := s.binary
 	defer func() { s.binary = own }()
 	for _, topic := range []string{"a source", "the input"} {
-		for _, s.binary = range slices.DeleteFunc([]replica.Binary{own, replica.Binary(o.baseline)}, func(b replica.Binary) bool { return b == "" }) {
+		for _, binary := range append([]string{string(own)}, o.baselines...) {
+			s.binary = replica.Binary(binary)
 			cost, err := s.commitCost(ctx, topic == "a source")
 			if err != nil {
 				return err
@@ -50,13 +51,14 @@ func (s *stage) commitCost(ctx context.Context, withSource bool) (cost commitCos
 		return cost, err
 	}
 	var one *service
+	flags := []string{"--dimensions=region", "--commit-interval=50ms"} // or each event would wait for a second
 	if withSource {
 		var through *sourced
-		if through, err = s.installSourced(ctx, topic, &shape{key: "past", profile: "name: past\nevent: {region: region}\n"}, "--dimensions=region"); err == nil {
+		if through, err = s.installSourced(ctx, topic, &shape{key: "past", profile: "name: past\nevent: {region: region}\n"}, flags...); err == nil {
 			one = through.service
 		}
 	} else {
-		one, err = s.install(ctx, topic, "--dimensions=region")
+		one, err = s.install(ctx, topic, flags...)
 	}
 	if err != nil {
 		return cost, err

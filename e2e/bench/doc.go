@@ -4,7 +4,7 @@
 // All systems run the same job on the same events: keep the latest event of each delivery by event time, and
 // count the deliveries per status. A result is valid only if the final counts are exact. Competitors use their
 // recommended settings. The systems take turns, each with its own topics and disk, so that background load
-// affects them equally.
+// affects them equally. Every other round has the opposite order.
 //
 // The input is simulated deliveries, as `deliverystat simulate` generates them. Deliveries start continuously,
 // change status several times and end in several ways; a quarter are still live at the end. As in real input, far
@@ -48,9 +48,13 @@
 //   - viewers: a probe requests plain counts at a fixed rate, while 700 keep-alive clients in another
 //     process request either plain counts or an aggregate query without a pause. Any response but
 //     200 within 15 s is a failure. This part and the previous one have their own input (population.go).
-//   - quiet: CPU time and TCP connections of an idle replica with one source, then the growth of the
-//     log segments while two replicas count 100 native events per second.
-//   - commits: a replica reads three weeks of backdated events, and then single events, each after the
+//   - day: a system counts a small backlog of company JSON, and then reads it at 100, 10 and 0 events per second, with
+//     current event times. deliverystat has a source, --notify and otherwise default settings. At each rate, CPU time,
+//     requests and the growth of the log segments are measured in one window, in which nothing queries the system. Requests are
+//     the TCP segments with data that ss reports for the connections to the brokers. Then probes are timed as in the part
+//     latency, while the rate stays the same; at 0 events per second, they are over a second apart. The broker's CPU time
+//     includes the benchmark's own producer and consumer.
+//   - commits: a replica with --commit-interval=50ms reads three weeks of backdated events, and then single events, each after the
 //     previous one is counted. The growth of its topics, and of Kafka's offset and transaction logs, is divided by their number.
 //   - recovery: a system is killed with kill -9, more events are produced, and it is timed from
 //     its restart until its counts are exact for all input. Wrong counts are final after 30 s without a
@@ -69,7 +73,7 @@
 //	go run ./e2e/bench -only=starts -rows=10000000
 //	go run ./e2e/bench -only=reread -reread-events=1000000
 //	go run ./e2e/bench -brokers=3
-//	go run ./e2e/bench -only=throughput,latency -systems=deliverystat -timed=deliverystat -baseline=bin/deliverystat-0.1.0
+//	go run ./e2e/bench -only=day -day-systems=notifying -baseline=bin/0.5.0    # a part of make bench-releases
 //
 // The cost of endings is measured separately, against a release without them (make bench-endings):
 //

@@ -32,6 +32,9 @@ type input struct {
 	began  int                    // deliveries of all markets so far
 	former map[string]int64       // expected counts of earlier markets
 	latest map[string]latestEvent // by delivery; only of a shape with days
+
+	// current dates each event at the moment at which it is generated, so that no delivery is stuck. It needs events in order.
+	current bool
 }
 
 type latestEvent struct {
@@ -77,6 +80,12 @@ func (in *input) next() (kafka.Record, error) {
 		r, _ = in.market.Next()
 	}
 	e := &r.Event
+	if in.current {
+		e.OccurredAt = time.Now().UnixNano()
+		if e.PromisedBy != 0 {
+			e.PromisedBy = e.OccurredAt + int64(time.Hour)
+		}
+	}
 	if in.shape.uuids {
 		e.DeliveryID, e.EventID = uuidOf(int(xxhash.Sum64String(e.DeliveryID))), uuidOf(int(xxhash.Sum64String(e.EventID)))
 	}

@@ -53,7 +53,7 @@ func (s *stage) latencies(ctx context.Context, o options, r *results) (err error
 func (s *stage) latency(ctx context.Context, o options, rate int, r *results) error {
 	first := len(r.latencies)
 	for round := range o.rounds {
-		for i, c := range o.timed {
+		for i, c := range inTurn(round, o.timed) {
 			took, err := try(ctx, c, func() ([]time.Duration, error) { return s.steady(ctx, c, rate, o.probes) })
 			if err != nil {
 				return fmt.Errorf("latency of %s at %d events/s: %w", c.name, rate, err)
@@ -104,7 +104,7 @@ func (s *stage) steady(ctx context.Context, c contestant, rate, probes int) (too
 		if err := pause(ctx, warm); err != nil {
 			return err
 		}
-		took, err = s.probe(ctx, sut, c.shape, topic, probes)
+		took, err = s.probe(ctx, sut, c.shape, topic, probes, probePause)
 		return err
 	})
 	if err := load.Wait(); err != nil {
@@ -135,18 +135,19 @@ func (s *stage) produceSteadily(ctx context.Context, topic string, in *input, ra
 }
 
 // probe produces n events of their own beside the load, and times each until the counts reflect it.
-func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, n int) ([]time.Duration, error) {
-	tick := time.NewTicker(probePause)
+func (s *stage) probe(ctx context.Context, sut system, of *shape, topic string, n int, every time.Duration) ([]time.Duration, error) {
+	tick := time.NewTicker(every)
 	defer tick.Stop()
 	var (
 		mu   sync.Mutex
 		took []time.Duration
 	)
 	probes, ctx := errgroup.WithContext(ctx)
-	for i := range n {
+	for range n {
 		<-tick.C
+		s.probes++
+		p := probe{status: "PROBE_" + strconv.Itoa(s.probes)}
 		probes.Go(func() error {
-			p := probe{status: "PROBE_" + strconv.Itoa(i)}
 			e := codecs.Event{DeliveryID: p.deliveryID(), EventID: p.status, OccurredAt: time.Now().UnixNano()}
 			r := of.record(&e, p.status)
 			r.Topic = topic

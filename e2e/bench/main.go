@@ -42,9 +42,9 @@ func run() int {
 }
 
 type options struct {
-	parts    []part
-	binary   string // "" to build one
-	baseline string // "" for none
+	parts     []part
+	binary    string // "" to build one
+	baselines []string
 
 	systems []contestant // of the throughput runs
 	timed   []contestant // of the latency and recovery runs
@@ -71,7 +71,9 @@ type options struct {
 	takeoverRows int
 	takeovers    int
 
-	quiet time.Duration
+	daySystems []contestant
+	dayRates   []int
+	dayWindow  time.Duration
 
 	live    int // deliveries of the dimensions runs
 	stores  []int
@@ -92,7 +94,7 @@ func parse(args []string) (o options, err error) {
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	only := flags.String("only", partNames(), "parts to run")
 	flags.StringVar(&o.binary, "binary", "", "binary of deliverystat to measure, instead of a build with the release flags")
-	flags.StringVar(&o.baseline, "baseline", "", "another binary of deliverystat, which takes part wherever ours with both roles does")
+	baselines := flags.String("baseline", "", "other binaries of deliverystat, separated by commas, which take part wherever ours with both roles does")
 	systems := flags.String("systems", "ordinary,company,pathway-ordinary,kafka-streams-ordinary,avro,debezium,deliverystat,pathway,kafka-streams,flink-mini-batch,goka", "throughput: who takes part, of "+keys(contestants))
 	timed := flags.String("timed", "deliverystat,company,kafka-streams,flink-mini-batch,goka", "latency, recovery: who takes part")
 	withFloors := flags.Uint("floors", 2, fmt.Sprintf("throughput: how many of the %d bare consumers take part", len(floors)))
@@ -105,7 +107,7 @@ func parse(args []string) (o options, err error) {
 		flags.Var((*ascending)(all), name, usage)
 	}
 	count(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
-	count(&o.rounds, "rounds", 3, "throughput, latency, viewers: rounds")
+	count(&o.rounds, "rounds", 3, "throughput, latency, viewers, day: rounds")
 	flags.IntVar(&o.moreRounds, "more-rounds", 2, "throughput: further rounds of the systems that read company JSON, which give the headline figures")
 	count(&o.events, "events", 1_000_000, "throughput, backlog: events")
 	count(&o.deliveries, "deliveries", 167_000, "throughput, backlog: deliveries")
@@ -123,7 +125,9 @@ func parse(args []string) (o options, err error) {
 	count(&o.viewedLive, "viewed", 60_000, "viewers: live deliveries")
 	count(&o.viewers, "viewers", 700, "viewers: clients")
 	count(&o.viewerProbes, "viewer-probes", 1000, "viewers: requests of the probe in each run, 200 per second")
-	flags.DurationVar(&o.quiet, "quiet", 10*time.Second, "quiet: how long an idle replica is measured, and two at 100 events/s")
+	daySystems := flags.String("day-systems", "notifying,kafka-streams-company,kafka-streams-company-slower", "day: who takes part")
+	list(&o.dayRates, "day-rates", []int{10, 100}, "day: events per second, beside none")
+	flags.DurationVar(&o.dayWindow, "day-window", 15*time.Second, "day: how long the costs are measured at each rate")
 	count(&o.killEvents, "kill-events", 300_000, "recovery: events that a system is killed in the middle of")
 	count(&o.kills, "kills", 1, "recovery: kills of each kind")
 	list(&o.rows, "rows", []int{100_000, 1_000_000, 10_000_000}, "starts: rows of the tables")
@@ -146,12 +150,16 @@ func parse(args []string) (o options, err error) {
 	if o.timed, err = choose(*timed); err != nil {
 		return o, err
 	}
-	if o.baseline != "" {
-		o.systems, o.timed = withBaseline(o.baseline, o.systems), withBaseline(o.baseline, o.timed)
+	if o.daySystems, err = choose(*daySystems); err != nil {
+		return o, err
 	}
+	if *baselines != "" {
+		o.baselines = strings.Split(*baselines, ",")
+	}
+	o.systems, o.timed, o.daySystems = o.withBaselines(o.systems), o.withBaselines(o.timed), o.withBaselines(o.daySystems)
 	switch {
-	case o.quiet < time.Second || o.trickle < time.Second:
-		err = errors.New("reading flags: -quiet and -trickle must be at least 1s; -only selects the parts")
+	case o.dayWindow < time.Second || o.trickle < time.Second:
+		err = errors.New("reading flags: -day-window and -trickle must be at least 1s; -only selects the parts")
 	case slices.Max(o.processors) > partitions:
 		err = fmt.Errorf("reading flags: -processors: at most %d, the number of partitions", partitions)
 	case slices.Max(o.stores) > o.live:
@@ -194,10 +202,15 @@ func (a *ascending) Set(list string) error {
 	return nil
 }
 
-// withBaseline lets the baseline follow each of its counterparts, because the machine's speed drifts within a round.
-func withBaseline(binary string, cs []contestant) (all []contestant) {
+// withBaselines lets the baselines follow each of their counterparts, because the machine's speed drifts within a round.
+func (o *options) withBaselines(cs []contestant) (all []contestant) {
 	for _, c := range cs {
-		if all = append(all, c); c.key == "deliverystat" || c.ours() && c.shape != direct {
+		all = append(all, c)
+		hasBothRoles := c.key == "deliverystat" || c.ours() && c.shape != direct
+		if !hasBothRoles {
+			continue
+		}
+		for _, binary := range o.baselines {
 			all = append(all, baseline(binary, c))
 		}
 	}

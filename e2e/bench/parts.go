@@ -24,7 +24,7 @@ var parts = []part{
 	{"reread", (*stage).rereads},
 	{"dimensions", (*stage).dimensions},
 	{"viewers", (*stage).viewers},
-	{"quiet", (*stage).lowTraffic},
+	{"day", (*stage).ordinaryDays},
 	{"commits", (*stage).commits},
 	{"recovery", (*stage).recoveries},
 	{"starts", (*stage).starts},

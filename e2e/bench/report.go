@@ -22,7 +22,7 @@ type results struct {
 
 	throughput []series[measurement]
 	latencies  []latency
-	quiet      []*quiet
+	days       []ordinaryDay
 	commits    []commitCost
 	recoveries []recovered
 	backlogs   []backlog
@@ -68,6 +68,7 @@ func (r *results) markdown() string {
 	for _, line := range r.missing {
 		fmt.Fprintf(&b, "\n%s\n", line)
 	}
+	r.writeDays(&b)
 	r.writeThroughput(&b)
 	r.writeRatios(&b)
 	r.writeLatencies(&b)
@@ -76,7 +77,6 @@ func (r *results) markdown() string {
 	r.writeViewers(&b)
 	r.writeBacklogs(&b)
 	r.writeRereads(&b)
-	r.writeQuiet(&b)
 	r.writeCommits(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)

@@ -22,9 +22,9 @@ type sourced struct {
 }
 
 // throughSource is deliverystat on a source of the given shape.
-func throughSource(key, name string, of *shape) contestant {
+func throughSource(key, name string, of *shape, flags ...string) contestant {
 	install := func(ctx context.Context, s *stage, topic string) (system, error) {
-		return s.installSourced(ctx, topic, of)
+		return s.installSourced(ctx, topic, of, flags...)
 	}
 	return contestant{key: key, name: "deliverystat, " + name, install: install, shape: of}
 }
@@ -36,12 +36,18 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape, fla
 		return nil, fmt.Errorf("writing a profile: %w", err)
 	}
 	source := "--sources=" + topic + "=" + profile
-	flags = append(flags, source)
+	flags = append(slices.Clone(flags), source)
 	if of.profile == companyProfile {
 		flags = append(flags, "--dimensions=region")
 	}
-	if err := s.command(ctx, "topics", "create", "--topic-prefix="+prefix, source,
-		"--partitions="+strconv.Itoa(partitions), "--replication-factor="+strconv.Itoa(s.brokers), "--allow-unsafe"); err != nil {
+	create := []string{
+		"topics", "create", "--topic-prefix=" + prefix, source,
+		"--partitions=" + strconv.Itoa(partitions), "--replication-factor=" + strconv.Itoa(s.brokers), "--allow-unsafe",
+	}
+	if slices.Contains(flags, "--notify") {
+		create = append(create, "--notify")
+	}
+	if err := s.command(ctx, create...); err != nil {
 		return nil, err
 	}
 	if of.days > 0 {

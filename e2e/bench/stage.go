@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"deliverystat/e2e/broker"
@@ -30,6 +32,7 @@ type stage struct {
 	binary  replica.Binary
 	brokers int // which is the replication factor as well
 	runs    int
+	probes  int      // sent so far
 	env     []string // of new replicas
 
 	registry *httptest.Server
@@ -177,4 +180,22 @@ func awaitIdle(ctx context.Context, r *replica.Replica) error {
 		before = u.CPU
 		return idle, err
 	})
+}
+
+func pause(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}
+
+// inTurn yields the participants of a round with their indexes. Every other round has the opposite order, because a
+// run inherits some work of the broker from the run before it, and the machine's speed drifts.
+func inTurn[T any](round int, participants []T) iter.Seq2[int, T] {
+	if round%2 == 1 {
+		return slices.Backward(participants)
+	}
+	return slices.All(participants)
 }

@@ -58,8 +58,13 @@ var contestants = []contestant{
 	throughSource("company", "company JSON", companyShape),
 	throughSource("debezium", "Debezium change events", changeShape),
 	throughSource("avro", "company events as Avro", avroShape),
-	onOrdinaryDays(against("pathway-ordinary", "Pathway 0.33, company JSON, six days", peers.Nested(peers.Pathway))),
-	onOrdinaryDays(against("kafka-streams-ordinary", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days", peers.Nested(peers.KafkaStreams))),
+	throughSource("notifying", "`--notify`", companyShape, "--notify"),
+	against("pathway-ordinary", "Pathway 0.33, company JSON, six days", peers.Nested(peers.Pathway)).reading(ordinaryShape),
+	against("kafka-streams-ordinary", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days", peers.Nested(peers.KafkaStreams)).reading(ordinaryShape),
+	against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`", peers.Nested(peers.KafkaStreams)).reading(companyShape),
+	// An event waits for three commits there, so this interval gives about the latency that deliverystat has at 10 events/s.
+	against("kafka-streams-company-slower", "the same, `commit.interval.ms=300`",
+		peers.With("commit.interval.ms=300", peers.Nested(peers.KafkaStreams))).reading(companyShape),
 	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway),
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false)),
@@ -84,8 +89,8 @@ func against(key, name string, build builder) contestant {
 	return contestant{key, name, installPeer(once), once, direct}
 }
 
-func onOrdinaryDays(c contestant) contestant {
-	c.shape = ordinaryShape
+func (c contestant) reading(of *shape) contestant {
+	c.shape = of
 	return c
 }
 

@@ -76,7 +76,7 @@ func (s *stage) throughput(ctx context.Context, o options, r *results) error {
 	}
 	all := make([]series[measurement], len(entrants))
 	for round := range o.rounds + o.moreRounds {
-		for i, e := range entrants {
+		for i, e := range inTurn(round, entrants) {
 			if round >= o.rounds && e.shape != ordinaryShape && e.shape != companyShape {
 				continue
 			}

@@ -84,9 +84,14 @@ func KafkaStreams(ctx context.Context, cache string) (Peer, error) {
 // Nested makes Kafka Streams or Pathway read company events, which are keyed by order and have their
 // fields at shipment.id, shipment.state.code and shipment.state.changedAt.
 func Nested(build func(ctx context.Context, cache string) (Peer, error)) func(ctx context.Context, cache string) (Peer, error) {
+	return With("nested=true", build)
+}
+
+// With gives a peer one more setting, as name=value.
+func With(setting string, build func(ctx context.Context, cache string) (Peer, error)) func(ctx context.Context, cache string) (Peer, error) {
 	return func(ctx context.Context, cache string) (Peer, error) {
 		p, err := build(ctx, cache)
-		p.settings = append(p.settings, "nested=true")
+		p.settings = append(p.settings, setting)
 		return p, err
 	}
 }

@@ -3,7 +3,6 @@ package process
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -74,31 +73,4 @@ func (p *Process) line(file, name string) (int64, error) {
 		}
 	}
 	return 0, fmt.Errorf("%s has no %s", file, name)
-}
-
-// Connections counts the established TCP connections of a running process to the ports of addresses.
-func (p *Process) Connections(addresses []string) (int, error) {
-	const established = "01"
-	ports, sockets := map[string]bool{}, map[string]bool{}
-	for _, address := range addresses {
-		port, err := strconv.Atoi(address[strings.LastIndexByte(address, ':')+1:])
-		if err != nil {
-			return 0, fmt.Errorf("reading the port of %s: %w", address, err)
-		}
-		ports[fmt.Sprintf("%04X", port)] = true
-	}
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", p.PID())) // the pattern is valid
-	for _, file := range files {
-		target, _ := os.Readlink(file) // it may be closed by now
-		sockets[target] = true
-	}
-	table, err := p.proc("net/tcp")
-	n := 0
-	for line := range strings.Lines(table) {
-		f := strings.Fields(line)
-		if _, port, _ := strings.Cut(f[2], ":"); ports[port] && f[3] == established && sockets["socket:["+f[9]+"]"] {
-			n++
-		}
-	}
-	return n, err
 }

@@ -19,8 +19,5 @@ func (p *Process) Usage() (Usage, error) {
 	return Usage{}, errors.New("reading the usage of a process: only known on linux")
 }
 
-// Connections is known on Linux only.
-func (p *Process) Connections([]string) (int, error) { return 0, errors.ErrUnsupported }
-
 // RSS is known on Linux only.
 func (p *Process) RSS() (int64, error) { return 0, errors.ErrUnsupported }
