@@ -81,7 +81,7 @@ type release struct{ number, revision string }
 // releases returns the rows of the changelog's table.
 func releases(t *testing.T, changelog string) (all []release) {
 	t.Helper()
-	for _, row := range regexp.MustCompile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `([0-9a-f]{7})` \\|$").FindAllStringSubmatch(changelog, -1) {
+	for _, row := range regexp.MustCompile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `([0-9a-f]{7,})` \\|$").FindAllStringSubmatch(changelog, -1) {
 		all = append(all, release{row[1], row[2]})
 	}
 	require.NotEmpty(t, all)
