@@ -194,7 +194,9 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	h.addRow(row)
 	h.place()
 	h.sort()
-	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return !slices.Contains(s.Dimensions, a.attribute) })
+	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool {
+		return !slices.Contains(s.Dimensions, a.attribute)
+	})
 	// Whether a delete yields depends on the event just before it, and so does the place of a report.
 	hasDelete := slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
 		return isDelete(&c.Correction)

@@ -23,7 +23,8 @@ type StreamTime struct {
 	InputStart   int64 // as in codecs.Endings
 }
 
-// NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers it.
+// NoRecordYet is the InputStart of a table whose input has lost its oldest records, until [StreamTime.Record] lowers
+// it.
 const NoRecordYet = math.MaxInt64
 
 // BegunAt names the entry of codecs.Progress.Described with the wall clock time at which such a table began.
@@ -107,7 +108,8 @@ func (s *Settings) liveOrAbandonedState(row *codecs.Row, at StreamTime) RowState
 	return RowState{Status: row.Winner.Status, ClosedAt: codecs.None, Due: end}
 }
 
-// AbandonsAt returns the stream time after which a live delivery is abandoned, given its [ActiveAt]; math.MaxInt64 if never.
+// AbandonsAt returns the stream time after which a live delivery is abandoned, given its [ActiveAt]; math.MaxInt64 if
+// never.
 func (s *Settings) AbandonsAt(active int64) int64 {
 	if s.AbandonAfter == 0 {
 		return math.MaxInt64

@@ -20,7 +20,8 @@ func scheduledBy(e *codecs.Event) (scheduled codecs.Scheduled, some bool) {
 	}, e.PromisedBy != 0 || e.StartsAt != 0
 }
 
-// compareScheduled orders the events that have stated times. Of two events that only their IDs would order, the later time wins.
+// compareScheduled orders the events that have stated times. Of two events that only their IDs would order, the later
+// time wins.
 func (s *Settings) compareScheduled(a, b codecs.Scheduled) int {
 	keyA, keyB := a.Key(), b.Key()
 	return cmp.Or(s.compareOccurrence(&keyA, &keyB), cmp.Compare(a.PromisedBy, b.PromisedBy), cmp.Compare(a.StartsAt, b.StartsAt))
@@ -76,7 +77,8 @@ func pruned(schedule codecs.Schedule) codecs.Schedule {
 	return schedule
 }
 
-// splitSchedule returns the schedule of the delivery that starts at an order time, and leaves that of the earlier ones in h.
+// splitSchedule returns the schedule of the delivery that starts at an order time, and leaves that of the earlier ones
+// in h.
 func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
 	slices.SortFunc(h.schedule, func(a, b codecs.Scheduled) int {
 		return cmp.Or(h.comparePlaced(h.settings, a.Key(), b.Key()), h.settings.compareScheduled(a, b))
@@ -96,7 +98,8 @@ func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
 // ActiveAt returns the time from which --abandon-after runs: the latest event time, or the start if that is later.
 func ActiveAt(row *codecs.Row) int64 { return max(MaxEventTime(row), row.Schedule.Times().StartsAt) }
 
-// LastEventAt returns the latest event time of a delivery, apart from a correction that only keeps it from being abandoned.
+// LastEventAt returns the latest event time of a delivery, apart from a correction that only keeps it from being
+// abandoned.
 func LastEventAt(row *codecs.Row) int64 {
 	if row.Corrections != "" {
 		if c := row.Correction(); c != nil && !c.LastEventAt.IsZero() {

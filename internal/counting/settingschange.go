@@ -21,8 +21,8 @@ type SettingsChange struct {
 }
 
 // ChangeOf compares s with the newest settings in the checkpoint rows of a table, which are nil where a partition
-// has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics version of s.
-// For a semantics version that it does not know, it returns an error that wraps a *SettingsError.
+// has none. It returns nil if they are equal. With accept, or if the change needs that flag, it includes the semantics
+// version of s. For a semantics version that it does not know, it returns an error that wraps a *SettingsError.
 func (s *Settings) ChangeOf(rows []*codecs.Progress, accept bool) (*SettingsChange, error) {
 	row, entries, err := NewestRow(rows)
 	if row == nil {
@@ -36,7 +36,8 @@ func (s *Settings) ChangeOf(rows []*codecs.Progress, accept bool) (*SettingsChan
 			return nil, fmt.Errorf("the table has semantics version %d, which this release does not know and no flag opens: "+
 				"run the release that wrote it, or a later one (%w)", version, s.CheckSettings(other.Settings))
 		}
-		if other.SettingsLog == "" && s.CheckSettings(other.Settings) != nil { // an older release has written other settings since
+		// An older release has written other settings since.
+		if other.SettingsLog == "" && s.CheckSettings(other.Settings) != nil {
 			row, entries = other, nil
 		}
 	}
@@ -187,7 +188,8 @@ func (c *SettingsChange) addNames(was, is *codecs.Lifecycle, version codecs.Rule
 				case was.Name(from) == is.Name(to):
 				case from == codecs.Unknown:
 					c.add("UNKNOWN deliveries whose status is now listed get that status", 0)
-					// UNKNOWN is live too. Any other name may repeat a status or end a delivery, also in an event that is not the latest.
+					// UNKNOWN is live too. Any other name may repeat a status or end a delivery, also in an event that
+					// is not the latest.
 					c.Reread = c.Reread || existed || is.Terminal(to)
 				case !exact: // rows have only the name that it was a spelling of
 					c.add(fmt.Sprintf("new events sent as %q count as %s, and no longer as %s", name, is.Name(to), was.Name(from)), needsFlag|needsReread)

@@ -137,7 +137,8 @@ func (s *Settings) Inherit(former *Settings, at StreamTime) StreamTime {
 		at.EndingsUntil = AddDuration(at.EndingsUntil, max(0, s.Lateness-former.Lateness)+max(0, s.TerminalSkew-former.TerminalSkew))
 	}
 	if former.HasEndings() && (s.TerminalSkew > former.TerminalSkew || s.Lifecycle.Version() != former.Lifecycle.Version()) {
-		at.Reach = AddDuration(at.Reach, s.TerminalSkew) // order times grow, and an expired ending may be deleted already
+		// Order times grow, and an expired ending may be deleted already.
+		at.Reach = AddDuration(at.Reach, s.TerminalSkew)
 	}
 	return at
 }
