@@ -6,23 +6,24 @@ import (
 	"deliverystat/codecs"
 )
 
-// The events of some feeds are always old, for example those of a poller. Such a feed is behind only as far as its events
-// are older than usual.
+// The events of some feeds are always old, for example those of a poller. Such a feed is behind only as far as its
+// events are older than usual.
 
-// silentSince returns the time from which events are missing: that of the last record, or an earlier one while the events
-// are older than they usually are at that time of day.
+// silentSince returns the time from which events are missing: that of the last record, or an earlier one while the
+// events are older than they usually are at that time of day.
 func silentSince(f *codecs.Feed) int64 {
-	var w window
-	w.fill(f, f.Last)
+	var b baseline
+	b.fill(f, f.Last)
 	var greatest int64
-	for _, period := range w.periods {
-		greatest = max(greatest, w.ageAt(f.Last-period))
+	for _, period := range b.periods {
+		greatest = max(greatest, b.ageAt(f.Last-period))
 	}
-	age := -usual(w.periods, func(period int64) int64 { // negated, because of two periods the higher age is the cautious one
-		if w.eventsAt(f.Last-period) == 0 { // it may have been a holiday
+	// Negated, because of two periods the higher age is the cautious one.
+	age := -usual(b.periods, func(period int64) int64 {
+		if b.eventsAt(f.Last-period) == 0 { // it may have been a holiday
 			return -greatest
 		}
-		return -w.ageAt(f.Last - period)
+		return -b.ageAt(f.Last - period)
 	})
 	// The margin is for rejected events, which lower the mean.
 	age += age / 4
@@ -32,33 +33,34 @@ func silentSince(f *codecs.Feed) int64 {
 	return min(f.Last, f.Newest+age)
 }
 
-// ageAt returns the greatest mean age of the last few hours with events. The hour of that time alone may be mostly after an
-// opening, or be another one with daylight saving time.
-func (w *window) ageAt(at int64) (greatest int64) {
-	for i, left := at/hour+1-w.base, 4; i >= 0 && left > 0; i-- {
-		if h := &w.hours[i]; h.events > 0 {
+// ageAt returns the greatest mean age of the last few hours with events. The hour of the time alone is not enough:
+// most of that hour may lie after an opening, or daylight saving time may have shifted the hours.
+func (b *baseline) ageAt(at int64) (greatest int64) {
+	for i, left := at/hour+1-b.base, 4; i >= 0 && left > 0; i-- {
+		if h := &b.hours[i]; h.events > 0 {
 			greatest, left = max(greatest, h.age/h.events*second), left-1
 		}
 	}
 	return greatest
 }
 
-// completeUntil returns the time up to which a feed has sent what it usually has by then. w ends near its last record.
-// Rejected events have no time, and prove nothing.
-func (w *window) completeUntil(f *codecs.Feed) int64 {
-	return min(f.Last, f.Newest-f.Unproved+w.usualAge())
+// completeUntil returns the time up to which a feed has sent what it usually has sent by then. The baseline must end
+// near the last record of the feed. Rejected events have no event time, so they do not advance the result.
+func (b *baseline) completeUntil(f *codecs.Feed) int64 {
+	return min(f.Last, f.Newest-f.Unproved+b.usualAge())
 }
 
-// usualAge returns how old the newest event usually is at the end of w. Unlike [silentSince], it must not err towards a high
-// age, or notifications would be ahead of a backlog. So it does not use the mean, which a few late events raise.
-func (w *window) usualAge() int64 {
+// usualAge returns how old the newest event usually is at the end of the baseline. Unlike [silentSince], usualAge must
+// not err towards a high age, or notifications would be sent ahead of a backlog. So it does not use the mean age,
+// which a few late events raise.
+func (b *baseline) usualAge() int64 {
 	step := day // the age can depend on the time of day, as when devices upload at night
-	if len(w.periods) == 0 {
+	if len(b.periods) == 0 {
 		step = hour
 	}
 	var ages []int64
-	for at := w.end - step; at/hour >= w.base; at -= step {
-		h := w.hourOf(at)
+	for at := b.end - step; at/hour >= b.base; at -= step {
+		h := b.hourOf(at)
 		switch {
 		case h.newest != 0:
 			ages = append(ages, h.last-h.newest)

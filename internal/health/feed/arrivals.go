@@ -41,8 +41,9 @@ func fieldNumber(name string) int {
 	return -1
 }
 
-// Gained returns what an event adds to the row of its delivery, which is nil for a new one. Events are no measure, because
-// a producer may send a field with the first, with a later one or with all.
+// Gained returns the fields that an event adds to the row of its delivery. row is nil for a new delivery.
+// Fields are counted once per delivery and not per event, because a producer may send a field with the first event,
+// with a later event or with all events.
 func Gained(row *codecs.Row, e *codecs.Event) (gained Fields) {
 	for a := range e.Attributes {
 		if e.Attributes[a] != "" && (row == nil || row.Attributes[a].Value == "") {
@@ -77,18 +78,21 @@ func Counting(e *codecs.Event, dimensions []codecs.Attribute) Fields {
 func (f Fields) Names() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for field := range numFields {
-			if f>>field&1 != 0 && !yield(fieldName(field)) {
+			if f>>field&1 == 0 {
+				continue
+			}
+			if !yield(fieldName(field)) {
 				return
 			}
 		}
 	}
 }
 
-// GainHour returns the hour in which the gains of an event count, or false if that is too long ago. It is that of the event
-// time, because the record of a republished event no longer has the timestamp of its source.
+// GainHour returns the hour in which the gains of an event count, or false if that hour is too long ago. It is the
+// hour of the event time, because the record of a republished event no longer has the timestamp of its source.
 func GainHour(e *codecs.Event, at int64) (int64, bool) {
 	occurred := min(at, millis(e.OccurredAt))
-	return occurred / hour, at-occurred < pastHours*hour
+	return occurred / hour, at-occurred < baselineHours*hour
 }
 
 // CountGains counts the result of [Gained].
@@ -99,7 +103,8 @@ func CountGains(a *codecs.Arrivals, gained Fields) {
 	}
 }
 
-// maxAge keeps a few changes of very old rows from making it usual that events are hours old.
+// maxAge limits the age that one event adds to the mean. Otherwise a few changes of very old database rows would
+// make it look usual that events are hours old.
 const maxAge = day
 
 // Count counts an event of the system of record, whose record has the timestamp at.
@@ -135,7 +140,8 @@ func Add(a, other *codecs.Arrivals) {
 }
 
 func addCounts(a, other *codecs.Arrivals) {
-	a.Events, a.Slots, a.Age, a.Deliveries = a.Events+other.Events, a.Slots|other.Slots, a.Age+other.Age, a.Deliveries+other.Deliveries
+	a.Events, a.Slots = a.Events+other.Events, a.Slots|other.Slots
+	a.Age, a.Deliveries = a.Age+other.Age, a.Deliveries+other.Deliveries
 	a.Last, a.Newest = max(a.Last, other.Last), max(a.Newest, other.Newest)
 	a.Late, a.Live = a.Late+other.Late, max(a.Live, other.Live)
 	for field := range numFields {
@@ -146,9 +152,11 @@ func addCounts(a, other *codecs.Arrivals) {
 	a.UnreadableClosings += other.UnreadableClosings
 }
 
-// Shorten removes what [Of] can restore from the arrivals of an activity. At low traffic, each event has one of its own.
+// Shorten removes from the arrivals of an activity what [Of] can restore. That matters at low traffic, where each
+// event has an activity of its own.
 func Shorten(a *codecs.Activity) {
-	if arrivals := &a.Arrivals; arrivals.Published == 0 && arrivals.Last == a.Last && arrivals.Events == a.Events {
+	arrivals := &a.Arrivals
+	if arrivals.Published == 0 && arrivals.Last == a.Last && arrivals.Events == a.Events {
 		if arrivals.Newest != 0 {
 			arrivals.Newest -= a.Last + 1
 		}
@@ -163,8 +171,10 @@ func Shorten(a *codecs.Activity) {
 // during a rollout.
 func Of(a *codecs.Activity) codecs.Arrivals {
 	arrivals := a.Arrivals
-	if arrivals.Hour = a.Start; arrivals.Last == 0 && arrivals.Published == 0 {
-		if arrivals.Events, arrivals.Last = a.Events, a.Last; a.Events > 0 { // reread reports Last alone
+	arrivals.Hour = a.Start
+	if arrivals.Last == 0 && arrivals.Published == 0 {
+		arrivals.Events, arrivals.Last = a.Events, a.Last
+		if a.Events > 0 { // reread reports Last without events
 			arrivals.Slots |= slotBit(a.First) | slotBit(a.Last)
 		}
 		if arrivals.Newest < 0 {

@@ -6,18 +6,18 @@ const backlogOf = 3
 // A pause was an outage if late events make up a tenth of what it usually has. A feed that is closed has none.
 const outageOf = 10
 
-// minPart is the least that a part usually has, because fewer events vary too much.
+// minPart is the least number of expected events in a part that is judged alone. Smaller numbers vary too much.
 const minPart = 75
 
-// part is a part of a pause.
-type part struct {
+// pausePart is an hour or more of a pause, with the events that it usually has and those that have arrived late.
+type pausePart struct {
 	from           int64
 	expected, late float64
 }
 
-// parts divides the whole slots of a pause up to a time into hours. later includes the hours since the pause, and age is the
-// usual age of the events.
-func (s *stretch) parts(later *window, until, age int64) (all []part) {
+// parts divides the whole slots of a pause up to a time into hours. later includes the hours since the pause, and age
+// is the usual age of the events.
+func (s *stretch) parts(later *baseline, until, age int64) (all []pausePart) {
 	first, end := (s.end/slot+1)*slot, until/slot*slot
 	shift := (age + hour/2) / hour * hour // late events count by their event times
 	ordinary := float64(min(later.hourOf(s.end-shift-hour).late, later.hourOf(s.end-shift-2*hour).late))
@@ -31,26 +31,26 @@ func (s *stretch) parts(later *window, until, age int64) (all []part) {
 			return sum
 		})
 		outside := ordinary * float64(hour-(to-from)) / float64(hour) // the late events of the rest of that hour
-		all = append(all, part{from, expected, max(0, float64(later.hourOf(from-shift).late)-outside)})
+		all = append(all, pausePart{from, expected, max(0, float64(later.hourOf(from-shift).late)-outside)})
 		total += expected
 	}
 	if len(all) == 0 {
 		return nil
 	}
 	all[0].from = s.end
-	if total == 0 { // the past has no such day, so the first hour is expected to be like the one before
+	if total == 0 { // the baseline has no such day, so the first hour is expected to be like the one before
 		for before := slot; before <= min(hour, end-first); before += slot {
 			all[0].expected += s.eventsAt(s.end - before)
 		}
 	}
 	if !s.regularlyBusy() { // a batch has the events of the whole pause, whenever it is usually sent
-		return []part{joined(all)}
+		return []pausePart{joined(all)}
 	}
 	return all
 }
 
-func joined(parts []part) part {
-	whole := part{from: parts[0].from}
+func joined(parts []pausePart) pausePart {
+	whole := pausePart{from: parts[0].from}
 	for _, p := range parts {
 		whole.expected, whole.late = whole.expected+p.expected, whole.late+p.late
 	}
@@ -58,7 +58,7 @@ func joined(parts []part) part {
 }
 
 // firstUnfilled returns the start of the first part that has had no backlog. It joins parts that are too small.
-func firstUnfilled(parts []part) (from int64, found bool) {
+func firstUnfilled(parts []pausePart) (from int64, found bool) {
 	for len(parts) > 0 {
 		n, remaining := 0, joined(parts).expected
 		for taken := 0.0; n < len(parts) && (taken < minPart || remaining < minPart); n++ {

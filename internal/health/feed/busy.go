@@ -5,16 +5,18 @@ import (
 	"time"
 )
 
-// A feed is busy if three quarters of its slots have events. Otherwise its ordinary gaps are too long to wait for its next
-// event. busy_test.go measures these values.
+// A feed is busy if three quarters of its slots have events. The ordinary pauses of any other feed are too long to
+// wait for its next event. busy_test.go measures these values.
 
 func isBusy(filled, length int64) bool { return 4*filled >= 3*length }
 
-// usuallyBusy reports whether the past expects the next event within minutes at a time.
+// usuallyBusy reports whether the baseline expects the next event within minutes of a time. That has two conditions:
 //
-// The feed must not usually be quiet in the hour around that time, and must usually be busy for two hours. The second is also
-// judged where the stretch begins, because the result must not change during an outage only because the compared weeks had a
-// few empty slots.
+//   - The feed usually has events in more than a third of the hour around that time.
+//   - The feed is usually busy for two hours around that time, or around the start of the stretch.
+//
+// The start of the stretch counts too, so that a few empty slots in the compared weeks do not change the result in
+// the middle of an outage.
 func (s *stretch) usuallyBusy(at int64) bool {
 	if s.usuallyFilled(at-hour/2, hour) <= hour/3 {
 		return false
@@ -29,8 +31,9 @@ func (s *stretch) usuallyBusy(at int64) bool {
 	return false
 }
 
-// usuallyFilled returns how much of a length of time is usually in slots with events. Opening hours follow the local time, or
-// a feed would be awaited for an hour after daylight saving time has changed.
+// usuallyFilled returns how much of a span of time usually lies in slots with events. The comparison follows the
+// local time, as opening hours do. Otherwise a feed would be awaited for an hour after each change of daylight
+// saving time.
 func (s *stretch) usuallyFilled(from, length int64) int64 {
 	offset := func(at int64) int64 {
 		_, seconds := time.UnixMilli(at).In(s.zone).Zone()
@@ -48,10 +51,10 @@ func (s *stretch) usuallyFilled(from, length int64) int64 {
 }
 
 // busyBefore returns for how long the feed had been busy at a time, up to maxInterruption. It needs no earlier days.
-func (w *window) busyBefore(at int64) (longest int64) {
+func (b *baseline) busyBefore(at int64) (longest int64) {
 	var filled int64
 	for length := slot; length <= maxInterruption; length += slot {
-		if w.eventsAt(at-length+slot) > 0 {
+		if b.eventsAt(at-length+slot) > 0 {
 			filled += slot
 		}
 		if isBusy(filled, length) {
@@ -61,13 +64,14 @@ func (w *window) busyBefore(at int64) (longest int64) {
 	return longest
 }
 
-// regularlyBusy reports whether the feed is busy for at least three hours on at least every other day. A batch is shorter.
-func (w *window) regularlyBusy() bool {
+// regularlyBusy reports whether the feed is busy for at least three hours on at least every other day. A batch is
+// shorter.
+func (b *baseline) regularlyBusy() bool {
 	var days int64
-	for end := w.end; end > w.first; end -= day {
+	for end := b.end; end > b.first; end -= day {
 		busyHours := 0
 		for at := end; at > end-day; at -= hour {
-			if isBusy(int64(bits.OnesCount64(uint64(w.hourOf(at).slots)))*slot, hour) {
+			if isBusy(int64(bits.OnesCount64(uint64(b.hourOf(at).slots)))*slot, hour) {
 				busyHours++
 			}
 		}
@@ -75,5 +79,5 @@ func (w *window) regularlyBusy() bool {
 			days++
 		}
 	}
-	return days > 0 && 2*days*day >= w.end-w.first
+	return days > 0 && 2*days*day >= b.end-b.first
 }

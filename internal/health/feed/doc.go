@@ -1,20 +1,25 @@
-// Package feed notices that a topic has stopped or changed, by comparing it with its own past. It does no I/O, and never
-// affects a row or a count.
+// Package feed notices that a topic has stopped or changed, by comparing the topic with its baseline: what it has
+// sent in each hour of the last three weeks. The package does no I/O, and never affects a row or a count.
 //
 // Events are counted by hour as [codecs.Arrivals] where they are read, and travel with the activity of package ledger.
 // count-per-status sums them in a [Recorder] for each topic, which also finds the fields that have gone missing.
+// The baseline is stored in two parts, Past and Recent of [codecs.Feed]. Each hour also says which of its slots of
+// five minutes had events.
 //
-// Whether a topic has stopped depends on the wall clock and on the working days, so each reader judges that itself. [Judge]
-// returns the one state of a topic that the notifications, the board, the warnings and the alerts share. [Gaps] applies the same
-// rules to the earlier pauses of the topic, and returns those for which no backlog has arrived.
+// Whether a topic has stopped depends on the wall clock and on the working days, so each reader judges that itself.
+// [Judge] returns the one state of a topic that the notifications, the board, the warnings and the alerts share.
+// [Gaps] applies the same rules to the earlier pauses of the topic, and returns those for which no backlog has arrived.
 //
 // A judgment answers five questions, each in its own file:
 //
-//  1. What does the topic usually send at this time? The median of up to three earlier weeks or days says that (past.go).
-//  2. Since when are events missing? That allows for the usual age of the events (age.go).
-//  3. Is that pause longer than the past explains? Then the topic is silent (silence.go).
-//  4. Is the next event due within minutes (busy.go)? Then the topic is awaited, and after 25 minutes interrupted (status.go).
-//  5. Has the topic paused at this time of day recently? Then it has new opening hours, and 3 and 4 leave those out (hours.go).
+//  1. What does the topic usually send at this time? That is the median of up to three earlier weeks or days
+//     (baseline.go).
+//  2. Since when are events missing? The answer allows for the usual age of the events (age.go).
+//  3. Is that pause longer than the baseline explains? Then the topic is silent (silence.go).
+//  4. Is the next event due within minutes (busy.go)? Then the topic is awaited, and after 25 minutes interrupted
+//     (status.go).
+//  5. Has the topic paused at this time of day recently? Then the topic has new opening hours, and questions 3 and 4
+//     leave out the closed hours (hours.go).
 package feed
 
 import "time"
@@ -28,8 +33,8 @@ const (
 	day    = 24 * hour
 	week   = 7 * day
 
-	// pastHours covers the three weeks that are compared, and the hours around their start.
-	pastHours = 22 * 24
+	// baselineHours covers the three weeks that are compared, and the hours around their start.
+	baselineHours = 22 * 24
 )
 
 func nanos(at int64) int64  { return at * int64(time.Millisecond) }

@@ -17,8 +17,8 @@ type Gap struct {
 	outage bool // a part of a backlog shows that the feed was not closed
 }
 
-// Gaps returns the gaps in the past of f, the oldest first. They are derived anew at each call, so they do not depend on the
-// order in which the partitions of a backlog are read. The zone and the calendar are as for [Judge].
+// Gaps returns the gaps in the baseline of f, the oldest first. They are derived anew at each call, so they do not
+// depend on the order in which the partitions of a backlog are read. The zone and the calendar are as for [Judge].
 func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all []Gap) {
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
 	var began, resumed int64
@@ -35,7 +35,9 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 			continue
 		}
 		gap.Began = began
-		gap.Silent = gap.Silent && !whole.isNewClosing(pause, to)
+		if gap.Silent {
+			gap.Silent = !whole.isNewClosing(pause, to)
+		}
 		all = append(all, gap)
 	}
 	return all
@@ -55,21 +57,23 @@ func Digest(f *codecs.Feed) (sum int64) {
 	return sum
 }
 
-// pauses yields the start and the end of each time without records that may have been an interruption, from a time on. Within
-// a slot, only the time of the last record of an hour is known.
-func (w *window) pauses(since int64) iter.Seq2[int64, int64] {
+// pauses yields the start and the end of each pause after since that is long enough to be an interruption. The times
+// are only as exact as slots, except for the last record of each hour, whose time is stored.
+func (b *baseline) pauses(since int64) iter.Seq2[int64, int64] {
 	return func(yield func(from, to int64) bool) {
 		var previous int64
-		for at := max(since, w.first) / slot * slot; at <= w.end; at += slot {
-			if w.hourOf(at).slots&slotBit(at) == 0 {
+		for at := max(since, b.first) / slot * slot; at <= b.end; at += slot {
+			if b.hourOf(at).slots&slotBit(at) == 0 {
 				continue
 			}
-			from, last := MiddleOfSlot(previous), w.hourOf(previous).last
+			from, last := MiddleOfSlot(previous), b.hourOf(previous).last
 			if last/slot == previous/slot {
 				from = last
 			}
-			if previous != 0 && at-previous >= minSilence && !yield(from, at) {
-				return
+			if previous != 0 && at-previous >= minSilence {
+				if !yield(from, at) {
+					return
+				}
 			}
 			previous = at
 		}
@@ -81,8 +85,8 @@ func (s *stretch) pause(from, to int64) *stretch {
 	return newStretch(s.feed, from, time.UnixMilli(to+slot/2).In(s.zone), s.calendar)
 }
 
-// isNewClosing reports whether new opening hours explain the silence of a pause. Such a pause is a gap too, but no cause for
-// another warning. isNewClosing sets those hours in the pause.
+// isNewClosing reports whether new opening hours explain the silence of a pause. Such a pause is still a gap, but
+// causes no further warning. isNewClosing also sets pause.closed to those hours.
 func (s *stretch) isNewClosing(pause *stretch, to int64) bool {
 	pause.closed = pause.recentlyClosed(pause.end)
 	if len(pause.closed) == 0 {
@@ -105,7 +109,7 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 	// The events of the last slot are not late. A backlog that is still arriving is judged as far as it has come.
 	age := pause.usualAge()
 	due := min(to-slot, s.feed.Newest-s.feed.Unproved+age)
-	parts := pause.parts(&s.window, due, age)
+	parts := pause.parts(&s.baseline, due, age)
 	unfilled, found := firstUnfilled(parts)
 	if !found {
 		return Gap{}, false
@@ -117,14 +121,15 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 	}, true
 }
 
-// countsLateEvents reports whether the late events of a pause were counted. Release 0.5.0 did not count them. If its processors
-// have read a backlog during a rollout, only the high age of the events after the pause shows that.
-func (w *window) countsLateEvents(from, to int64) bool {
+// countsLateEvents reports whether the late events of a pause were counted. Release 0.5.0 did not count late events.
+// If processors of that release have read a backlog during a rollout, the only sign is the high age of the events
+// after the pause.
+func (b *baseline) countsLateEvents(from, to int64) bool {
 	var late int64
 	for at := from / hour * hour; at <= to; at += hour {
-		late += w.hourOf(at).late
+		late += b.hourOf(at).late
 	}
-	resumed := w.hourOf(to)
+	resumed := b.hourOf(to)
 	return resumed.last != 0 && (late > 0 || resumed.age*second < resumed.events*slot)
 }
 

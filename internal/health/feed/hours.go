@@ -2,9 +2,10 @@ package feed
 
 import "time"
 
-// The past needs two weeks to learn new opening hours. Until then, the first pause with the new hours stands for them: it was
-// unusual, and no backlog followed it. When the feed stops at about the same time again, it is not expected during those hours.
-// That ends the wait and the warning, but not the doubt, because an outage can repeat too.
+// The baseline needs two weeks to learn new opening hours. Until then, the first pause under the new hours serves as
+// their pattern: a pause that was unusual, and that no backlog followed. When the feed stops at about the same time
+// again, no events are expected during the hours of that pause. Nothing waits for the feed then, and there is no
+// warning. But the events still count as possibly missing, because an outage can repeat too.
 
 const (
 	// sameTime includes the hour by which daylight saving time moves a closing.
@@ -36,8 +37,9 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 	return allowing
 }
 
-// recentlyClosed returns the hours of the gaps of the last week that began at about the time of day of stop. The whole days of a
-// gap count only for the same weekday, and so does a gap whose hours have had events again.
+// recentlyClosed returns the hours of those gaps of the last week that began at about the same time of day as stop.
+// A gap is taken to repeat daily, without its whole days, unless the feed has had events in those hours since.
+// A gap from the same weekday is also taken to repeat weekly, at its full length.
 func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 	for from, to := range s.pauses(stop - week - 2*sameTime) {
 		sinceThen := stop - from + sameTime
@@ -59,7 +61,8 @@ func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 	return all
 }
 
-// reopened reports whether the feed has had events in the middle of those hours since, on a day of the same kind as that of stop.
+// reopened reports whether the feed has had events in the middle of the closed hours on a later day. Only the days
+// of the same kind as the day of stop count: rest days, or working days.
 func (s *stretch) reopened(hours closedHours, stop int64) bool {
 	for began := hours.from + day; began < stop-sameTime; began += day {
 		middle := began + (hours.to-hours.from)/2
@@ -72,7 +75,8 @@ func (s *stretch) reopened(hours closedHours, stop int64) bool {
 	return false
 }
 
-// isRestDay reports whether a time is on a day off. Weekends often have other opening hours, also if the calendar lacks them.
+// isRestDay reports whether a time is on a day off or a weekend. Weekends often have other opening hours, even if the
+// calendar does not list them.
 func (s *stretch) isRestDay(at int64) bool {
 	weekday := time.UnixMilli(at).In(s.zone).Weekday()
 	return weekday == time.Saturday || weekday == time.Sunday || isDayOff(s.calendar, nanos(at))

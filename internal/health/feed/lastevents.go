@@ -13,8 +13,8 @@ import (
 // Each commit of the counts writes the samples, so all partitions together have about samplePoints.
 const samplePoints, minPoints = 48, 4
 
-// Sample returns the sample of a partition that has so many live deliveries. times has the last events of all of them, or of
-// some that were chosen at random, in Unix nanoseconds. Sample sorts it.
+// Sample returns the sample of a partition that has so many live deliveries. times has the last events of all of them,
+// or of some that were chosen at random, in Unix nanoseconds. Sample sorts it.
 func Sample(times []int64, live int64, partition, partitions int32) codecs.LastEvents {
 	slices.Sort(times)
 	total := int64(max(1, partitions))
@@ -39,9 +39,9 @@ func Live(samples []codecs.LastEvents) (live int64) {
 // A clear share is a tenth, and at least MinEvents deliveries.
 const clearShareOf = 10
 
-// Waiting estimates how many live deliveries have had no event since the gap began, and reports whether that is a clear share
-// of those that were live then. It leaves out deliveries that had been without an event for a day before, because most
-// platforms have some that are never closed.
+// Waiting estimates how many live deliveries have had no event since the gap began, and reports whether that is a clear
+// share of those that were live then. It leaves out deliveries that had been without an event for a day before, because
+// most platforms have some that are never closed.
 func (g *Gap) Waiting(samples []codecs.LastEvents) (waiting int64, clearShare bool) {
 	var estimate, uncertainty float64
 	for i := range samples {

@@ -10,13 +10,13 @@ import (
 type Review struct {
 	Incident       codecs.Incident
 	Lifecycle      *codecs.Lifecycle // of the events
-	before, during reading
+	before, during fieldCounts
 }
 
-// reading counts events, those that have the field, and those whose value is unreadable.
-type reading struct{ events, with, unreadable int64 }
+// fieldCounts counts events, the events that have the field, and the events whose value is unreadable.
+type fieldCounts struct{ events, with, unreadable int64 }
 
-func (r *reading) share() float64 { return float64(r.with) / float64(max(1, r.events)) }
+func (r *fieldCounts) share() float64 { return float64(r.with) / float64(max(1, r.events)) }
 
 // Add is called for each valid event of the topic, whose record has the timestamp at.
 func (r *Review) Add(d *codecs.Decoded, at int64) {
@@ -38,7 +38,8 @@ func (r *Review) Add(d *codecs.Decoded, at int64) {
 	}
 }
 
-// has reports whether an event has a field. A closing needs no closed_at, so it is enough that none was dropped.
+// has reports whether an event has a field. A closing needs no closed_at, so a closing counts as having that field
+// unless its value was dropped.
 func (r *Review) has(d *codecs.Decoded, field int) bool {
 	if field == closedAt {
 		return r.Lifecycle.Terminal(d.Event.Status) && d.Repairs&codecs.ClosingRepairs == 0
@@ -46,23 +47,30 @@ func (r *Review) has(d *codecs.Decoded, field int) bool {
 	return Gained(nil, &d.Event)>>field&1 != 0
 }
 
-// Repair returns the activity that ends the incident, or false unless its events now have the field.
+// Repair returns the activity that ends the incident. It returns false if the events still lack the field.
 func (r *Review) Repair(reached Threshold) (codecs.Activity, bool) {
 	in, before, during := &r.Incident, r.before.share(), r.during.share()
-	// A third will do, because only half may have had it before.
-	repaired := 3*r.during.with >= max(1, in.Count) && 2*r.during.unreadable < in.Count && !reached(r.during.unreadable, r.during.events)
+	// A field is watched even if only half of the deliveries usually get it. So a correct profile may find the field
+	// for no more than half of the incident's count, and a third is accepted to allow for chance.
+	hasField := 3*r.during.with >= max(1, in.Count)
+	isReadable := 2*r.during.unreadable < in.Count && !reached(r.during.unreadable, r.during.events)
+	repaired := hasField && isReadable
 	if in.Cause == Absent && r.before.events >= minDeliveries {
-		// A profile that has only the new name takes the field from the earlier events.
-		repaired = repaired && 2*during >= before && absentOf*before > during
+		// After a field was renamed, a profile with only the new name would lose the field of the earlier events.
+		keepsEarlierField := absentOf*before > during
+		repaired = repaired && 2*during >= before && keepsEarlierField
 	}
 	if !repaired {
 		return codecs.Activity{}, false
 	}
-	return codecs.Activity{Source: in.Source, Start: millis(in.At) / hour, Arrivals: codecs.Arrivals{Repaired: 1 << fieldNumber(in.Field)}}, true
+	return codecs.Activity{
+		Source: in.Source, Start: millis(in.At) / hour,
+		Arrivals: codecs.Arrivals{Repaired: 1 << fieldNumber(in.Field)},
+	}, true
 }
 
-// repair ends the incidents that begin in an hour and concern one of the fields, and changes the past as if the fields
-// had been read all along.
+// repair ends the incidents that begin in the hour from and concern one of the fields. It changes the baseline as if
+// those fields had been read all along.
 func (r *Recorder) repair(from, fields int64) {
 	repaired := func(in codecs.Incident) bool {
 		field := fieldNumber(in.Field)
@@ -98,8 +106,8 @@ func (r *Recorder) fillAbsences(field int, from, to int64) {
 	}
 }
 
-// Slots collects when a topic had valid events. reread reports that, because a time whose events were ignored or skipped at
-// first would otherwise remain a gap. The zero value is ready to use.
+// Slots collects when a topic had valid events. reread reports those times, because a time whose events were at first
+// ignored or skipped would otherwise remain a gap. The zero value is ready to use.
 type Slots struct{ hours []codecs.Arrivals }
 
 // Add notes an event whose record has a timestamp.

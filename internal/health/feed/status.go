@@ -13,7 +13,7 @@ type State uint8
 const (
 	Normal      State = iota // it sends, or is usually quiet now
 	Interrupted              // it was busy, or is usually busy now, and has had no recent event for 25 minutes
-	Silent                   // it has had no recent event for longer than its past explains
+	Silent                   // it has had no recent event for longer than its baseline explains
 )
 
 // Status is the judgment of a feed at one time.
@@ -33,21 +33,22 @@ const (
 	// A feed that stops after minBusy is interrupted, unless it usually closes within closingMargin.
 	minBusy, closingMargin = hour, 35 * minute
 
-	// maxInterruption limits the wait if the past does not confirm the outage. It may be an early closing, and the wait
-	// delays the notifications of all sources.
+	// maxInterruption limits the wait if the baseline does not confirm the outage. It may be an early closing, and the
+	// wait delays the notifications of all sources.
 	maxInterruption = 4 * hour
 
-	// youngWait is the wait for a feed without a past that has been busy only briefly. It covers the restart of a connector.
+	// youngWait is the wait for a feed without a baseline that has been busy only briefly. It covers the restart of a
+	// connector.
 	youngWait = 20 * minute
 )
 
-// MayHaveStopped is the part of [Judge] that needs no past. If it is false, the state is Normal.
+// MayHaveStopped is the part of [Judge] that needs no baseline. If it is false, the state is Normal.
 func MayHaveStopped(f *codecs.Feed, at time.Time) bool {
 	return f.Last != 0 && at.UnixMilli()-(f.Newest-f.Unproved) >= minSilence
 }
 
-// Judge returns the status of f at a time, which may be zero. The zone of the time is that of the opening hours. A time is
-// only compared with one that is the same kind of day in the calendar, which may be nil.
+// Judge returns the status of f at a time, which may be zero. The zone of the time is that of the opening hours. A time
+// is only compared with one that is the same kind of day in the calendar, which may be nil.
 func Judge(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) Status {
 	if f.Last == 0 || at.IsZero() {
 		return Status{}
@@ -55,7 +56,7 @@ func Judge(f *codecs.Feed, at time.Time, calendar *codecs.Calendar) Status {
 	s := newStretch(f, silentSince(f), at, calendar)
 	until := s.completeUntil(f)
 	stop := max(s.end-f.Unproved, until)
-	if stop > s.end { // without a usable past, silentSince knows no usual age
+	if stop > s.end { // without a usable baseline, silentSince knows no usual age
 		s.fill(f, stop)
 	}
 	s.behind = f.Last-until > minute
@@ -72,7 +73,8 @@ func (s *stretch) judge(stop int64) Status {
 	elapsed, busyFor := s.now-stop, s.busyUntil(stop)
 	stopped := busyFor >= minBusy && !s.usuallyCloses(stop)
 	status := Status{Missing: stopped && elapsed >= minSilence}
-	young := len(s.periods) == 0
+	hasNoBaseline := len(s.periods) == 0
+	busyOrJustBegun := busyFor >= youngWait || stop-s.first < youngWait
 	switch {
 	case s.usuallyBusy(s.now):
 		recent := min(elapsed, hour) // before the opening, the time since the last event is no interruption
@@ -80,7 +82,7 @@ func (s *stretch) judge(stop int64) Status {
 		status.Missing = status.Missing || s.usuallyFilled(s.now-recent+slot, recent-slot) >= minSilence
 	case stopped:
 		status.Awaited, status.Limited = elapsed < maxInterruption, true
-	case young && !s.isClosed(s.now) && (busyFor >= youngWait || stop-s.first < youngWait):
+	case hasNoBaseline && busyOrJustBegun && !s.isClosed(s.now):
 		status.Awaited, status.Limited = elapsed < youngWait, true
 	}
 	if status.Awaited && status.Missing {
@@ -89,8 +91,8 @@ func (s *stretch) judge(stop int64) Status {
 	return status
 }
 
-// busyUntil returns for how long the feed had been busy when its events end. An outage has no records, so a feed that is sending
-// the backlog counts as busy as it was before the outage.
+// busyUntil returns for how long the feed had been busy when its events end. An outage has no records, so a feed that
+// is sending the backlog counts as busy as it was before the outage.
 func (s *stretch) busyUntil(stop int64) int64 {
 	busyFor := s.busyBefore(stop)
 	if busyFor >= minBusy || !s.behind {
@@ -112,8 +114,8 @@ func (s *stretch) busyUntil(stop int64) int64 {
 	return busyFor
 }
 
-// usuallyCloses reports whether the past explains that a busy feed stops at a time. The calendar is no such explanation: a
-// feed that was busy on a holiday is open on that day.
+// usuallyCloses reports whether the baseline explains that a busy feed stops at a time. The calendar is no such
+// explanation: a feed that was busy on a holiday is open on that day.
 func (s *stretch) usuallyCloses(at int64) bool {
 	if len(s.periods) == 0 {
 		return s.isClosed(at + closingMargin)

@@ -6,19 +6,20 @@ import (
 	"deliverystat/codecs"
 )
 
-// A field often comes with a later status, such as the assignment of a courier. A delivery that is still waiting for that
-// status does not lack the field. So the recorder learns which status supplies each field, and compares the gains of the field
-// with the deliveries that have reached that status.
+// A field often comes with a later status, such as the assignment of a courier. A delivery that is still waiting for
+// that status does not lack the field. So the recorder learns which status supplies each field, and compares the gains
+// of the field with the deliveries that have reached that status.
 
 // Change is what an event has done to its delivery.
 type Change struct {
 	Gained Fields
-	// From and To are the statuses of a delivery that has moved on. Both are 0 otherwise, and From is 0 for a new delivery.
+	// From and To are the statuses of a delivery that has moved on. Both are 0 otherwise, and From is 0 for a new
+	// delivery.
 	From, To codecs.Status
 }
 
-// SetStep sets the statuses of c, given the rows before and after the event. The first is nil for a new delivery. A delivery
-// that has failed has not moved on, because it may end before any status.
+// SetStep sets the statuses of c, given the rows before and after the event. The first is nil for a new delivery. A
+// delivery that has failed has not moved on, because it may end before any status.
 func (c *Change) SetStep(before, after *codecs.Row, l *codecs.Lifecycle) {
 	var from codecs.Status
 	if before != nil {

@@ -27,8 +27,9 @@ type Book []codecs.Series
 // identify this pass over the topic and partition. The result is valid until b changes again.
 func (b *Book) Reject(event *codecs.Series, log string) *codecs.Series {
 	i := slices.IndexFunc(*b, func(s codecs.Series) bool {
-		return s.Day == event.Day && s.Partition == event.Partition && s.InSource == event.InSource &&
-			s.Reason == event.Reason && s.Source == event.Source && s.Count > 0
+		samePlace := s.Source == event.Source && s.Partition == event.Partition && s.InSource == event.InSource
+		sameKind := s.Day == event.Day && s.Reason == event.Reason
+		return samePlace && sameKind && s.Count > 0
 	})
 	if i < 0 {
 		i = b.add(event)
@@ -132,7 +133,9 @@ func (b *Book) shrink() {
 func (b Book) carry(sameDay bool) int {
 	for i := range b {
 		for j := i + 1; j < len(b); j++ {
-			if s, later := &b[i], &b[j]; (later.Day == s.Day || !sameDay) && later.Reason == s.Reason && later.Source == s.Source {
+			s, later := &b[i], &b[j]
+			dayFits := later.Day == s.Day || !sameDay
+			if dayFits && later.Reason == s.Reason && later.Source == s.Source {
 				later.Carried, later.At = later.Carried+outstanding(s), max(later.At, s.At)
 				return i
 			}
@@ -157,7 +160,9 @@ func outstanding(s *codecs.Series) int64 {
 // again, because events that are still rejected were recorded again. An abandoned rewind removes
 // none.
 func (b *Book) Checkpoint(c *codecs.Checkpoint) {
-	replaced := slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool { return in.Cause == codecs.CauseTopicReplaced })
+	replaced := slices.ContainsFunc(c.Incidents, func(in codecs.Incident) bool {
+		return in.Cause == codecs.CauseTopicReplaced
+	})
 	for i := range slices.Backward(*b) {
 		switch s := &(*b)[i]; {
 		case !s.InSource || s.Partition != c.Partition || s.Source != c.Source:

@@ -11,7 +11,8 @@
 //
 // The share of rejected events needs all partitions, which only count-per-status sees. So a [Meter]
 // counts events by hour of record time where they are read, and count-per-status sums them in a
-// [Monitor], which raises the warnings and gives package feed the arrivals. [Summarize] prepares its checkpoint row for responses.
+// [Monitor], which raises the warnings and gives package feed the arrivals. [Summarize] prepares its checkpoint row for
+// responses.
 package ledger
 
 import "time"

@@ -43,7 +43,9 @@ func (m *Meter) Event(source string, at int64, e Event) {
 		a.Zoneless++
 		a.Shift = vote(a.Shift, shift)
 	}
-	if a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled; e.Replayed || e.Event.Correction != nil && !e.Event.Correction.FromStream() {
+	a.Arrivals.Scheduled = a.Arrivals.Scheduled || e.Scheduled
+	isCorrection := e.Event.Correction != nil && !e.Event.Correction.FromStream()
+	if e.Replayed || isCorrection {
 		a.Arrivals.Published += n // an operator's work must not hide a dead feed
 		return
 	}

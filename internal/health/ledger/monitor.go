@@ -16,7 +16,8 @@ const (
 	// storedWindows is how many of the newest hours and days are in the checkpoint row, which every
 	// commit writes. Older ones matter only while the partitions of a backlog are hours apart.
 	storedWindows = 2
-	// The pasts of all topics share one record. Up to 30 topics have all that is compared, unless their numbers are very large.
+	// The pasts of all topics share one record. Up to 30 topics have all that is compared, unless their numbers are
+	// very large.
 	maxPastHours, maxPastBytes = 16_000, 900_000
 )
 
@@ -115,7 +116,9 @@ func addOffsets(t *codecs.TopicLedger, s *codecs.SourceOffsets) {
 		t.TopicID, t.Consumed = s.TopicID, nil
 	}
 	for _, o := range s.Partitions {
-		i, found := slices.BinarySearchFunc(t.Consumed, o, func(a, b codecs.PartitionOffset) int { return cmp.Compare(a.Partition, b.Partition) })
+		i, found := slices.BinarySearchFunc(t.Consumed, o, func(a, b codecs.PartitionOffset) int {
+			return cmp.Compare(a.Partition, b.Partition)
+		})
 		if found {
 			t.Consumed[i].Next = max(t.Consumed[i].Next, o.Next)
 		} else {
@@ -187,7 +190,7 @@ func (m *Monitor) Checkpoint(p *codecs.CountsProgress, now time.Time) {
 		}
 		p.Topics = append(p.Topics, stored)
 	}
-	if !differ(p.Partitions) {
+	if !sourcesDiffer(p.Partitions) {
 		m.differSince = 0
 	} else if m.differSince == 0 {
 		m.differSince = now.UnixNano()

@@ -29,9 +29,11 @@ func ShiftOf(eventTime, at int64) codecs.Shift {
 	return codecs.Shift{Minutes: sign * offset / minute, Events: 1, First: at, Last: at}
 }
 
-// ShiftOfEvent returns the shift of an event whose record has the timestamp at. checked is false if no zone can be wrong.
+// ShiftOfEvent returns the shift of an event whose record has the timestamp at. checked is false if no zone can be
+// wrong.
 //
-// A change has up to three times: that of its row, of its commit and of its record. If two of them agree, the third is wrong.
+// A change has up to three times: that of its row, of its commit and of its record. If two of them agree, the third is
+// wrong.
 func ShiftOfEvent(e Event, at int64) (shift codecs.Shift, checked bool) {
 	if e.Outcome != codecs.IsEvent {
 		return shift, false
@@ -73,10 +75,12 @@ func vote(a, b codecs.Shift) codecs.Shift {
 		a, b = b, a
 	}
 	if b.Events > 0 && sameShift(a, b) {
-		a.Events, a.First, a.Last, a.Proved = a.Events+b.Events, min(a.First, b.First), max(a.Last, b.Last), a.Proved || b.Proved
+		a.Events, a.Proved = a.Events+b.Events, a.Proved || b.Proved
+		a.First, a.Last = min(a.First, b.First), max(a.Last, b.Last)
 		return a
 	}
-	if a.Events -= b.Events; a.Events == 0 {
+	a.Events -= b.Events
+	if a.Events == 0 {
 		return codecs.Shift{}
 	}
 	return a
@@ -111,7 +115,10 @@ func noteShift(t *codecs.TopicLedger, hours []codecs.Window) {
 		// Only an hour that is over can show that most of its events were right.
 		if i := len(hours) - 2; i >= 0 && t.Shift.Events > 0 && w.Zoneless > 0 {
 			before := &hours[i]
-			t.ShiftEnded = t.ShiftEnded || before.Zoneless > 0 && before.First > t.Shift.Last && !sameShift(before.Shift, t.Shift)
+			checkedAfterShift := before.Zoneless > 0 && before.First > t.Shift.Last
+			if checkedAfterShift && !sameShift(before.Shift, t.Shift) {
+				t.ShiftEnded = true
+			}
 		}
 	case shift.Last <= t.Shift.Last:
 	case sameShift(shift, t.Shift) && !t.ShiftEnded:

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -34,12 +33,16 @@ func Sources(partitions []codecs.PartitionCounts) (all []string) {
 	return all
 }
 
-// differ reports whether the processors have different sources or source profiles.
-func differ(partitions []codecs.PartitionCounts) bool {
+// sourcesDiffer reports whether the processors have different sources or source profiles.
+func sourcesDiffer(partitions []codecs.PartitionCounts) bool {
 	var first uint64
 	for i := range partitions {
 		for _, hash := range []uint64{partitions[i].SourcesHash, partitions[i].OtherHash} {
-			if first = cmp.Or(first, hash); hash != 0 && hash != first {
+			switch {
+			case hash == 0: // not recorded
+			case first == 0:
+				first = hash
+			case hash != first:
 				return true
 			}
 		}
@@ -51,8 +54,8 @@ func overlap(a, b []string) bool {
 	return slices.ContainsFunc(a, func(topic string) bool { return slices.Contains(b, topic) })
 }
 
-// disjoint reports whether two processors have sources, but none in common.
-func disjoint(partitions []codecs.PartitionCounts) bool {
+// sourcesAreDisjoint reports whether two processors have sources, but none in common.
+func sourcesAreDisjoint(partitions []codecs.PartitionCounts) bool {
 	lists := sourceLists(partitions)
 	for i, list := range lists {
 		if slices.ContainsFunc(lists[:i], func(other []string) bool { return !overlap(list, other) }) {

@@ -14,7 +14,7 @@ import (
 func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 	c.Sources, c.DifferSince, c.Dimensions = Sources(p.Partitions), p.DifferSince, CommonDimensions(p.Partitions)
 	c.Refusals, c.Topics, c.Unknown = ignoredTopics(p.Topics), p.Topics, unknownNames(p.Partitions)
-	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), disjoint(p.Partitions)
+	c.LastEvents, c.Disjoint = lastEvents(p.Partitions), sourcesAreDisjoint(p.Partitions)
 	for outstanding := Outstanding(p.Partitions); len(outstanding) > 0; {
 		first, n := outstanding[0], 0
 		total := codecs.Rejected{Source: first.Source, Reason: first.Reason}
@@ -99,7 +99,9 @@ func rejectionWarning(topics []codecs.TopicLedger, days []codecs.Balance) codecs
 func withoutMinorReasons(all []codecs.Refusal) []codecs.Refusal {
 	return slices.DeleteFunc(slices.Clone(all), func(r codecs.Refusal) bool {
 		return r.Reason != codecs.AllIgnored && r.Count < feed.MinEvents &&
-			slices.ContainsFunc(all, func(other codecs.Refusal) bool { return other.Source == r.Source && other.Count >= feed.MinEvents })
+			slices.ContainsFunc(all, func(other codecs.Refusal) bool {
+				return other.Source == r.Source && other.Count >= feed.MinEvents
+			})
 	})
 }
 
@@ -140,7 +142,9 @@ func CommonDimensions(partitions []codecs.PartitionCounts) (common []string) {
 		if list := partitions[i].Settings.Dimensions; i == 0 && list != "" {
 			common = strings.Split(list, ",")
 		} else if list != partitions[0].Settings.Dimensions { // only during a rollout
-			common = slices.DeleteFunc(common, func(name string) bool { return !slices.Contains(strings.Split(list, ","), name) })
+			common = slices.DeleteFunc(common, func(name string) bool {
+				return !slices.Contains(strings.Split(list, ","), name)
+			})
 		}
 	}
 	return common

@@ -26,7 +26,9 @@ func Reached(rejected, events int64) bool {
 
 // window returns the index of the window that begins at an hour, which is added if it is missing.
 func window(all *[]codecs.Window, start int64) int {
-	i, found := slices.BinarySearchFunc(*all, start, func(w codecs.Window, start int64) int { return cmp.Compare(w.Start, start) })
+	i, found := slices.BinarySearchFunc(*all, start, func(w codecs.Window, start int64) int {
+		return cmp.Compare(w.Start, start)
+	})
 	if !found {
 		*all = slices.Insert(*all, i, codecs.Window{Activity: codecs.Activity{Start: start}})
 	}
@@ -37,7 +39,10 @@ func window(all *[]codecs.Window, start int64) int {
 // a backlog, the partition with the rejected events may be read before the others.
 func (t threshold) add(w *codecs.Window, a *codecs.Activity) {
 	addActivity(&w.Activity, a)
-	if alarm := &w.Alarm; alarm.Rejected > 0 && w.Replayed < feed.MinEvents && a.Events > 0 && a.First <= alarm.At {
+	alarm := &w.Alarm
+	mayEndAlarm := alarm.Rejected > 0 && w.Replayed < feed.MinEvents
+	precedesAlarm := a.Events > 0 && a.First <= alarm.At
+	if mayEndAlarm && precedesAlarm {
 		earlier := a.Events - eventsAfter(a, alarm.At)
 		alarm.Events, alarm.Seen = alarm.Events+earlier, alarm.Seen+earlier
 		if !t.reached(rejected(&w.Activity), alarm.Events) {
@@ -94,8 +99,10 @@ func lastAlarm(t *codecs.TopicLedger, b *codecs.Balance) (last codecs.Alarm) {
 	for _, all := range [][]codecs.Window{t.Hours, t.Days} {
 		for i := range all {
 			w := &all[i]
-			if w.Start/24 == b.Day && w.Alarm.Rejected > 0 && (last.Rejected == 0 || w.Alarm.At > last.At) &&
-				slices.ContainsFunc(w.Rejected, func(c codecs.ReasonCount) bool { return c.Reason == b.Reason }) {
+			alarmedThatDay := w.Start/24 == b.Day && w.Alarm.Rejected > 0
+			isLatest := last.Rejected == 0 || w.Alarm.At > last.At
+			hasReason := func(c codecs.ReasonCount) bool { return c.Reason == b.Reason }
+			if alarmedThatDay && isLatest && slices.ContainsFunc(w.Rejected, hasReason) {
 				last = w.Alarm
 			}
 		}
