@@ -20,24 +20,24 @@ type accounts struct {
 
 // logAccount is what a run has found in one partition of a source or of the input.
 type logAccount struct {
-	read    bool
-	from    int64   // the first offset that is read
-	to      int64   // a source is read to its end
-	claims  []claim // ordered by offset after sortClaims
-	failure []place // of the events that are still not counted
+	read        bool
+	from        int64        // the first offset that is read
+	to          int64        // a source is read to its end
+	deadLetters []deadLetter // ordered by offset after sortDeadLetters
+	failure     []place      // of the events that are still not counted
 }
 
 func (l *logAccount) reads(offset int64) bool { return l.read && l.from <= offset && offset < l.to }
 
-// claim is a dead letter.
-type claim struct {
+// deadLetter is what a run keeps of a dead letter: which event was rejected, and whether that is settled.
+type deadLetter struct {
 	place
-	timestamp   int64 // of its record in milliseconds; tells it from the record of a recreated topic
+	timestamp   int64 // of its record, in milliseconds; a recreated topic may have another record at the offset
 	reason      codecs.Reason
-	ticket      ledger.Ticket
-	outstanding bool // in the ledger
-	settled     bool // by an earlier replay or run
-	reread      bool // by this run
+	ticket      ledger.Ticket // identifies the rejected event in the ledger
+	outstanding bool          // the ledger still counts the event as missing
+	settled     bool          // an earlier replay or run has settled the event
+	reread      bool          // this run has read the event again
 }
 
 func (a *accounts) log(at topicPartition) *logAccount {
@@ -50,10 +50,11 @@ func (a *accounts) log(at topicPartition) *logAccount {
 // topic returns the topic that the ledger and incidents call source.
 func (a *accounts) topic(source string) string { return cmp.Or(source, a.input) }
 
-// addClaim records a dead letter with the text of its ticket. The result is valid until the next call.
-func (a *accounts) addClaim(at topicPartition, c claim, ticket string) *claim {
+// addDeadLetter records a dead letter with the text of its ticket. The result is valid until the next call.
+func (a *accounts) addDeadLetter(at topicPartition, c deadLetter, ticket string) *deadLetter {
 	var valid bool
-	if c.ticket, valid = ledger.ParseTicket(ticket); valid {
+	c.ticket, valid = ledger.ParseTicket(ticket)
+	if valid {
 		for _, row := range a.rows {
 			if row != nil {
 				c.settled = c.settled || ledger.Book(row.Rejected).Settled(c.ticket)
@@ -63,13 +64,13 @@ func (a *accounts) addClaim(at topicPartition, c claim, ticket string) *claim {
 		c.outstanding = c.outstanding && !c.settled
 	}
 	l := a.log(at)
-	l.claims = append(l.claims, c)
-	return &l.claims[len(l.claims)-1]
+	l.deadLetters = append(l.deadLetters, c)
+	return &l.deadLetters[len(l.deadLetters)-1]
 }
 
-func (a *accounts) sortClaims() {
+func (a *accounts) sortDeadLetters() {
 	for _, l := range a.logs {
-		slices.SortStableFunc(l.claims, func(a, b claim) int { return cmp.Compare(a.offset, b.offset) })
+		slices.SortStableFunc(l.deadLetters, func(a, b deadLetter) int { return cmp.Compare(a.offset, b.offset) })
 	}
 }
 
@@ -81,9 +82,9 @@ func between[T interface{ at() int64 }](all []T, from, to int64) []T {
 
 func (p place) at() int64 { return p.offset }
 
-// claimsOf returns the dead letters of a record, without those of another record at that offset.
-func (l *logAccount) claimsOf(offset, timestamp int64) (found []*claim) {
-	all := between(l.claims, offset, offset+1)
+// deadLettersOf returns the dead letters of a record, without those of another record at that offset.
+func (l *logAccount) deadLettersOf(offset, timestamp int64) (found []*deadLetter) {
+	all := between(l.deadLetters, offset, offset+1)
 	for i := range all {
 		if all[i].timestamp == timestamp {
 			found = append(found, &all[i])
@@ -95,7 +96,8 @@ func (l *logAccount) claimsOf(offset, timestamp int64) (found []*claim) {
 // unread reports whether any dead letter waits for a record that the topic turned out to lack.
 func (a *accounts) unread() bool {
 	for _, l := range a.logs {
-		if slices.ContainsFunc(l.claims, func(c claim) bool { return l.reads(c.offset) && !c.reread && !c.settled }) {
+		isUnread := func(c deadLetter) bool { return l.reads(c.offset) && !c.reread && !c.settled }
+		if slices.ContainsFunc(l.deadLetters, isUnread) {
 			return true
 		}
 	}
@@ -109,7 +111,7 @@ func (a *accounts) fail(o origin) {
 }
 
 // repaired reports whether the event of a dead letter is counted or ignored now.
-func (l *logAccount) repaired(c *claim) bool {
+func (l *logAccount) repaired(c *deadLetter) bool {
 	return c.settled || c.reread && !slices.ContainsFunc(between(l.failure, c.offset, c.offset+1), c.overlaps)
 }
 
@@ -142,7 +144,8 @@ func (a *accounts) settle() settlement {
 		})
 		left := a.outstanding(after)
 		s.reports[p].Series = report
-		s.left.Rejected, s.settled.Rejected = s.left.Rejected+left, s.settled.Rejected+a.outstanding(row.Rejected)-left
+		s.left.Rejected += left
+		s.settled.Rejected += a.outstanding(row.Rejected) - left
 		for i := range row.Incidents {
 			a.repair(&row.Incidents[i], &s, &s.reports[p])
 		}
@@ -165,17 +168,20 @@ func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Ser
 	rejectedHere := map[uint64]bool{}
 	for _, series := range book {
 		rejectedHere[series.ID] = series.Count > 0
-		// This needs no dead letters, which may have expired.
-		if l := a.log(topicPartition{series.Source, series.Partition}); series.InSource && series.Count > 0 && l.reads(series.First) &&
-			len(between(l.failure, series.First, series.Last+1)) == 0 && !a.replaced(series.Source, series.Partition) {
+		// A series that was read again without a failure is settled whole. That needs no dead letters, which may
+		// have expired.
+		l := a.log(topicPartition{series.Source, series.Partition})
+		readAgain := series.InSource && series.Count > 0 && l.reads(series.First)
+		hasFailure := len(between(l.failure, series.First, series.Last+1)) > 0
+		if readAgain && !hasFailure && !a.replaced(series.Source, series.Partition) {
 			all := ledger.Last(&series, series.Partition).Settlement(0)
 			all.Settled[0].From = 0
 			settle(&all)
 		}
 	}
 	for _, l := range a.logs {
-		for i := range l.claims {
-			if c := &l.claims[i]; c.outstanding && rejectedHere[c.ticket.Series] && l.repaired(c) {
+		for i := range l.deadLetters {
+			if c := &l.deadLetters[i]; c.outstanding && rejectedHere[c.ticket.Series] && l.repaired(c) {
 				settle(new(c.ticket.Settlement(0)))
 			}
 		}
@@ -207,8 +213,9 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 	r := wholeRepair(in)
 	switch warnings.CauseOf(in).Repair {
 	case warnings.RereadOffsets:
-		// A replacement ends the resets before it, but not the lost transactions.
-		if l.repairSkipped(&r); in.Cause == codecs.CauseTransactionLost && a.replaced(in.Source, in.Partition) {
+		l.repairSkipped(&r)
+		// Recreating a topic ends the offset resets before it, but not the lost transactions.
+		if in.Cause == codecs.CauseTransactionLost && a.replaced(in.Source, in.Partition) {
 			r.Left, r.FirstLeft = in.Count, in.From
 		}
 		left := min(r.Left, in.Count)
@@ -225,7 +232,9 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 
 // wholeRepair returns the repair that leaves nothing of an incident.
 func wholeRepair(in *codecs.Incident) codecs.Repair {
-	return codecs.Repair{Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To}
+	return codecs.Repair{
+		Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To,
+	}
 }
 
 func leave(r *codecs.Repair, offset, n int64) {
@@ -244,7 +253,8 @@ func (l *logAccount) repairSkipped(r *codecs.Repair) {
 	}
 	last := int64(-1)
 	for _, p := range between(l.failure, from, r.To) {
-		if p.offset != last && !slices.ContainsFunc(between(l.claims, p.offset, p.offset+1), func(c claim) bool { return c.outstanding && c.overlaps(p) }) {
+		isOutstanding := func(c deadLetter) bool { return c.outstanding && c.overlaps(p) }
+		if p.offset != last && !slices.ContainsFunc(between(l.deadLetters, p.offset, p.offset+1), isOutstanding) {
 			leave(r, p.offset, 1)
 			last = p.offset
 		}
@@ -255,10 +265,12 @@ func (l *logAccount) repairSkipped(r *codecs.Repair) {
 func (l *logAccount) repairMisplaced(r *codecs.Repair, count int64) {
 	var found int64
 	first := r.From == 0 // the incidents of older releases begin there
-	claims := between(l.claims, r.From, r.To)
-	for i := range claims {
-		if c := &claims[i]; codecs.Cause(c.reason) == r.Cause {
-			if found, first = found+1, first || c.offset == r.From; !l.repaired(c) {
+	deadLetters := between(l.deadLetters, r.From, r.To)
+	for i := range deadLetters {
+		if c := &deadLetters[i]; codecs.Cause(c.reason) == r.Cause {
+			found++
+			first = first || c.offset == r.From
+			if !l.repaired(c) {
 				leave(r, c.offset, 1)
 			}
 		}

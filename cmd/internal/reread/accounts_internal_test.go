@@ -49,7 +49,7 @@ func TestOnlyRepairedEventsAreSettled(t *testing.T) {
 			a.readFrom(orders, test.from)
 			for n := int64(0); n < 3 && test.deadLetters; n++ {
 				ticket := ledger.Ticket{InSource: true, Reason: codecs.MissingField, Series: 7, Number: n}
-				a.addClaim(orders, claim{place: place{10 + n, 0}, reread: 10+n >= test.from}, ticket.String())
+				a.addDeadLetter(orders, deadLetter{place: place{10 + n, 0}, reread: 10+n >= test.from}, ticket.String())
 			}
 			for _, p := range test.failed {
 				a.fail(origin{orders, p})
@@ -86,7 +86,7 @@ func TestAnIncidentKeepsTheRecordsThatAreNotCounted(t *testing.T) {
 				Rejected:  []codecs.Series{{ID: 7, Source: "orders", Reason: codecs.Future, Count: 1}},
 			})
 			a.readFrom(orders, test.from)
-			a.addClaim(orders, claim{place: place{120, 0}}, ledger.Ticket{Reason: codecs.Future, Series: 7}.String())
+			a.addDeadLetter(orders, deadLetter{place: place{120, 0}}, ledger.Ticket{Reason: codecs.Future, Series: 7}.String())
 			for _, p := range test.failed {
 				a.fail(origin{orders, p})
 			}
@@ -108,7 +108,7 @@ func TestMisplacedEventsWithoutDeadLettersKeepTheirIncident(t *testing.T) {
 		for _, deadLetters := range offsets {
 			a := newAccounts(codecs.Progress{Incidents: []codecs.Incident{{Cause: codecs.CauseKeyMismatch, From: 5, To: 10, Count: 3}}})
 			for _, offset := range deadLetters {
-				a.addClaim(input, claim{place: place{offset, wholeRecord}, reason: codecs.KeyMismatch, reread: true}, "")
+				a.addDeadLetter(input, deadLetter{place: place{offset, wholeRecord}, reason: codecs.KeyMismatch, reread: true}, "")
 			}
 			require.Len(t, a.settle().reports[1].Repairs, repairs, deadLetters)
 		}

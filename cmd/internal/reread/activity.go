@@ -56,7 +56,8 @@ func (r *run) readActivity(ctx context.Context) error {
 	for i := 0; counted != nil && i < len(counted.Topics); i++ {
 		known := counted.Topics[i]
 		r.lastIgnored[r.accounts.topic(known.Source)] = known.LastIgnored
-		if r.covers(known.Source) && (known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0) {
+		mayHaveWarning := known.Ignored > 0 || known.Shift.Events > 0 || len(known.Feed.Fields) > 0
+		if mayHaveWarning && r.covers(known.Source) {
 			t := r.report.topic(cmp.Or(known.Source, r.accounts.input))
 			t.known, t.dimensions = known, ledger.CommonDimensions(counted.Partitions)
 			for _, in := range known.Feed.Fields {
@@ -77,10 +78,13 @@ func (r *run) activities() (all []codecs.Activity) {
 		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
 			a.Last = last // the topic seems to have had only ignored records since an earlier event
 		}
-		if (r.scope.whole || r.scope.changed()) && 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events {
+		replacesOldTimes := r.scope.whole || r.scope.changed()
+		shiftIsGone := 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events
+		if replacesOldTimes && shiftIsGone {
 			a.Unshifted = t.known.Shift.Last
 		}
-		if a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds(); a.Start > 0 {
+		a.Start = max(a.Last, a.Unshifted) / time.Hour.Milliseconds()
+		if a.Start > 0 {
 			all = append(all, a)
 		}
 		switch {

@@ -28,7 +28,8 @@ func (b bookkeeping) keep(r *kafka.Record) {
 		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
 	}
 	s := b[r.Partition]
-	if report, err := codecs.ReadReport(table.Header(r, processors.HeaderSourceReport)); err == nil { // without the header, it has no series
+	// Without the header, it has no series.
+	if report, err := codecs.ReadReport(table.Header(r, processors.HeaderSourceReport)); err == nil {
 		for i := range report.Series {
 			s.series.Merge(&report.Series[i])
 		}
@@ -45,7 +46,8 @@ func (b bookkeeping) keep(r *kafka.Record) {
 	}
 }
 
-// addRejected adds the rejected events to copies of the checkpoint rows, as the partitions will once they have the headers.
+// addRejected adds the rejected events to copies of the checkpoint rows, as the partitions will once they have the
+// headers.
 func (b bookkeeping) addRejected(rows []*codecs.Progress) {
 	for p, s := range b {
 		for i := 0; rows[p] != nil && i < len(s.series); i++ {

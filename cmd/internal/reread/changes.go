@@ -9,11 +9,12 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// changes says which topics an earlier profile has read. It has the offset, by partition of the input, before which that happened.
-// A change of the table's settings counts as one of the input.
+// changes says which topics an earlier profile has read. It has the offset, by partition of the input, before which
+// that happened. A change of the table's settings counts as one of the input.
 type changes map[string]map[int32]int64
 
-// changesIn returns the changes that checkpoint rows have recorded, and those that the profile of a dry run would cause.
+// changesIn returns the changes that checkpoint rows have recorded, and those that the profile of a dry run would
+// cause.
 func (r *run) changesIn(rows []*codecs.Progress) changes {
 	all := changes{}
 	add := func(source string, partition int32, before int64) {
@@ -27,7 +28,7 @@ func (r *run) changesIn(rows []*codecs.Progress) changes {
 		add(in.Source, in.Partition, in.To)
 	}
 	for p, row := range rows {
-		for _, source := range r.readings.Changed(replacement.RecordedIn(row)) {
+		for _, source := range r.profileHashes.Changed(replacement.RecordedIn(row)) {
 			add(source, int32(p), math.MaxInt64)
 		}
 		if r.trial {

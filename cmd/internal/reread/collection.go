@@ -11,8 +11,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// collection gathers all that a run reads about each delivery: what the table has, the old reading of its
-// events, which is in the input, and the new one. It does no I/O but that of its spill.
+// collection gathers all that a run reads about each delivery: the row and the ending in the table, and the old and
+// the new reading of each event. The only I/O of a collection is to its temporary file; see [spill].
 type collection struct {
 	*spill
 	settings *counting.Settings // the new ones

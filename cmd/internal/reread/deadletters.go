@@ -16,11 +16,12 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// readDeadLetters records a claim for each dead letter, and publishes those whose records will not be read.
+// readDeadLetters records each dead letter in the accounts, and publishes those whose records will not be read.
 func (r *run) readDeadLetters(ctx context.Context) error {
-	defer r.accounts.sortClaims()
+	defer r.accounts.sortDeadLetters()
 	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
-		c := r.accounts.addClaim(o.topicPartition, claim{place: o.place, timestamp: record.Timestamp.UnixMilli(), reason: l.Reason}, l.Rejection)
+		letter := deadLetter{place: o.place, timestamp: record.Timestamp.UnixMilli(), reason: l.Reason}
+		c := r.accounts.addDeadLetter(o.topicPartition, letter, l.Rejection)
 		log := r.scope.log(o.topicPartition)
 		log.set(o.offset, wasTaken)
 		log.set(o.offset, wasRejected)
@@ -38,7 +39,7 @@ func (r *run) readRemainingDeadLetters(ctx context.Context) error {
 	}
 	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
 		log := r.accounts.log(o.topicPartition)
-		for _, c := range log.claimsOf(o.offset, record.Timestamp.UnixMilli()) {
+		for _, c := range log.deadLettersOf(o.offset, record.Timestamp.UnixMilli()) {
 			if log.reads(o.offset) && !c.reread && c.index == o.index {
 				if err := r.readDeadLetter(ctx, record, l, c); err != nil {
 					return err
@@ -68,7 +69,8 @@ func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *dea
 		} else if i, err := strconv.Atoi(string(table.Header(record, processors.HeaderSourceIndex))); err == nil {
 			index = i
 		}
-		covered := record.Topic == r.accounts.input && r.covers("") || source != "" && r.covers(source)
+		coveredAsInput := record.Topic == r.accounts.input && r.covers("")
+		covered := coveredAsInput || source != "" && r.covers(source)
 		if replacement.Is(l.Value) && !r.scope.whole { // only a run that compares all deliveries makes up for it
 			continue
 		}
@@ -81,7 +83,7 @@ func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *dea
 	return nil
 }
 
-func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadletters.Letter, c *claim) error {
+func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadletters.Letter, c *deadLetter) error {
 	switch {
 	case c.settled || record.Timestamp.Before(r.Since):
 		return nil
@@ -91,7 +93,7 @@ func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadl
 		return nil
 	}
 	r.report.topic(record.Topic).DeadLetters++
-	return r.read(ctx, &rereadRecord{Record: record, first: firstOrigin(record), index: c.index, claims: []*claim{c}, letter: true})
+	return r.read(ctx, &rereadRecord{Record: record, first: firstOrigin(record), index: c.index, deadLetters: []*deadLetter{c}, letter: true})
 }
 
 // deadLetterSpans returns all offsets of the dead letter topic. A transaction's dead letters may become visible

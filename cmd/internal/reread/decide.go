@@ -14,15 +14,17 @@ import (
 	"deliverystat/processors"
 )
 
-// tracedEvent is an event as one profile has read it, and where.
+// The examples in this file are run by decide_internal_test.go. Their times are event times.
+
+// tracedEvent is an event as one profile has read it, with the record that it was read from.
 type tracedEvent struct {
 	codecs.Event
 	entry  *entry
 	origin origin // zero if it is unknown
-	copied bool   // a former input has it, and origin is in the source that this was filled from
+	copied bool   // it was read from a former input, and origin is its record in the source that had filled that input
 }
 
-// fromStream reports whether an event is one of the system of record, and no correction by an operator.
+// fromStream reports whether an event comes from the system of record, and is not a correction by an operator.
 func fromStream(e *codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() }
 
 // delivery is what a run has read about one unit.
@@ -30,9 +32,9 @@ type delivery struct {
 	unit
 	key         []byte
 	row, ending []byte
-	old, fresh  []tracedEvent // without those that a replacement has retracted
-	surveyed    []tracedEvent // new readings that replace nothing
-	named       []int64       // by earlier replacements, which the table may have rejected
+	old, fresh  []tracedEvent // the old and the new readings, without those that a replacement has retracted
+	surveyed    []tracedEvent // new readings that only the guards see
+	named       []int64       // the times that earlier replacements retract; the table may have rejected those
 }
 
 // delivery decodes the entries of a unit.
@@ -60,24 +62,35 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 				d.apply(list, r, e)
 			}
 		default:
-			if event, err := c.codec.DecodeEvent(e.value); err == nil { // this process has encoded it
-				if *list = append(*list, tracedEvent{event, e, e.origin, e.kind == copyEntry}); e.kind == letterEntry {
-					d.fresh[len(d.fresh)-1].origin = origin{}
-				}
+			event, err := c.codec.DecodeEvent(e.value)
+			if err != nil { // cannot happen, because this process has encoded the event
+				continue
 			}
+			traced := tracedEvent{event, e, e.origin, e.kind == copyEntry}
+			if e.kind == letterEntry { // its offset may be that of another record by now
+				traced.origin = origin{}
+			}
+			*list = append(*list, traced)
 		}
 	}
 	return d
 }
 
-// apply applies a replacement to the old or the fresh readings.
+// apply applies an earlier replacement, which the entry e holds, to the old or the new readings. A replacement in the
+// input retracts the events of all topics. A replacement in a source retracts only the events of that source, and
+// copied events.
+//
+// Example: the input has DELIVERED at 10:00, and then a replacement that retracts 10:00 and adds PICKED_UP at 10:00.
+// The old reading is PICKED_UP alone.
 func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	d.named = append(d.named, r.Retract...)
 	*list = slices.DeleteFunc(*list, func(earlier tracedEvent) bool {
-		return r.Retracts(earlier.OccurredAt) && (e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic)
+		inScope := e.kind == oldEntry || earlier.copied || earlier.origin.topic == e.origin.topic
+		return inScope && r.Retracts(earlier.OccurredAt)
 	})
 	for i, event := range r.Add {
-		added := tracedEvent{event, e, e.origin, false} // one that a source has passed on has the origin of its record there
+		// If a source has passed the replacement on, the event has the origin of the replacement in that source.
+		added := tracedEvent{event, e, e.origin, false}
 		switch first, known := parseOrigin(r.Origins[i]); {
 		case e.origin == origin{}:
 			added.origin = first
@@ -88,11 +101,16 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 	}
 }
 
-// record returns the replacement that gives d its new reading. It names only the times of old events that may be wrong. Others may be
-// those of events that no topic has any more, and a profile that is unchanged takes nothing away.
+// record returns the replacement that gives d its new reading. The replacement retracts only the times of old events
+// that may be wrong. An event at another time may have expired from every topic, and could not be added again. So an
+// unchanged profile takes nothing away.
 //
-// Old events without a new reading are added again. Unless all is true, that is limited to those which would be lost otherwise:
-// another run may be replacing them.
+// An old event whose record was not read again is added as it is, if all is true or the entry is a wantedEntry.
+// Otherwise it is added only if its time is retracted, because another run may be replacing that event.
+//
+// Example: the old readings are CREATED at 09:00, whose record has expired, and DELIVERED at 10:00, whose record now
+// reads PICKED_UP. The replacement retracts 10:00, and adds PICKED_UP. It also adds CREATED if all is true, or if
+// CREATED has the time 10:00 too.
 func (d *delivery) record(s *scope, all bool) *replacement.Record {
 	type key struct {
 		hash  uint64
@@ -104,15 +122,21 @@ func (d *delivery) record(s *scope, all bool) *replacement.Record {
 		fresh[events[i].Hash] = true
 	}
 	for i := range d.old {
-		if e := &d.old[i]; s.supersedes(e) { // and so are its duplicates in that topic, although they may have expired
+		// The duplicates of a superseded event in its topic are superseded too, although their records may have
+		// expired.
+		if e := &d.old[i]; s.supersedes(e) {
 			superseded[key{e.Hash, e.origin.topic}] = true
 		}
 	}
 	named := slices.Clone(d.named)
 	wanted := func(e *tracedEvent) bool { return all || e.entry.kind == wantedEntry }
-	for i := range d.old { // under other settings, the same event may have had another status
+	for i := range d.old {
 		e := &d.old[i]
-		if gone := superseded[key{e.Hash, e.origin.topic}]; gone && !fresh[e.Hash] || e.entry.earlier && (gone || wanted(e)) {
+		isSuperseded := superseded[key{e.Hash, e.origin.topic}]
+		readsDifferently := isSuperseded && !fresh[e.Hash]
+		// Under earlier settings, the table may have counted the same event with another status.
+		needsNewSettings := e.entry.earlier && (isSuperseded || wanted(e))
+		if readsDifferently || needsNewSettings {
 			named = append(named, e.OccurredAt)
 		}
 	}
@@ -127,8 +151,12 @@ func (d *delivery) record(s *scope, all bool) *replacement.Record {
 	return withEvents(r, events)
 }
 
-// overtaken takes the entries that have reached the input during a run, and returns the events that precede a replacement.
-// That did not know them, and may have retracted one for its time, or the event that had overwritten its attribute.
+// overtaken takes the entries of a delivery that have reached the input during a run, and returns the events before
+// its last replacement. That replacement was made without those events. It may have retracted one of them because
+// they share a time, or retracted the event that had overwritten one of their attributes. So they are added again.
+//
+// Example: during a run, the input gets PICKED_UP at 10:00, the run's replacement, and DELIVERED at 10:30.
+// Only PICKED_UP is returned.
 func overtaken(entries []entry) []entry {
 	isReplacement := func(e entry) bool { return replacement.Is(e.value) }
 	for len(entries) > 0 && !isReplacement(entries[len(entries)-1]) {
@@ -137,14 +165,21 @@ func overtaken(entries []entry) []entry {
 	return slices.DeleteFunc(entries, isReplacement)
 }
 
-// withEvents gives r the events in order of time. Of the duplicates in a topic, it takes the one whose record is retained longest.
+// withEvents adds the events to r in the order of their times. Of the duplicates in one topic, it takes the one with
+// the highest offset, whose record is retained longest.
+//
+// Example: a topic has PICKED_UP of 10:00 at the offsets 1 and 3, and CREATED of 09:00 at offset 2. r gets CREATED,
+// and then the PICKED_UP of offset 3.
 func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record {
 	events = placeUndatedDeletes(r, events)
 	slices.SortFunc(events, func(a, b tracedEvent) int {
-		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash), cmp.Compare(a.origin.topic, b.origin.topic),
-			cmp.Compare(b.origin.offset, a.origin.offset))
+		return cmp.Or(
+			cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Hash, b.Hash),
+			cmp.Compare(a.origin.topic, b.origin.topic), cmp.Compare(b.origin.offset, a.origin.offset),
+		)
 	})
-	for _, e := range slices.CompactFunc(events, func(a, b tracedEvent) bool { return a.Hash == b.Hash && a.origin.topic == b.origin.topic }) {
+	isDuplicate := func(a, b tracedEvent) bool { return a.Hash == b.Hash && a.origin.topic == b.origin.topic }
+	for _, e := range slices.CompactFunc(events, isDuplicate) {
 		r.Add, r.Origins = append(r.Add, e.Event), append(r.Origins, e.origin.String())
 	}
 	return r
@@ -155,11 +190,12 @@ type decision struct {
 	*replacement.Record
 	before, after *codecs.Row // nil if the table has nothing
 	changed       bool
-	former        *counting.Settings // under which users have last seen the delivery
+	former        *counting.Settings // the settings under which users have last seen the delivery
 }
 
-// decide applies the replacement of d to its row and ending as the processor will. correcting are the settings with which the
-// commands make corrections.
+// decide applies the replacement of d to its row and ending, as the processor will. correcting are the settings with
+// which the commands make corrections. A correction that the new reading would undo is added again after the
+// latest event; see [outrankedCorrection].
 func (c *collection) decide(d *delivery, s *scope, correcting *processors.Settings) (x decision, err error) {
 	at := counting.StreamTimeOf(c.rows[d.partition])
 	row, ending, err := c.stored(d, c.settings)
@@ -167,13 +203,16 @@ func (c *collection) decide(d *delivery, s *scope, correcting *processors.Settin
 		return x, err
 	}
 	x.before = cmp.Or(row, ending)
-	x.Record = d.record(s, s.whole || x.before == nil && len(d.fresh) > 0) // what the table has forgotten may have closed it
+	// If the table has forgotten the delivery, an old event may be its closing, so all old events are added again.
+	forgotten := x.before == nil && len(d.fresh) > 0
+	x.Record = d.record(s, s.whole || forgotten)
 	if x.before != nil && c.settings.EndedByDelete(x.before) {
 		retractCleanups(x.Record)
 	}
 	x.former = c.phases[d.partition].Current().Settings
 	if row == nil && ending != nil && s.changed() {
-		for _, then := range c.phases[d.partition] { // its last summary may be from any of them
+		// The last summary of an evicted delivery may have been sent under any of the earlier settings.
+		for _, then := range c.phases[d.partition] {
 			_, was, err := c.stored(d, then.Settings)
 			if err == nil && was != nil && outcome(then.Settings, was) != outcome(c.settings, ending) {
 				x.former, x.Summarize = then.Settings, true
@@ -181,13 +220,19 @@ func (c *collection) decide(d *delivery, s *scope, correcting *processors.Settin
 		}
 	}
 	x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
-	if x.changed && x.before != nil && x.after != nil {
-		if e, outranked := outrankedCorrection(d.id, x.before, x.after); outranked && corrections.Supersede(correcting, &e, &x.after.Winner) {
-			e.Hash = c.settings.Lifecycle.HashEvent(&e)
-			i := sort.Search(len(x.Add), func(i int) bool { return x.Add[i].OccurredAt > e.OccurredAt })
-			x.Add, x.Origins = slices.Insert(x.Add, i, e), slices.Insert(x.Origins, i, "")
-			x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
-		}
+	if !x.changed || x.before == nil || x.after == nil {
+		return x, nil
+	}
+	e, outranked := outrankedCorrection(d.id, x.before, x.after)
+	if !outranked {
+		return x, nil
+	}
+	moved := corrections.Supersede(correcting, &e, &x.after.Winner)
+	if moved {
+		e.Hash = c.settings.Lifecycle.HashEvent(&e)
+		i := sort.Search(len(x.Add), func(i int) bool { return x.Add[i].OccurredAt > e.OccurredAt })
+		x.Add, x.Origins = slices.Insert(x.Add, i, e), slices.Insert(x.Origins, i, "")
+		x.after, x.changed = c.settings.Replace(row, ending, &x.Replacement, at)
 	}
 	return x, nil
 }
@@ -202,14 +247,27 @@ func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *cod
 	return table.Delivery(s, c.rows[d.partition], table.Stored{ID: d.id, Row: d.row, Ending: d.ending})
 }
 
-// outrankedCorrection returns the correction that has set the state of a delivery, if an event from before its as_of now
-// undoes it. A correction is stamped just after the latest event that the table had, which a wrong zone has made too early.
+// outrankedCorrection returns the correction that has set the state of a delivery, if an event from before the
+// correction's as_of now undoes it. A correction is stamped just after the latest event that the table had.
+// If a wrong time zone has made that event too early, the correction is too early as well.
+//
+// Example: PICKED_UP at 10:00 was read as 08:00. At 12:00 an operator closed the delivery, which added CANCELLED just
+// after 08:00. The new reading of 10:00 would make the delivery live, so the correction is returned. It is not returned
+// for an event at 13:00, which the operator could not know.
 func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, outranked bool) {
 	c, w := before.Correction(), &before.Winner
-	if c == nil || c.FromStream() || after.Winner == *w || after.Winner.OccurredAt > c.AsOf.UnixNano() || after.Winner.Status == w.Status && c.Kind != codecs.CorrectionRemove {
+	if c == nil || c.FromStream() || after.Winner == *w {
 		return e, false
 	}
-	e = codecs.Event{DeliveryID: id, Status: w.Status, OccurredAt: w.OccurredAt, Sequence: w.Sequence, Sequenced: w.Sequenced(), Correction: c}
+	happenedLater := after.Winner.OccurredAt > c.AsOf.UnixNano()
+	hasSameEffect := after.Winner.Status == w.Status && c.Kind != codecs.CorrectionRemove
+	if happenedLater || hasSameEffect {
+		return e, false
+	}
+	e = codecs.Event{
+		DeliveryID: id, Status: w.Status, OccurredAt: w.OccurredAt,
+		Sequence: w.Sequence, Sequenced: w.Sequenced(), Correction: c,
+	}
 	for a, value := range before.Attributes {
 		if value.Key == nil {
 			e.Attributes[a] = value.Value
@@ -218,7 +276,9 @@ func outrankedCorrection(id string, before, after *codecs.Row) (e codecs.Event, 
 	return e, true
 }
 
-// counted reports whether a row is live or in the window of closed deliveries at a stream time, and how it has closed.
+// counted reports whether a row is live, or in the window of closed deliveries, at a stream time. It also returns how
+// the row has closed. With an allowed lateness of one hour, DELIVERED at 10:00 is counted until stream time passes
+// 11:00.
 func (c *collection) counted(row *codecs.Row, at counting.StreamTime) (codecs.Closing, bool) {
 	st := c.settings.RowState(row, at)
 	if st.Removed || st.Closed && st.ClosedAt < counting.AddDuration(at.Clock, -c.settings.Lateness) {

@@ -11,8 +11,9 @@ import (
 
 func isUndated(e tracedEvent) bool { return e.Correction != nil && e.Correction.Undated }
 
-// placeUndatedDeletes dates each undated delete after the earlier records of its partition, or retracts it if a later record has undone
-// it. A replacement orders its events by time, so the processor could not do that.
+// placeUndatedDeletes dates each undated delete after the earlier records of its partition. It retracts the delete
+// instead if a later record has undone it. The processor cannot do either, because a replacement lists its events by
+// time and not in the order of the log.
 func placeUndatedDeletes(r *replacement.Record, events []tracedEvent) (kept []tracedEvent) {
 	if !slices.ContainsFunc(events, isUndated) {
 		return events

@@ -12,7 +12,8 @@ import (
 
 const maxExamples = 5
 
-// describe adds a delivery to the report if it changes. With a profile on trial, that includes what the restart alone would change.
+// describe adds a delivery to the report if it changes. With a profile on trial, that includes what the restart alone
+// would change.
 func (r *run) describe(d *delivery, x *decision) error {
 	var changes string
 	c, examples := r.collection, r.report.Examples

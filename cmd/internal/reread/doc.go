@@ -1,17 +1,23 @@
-// Package reread reads the sources and the input again with the current profile, and corrects what the table has counted of them.
+// Package reread reads the sources and the input again with the current profile, and corrects what the table has
+// counted of them. The old reading of a record is the event that an earlier profile has made of it, which is in the
+// input. The new reading is the event that the current profile makes of the same record.
 //
 // A run has these steps:
 //
-//  1. It waits until the processors have consumed what there is.
-//  2. It collects, by delivery, the table's rows and endings, the old reading of each record, which is in the input, and the
-//     new one. Dead letters stand in for the rejected records that their topics have lost (collection.go, read.go).
-//  3. It compares the two readings of each record, and stops if the new profile does not fit the earlier records (survey.go, guards.go).
-//  4. For each delivery, it applies a replacement as the processor would, and publishes it if that changes something (decide.go).
-//     So it needs no memory of earlier runs: it can be killed, repeated, or run twice at once.
-//  5. It adds the live events again that a replacement has overtaken, and looks for what was rejected on arrival (replace.go).
-//  6. If deliveries stay in doubt, it records that, and waits until responses have that warning (doubt.go, lost.go).
-//  7. Only then does it send the reports that settle rejected events and repair incidents (accounts.go).
+//  1. Wait until the processors have consumed the existing records.
+//  2. Collect, by delivery, the table's rows and endings, and both readings of each record. A dead letter stands in
+//     for a rejected record that its topic has lost (collection.go, read.go).
+//  3. Compare the two readings of each record, and stop if the new profile does not fit the earlier records
+//     (survey.go, guards.go).
+//  4. For each delivery, apply a replacement as the processor would, and publish the replacement if it changes
+//     something (decide.go). So a run needs no memory of earlier runs: it can be killed, repeated, or run twice at once.
+//  5. Add again the live events that a replacement has overtaken, and look for replacements that were rejected on
+//     arrival (replace.go).
+//  6. If some deliveries could not be checked, record that doubt, and wait until responses show its warning
+//     (doubt.go, lost.go).
+//  7. Only then send the reports that settle rejected events and repair incidents (accounts.go).
 //
-// A table that cannot take replacements gets each event again instead, which counts once however often it is
-// published. Of the input, only the dead letters and the skipped offsets are read then, unless it is named.
+// A table that cannot take replacements gets each event again instead. An event counts once, however often it is
+// published. Such a run reads only the dead letters and the skipped offsets of the input, unless the operator names
+// the input as the topic to read.
 package reread

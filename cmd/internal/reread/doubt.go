@@ -17,8 +17,8 @@ func doubtHeader(at time.Time) kafka.Header {
 	return kafka.Header{Key: []byte(replacement.DoubtHeader), Value: replacement.FormatDoubt(at)}
 }
 
-// recordDoubt raises the warning deliveries_in_doubt if the run needs it, and waits until responses have it. Only then may
-// the run end profile_changed, so responses have one of the two wherever the run is killed.
+// recordDoubt raises the warning deliveries_in_doubt if the run needs it, and waits until responses have it. Only then
+// may the run end profile_changed, so responses have one of the two wherever the run is killed.
 func (r *run) recordDoubt(ctx context.Context) error {
 	partialCorrection := r.scope.changed() && !r.scope.whole
 	r.report.LeftUncorrected = partialCorrection && (r.judgment.lastLeft() > 0 || r.leavesEarlierLifecycle())
@@ -43,8 +43,8 @@ func (r *run) recordDoubt(ctx context.Context) error {
 	return nil
 }
 
-// leavesEarlierLifecycle reports whether the input has records from before a change of the statuses. Such a change concerns
-// the records before --since too.
+// leavesEarlierLifecycle reports whether the input has records from before a change of the statuses. Such a change
+// concerns the records before --since too.
 func (r *run) leavesEarlierLifecycle() bool {
 	if !r.changes.concern(r.accounts.input) {
 		return false
@@ -59,8 +59,8 @@ func (r *run) leavesEarlierLifecycle() bool {
 	return false
 }
 
-// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the start.
-// A run that does not end profile_changed reports only the doubts whose evidence its replacement erases.
+// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the
+// start. A run that does not end profile_changed reports only the doubts whose evidence its replacement erases.
 func (r *run) inDoubt(d *delivery, x *decision) bool {
 	if x.after == nil || !r.changes.any() {
 		return false
@@ -77,8 +77,8 @@ func (r *run) inDoubt(d *delivery, x *decision) bool {
 	return counted && (r.keepsOldReading(d) || r.hasUnknownEvent(d, x))
 }
 
-// expiredEarly reports whether a stream time in the future has changed how a delivery counts. Stream time never goes back,
-// although the event that has moved it there may be retracted.
+// expiredEarly reports whether a stream time in the future has changed how a delivery counts. Stream time never goes
+// back, although the event that has moved it there may be retracted.
 func (r *run) expiredEarly(d *delivery, x *decision) bool {
 	c, now := r.collection, r.began.UnixNano()
 	at := counting.StreamTimeOf(c.rows[d.partition])
@@ -91,7 +91,8 @@ func (r *run) expiredEarly(d *delivery, x *decision) bool {
 	return closingNow != closing || countedNow != counted
 }
 
-// keepsOldReading reports whether a delivery keeps an event that an earlier profile has read, because its record is lost or invalid.
+// keepsOldReading reports whether a delivery keeps an event that an earlier profile has read, because its record is
+// lost or invalid.
 func (r *run) keepsOldReading(d *delivery) bool {
 	fine := make(map[uint64]bool, len(d.old)) // by hash, because a duplicate stands in for a lost record
 	for i := range d.fresh {
@@ -107,7 +108,8 @@ func (r *run) keepsOldReading(d *delivery) bool {
 	return slices.ContainsFunc(d.old, func(e tracedEvent) bool { return !fine[e.Hash] })
 }
 
-// keepsLostReading reports whether a source has an event whose old reading the input has lost. That stays beside the new one.
+// keepsLostReading reports whether a source has an event whose old reading the input has lost. That stays beside the
+// new one.
 func (r *run) keepsLostReading(d *delivery, x *decision) bool {
 	if x.before == nil {
 		return false
@@ -126,7 +128,9 @@ func (r *run) keepsLostReading(d *delivery, x *decision) bool {
 // hasUnknownEvent reports whether the timeline of a delivery has an event that no topic has any more.
 func (r *run) hasUnknownEvent(d *delivery, x *decision) bool {
 	return slices.ContainsFunc(timesOf(x.after), func(t int64) bool {
-		corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool { return e.OccurredAt == t })
+		corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool {
+			return e.OccurredAt == t
+		})
 		known := slices.ContainsFunc(d.fresh, occursAt(t)) || slices.ContainsFunc(d.old, occursAt(t))
 		return !corrected && !known && ledger.Millis(t) >= r.survey.since
 	})
@@ -150,8 +154,11 @@ func streamEventAt(t int64) func(tracedEvent) bool {
 
 // correctionMisleads reports whether a correction or an import keeps a delivery as the earlier profile has read it.
 func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
-	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool { return !e.FromStream() })
-	imported := slices.ContainsFunc(d.fresh, func(e tracedEvent) bool { return !fromStream(&e.Event) }) // a row does not list imports
+	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool {
+		return !e.FromStream()
+	})
+	// A row does not list imports.
+	imported := slices.ContainsFunc(d.fresh, func(e tracedEvent) bool { return !fromStream(&e.Event) })
 	if len(x.Retract) == 0 || !corrected && !imported {
 		return false
 	}
@@ -162,7 +169,9 @@ func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
 			fresh = append(fresh, tracedEvent{Event: e})
 		}
 	}
-	gone := slices.DeleteFunc(slices.Clone(old), func(e tracedEvent) bool { return slices.ContainsFunc(fresh, occursAt(e.OccurredAt)) })
+	gone := slices.DeleteFunc(slices.Clone(old), func(e tracedEvent) bool {
+		return slices.ContainsFunc(fresh, occursAt(e.OccurredAt))
+	})
 	moved := slices.ContainsFunc(gone, func(e tracedEvent) bool { return !r.scope.ignores(&e) })
 	if len(fresh) == 0 { // if its events have gone to another ID, that lacks the correction
 		return moved || counted && len(gone) > 0

@@ -14,11 +14,12 @@ import (
 	"deliverystat/internal/health/ledger"
 )
 
-// The guards keep a profile that was edited for the new events of a producer from spoiling the earlier ones. Each is named
-// after the warning whose check it applies to the new reading.
+// The guards keep a profile that was edited for the new events of a producer from spoiling the earlier ones. Each is
+// named after the warning whose check it applies to the new reading.
 //
 // An ordinary correction can make records look worse too: a filter for test orders ignores records that were counted.
-// Those records are spread among the others. After a change of the producer, they precede the others, and after a typing error they may follow them.
+// Those records are spread among the others. After a change of the producer, they precede the others, and after a
+// typing error they may follow them.
 const (
 	guardIgnored corrections.Guard = "events-ignored"
 	guardShifted corrections.Guard = "event-time-shifted"
@@ -40,21 +41,24 @@ func (t *trend) prefix() time.Duration {
 	return time.Duration(t.passed.first-t.worse.first) * time.Millisecond
 }
 
-// ends reports whether the worse records give way to those that pass. Producers that are updated one by one cause an overlap.
+// ends reports whether the worse records give way to those that pass. Producers that are updated one by one cause an
+// overlap.
 func (t *trend) ends() bool {
 	overlap := time.Duration(t.worse.last-t.passed.first) * time.Millisecond
 	return t.passed.records == 0 || t.prefix() > max(0, overlap)
 }
 
-// lasts reports whether no record has passed for longer than a quiet night can explain, at the start of the topic or at its end.
+// lasts reports whether no record has passed for longer than a quiet night can explain, at the start of the topic or at
+// its end.
 func (t *trend) lasts() bool { return t.prefix() > ledger.MaxIgnoring || t.trails() }
 
 func (t *trend) trails() bool {
 	return t.passed.records > 0 && time.Duration(t.worse.last-t.passed.last)*time.Millisecond > ledger.MaxIgnoring
 }
 
-// shifts returns the trend of the event times. As for event_time_shifted, most events of an hour decide, because a late event can
-// look shifted by chance. A change may be early in its hour, so the worse records of the hour after a failing one count too.
+// shifts returns the trend of the event times. As for event_time_shifted, most events of an hour decide, because a late
+// event can look shifted by chance. A change may be early in its hour, so the worse records of the hour after a failing
+// one count too.
 func (t *topicSurvey) shifts() (sum trend) {
 	previousFails := true
 	for _, number := range slices.Sorted(maps.Keys(t.zone)) {
@@ -142,7 +146,8 @@ func (j *judgment) lastUnfit(misfits []misfit) (last int64) {
 	return last
 }
 
-// sinceAfter returns the --since that leaves out the records of the misfits, and no later record that needs the new profile.
+// sinceAfter returns the --since that leaves out the records of the misfits, and no later record that needs the new
+// profile.
 func (j *judgment) sinceAfter(misfits []misfit) string {
 	last := j.lastUnfit(misfits)
 	var following period
@@ -184,7 +189,8 @@ func (j *judgment) commands() string {
 	return strings.Join(append(all, "deliverystat reread "+j.sinceAfter(j.misfits)), ", then ")
 }
 
-// refusal returns an error if the run would read the records of a misfit again, unless the guard of that misfit is overridden.
+// refusal returns an error if the run would read the records of a misfit again, unless the guard of that misfit is
+// overridden.
 func (j *judgment) refusal(overrides corrections.Overrides) error {
 	var evidence, names []string
 	var alternative string

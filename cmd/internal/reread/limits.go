@@ -18,7 +18,8 @@ type limits []int64
 func limitsOf(rows []*codecs.Progress) limits {
 	all := make(limits, len(rows))
 	for p, row := range rows {
-		if all[p] = codecs.None; row == nil {
+		if row == nil {
+			all[p] = codecs.None
 			continue
 		}
 		all[p] = processors.StreamTimeOf(row).Reach
@@ -74,8 +75,9 @@ func (all limits) check(since time.Time, s *processors.Settings) error {
 	return nil
 }
 
-// mayBeForgotten reports whether a delivery that the table lacks may have been counted and forgotten, given all its events that
-// the run has found. One that would be counted now is exempt: the input outlasts --abandon-after, so it would have the closing.
+// mayBeForgotten reports whether a delivery that the table lacks may have been counted and forgotten, given all its
+// events that the run has found. One that would be counted now is exempt: the input outlasts --abandon-after, so it
+// would have the closing.
 func (c *collection) mayBeForgotten(row *codecs.Row, partition int32, all limits) bool {
 	_, counted := c.counted(row, counting.StreamTimeOf(c.rows[partition]))
 	return c.settings.GreatestOrderTime(row) <= all[partition] && (!counted || c.settings.AbandonAfter == 0)

@@ -8,10 +8,11 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// The table knows nothing of a record that the earlier profile has ignored. If retention or compaction has removed such a record,
-// all that remains is an offset which neither the topic nor the input has.
+// The table knows nothing of a record that the earlier profile has ignored. If retention or compaction has removed such
+// a record, all that remains is an offset which neither the topic nor the input has.
 
-// maxProbes limits the requests for one partition. Compaction begins with the oldest records, so the first gaps show it.
+// maxProbes limits the requests for one partition. Compaction begins with the oldest records, so the first gaps show
+// it.
 const maxProbes = 64
 
 // findIncomplete reports the topics that have lost records which the new profile might count.
@@ -31,7 +32,8 @@ func (r *run) findIncomplete(ctx context.Context) error {
 	return nil
 }
 
-// hasLost reports whether one of the suspect offsets of a topic was removed. The others are transaction markers or aborted records.
+// hasLost reports whether one of the suspect offsets of a topic was removed. The others are transaction markers or
+// aborted records.
 func (r *run) hasLost(ctx context.Context, topic string) (bool, error) {
 	const noRecord = 1 // a checksum that makes Replaced report whatever is at an offset
 	for partition, offsets := range r.suspectOffsets(topic) {
@@ -46,7 +48,8 @@ func (r *run) hasLost(ctx context.Context, topic string) (bool, error) {
 	return false, nil
 }
 
-// suspectOffsets returns some offsets of each partition that may have had a record which only the new profile would count.
+// suspectOffsets returns some offsets of each partition that may have had a record which only the new profile would
+// count.
 func (r *run) suspectOffsets(topic string) map[int32][]int64 {
 	if topic == r.accounts.input && len(r.Decoders) > 0 {
 		return nil

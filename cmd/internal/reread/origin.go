@@ -27,7 +27,8 @@ type place struct {
 
 // overlaps reports whether p and q may be the same event. Another profile may split a record differently.
 func (p place) overlaps(q place) bool {
-	return p.offset == q.offset && (p.index == q.index || p.index == wholeRecord || q.index == wholeRecord)
+	sameEvent := p.index == q.index || p.index == wholeRecord || q.index == wholeRecord
+	return p.offset == q.offset && sameEvent
 }
 
 // origin is where an event was read.

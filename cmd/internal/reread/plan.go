@@ -62,7 +62,8 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 		}
 	}
 	isInput := span.Topic == r.accounts.input
-	if useful > span.From && r.Since.IsZero() && (!isInput || r.collection == nil || len(r.readers) == 0) {
+	holdsOnlyOldReadings := isInput && r.collection != nil && len(r.readers) > 0
+	if useful > span.From && r.Since.IsZero() && !holdsOnlyOldReadings {
 		r.report.topic(span.Topic).Older += useful - span.From
 	}
 	log := r.accounts.log(topicPartition{span.Topic, span.Partition})
@@ -83,13 +84,14 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 	return nil
 }
 
-// surveysEarlier reports whether the guards need the records before --since, to tell whether the run ends profile_changed.
+// surveysEarlier reports whether the guards need the records before --since, to tell whether the run ends
+// profile_changed.
 func (r *run) surveysEarlier() bool {
 	return !r.Since.IsZero() && r.changes.any() && whyOnlyAdd(r.accounts.rows) == ""
 }
 
-// firstUseful returns the record timestamp before which nothing is read, or zero. Older events than the limits can only be
-// part of a replacement, for a delivery that the table still has.
+// firstUseful returns the record timestamp before which nothing is read, or zero. Older events than the limits can only
+// be part of a replacement, for a delivery that the table still has.
 func (r *run) firstUseful() time.Time {
 	s := r.table.Settings
 	first := r.limits.firstUseful(s)

@@ -49,7 +49,7 @@ func (r *run) compareSources(ctx context.Context) (sources string, differ bool, 
 
 // readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
 func (r *run) readsDifferently(row *codecs.Progress) bool {
-	return len(r.readings.Changed(replacement.RecordedIn(row))) > 0
+	return len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
 }
 
 // chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.

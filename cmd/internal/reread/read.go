@@ -25,7 +25,10 @@ const schemaTimeout = time.Minute
 // readRecord publishes the events of a record that its topic still has.
 func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
-	in := &rereadRecord{Record: record, first: firstOrigin(record), index: wholeRecord, claims: log.claimsOf(record.Offset, record.Timestamp.UnixMilli())}
+	in := &rereadRecord{
+		Record: record, first: firstOrigin(record), index: wholeRecord,
+		deadLetters: log.deadLettersOf(record.Offset, record.Timestamp.UnixMilli()),
+	}
 	r.markRetained(in)
 	// Timestamps need not grow with the offsets.
 	in.leftOut = r.surveysEarlier() && (record.Offset < log.from || record.Timestamp.Before(r.Since))
@@ -38,9 +41,10 @@ func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 		if skipped && log.reads(record.Offset) {
 			r.bookkeeping.keep(record)
 		}
-		covered, missed := log.reads(record.Offset), skipped || len(in.claims) > 0
+		covered, missed := log.reads(record.Offset), skipped || len(in.deadLetters) > 0
 		if r.collection != nil {
-			in.tolerated = r.collectOld(in, covered) && !missed && r.Topic == ""
+			invalidBefore := r.collectOld(in, covered)
+			in.tolerated = invalidBefore && !missed && r.Topic == ""
 		}
 		if !r.rereads(in, covered, missed) {
 			return nil
@@ -69,7 +73,8 @@ func (r *run) leaveOut(ctx context.Context, in *rereadRecord, log *logAccount) e
 	return nil
 }
 
-// markRetained records that a topic still has a record. With sources, the offsets of the input say nothing about a producer.
+// markRetained records that a topic still has a record. With sources, the offsets of the input say nothing about a
+// producer.
 func (r *run) markRetained(in *rereadRecord) {
 	if r.collection == nil || in.Topic == r.accounts.input && len(r.Decoders) > 0 {
 		return
@@ -79,7 +84,8 @@ func (r *run) markRetained(in *rereadRecord) {
 	log.date(in.Offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
 }
 
-// collectOld collects the old reading of a record of the input, and reports whether the record, if it is invalid now, has always been.
+// collectOld collects the old reading of a record of the input. It reports whether the record, should it be invalid
+// now, was invalid before too.
 func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 	r.scope.addCheckpoint(in.Record)
 	if in.hasOnlyHeaders() {
@@ -110,32 +116,47 @@ func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
 	if r.collection == nil {
 		return missed || !isCopy // or each run would double the last one
 	}
-	return covered && !in.hasOnlyHeaders() && (in.isOriginal() || missed || r.Topic != "" && !isCopy && !replacement.Is(in.Value))
+	if !covered || in.hasOnlyHeaders() {
+		return false
+	}
+	if in.isOriginal() || missed {
+		return true
+	}
+	topicIsNamed := r.Topic != ""
+	return topicIsNamed && !isCopy && !replacement.Is(in.Value)
 }
 
 // rereadRecord is a record that a run reads again.
 type rereadRecord struct {
 	*kafka.Record
-	first     origin       // see firstOrigin
-	index     int          // of the event, if the record is the dead letter of one among several
-	claims    []*claim     // the dead letters of the record
-	letter    bool         // the record is taken from its dead letter
-	tolerated bool         // if it is invalid, it has always been, and its dead letter has expired
-	leftOut   bool         // it is from before --since, so only the guards see its new reading
-	unchanged bool         // the processors have read it from the input with the current settings
-	shift     codecs.Shift // of the event that is being read
+	first       origin        // see firstOrigin
+	index       int           // of the event, if the record is the dead letter of one among several
+	deadLetters []*deadLetter // the dead letters of the record
+	letter      bool          // the record is taken from its dead letter
+	tolerated   bool          // if it is invalid, it has always been, and its dead letter has expired
+	leftOut     bool          // it is from before --since, so only the guards see its new reading
+	unchanged   bool          // the processors have read it from the input with the current settings
+	shift       codecs.Shift  // of the event that is being read
 }
 
-// hasOnlyHeaders reports whether the record is a message from another stage of deliverystat. Any other record without a value is a tombstone.
+// wasSettled reports whether an earlier replay or run has settled a dead letter of the event at p.
+func (in *rereadRecord) wasSettled(p place) bool {
+	return slices.ContainsFunc(in.deadLetters, func(c *deadLetter) bool { return c.settled && c.overlaps(p) })
+}
+
+// hasOnlyHeaders reports whether the record is a message from another stage of deliverystat. Any other record without a
+// value is a tombstone.
 func (in *rereadRecord) hasOnlyHeaders() bool {
-	return in.Value == nil && slices.ContainsFunc(in.Headers, func(h *kafka.Header) bool { return bytes.HasPrefix(h.Key, []byte("deliverystat.")) })
+	return in.Value == nil && slices.ContainsFunc(in.Headers, func(h *kafka.Header) bool {
+		return bytes.HasPrefix(h.Key, []byte("deliverystat."))
+	})
 }
 
 func (in *rereadRecord) isOriginal() bool { return in.first == originOf(in.Record, wholeRecord) }
 
 // read publishes the events of a record.
 func (r *run) read(ctx context.Context, in *rereadRecord) error {
-	for _, c := range in.claims {
+	for _, c := range in.deadLetters {
 		c.reread = true
 	}
 	if in.Topic == r.accounts.input {
@@ -178,7 +199,8 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 	ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
 	defer cancel()
 	for wait := r.Schemas.Missing(record); wait != nil; wait = r.Schemas.Missing(record) {
-		if wait(ctx); ctx.Err() != nil {
+		wait(ctx)
+		if ctx.Err() != nil {
 			return fmt.Errorf("waiting for the schema of %s/%d offset %d: %w", record.Topic, record.Partition, record.Offset, ctx.Err())
 		}
 	}
@@ -190,8 +212,10 @@ func (r *run) readInput(in *rereadRecord) {
 	record := table.Record(in.Record)
 	record.Zoneless, record.Trace = new(bool), &changeevent.Trace{}
 	var d codecs.Decoded
-	if r.input.Decode(record, &d); d.Reason == codecs.KeyMismatch {
-		if r.input.AnyKey().Decode(record, &d); d.Outcome == codecs.IsEvent {
+	r.input.Decode(record, &d)
+	if d.Reason == codecs.KeyMismatch {
+		r.input.AnyKey().Decode(record, &d)
+		if d.Outcome == codecs.IsEvent {
 			record.Key = string(r.table.Key(d.Event.DeliveryID))
 			r.input.Decode(record, &d)
 		}
@@ -267,7 +291,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
 		t.add(d, in.Timestamp.UnixMilli(), in.shift)
 		return true
-	case in.tolerated, slices.ContainsFunc(in.claims, func(c *claim) bool { return c.settled && c.overlaps(o.place) }): // an edited copy is counted
+	case in.tolerated, in.wasSettled(o.place): // an edited copy is counted
 	case v.Reason != "":
 		t.addInvalid(v.Reason, v.Detail, o, int64(1+d.More))
 		r.accounts.fail(o)
@@ -294,7 +318,8 @@ func (r *run) publish(o origin, e *entry, event codecs.Event) {
 	if first := e.origin; first.topic != r.accounts.input {
 		add(processors.HeaderSourceTopic, first.topic)
 		add(processors.HeaderSourcePartition, first.partition)
-		if add(processors.HeaderSourceOffset, first.offset); first.index != wholeRecord {
+		add(processors.HeaderSourceOffset, first.offset)
+		if first.index != wholeRecord {
 			add(processors.HeaderSourceIndex, first.index)
 		}
 	} else if event.Correction == nil { // the mark makes a native event readable under any profile, and changes nothing else

@@ -38,9 +38,10 @@ func whyOnlyAdd(rows []*codecs.Progress) string {
 }
 
 // beginReplacing reads the table, unless the run can only add events. The offsets of the sources must be planned
-// before: the table then reflects all of them, and differs only where the reading does.
+// first. The table then reflects all planned records, and differs from them only where the profile has changed.
 func (r *run) beginReplacing(ctx context.Context) error {
-	if r.report.OnlyAdded = whyOnlyAdd(r.rows); r.report.OnlyAdded != "" {
+	r.report.OnlyAdded = whyOnlyAdd(r.rows)
+	if r.report.OnlyAdded != "" {
 		return nil
 	}
 	if r.DryRun {
@@ -77,7 +78,8 @@ func (r *run) beginComparing(rows []*codecs.Progress) error {
 	return r.collection.setRows(rows)
 }
 
-// applyGuards decides, once all records are collected, whether the run may publish, and whether it ends profile_changed.
+// applyGuards decides, once all records are collected, whether the run may publish, and whether it ends
+// profile_changed.
 func (r *run) applyGuards() error {
 	if err := r.survey.compare(r.collection, &r.scope, r.Progress); err != nil {
 		return err
@@ -110,7 +112,8 @@ func (r *run) checkUnchanged(rows []*codecs.Progress) error {
 	return nil
 }
 
-// replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until they are processed.
+// replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until
+// they are processed.
 func (r *run) replaceAll(ctx context.Context) error {
 	if err := r.applyGuards(); err != nil {
 		return err
@@ -127,7 +130,8 @@ func (r *run) replaceAll(ctx context.Context) error {
 	}
 	var meanwhile []brokers.Span
 	for p, row := range r.collection.rows {
-		start, err := (&kafka.Log{Client: r.table.Client, Topic: r.accounts.input, Partition: int32(p)}).Start() // retention may have emptied it
+		// Retention may have emptied it.
+		start, err := (&kafka.Log{Client: r.table.Client, Topic: r.accounts.input, Partition: int32(p)}).Start()
 		if err != nil {
 			return err
 		}
@@ -176,7 +180,7 @@ func (r *run) compareAll(ctx context.Context) error {
 
 // send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
 func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, headers ...kafka.Header) error {
-	headers = append(headers, r.readingHeader)
+	headers = append(headers, r.profileHeader)
 	var occurredAt int64
 	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
 		occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())

@@ -48,8 +48,8 @@ type run struct {
 
 	readers       map[string]*processors.SourceReader // of the sources that are read
 	input         *codecs.Decoder
-	readings      replacement.Readings // of the topics that are read
-	readingHeader kafka.Header         // has them
+	profileHashes replacement.Readings // identify the current profile of each topic that is read
+	profileHeader kafka.Header         // has them
 	began         time.Time
 	trial         bool        // a dry run with another lifecycle or mapping than the table's
 	collection    *collection // nil if the run only adds events
@@ -63,7 +63,8 @@ type run struct {
 	report        *Report
 }
 
-// Run publishes the events, and settles those that were missing. If it refuses to begin, its error has the code exit.Usage.
+// Run publishes the events, and settles those that were missing. If it refuses to begin, its error has the code
+// exit.Usage.
 func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, error) {
 	if input := table.Topics.Events; o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
 		return nil, exit.With(exit.Usage, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input))
@@ -74,7 +75,8 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 	}
 	r.addReaders()
 	defer func() {
-		if r.batch.Close(); r.collection != nil {
+		r.batch.Close()
+		if r.collection != nil {
 			r.collection.close()
 		}
 		if r.survey != nil {
@@ -113,7 +115,8 @@ func (r *run) execute(ctx context.Context) error {
 		return err
 	}
 	err = r.findRejected(ctx, earlier)
-	if r.report.Earliest = r.limits.earliest(); err != nil || len(r.report.Oversized) > 0 {
+	r.report.Earliest = r.limits.earliest()
+	if err != nil || len(r.report.Oversized) > 0 {
 		return err
 	}
 	if err := r.recordDoubt(ctx); err != nil {
@@ -149,8 +152,8 @@ func (r *run) addReaders() {
 	if len(r.readers) == 0 {
 		r.report.topic(r.accounts.input)
 	}
-	r.readings = replacement.ReadingsOf(r.input, decoders)
-	r.readingHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.readings.String())}
+	r.profileHashes = replacement.ReadingsOf(r.input, decoders)
+	r.profileHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.profileHashes.String())}
 }
 
 // covers reports whether the run repairs a source, or the input if that is "".
@@ -178,9 +181,12 @@ func (r *run) prepare(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// The readings have what the hash leaves out, such as promised_by. A table without endings reads fewer fields than
-	// processors that are about to enable them. Of a trial, chooseProfile has said so.
-	if !r.trial && (differ || whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)) {
+	// The hash of the sources leaves out some settings, such as promised_by, so the profile hashes are compared too.
+	// That comparison needs a table that takes replacements: a table without endings reads fewer fields than
+	// processors that are about to enable endings.
+	profilesDiffer := whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)
+	// A trial is a dry run with another profile than the table's. chooseProfile has already reported that difference.
+	if !r.trial && (differ || profilesDiffer) {
 		// The table would have one reading of the old events, and another of the new ones.
 		refusal := fmt.Errorf("the --sources or their profiles differ from those of the running processors (sources: %s): "+
 			"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(sources, "none"))
@@ -209,8 +215,9 @@ func (r *run) catchUp(ctx context.Context) error {
 	return r.table.AwaitProcessed(ctx, ranges)
 }
 
-// records yields those of the spans. Events that are published at once need the order of their timestamps, to advance stream
-// time as they would have. For a collection, it reads one span at a time, because each takes the memory of a fetch.
+// records yields those of the spans. Events that are published at once need the order of their timestamps, to advance
+// stream time as they would have. For a collection, it reads one span at a time, because each takes the memory of a
+// fetch.
 func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
 	if r.collection == nil {
 		return brokers.Merge(ctx, r.table.Client, spans)
@@ -218,7 +225,8 @@ func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafk
 	return func(yield func(*kafka.Record, error) bool) {
 		for one := range slices.Chunk(spans, 1) {
 			for record, err := range brokers.Merge(ctx, r.table.Client, one) {
-				if !yield(record, err) || err != nil {
+				more := yield(record, err)
+				if !more || err != nil {
 					return
 				}
 			}
@@ -290,7 +298,7 @@ func (r *run) settle(ctx context.Context) error {
 		}
 		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
 			if r.collection != nil && len(report.Repairs) > 0 { // if the profile has changed again just now, this keeps the warning
-				headers = append(headers, r.readingHeader)
+				headers = append(headers, r.profileHeader)
 			}
 			headers = append(headers, reportHeader(report))
 		}

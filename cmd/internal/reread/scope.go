@@ -51,7 +51,7 @@ func (l *readLog) date(offset int64, recent bool) {
 // firstRelevant returns the first offset whose record may belong to a live delivery.
 func (l *readLog) firstRelevant() int64 { return max(l.from, min(l.afterOld, l.firstRecent)) }
 
-// add records that an event was read. One that is invalid now keeps its old reading.
+// add records that an event was read. An event that is invalid under the current profile keeps its old reading.
 func (s *scope) add(o origin, valid bool) {
 	if l := s.log(o.topicPartition); valid {
 		l.set(o.offset, isReadAgain)
@@ -71,7 +71,8 @@ func (s *scope) addCheckpoint(r *kafka.Record) {
 	}
 }
 
-// origin returns that of an old reading, or zero if its offset is one of a former topic.
+// origin returns the origin of an old reading. It returns zero if the topic has been recreated or truncated since,
+// because the offset may then belong to another record.
 func (s *scope) origin(old *tracedEvent) origin {
 	if l := s.logs[old.origin.topicPartition]; l != nil && old.entry.timestamp < l.replacedAt {
 		return origin{}
@@ -79,7 +80,7 @@ func (s *scope) origin(old *tracedEvent) origin {
 	return old.origin
 }
 
-// supersedes reports whether the record of an old reading has a new one.
+// supersedes reports whether this run has made a new reading of the record of an old reading.
 func (s *scope) supersedes(old *tracedEvent) bool {
 	o := s.origin(old)
 	l := s.logs[o.topicPartition]
@@ -90,7 +91,10 @@ func (s *scope) supersedes(old *tracedEvent) bool {
 func (s *scope) leavesOut(old *tracedEvent) bool {
 	o := s.origin(old)
 	l := s.logs[o.topicPartition]
-	return !s.whole && l != nil && (o.offset < l.from || l.has(o.offset, isLeftOut))
+	if s.whole || l == nil {
+		return false
+	}
+	return o.offset < l.from || l.has(o.offset, isLeftOut)
 }
 
 // ignores reports whether the new profile ignores the record of an old reading.

@@ -169,7 +169,8 @@ func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []codecs.A
 
 // isSurveyed reports whether the current profile has read e from a record that a producer has written to its topic.
 func (e *tracedEvent) isSurveyed() bool {
-	return !e.copied && e.origin != origin{} && fromStream(&e.Event) && e.entry.kind != letterEntry
+	readFromItsTopic := !e.copied && e.origin != origin{} && e.entry.kind != letterEntry
+	return readFromItsTopic && fromStream(&e.Event)
 }
 
 // compareTimes applies the check of event_time_shifted to an event. old is nil if the table does not have the event.
@@ -209,9 +210,12 @@ func (t *topicSurvey) compareFields(old *codecs.Event, e *tracedEvent, dimension
 
 // improves reports whether the new reading of an event has something to correct, as opposed to only losing something.
 func improves(old *codecs.Event, e *tracedEvent, dimensions []codecs.Attribute) bool {
-	otherValue := slices.ContainsFunc(dimensions, func(a codecs.Attribute) bool { return e.Attributes[a] != "" && e.Attributes[a] != old.Attributes[a] })
+	otherValue := slices.ContainsFunc(dimensions, func(a codecs.Attribute) bool {
+		return e.Attributes[a] != "" && e.Attributes[a] != old.Attributes[a]
+	})
 	gained := feed.Counting(&e.Event, dimensions) &^ feed.Counting(old, dimensions)
 	oldShift := ledger.ShiftOf(ledger.Millis(old.OccurredAt), e.entry.timestamp).Minutes
 	unshifted := oldShift != 0 && oldShift == shiftBetween(&e.Event, old)
-	return e.Status != old.Status || otherValue || gained != 0 || unshifted
+	correctsValue := e.Status != old.Status || otherValue
+	return correctsValue || gained != 0 || unshifted
 }
