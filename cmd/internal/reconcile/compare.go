@@ -55,7 +55,8 @@ const maxQueryDuration = 15 * time.Minute
 func newComparer(l *ledger, times corrections.StreamTimes, asOf int64, inFlight time.Duration) *comparer {
 	c := &comparer{ledger: l, times: times, reach: times.Reach(), asOf: asOf, inFlight: inFlight}
 	c.eventTime, c.watermark = times.Newest()
-	if c.snapshot = asOf; l.finished && l.newest < asOf && l.newest > asOf-int64(maxQueryDuration) {
+	c.snapshot = asOf
+	if l.finished && l.newest < asOf && l.newest > asOf-int64(maxQueryDuration) {
 		c.snapshot = l.newest
 	}
 	c.filtered, c.beforeOldest = c.filtersOutcomes(), "up to its oldest closed row ("+corrections.Instant(l.oldestClosed)+")"
@@ -164,16 +165,19 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	}
 }
 
-// laterChange returns moved or tooRecent if the table has a change that the export cannot have or may lack, and otherwise equal.
+// laterChange returns moved if the table has a change that the export cannot have, and tooRecent if the table has a
+// change that the export may lack. Otherwise it returns equal.
 func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
 	// The time of the delete decides, because a final status hides that the row has changed in between.
-	deleted := d.origin == byDelete || (d.deleted && st.Removed && !c.missedClosing(d))
+	removedByDelete := d.deleted && st.Removed && !c.missedClosing(d)
+	deleted := d.origin == byDelete || removedByDelete
+	// The query may have read the row before its delete, unless the export has a later change. If only
+	// the end of the query is known, the query may have begun at any time since its newest row.
+	mayPrecedeDelete := d.removedAt > c.newest && (c.finished || d.removedAt > c.asOf-int64(c.inFlight))
 	switch {
 	case deleted && d.removedAt > c.asOf:
 		return moved
-	// The query may have read the row before its delete, unless the export has a later change. If only
-	// the end of the query is known, it may have begun at any time since its newest row.
-	case deleted && d.removedAt > c.newest && (c.finished || d.removedAt > c.asOf-int64(c.inFlight)):
+	case deleted && mayPrecedeDelete:
 		return tooRecent
 	case d.export != nil && c.order(d) < 0:
 	case d.correctedAsOf != 0:
@@ -185,19 +189,29 @@ func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
 	// An event time precedes its commit. Without any later event, nothing was being committed.
 	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
 		return tooRecent
-	// It may have been created while the query ran, however quiet the system is.
+		// The delivery may have been created while the query ran, however quiet the system is.
 	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):
 		return tooRecent
 	}
-	// No later event leaves a final status, so the table has missed that.
-	missedFinal := d.export != nil && c.settings.Lifecycle.Final(d.export.Status) && !c.settings.Lifecycle.Terminal(d.status) && c.order(d) < 0
-	if c.changedLater[d.id] && (d.correctedAsOf == 0 || d.deleted) && !missedFinal {
+	changedLater := c.changedLater[d.id] && (d.correctedAsOf == 0 || d.deleted)
+	if changedLater && !c.missedFinal(d) {
 		return tooRecent
 	}
 	return equal
 }
 
-// missedClosing reports whether the export has an outcome that is newer than the table's row. A later delete yields to it.
+// missedFinal reports whether the export has a final status that the table has missed. No later event can leave a
+// final status, so a later change in the table does not explain that difference.
+func (c *comparer) missedFinal(d *delivery) bool {
+	if d.export == nil {
+		return false
+	}
+	l := c.settings.Lifecycle
+	return l.Final(d.export.Status) && !l.Terminal(d.status) && c.order(d) < 0
+}
+
+// missedClosing reports whether the export has an outcome that is newer than the table's row. A later delete yields to
+// it.
 func (c *comparer) missedClosing(d *delivery) bool {
 	return d.export != nil && c.settings.Lifecycle.Terminal(d.export.Status) && c.order(d) < 0
 }
@@ -205,8 +219,10 @@ func (c *comparer) missedClosing(d *delivery) bool {
 // order compares the latest event in the table with the exported row: negative if it is older,
 // positive if it is newer, and 0 if the export's precision cannot order them.
 func (c *comparer) order(d *delivery) int {
-	switch final := c.settings.Lifecycle.Final; {
-	case !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(d.export.Status) && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt):
+	final := c.settings.Lifecycle.Final
+	exportIsClosed := c.settings.Lifecycle.Terminal(d.export.Status)
+	switch {
+	case !counting.Legacy(c.settings.Rules) && exportIsClosed && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt):
 		return 1 // the ID was used again
 	case c.replacesClosing(d) && d.export.OccurredAt > max(c.reuse.ReusableAfter(d.closedAt), d.occurredAt):
 		return -1 // sequences may have begun again
@@ -214,7 +230,8 @@ func (c *comparer) order(d *delivery) int {
 		return -1
 	}
 	ahead := d.occurredAt - d.export.OccurredAt
-	if c.settings.OrderBy == processors.BySequence && d.export.Sequenced && d.sequence != d.export.Sequence && (d.sequenced || !d.ended) {
+	hasSequences := d.export.Sequenced && (d.sequenced || !d.ended) // an ending may have lost its sequence
+	if c.settings.OrderBy == processors.BySequence && hasSequences && d.sequence != d.export.Sequence {
 		return cmp.Compare(d.sequence, d.export.Sequence)
 	}
 	switch {
@@ -228,7 +245,8 @@ func (c *comparer) order(d *delivery) int {
 
 // replacesClosing reports whether a table with endings has an outcome, and the export another status.
 func (c *comparer) replacesClosing(d *delivery) bool {
-	return !counting.Legacy(c.settings.Rules) && d.present && c.settings.Lifecycle.Terminal(d.status) && d.status != d.export.Status
+	hasOutcome := d.present && c.settings.Lifecycle.Terminal(d.status)
+	return !counting.Legacy(c.settings.Rules) && hasOutcome && d.status != d.export.Status
 }
 
 // reusesID reports whether the export has the first status of a new delivery, where the table has a closed one.

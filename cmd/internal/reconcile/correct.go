@@ -119,7 +119,8 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	}
 }
 
-// removalMark returns the mark of a removal. Its kind is that of a removal by hand, so only the start of its reason tells them apart.
+// removalMark returns the mark of a removal. A removal by reconcile has the same kind as a removal by hand, so only
+// the start of the reason tells the two apart.
 func removalMark(mark codecs.Correction) codecs.Correction {
 	if mark.Reason != defaultReason {
 		mark.Reason = defaultReason + ": " + mark.Reason
@@ -127,19 +128,21 @@ func removalMark(mark codecs.Correction) codecs.Correction {
 	return mark
 }
 
-// replace returns the events that give a delivery its exported status, which the last one has. It returns nil if
-// the table's status is final and cannot be replaced.
+// replace returns the events that give a delivery its exported status. The last event has that status. replace
+// returns nil if the table's status is final and cannot be replaced.
 func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Correction) []codecs.Event {
 	e := d.export.Event()
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
 	terminal, closedAt := c.settings.Lifecycle.Terminal(e.Status), c.closingTime(d)
-	if terminal && (d.export.ClosedAt != 0 || d.status == e.Status || counting.Legacy(c.settings.Rules)) {
+	stampedAtClosing := d.export.ClosedAt != 0 || d.status == e.Status || counting.Legacy(c.settings.Rules)
+	if terminal && stampedAtClosing {
 		e.OccurredAt = closedAt
 	}
-	// A delete that yields counts again once a correction before it has revived the delivery, and no status outranks a
-	// removal. So e must follow them all, which are compared as if they had its status.
-	if d.removedAt != 0 && d.removedAt <= c.asOf && (st.Removed || !terminal) {
+	// A delete that yields counts again once a correction before it has revived the delivery. And no status outranks
+	// a removal. So e must follow all deletes and removals, which are compared as if they had the status of e.
+	removedBeforeExport := d.removedAt != 0 && d.removedAt <= c.asOf
+	if removedBeforeExport && (st.Removed || !terminal) {
 		corrections.Supersede(c.settings, &e, &codecs.OrderKey{OccurredAt: d.removedAt, Status: e.Status, Sequence: d.removedSequence})
 	}
 	events := []codecs.Event{e}
@@ -148,10 +151,14 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 		events = c.undelete(d, e)
 	case c.replacesClosing(d):
 		events = c.replaceClosing(d, e)
-	case !st.Forgotten && !corrections.Supersede(c.settings, &events[0], new(d.key())):
-		return nil
+	case !st.Forgotten:
+		follows := corrections.Supersede(c.settings, &events[0], new(d.key()))
+		if !follows {
+			return nil
+		}
 	}
-	if len(events) == 1 && !terminal && d.status == e.Status && !st.Forgotten && d.lastEvent != 0 {
+	repeatsLiveStatus := !terminal && d.status == e.Status && !st.Forgotten
+	if repeatsLiveStatus && len(events) == 1 && d.lastEvent != 0 {
 		lastEvent := d.lastEvent
 		if c.compareSince(d) == sinceDiffers {
 			lastEvent = max(lastEvent, d.export.OccurredAt)
@@ -161,16 +168,29 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	if !terminal && len(events) > 0 {
 		c.stateSince(d, &events[len(events)-1])
 	}
-	// The event alone closes the delivery at its own time, unless the table has had an outcome before. An exported
-	// time is stated anyway, because only then does it count against a promise.
-	if last := len(events) - 1; last >= 0 && mark != nil && terminal && !counting.Legacy(c.settings.Rules) && (d.export.ClosedAt != 0 ||
-		d.present && (events[last].OccurredAt != closedAt || d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status))) {
+	last := len(events) - 1
+	isMarkedClosing := last >= 0 && mark != nil && terminal
+	if isMarkedClosing && c.mustStateClosing(d, &events[last], closedAt) {
 		stated := *mark
 		datedByEvent := d.realStatus == e.Status && closedAt == d.realAt
 		stated.ClosedAt, stated.Estimated = time.Unix(0, closedAt), d.export.ClosedAt == 0 && !datedByEvent
 		events[last].Correction = &stated
 	}
 	return events
+}
+
+// mustStateClosing reports whether the correction e must state the closing time closedAt. Without that statement, e
+// closes the delivery at its own event time, unless the table has had an outcome before. An exported closing time
+// is always stated, because only then does it count against a promise.
+func (c *comparer) mustStateClosing(d *delivery, e *codecs.Event, closedAt int64) bool {
+	if counting.Legacy(c.settings.Rules) {
+		return false
+	}
+	if d.export.ClosedAt != 0 {
+		return true
+	}
+	mayHaveHadOutcome := d.correctedAsOf != 0 || c.settings.Lifecycle.Terminal(d.status)
+	return d.present && (e.OccurredAt != closedAt || mayHaveHadOutcome)
 }
 
 // replaceClosing is replace for a closed delivery in a table with endings. There an event more than the
@@ -181,11 +201,15 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	if terminal && undated(d.export) && e.OccurredAt >= newFrom {
 		e.OccurredAt = d.occurredAt // a rating must not close it a second time
 	}
-	// Only a new delivery can follow a final status. A live one may start later than its row says, but a
-	// closed one only outside the window of closed deliveries.
+	// Only a new delivery can follow a final status. A live delivery may be started later than its row says.
+	// A closed delivery may be started later only if that is outside the window of closed deliveries.
 	restart := s.Lifecycle.Final(d.status) && !s.Lifecycle.Final(e.Status)
-	switch start := max(e.OccurredAt, newFrom, s.OrderTime(d.newest, d.status)+1); {
-	case restart && start > e.OccurredAt && (start > min(c.asOf, c.eventTime) || terminal && start+int64(s.Lateness) >= c.eventTime):
+	start := max(e.OccurredAt, newFrom, s.OrderTime(d.newest, d.status)+1)
+	startsInFuture := start > min(c.asOf, c.eventTime)
+	closesInWindow := terminal && start+int64(s.Lateness) >= c.eventTime
+	cannotStartLater := startsInFuture || closesInWindow
+	switch {
+	case restart && start > e.OccurredAt && cannotStartLater:
 		return nil
 	case restart:
 		e.OccurredAt = start
@@ -234,8 +258,8 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	return []codecs.Event{c.repeat(e)}
 }
 
-// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that is six hours
-// late. A short --abandon-after limits it, because a repeat must be older than the events in flight.
+// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that is six
+// hours late. A short --abandon-after limits it, because a repeat must be older than the events in flight.
 func (c *comparer) keptFor() time.Duration {
 	return min(30*time.Hour, c.settings.AbandonAfter-time.Duration(margin(c.settings.AbandonAfter)))
 }
@@ -251,7 +275,8 @@ func (c *comparer) repeatTime() int64 {
 	return c.asOf - int64(min(c.settings.Lateness, c.settings.AbandonAfter/2, c.settings.AbandonAfter-c.keptFor()))
 }
 
-// repeat returns e at the repeat time. That does not change when the delivery entered its status, or since when it is silent.
+// repeat returns e at the repeat time. That does not change when the delivery entered its status, or since when it is
+// silent.
 func (c *comparer) repeat(e codecs.Event) codecs.Event {
 	if e.OccurredAt < c.repeatTime() {
 		c.stateLastEvent(&e, e.OccurredAt)
@@ -260,7 +285,8 @@ func (c *comparer) repeat(e codecs.Event) codecs.Event {
 	return e
 }
 
-// stateLastEvent makes the silence of a delivery count from at instead of from its correction e, unless e already states a time.
+// stateLastEvent makes the silence of a delivery count from at instead of from its correction e, unless e already
+// states a time.
 func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
 	if e.Correction != nil && e.Correction.LastEventAt.IsZero() && !counting.Legacy(c.settings.Rules) {
 		e.Correction = new(*e.Correction)
@@ -268,7 +294,8 @@ func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
 	}
 }
 
-// stateSince makes e, a correction to the exported live status, state when that status began, if the events would give another time.
+// stateSince makes e, a correction to the exported live status, state when that status began, if the events would give
+// another time.
 func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
 	since := c.sinceToState(d, e.OccurredAt)
 	if since != 0 && e.Correction != nil {

@@ -22,7 +22,9 @@ func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 			return err
 		}
 		id := r.deliveryOf(letter)
-		i, found := slices.BinarySearchFunc(report.Differences, id, func(d Difference, id string) int { return strings.Compare(d.ID, id) })
+		i, found := slices.BinarySearchFunc(report.Differences, id, func(d Difference, id string) int {
+			return strings.Compare(d.ID, id)
+		})
 		if !found {
 			continue
 		}

@@ -11,10 +11,11 @@ import (
 // few is how many deliveries can be absent or changed without any suspicion about the export.
 const few = 10
 
-// otherAttributes returns the attributes that the export proves wrong. One that no event carries would differ in every
-// new delivery, which matters only if it is counted.
+// otherAttributes returns the attributes that the export proves wrong. An attribute that no event carries would differ
+// in every new delivery, so it is returned only if it is a dimension.
 func (c *comparer) otherAttributes(d *delivery) (wrong []codecs.Attribute) {
-	if d.attributes == nil || d.ended || c.settings.Lifecycle.Terminal(d.status) && !c.counts(d.closedAt) {
+	closedBeforeWindow := c.settings.Lifecycle.Terminal(d.status) && !c.counts(d.closedAt)
+	if d.attributes == nil || d.ended || closedBeforeWindow {
 		return nil
 	}
 	for i, value := range d.export.Event().Attributes {
@@ -30,19 +31,21 @@ func (c *comparer) otherAttributes(d *delivery) (wrong []codecs.Attribute) {
 func (c *comparer) filtersOutcomes() bool {
 	absent := make([]int, c.settings.Lifecycle.Len())
 	for _, o := range c.others {
-		if c.settings.Lifecycle.Terminal(o.status) && !c.outcomes[o.status] && !o.removed && o.origin < byMissing &&
-			!slices.Contains(c.deleted, o.status) && o.closedAt >= c.oldestClosed && c.counts(o.closedAt) {
+		hasReportedOutcome := c.settings.Lifecycle.Terminal(o.status) && !o.removed && o.origin < byMissing
+		exportLacksOutcome := !c.outcomes[o.status] && !slices.Contains(c.deleted, o.status)
+		inComparedPeriod := o.closedAt >= c.oldestClosed && c.counts(o.closedAt)
+		if hasReportedOutcome && exportLacksOutcome && inComparedPeriod {
 			absent[o.status]++
 		}
 	}
 	return slices.Max(absent) > few
 }
 
-// whyAbsent returns why the export may lack a delivery that is closed here, or "" if it would have it. omitted means that the
-// database may have such a row, and the query has left it out.
+// whyAbsent returns why the export may lack a delivery that is closed in the table, or "" if the export should have
+// the delivery. omitted means that the database may have such a row, and the query has left it out.
 func (c *comparer) whyAbsent(d *delivery) (why string, omitted bool) {
-	byDelete, guessed := slices.Contains(c.deleted, d.status), d.origin >= byMissing
-	omitted = !d.deleted && !byDelete && !guessed
+	byDelete, closedWithoutEvidence := slices.Contains(c.deleted, d.status), d.origin >= byMissing
+	omitted = !d.deleted && !byDelete && !closedWithoutEvidence
 	switch {
 	case !c.settings.Lifecycle.Terminal(d.status):
 		return "as " + codecs.AbandonedName + " (it lacks them)", false
@@ -52,7 +55,7 @@ func (c *comparer) whyAbsent(d *delivery) (why string, omitted bool) {
 		return c.beforeOldest, omitted
 	case byDelete:
 		return "as " + c.settings.Lifecycle.Name(d.status) + " (the profile's outcome for deleted rows)", false
-	case guessed && !c.removeMissing:
+	case closedWithoutEvidence && !c.removeMissing:
 		return "by hand or by --close-missing (it lacks them)", false
 	case c.filtered && !c.outcomes[d.status]:
 		return "as " + c.settings.Lifecycle.Name(d.status) + " (it has no such rows)", omitted

@@ -38,8 +38,8 @@ func newGaps(c *comparer) *gaps {
 	return &gaps{c, map[string]int{}, map[string]bool{}, comparison.CoversTimes}
 }
 
-// note counts a delivery. name is that of the affected count, or "" if no export could prove more. With such a gap, an export
-// has at most this coverage.
+// note counts a delivery. name is that of the affected count, or "" if no export could prove more. With such a gap, an
+// export has at most this coverage.
 func (g *gaps) note(format, name string, coverage comparison.Coverage) {
 	g.deliveries[format]++
 	g.coverage = min(g.coverage, coverage)
@@ -55,18 +55,21 @@ func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
 		return
 	}
 	closed, agrees := g.settings.Lifecycle.Terminal(d.export.Status), v == equal || v == sameCounts
+	hasUndatedOutcome := closed && undated(d.export)
+	changedSinceExport := v == moved || v == tooRecent
 	switch {
 	case v == undatedClosing && g.counts(d.export.OccurredAt):
 		g.note("the closing times of %d rows that the table lacks, so they were not added"+howToDate, closedCounts, comparison.CoversLittle)
 	case v == notCompared && g.counts(exportedClosing(d.export)):
 		g.note("%d closed rows that the table lacks, and may have evicted", closedCounts, comparison.CoversLittle)
-	case v.differs() && d.status != d.export.Status && closed && undated(d.export):
+	case v.differs() && d.status != d.export.Status && hasUndatedOutcome:
 		g.note(undatedGap, closedCounts, comparison.CoversCounts)
 	case agrees && closed:
 		g.addClosed(d)
 	case agrees && !st.Closed:
 		g.addLive(d)
-	case (v == moved || v == tooRecent) && d.since < g.asOf && g.difference(d, st) == otherSince: // a tracker may repeat the status after each export
+	// A tracker may repeat the status after each export.
+	case changedSinceExport && d.since < g.asOf && g.difference(d, st) == otherSince:
 		g.note(repeatGap, stuckCounts, comparison.CoversCounts)
 	}
 	if !closed || g.counts(exportedClosing(d.export)) {
@@ -81,7 +84,11 @@ func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
 }
 
 func (g *gaps) addAbsent(d *delivery, v verdict, st processors.RowState) {
-	if v != notCompared || g.partial || !st.Closed || st.Removed || st.Forgotten || !g.counts(st.ClosedAt) || st.ClosedAt > g.asOf {
+	hasCountedOutcome := st.Closed && !st.Removed && !st.Forgotten
+	if v != notCompared || g.partial || !hasCountedOutcome {
+		return
+	}
+	if !g.counts(st.ClosedAt) || st.ClosedAt > g.asOf {
 		return
 	}
 	why, omitted := g.whyAbsent(d)
@@ -95,7 +102,8 @@ func (g *gaps) addAbsent(d *delivery, v verdict, st processors.RowState) {
 	}
 }
 
-// timeCoverage is that of a row whose time proves nothing about its status. If the status began at that time here, the events are at least read in the right zone.
+// timeCoverage is that of a row whose time proves nothing about its status. If the status began at that time here, the
+// events are at least read in the right zone.
 func (g *gaps) timeCoverage(d *delivery, began int64) comparison.Coverage {
 	if g.near(d.export.OccurredAt, began) {
 		return comparison.CoversTimes
@@ -137,9 +145,11 @@ func (g *gaps) addLive(d *delivery) {
 	case result == sinceUnknown:
 		g.note(repeatGap, stuckCounts, comparison.CoversCounts)
 	}
-	for i, here := range d.schedule { // a start that has passed matters no more
+	for i, here := range d.schedule {
 		column := scheduleColumn(i)
-		if here != 0 && scheduleOf(d.export)[i] == 0 && (i == promisedBy || here > g.asOf) && !slices.Contains(g.unread[d.id], column) {
+		onlyInTable := here != 0 && scheduleOf(d.export)[i] == 0
+		matters := i == promisedBy || here > g.asOf // a start that has passed matters no more
+		if onlyInTable && matters && !slices.Contains(g.unread[d.id], column) {
 			g.note(column+" of %d live deliveries (it has no value)", countOf(column), comparison.CoversCounts)
 		}
 	}

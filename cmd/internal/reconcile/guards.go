@@ -32,10 +32,11 @@ func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 		basis, corrections.Instant(c.eventTime), why, fix)
 }
 
-// checkEmpty rejects an export without rows while deliveries are live, because a query that fails leaves one. A header shows that
-// the query has run, which is enough for whoever allows closing all deliveries.
+// checkEmpty rejects an export without rows while deliveries are live, because a failed query leaves such an export.
+// A header shows that the query has run. That is enough if the operator has also allowed closing all deliveries.
 func (c *comparer) checkEmpty(overrides corrections.Overrides, hasHeader bool) *corrections.Refusal {
-	if len(c.exported) > 0 || c.partial || hasHeader && slices.Contains(overrides, corrections.GuardMassClose) {
+	allowedEmpty := hasHeader && slices.Contains(overrides, corrections.GuardMassClose)
+	if len(c.exported) > 0 || c.partial || allowedEmpty {
 		return nil
 	}
 	var live int
@@ -55,10 +56,13 @@ func (c *comparer) checkEmpty(overrides corrections.Overrides, hasHeader bool) *
 // corrections would get wrong times. Each column of times may have another type, so it is checked apart.
 func (c *comparer) checkZone() *corrections.Refusal {
 	var rows, closings shifts
-	var schedules [len(schedule{})]shifts
+	var schedules [len(scheduleTimes{})]shifts
 	for i := range c.exported {
-		if h, e := &c.tableRow[i], &c.exported[i]; h.present && !h.ended && h.correctedAsOf == 0 && h.status == e.Status {
-			if rows.add(e.OccurredAt - h.occurredAt); e.ClosedAt != 0 {
+		h, e := &c.tableRow[i], &c.exported[i]
+		datedByEvent := h.present && !h.ended && h.correctedAsOf == 0
+		if datedByEvent && h.status == e.Status {
+			rows.add(e.OccurredAt - h.occurredAt)
+			if e.ClosedAt != 0 {
 				closings.add(e.ClosedAt - h.closedAt)
 			}
 			for j, exported := range scheduleOf(e) {
@@ -77,8 +81,8 @@ func (c *comparer) checkZone() *corrections.Refusal {
 	return nil
 }
 
-// isAheadByAZone reports whether the rows in the future are too many for a few wrong clocks. They need not be a majority, because
-// a wrong zone moves only the rows of the last hours into the future.
+// isAheadByAZone reports whether the rows in the future are too many for a few wrong clocks. They need not be a
+// majority, because a wrong zone moves only the rows of the last hours into the future.
 func isAheadByAZone(export *corrections.File, overrides corrections.Overrides) bool {
 	const shareOf = 1000
 	many := export.Future >= max(few, len(export.Rows)/shareOf)
@@ -93,7 +97,8 @@ type shifts struct {
 
 func (s *shifts) add(nanos int64) {
 	const step, tolerance = 15 * time.Minute, time.Minute
-	if s.total++; s.byOffset == nil {
+	s.total++
+	if s.byOffset == nil {
 		s.byOffset = map[time.Duration]int{}
 	}
 	ahead := time.Duration(nanos)
@@ -106,7 +111,9 @@ func (s *shifts) add(nanos int64) {
 // updates closed rows after a fixed delay leaves the others equal.
 func (s *shifts) zone() (time.Duration, int) {
 	for offset, n := range s.byOffset {
-		if offset != 0 && n >= few && 2*n > s.total && s.byOffset[0] <= n/200 {
+		isMajority := n >= few && 2*n > s.total
+		hardlyAnyAgree := s.byOffset[0] <= n/200
+		if offset != 0 && isMajority && hardlyAnyAgree {
 			return offset, n
 		}
 	}
@@ -126,7 +133,8 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 	if o.CloseMissing != nil || o.RemoveMissing {
 		all = append(all, c.checkGroups(r), c.checkMassClose(r, newer))
 	}
-	if added > few && absent > few && 2*absent > r.live && !slices.Contains(o.Overrides, corrections.GuardMassClose) {
+	seemsToHaveOtherIDs := added > few && absent > few && 2*absent > r.live
+	if seemsToHaveOtherIDs && !slices.Contains(o.Overrides, corrections.GuardMassClose) {
 		all = append(all, corrections.GuardIDs.Refuse("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
 			"if it deliberately has only some deliveries, add --partial", absent, r.live, added))
 	}
@@ -162,7 +170,8 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 	for i := range r.Differences {
 		d := &r.Differences[i]
 		row, lacking := c.others[d.ID]
-		if lacking && (d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing) {
+		wouldBeCorrected := d.kind == liveOnlyHere || d.kind == closedOnlyHere && c.removeMissing
+		if lacking && wouldBeCorrected {
 			for _, g := range row.groups.Value() {
 				if g != nil && !g.exported {
 					absent[g]++
@@ -182,7 +191,8 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 	return corrections.GuardMissingRegion.Refuse("the export lacks all %d deliveries whose %s is %q: export every %[2]s", absent[g], g.attribute, g.value)
 }
 
-// checkRenamedGroups rejects an export that has a region only under a name that no event has, as after a wrong encoding.
+// checkRenamedGroups rejects an export that has a region only under a name that no event has, as after a wrong
+// encoding.
 func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 	type renaming struct {
 		from group
@@ -244,6 +254,9 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 	}
 	most := func(n int) bool { return n >= few/2 && 2*n > r.matched }
 	refuse := corrections.GuardMassChange.Refuse
+	mostRescheduled := rescheduled >= few/2 && 2*rescheduled > r.live
+	manyRescheduled := rescheduled > few && 10*rescheduled > r.live
+	isLive := func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }
 	switch {
 	case most(backwards) || backwards > few && 10*backwards > r.live:
 		return refuse("%d deliveries would move backwards or reopen, and %d are live: check the export's status and ID columns", backwards, r.live)
@@ -253,14 +266,14 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 		return refuse("%d of %d closings would become later, or precede other events of their deliveries: check that closed_at is the time of the closing", closings, r.closed)
 	case most(replaced):
 		return refuse("%d of %d deliveries would get other attributes than their events have: check that the export spells them as the events do", replaced, r.matched)
-	case rescheduled >= few/2 && 2*rescheduled > r.live || rescheduled > few && 10*rescheduled > r.live:
+	case mostRescheduled || manyRescheduled:
 		return refuse("%d of %d live deliveries would get another promised or start time than their events have: check those columns of the export", rescheduled, r.live)
 	case most(repromised):
 		return refuse("%d of %d closed deliveries would get another promise than their events have: check that column of the export", repromised, r.closed)
 	case restarted > few && 2*restarted > r.live:
 		return refuse("the status of %d of %d live deliveries would begin at another time than their events say: "+
 			"if the time of a row also changes without its status, export that time AS updated_at", restarted, r.live)
-	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, func(e corrections.Row) bool { return !e.Removed && !l.Terminal(e.Status) }):
+	case most(marked) || marked >= few/2 && !slices.ContainsFunc(c.exported, isLive):
 		return refuse("the export marks %d of %d deliveries as removed: check its column removed", marked, r.matched)
 	}
 	return nil

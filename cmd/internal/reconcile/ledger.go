@@ -28,7 +28,7 @@ type ledger struct {
 	later    map[string][]corrections.Row // by ID: the rows long after a final status that start no delivery by themselves
 	// attributes are those of the table, by index, where the export has other ones or another outcome.
 	attributes map[int32]*attributes
-	others     map[string]other // not in the export
+	others     map[string]tableOnlyRow // not in the export
 
 	groups  map[group]*groupState
 	columns [codecs.NumAttributes]bool // the export has a value
@@ -55,8 +55,8 @@ type ledger struct {
 	limits *codecs.Limits // the stuck thresholds
 }
 
-// other is a row of the table that the export lacks.
-type other struct {
+// tableOnlyRow is a row of the table that the export lacks.
+type tableOnlyRow struct {
 	tableRow
 	groups unique.Handle[[codecs.NumAttributes]*groupState] // nil for a value that is no group; many rows share them
 }
@@ -76,7 +76,7 @@ type groupState struct {
 // newLedger takes ownership of the rows of file.
 func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 	l := &ledger{
-		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]other{}, groups: map[group]*groupState{},
+		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
 		zone: time.UTC, limits: &codecs.Limits{},
@@ -92,7 +92,8 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 			units = units[1:]
 		}
 		if s.Lifecycle.Terminal(row.Status) && !row.Removed {
-			if l.outcomes[row.Status] = true; l.oldestClosed == codecs.None || row.OccurredAt < l.oldestClosed {
+			l.outcomes[row.Status] = true
+			if l.oldestClosed == codecs.None || row.OccurredAt < l.oldestClosed {
 				l.oldestClosed = row.OccurredAt
 			}
 		}
@@ -131,7 +132,7 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	case row == nil:
 		delete(l.others, id)
 	default:
-		l.others[strings.Clone(id)] = other{tableRowOf(l.settings, partition, row), unique.Make(groups)}
+		l.others[strings.Clone(id)] = tableOnlyRow{tableRowOf(l.settings, partition, row), unique.Make(groups)}
 	}
 }
 
@@ -163,7 +164,8 @@ func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
 // set records the table's state of an exported delivery.
 func (l *ledger) set(i, partition int32, row *codecs.Row) {
 	delete(l.attributes, i)
-	if l.tableRow[i] = (tableRow{}); row == nil {
+	l.tableRow[i] = tableRow{}
+	if row == nil {
 		return
 	}
 	l.tableRow[i] = tableRowOf(l.settings, partition, row)
@@ -242,11 +244,15 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 		return l.settings.Compare(new(processors.KeyOf(new(a.Event()))), new(processors.KeyOf(new(b.Event()))))
 	})
 	e := &l.exported[i]
-	if !l.settings.Lifecycle.Terminal(e.Status) && slices.ContainsFunc(rows, func(r corrections.Row) bool { return r.Status == e.Status && r.Line != e.Line }) {
+	repeatsStatus := func(r corrections.Row) bool { return r.Status == e.Status && r.Line != e.Line }
+	if !l.settings.Lifecycle.Terminal(e.Status) && slices.ContainsFunc(rows, repeatsStatus) {
 		e.Updated = true // a history repeats the status, so the latest row need not have its start
 	}
-	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool { return exportedClosing(&r) <= l.reuse.ReusableAfter(exportedClosing(e)) })
-	if delete(l.later, e.ID()); len(rows) > 0 && l.settings.Lifecycle.Terminal(e.Status) && !counting.Legacy(l.settings.Rules) {
+	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool {
+		return exportedClosing(&r) <= l.reuse.ReusableAfter(exportedClosing(e))
+	})
+	delete(l.later, e.ID())
+	if len(rows) > 0 && l.settings.Lifecycle.Terminal(e.Status) && !counting.Legacy(l.settings.Rules) {
 		l.later[e.ID()] = rows
 	}
 }

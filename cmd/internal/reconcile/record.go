@@ -69,7 +69,8 @@ func (r *Report) verdict() *comparison.Run {
 	return run
 }
 
-// key is equal in two runs if a delivery differs in the same way. A wrong attribute or time stays the same fault while the status moves on.
+// key is equal in two runs if a delivery differs in the same way. A wrong attribute or time stays the same fault while
+// the status moves on.
 func (d *Difference) key() uint32 {
 	way := d.kind.name()
 	if d.kind == otherStatus || d.kind == liveOnlyHere {
@@ -78,7 +79,8 @@ func (d *Difference) key() uint32 {
 	return uint32(xxhash.Sum64String(d.ID + "\x00" + way))
 }
 
-// recordRefusal records that the guard zone has refused an export, if that is the cause of err. It returns the error of the command.
+// recordRefusal records that the guard zone has refused an export, if that is the cause of err. It returns the error of
+// the command.
 func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	refused, byGuard := errors.AsType[*refusedError](err)
 	refusal, _ := errors.AsType[*corrections.Refusal](err)
@@ -88,7 +90,8 @@ func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	return r.recordWrongZone(ctx, refused.asOf, refusal.Reason, err)
 }
 
-// recordWrongZone records that the times of an export have prevented its comparison. It returns the error of the command, which wraps err.
+// recordWrongZone records that the times of an export have prevented its comparison. It returns the error of the
+// command, which wraps err.
 func (r *recorder) recordWrongZone(ctx context.Context, asOf time.Time, reason string, err error) error {
 	_, recordErr := r.store(ctx, &comparison.Run{Result: comparison.Result{ComparedAt: asOf.UTC()}, Refused: reason}, &Options{})
 	if recordErr != nil {
@@ -97,7 +100,8 @@ func (r *recorder) recordWrongZone(ctx context.Context, asOf time.Time, reason s
 	return fmt.Errorf("%w; only this refusal was recorded", err)
 }
 
-// record stores the verdict of a report, and adds notes about that. It returns an error while responses have the warning.
+// record stores the verdict of a report, and adds notes about that. It returns an error while responses have the
+// warning.
 func (r *recorder) record(ctx context.Context, report *Report, o *Options) error {
 	run := report.verdict()
 	if o.AsOf.IsZero() {
@@ -155,7 +159,9 @@ func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (
 		next := comparison.Next(state.Comparison(), run)
 		warningscmd.AddDesk(facts, state)
 		coverage, before := comparison.Disproved(state.Comparison(), next)
-		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in codecs.Incident) bool { return state.Acknowledgment(&in) != nil })
+		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in codecs.Incident) bool {
+			return state.Acknowledgment(&in) != nil
+		})
 		result.ended = typesOf(disproved)
 		if len(disproved) == 0 {
 			return state.SetComparison(next), nil

@@ -29,8 +29,8 @@ type Report struct {
 	NotCompared int     `json:"not_compared"` // closed rows that the table lacks, and that may have ended before it could know
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that would be abandoned before the next night
 
-	// Aliases has the names of the export that the profile has read as another status. The events pass through the same profile,
-	// so a comparison cannot find a wrong alias.
+	// Aliases has the names of the export that the profile has read as another status. The events pass through the same
+	// profile, so a comparison cannot find a wrong alias.
 	Aliases []Alias `json:"aliases"`
 	// NotProved lists the parts of the counts that this export says nothing about.
 	NotProved   []string     `json:"not_proved"`
@@ -173,7 +173,8 @@ func (c *comparer) report(at codecs.Position) *Report {
 		if st.Forgotten || st.Removed {
 			continue
 		}
-		if r.Counts[st.Status].add(v, 0, 1); st.Closed && !c.counts(st.ClosedAt) {
+		r.Counts[st.Status].add(v, 0, 1)
+		if st.Closed && !c.counts(st.ClosedAt) {
 			continue
 		}
 		if d.export != nil || d.marked != nil {
@@ -240,17 +241,22 @@ func (c *Count) add(v verdict, export, table int) {
 	}
 }
 
-// intended reports whether the desk or --abandon-after has caused a difference. If the status in the database has changed since
-// then, an event is lost, because that event would have won.
+// intended reports whether the desk or --abandon-after has caused a difference. The difference is not intended if the
+// status in the database has changed since. The event of that change would have won, so it must be lost.
 func (c *comparer) intended(d *delivery, cause string, st processors.RowState) bool {
 	e := d.export
 	switch {
 	case e == nil:
 		return d.origin == byHand
 	case d.origin == byHand || d.removedByHand:
-		return undated(e) || exportedClosing(e) <= d.correctedAsOf || e.Status == d.status || e.Status == d.realStatus
+		mayPrecedeCorrection := undated(e) || exportedClosing(e) <= d.correctedAsOf
+		hasKnownStatus := e.Status == d.status || e.Status == d.realStatus
+		return mayPrecedeCorrection || hasKnownStatus
 	}
-	return cause == causeAbandoned && (st.Forgotten || e.Status == d.status || c.abandoned(e.OccurredAt, c.eventTime))
+	if cause != causeAbandoned {
+		return false
+	}
+	return st.Forgotten || e.Status == d.status || c.abandoned(e.OccurredAt, c.eventTime)
 }
 
 func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Difference {

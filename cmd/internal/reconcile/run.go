@@ -156,7 +156,8 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 			return err
 		}
 		before := c.eventTime
-		if c = r.comparer(); before < c.eventTime && before < r.asOf {
+		c = r.comparer()
+		if before < c.eventTime && before < r.asOf {
 			since = time.Now()
 		} else if last {
 			return nil
@@ -172,8 +173,8 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 // fileClockLag is how far the modification time of a file can be behind the clock.
 const fileClockLag = 10 * time.Millisecond
 
-// findLaterChanges looks for differences that stem from a commit after the export. Their event times do not show that if a phone
-// was offline, or a transaction was slow.
+// findLaterChanges looks for differences that stem from a commit after the export. Their event times do not show that
+// if a phone was offline, or a transaction was slow.
 func (r *run) findLaterChanges(ctx context.Context) (err error) {
 	c := r.comparer()
 	var ids []string
@@ -201,7 +202,8 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	records := func(yield func(*corrections.Record) bool) {
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
-			if d := r.ledger.lookup(e.DeliveryID); d.export == nil { // closed or removed, which says nothing about how far the feed is
+			// Such a delivery was closed or removed, which says nothing about how far the feed is.
+			if d := r.ledger.lookup(e.DeliveryID); d.export == nil {
 				record.Timestamp = corrections.RecordTime(c.settings, c.times[d.partition], e.OccurredAt, time.Now())
 			}
 			if difference == nil {
@@ -247,7 +249,8 @@ func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 	if ago, err := duration.Parse(text); err == nil {
 		return now.Add(-ago.Abs()), nil
 	}
-	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07:00"} { // the second as psql prints it
+	// psql prints the second layout.
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07:00"} {
 		switch at, err := time.Parse(layout, strings.Replace(text, " ", "T", 1)); {
 		case err != nil:
 		case at.After(now.Add(time.Minute)):

@@ -11,14 +11,14 @@ import (
 	"deliverystat/processors"
 )
 
-// schedule is the latest promised time and start time of a delivery; 0 for none.
-type schedule [2]int64
+// scheduleTimes are the latest promised time and start time of a delivery; 0 for none.
+type scheduleTimes [2]int64
 
 const promisedBy, startsAt = 0, 1
 
-func scheduleOf(r *corrections.Row) schedule {
+func scheduleOf(r *corrections.Row) scheduleTimes {
 	e := r.Event()
-	return schedule{e.PromisedBy, e.StartsAt}
+	return scheduleTimes{e.PromisedBy, e.StartsAt}
 }
 
 func scheduleColumn(i int) string { return [...]string{"promised_by", "starts_at"}[i] }
@@ -31,16 +31,19 @@ func (c *comparer) otherSchedule(d *delivery) (wrong []int) {
 		return nil
 	}
 	for i, exported := range scheduleOf(d.export) {
-		// A distant start is trimmed, so it depends on the time of the row or event that has it.
+		// A start more than MaxStartAhead after its row or event is trimmed to that distance. Two trimmed starts
+		// can therefore differ although the original times agree.
 		trimmed := i == startsAt && exported-d.export.OccurredAt == int64(codecs.MaxStartAhead) && d.schedule[i] >= exported
-		if exported != 0 && !trimmed && (!closed || i == promisedBy) && !sameTime(exported, d.schedule[i]) {
+		isExact := exported != 0 && !trimmed
+		matters := !closed || i == promisedBy
+		if isExact && matters && !sameTime(exported, d.schedule[i]) {
 			wrong = append(wrong, i)
 		}
 	}
 	return wrong
 }
 
-// sameTime reports whether an exported time is that of the table, perhaps without its fraction or its seconds.
+// sameTime reports whether an exported time equals the table's time. The export may omit the fraction or the seconds.
 func sameTime(exported, table int64) bool {
 	precision := time.Second
 	if exported%int64(time.Minute) == 0 {
@@ -91,12 +94,19 @@ func firstPromiseOf(s *processors.Settings, row *codecs.Row) (p firstPromise) {
 	return p
 }
 
-// replacePromise returns the event that makes the exported promise the first one of a closed delivery, or nil. An export has only
-// the latest promise. If the events had a single one, that was wrong, unless the event that postponed it can have been lost.
+// replacePromise returns the event that makes the exported promise the first promise of a closed delivery, or nil.
+// An export has only the latest promise. If the events had a single promise, a different exported one shows that the
+// promise of the events was wrong. The exception is a later exported promise, if an event that postponed the promise
+// can have been lost.
 func (c *comparer) replacePromise(d *delivery, mark *codecs.Correction) []codecs.Event {
 	p, exported := d.promise, scheduleOf(d.export)[promisedBy]
-	if !c.settings.Lifecycle.Terminal(d.status) || d.status != d.export.Status || len(c.otherSchedule(d)) == 0 ||
-		p.at == 0 || p.revised || exported > p.at && !p.atClosing {
+	sameOutcome := c.settings.Lifecycle.Terminal(d.status) && d.status == d.export.Status
+	if !sameOutcome || len(c.otherSchedule(d)) == 0 {
+		return nil
+	}
+	hasSinglePromise := p.at != 0 && !p.revised
+	mayBePostponed := exported > p.at && !p.atClosing
+	if !hasSinglePromise || mayBePostponed {
 		return nil
 	}
 	e := codecs.Event{DeliveryID: d.id, Status: p.status, OccurredAt: p.occurredAt - 1, Sequence: p.sequence, Sequenced: p.sequenced, PromisedBy: exported}

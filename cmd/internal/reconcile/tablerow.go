@@ -12,8 +12,8 @@ import (
 	"deliverystat/processors"
 )
 
-// tableRow is the part of a table row, or of an ending, that the comparison needs. There is one for each delivery, so its size
-// decides the memory of a run: the small fields are last, where they need no padding.
+// tableRow is the part of a table row, or of an ending, that the comparison needs. There is one for each delivery, so
+// its size decides the memory of a run: the small fields are last, where they need no padding.
 type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
 	newest               int64 // event time in the row, which with --order-by=sequence may be another
@@ -31,11 +31,11 @@ type tableRow struct {
 	// removedAt and removedSequence are the greatest among the removals and deletes since the latest event, including
 	// that event and those that yield. removedAt is 0 if there is none.
 	removedAt, removedSequence int64
-	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event follows that.
-	// It is a pointer, because it is nearly always nil.
+	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event
+	// follows that. It is a pointer, because it is nearly always nil.
 	undo *[]codecs.OrderKey
 
-	schedule      schedule
+	schedule      scheduleTimes
 	promise       firstPromise
 	partition     int32
 	rawStatus     uint32 // checksum, if the status is UNKNOWN
@@ -67,11 +67,12 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	l, w := s.Lifecycle, &row.Winner
 	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
-	h.schedule, h.lastEvent = schedule{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
+	h.schedule, h.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
 	h.since, h.promise = row.StatusSince(), firstPromiseOf(s, row)
 	var previous, first int64 // the last event time of other statuses, and the first of the current one
 	for _, t := range row.Timeline {
-		if h.newest = max(h.newest, t.Last); t.Status == l.First() {
+		h.newest = max(h.newest, t.Last)
+		if t.Status == l.First() {
 			h.opened = t.Last
 		}
 		if t.Status == w.Status {
@@ -95,8 +96,10 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if l.ReadHistory(row.History, &history) == nil {
 		for _, c := range history.Corrections.All() {
 			later := c.OccurredAt >= w.OccurredAt
-			if c.FromStream() && (later || s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()) {
-				h.deleted, h.removedAt, h.removedSequence = h.deleted || later, max(h.removedAt, c.OccurredAt), max(h.removedSequence, c.Sequence)
+			laterBySequence := s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()
+			if c.FromStream() && (later || laterBySequence) {
+				h.deleted = h.deleted || later
+				h.removedAt, h.removedSequence = max(h.removedAt, c.OccurredAt), max(h.removedSequence, c.Sequence)
 			}
 			if c.DeletedRow != "" && c.Kind == codecs.CorrectionDelete && counting.IsAt(l, &c, w) {
 				h.origin = byDelete
@@ -109,10 +112,13 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	if row.Corrections == "" {
 		return h
 	}
-	if h.removed = s.RowState(row, processors.NewStreamTime()).Removed; h.removed {
+	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
+	if h.removed {
 		h.removedAt, h.removedSequence = max(h.removedAt, w.OccurredAt), max(h.removedSequence, w.Sequence)
 	}
-	h.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool { return c.Since.Equal(time.Unix(0, h.since)) })
+	h.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool {
+		return c.Since.Equal(time.Unix(0, h.since))
+	})
 	h.findRealEvent(l, row, &history)
 	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
 	// A mark that is dated in the future must not hide its delivery until then.
@@ -123,7 +129,8 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	h.removedByHand = h.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, defaultReason)
 	// A closing that no export has dated has the time of the event before it.
 	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
-	switch h.correctedAsOf = c.AsOf.UnixNano(); {
+	h.correctedAsOf = c.AsOf.UnixNano()
+	switch {
 	case c.Kind == codecs.CorrectionClose:
 		h.origin = byHand
 	case undated && c.ClosedAt.IsZero():
@@ -136,8 +143,9 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	return h
 }
 
-// undoDeletes returns an event for each delete since a time, oldest first. Like the insert that completes a move, it has
-// the time of the delete and follows it. It repeats the live status that the delivery had then. The result is nil without deletes.
+// undoDeletes returns an event for each delete since a time, oldest first. Like the insert that completes a move, it
+// has the time of the delete and follows it. It repeats the live status that the delivery had then. The result is nil
+// without deletes.
 func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) *[]codecs.OrderKey {
 	var undo []codecs.OrderKey
 	for _, c := range history.Corrections.All() {
@@ -168,7 +176,9 @@ func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *
 	}
 	corrections := append(row.Corrections.All(), history.Corrections.All()...)
 	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
-		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool { return c.DeletedRow == "" && counting.IsAt(l, &c, &e) })
+		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+			return c.DeletedRow == "" && counting.IsAt(l, &c, &e)
+		})
 	})
 	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
 	h.realStatus, h.realAt, h.realOther = codecs.Unknown, row.OpenedAt(), 0

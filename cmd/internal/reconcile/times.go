@@ -8,9 +8,9 @@ import (
 	"deliverystat/internal/counting"
 )
 
-// This file compares when a delivery closed, and since when a live one has its status. The database and the events may both be
-// right and still differ, as when one has the time of a phone and the other that of the commit. So a time is a difference
-// only if a count depends on it.
+// This file compares when a delivery closed, and since when a live one has its status. The database and the events may
+// both be right and still differ, as when one has the time of a phone and the other that of the commit. So a time is a
+// difference only if a count depends on it.
 
 // tolerance is by how much two systems may stamp the same closing differently.
 func (c *comparer) tolerance() int64 { return int64(max(time.Minute, c.inFlight) + c.precision) }
@@ -26,8 +26,9 @@ func exportedClosing(r *corrections.Row) int64 { return cmp.Or(r.ClosedAt, r.Occ
 // undated reports whether a closed row has only the time of its last update.
 func undated(r *corrections.Row) bool { return r.Updated && r.ClosedAt == 0 }
 
-// compareClosing compares the closing times of a delivery that has the same outcome on both sides. Any time of a row
-// is an upper bound. A later one may be that of a rating, even as occurred_at, so it only replaces a guess.
+// compareClosing compares the closing times of a delivery that has the same outcome on both sides. Any time of an
+// exported row is an upper bound of the closing time. A time after the table's may be that of a rating, even if it is
+// exported as occurred_at. So such a time replaces only an estimated closing time.
 func (c *comparer) compareClosing(d *delivery) (differs, proved bool) {
 	at := exportedClosing(d.export)
 	switch {
@@ -62,28 +63,31 @@ func (c *comparer) closingTime(d *delivery) int64 {
 // near reports whether two systems may have stamped the same change with these times.
 func (c *comparer) near(a, b int64) bool { return max(a-b, b-a) <= c.tolerance() }
 
-// closingChangesCounts reports whether the exported closing time puts a delivery into another count: that of the window of closed
-// deliveries, of a day, or of those on time.
+// closingChangesCounts reports whether the exported closing time puts a delivery into another count: that of the window
+// of closed deliveries, of a day, or of those on time.
 func (c *comparer) closingChangesCounts(d *delivery) bool {
 	at := exportedClosing(d.export)
 	day := func(t int64) string { return time.Unix(0, t).In(c.zone).Format(time.DateOnly) }
 	promised := d.promise.at != 0 && c.settings.Lifecycle.Successful(d.status)
-	return c.counts(at) != c.counts(d.closedAt) || day(at) != day(d.closedAt) || c.judgesAnew(d) ||
-		promised && (at > d.promise.at) != (d.closedAt > d.promise.at)
+	movesInTime := c.counts(at) != c.counts(d.closedAt) || day(at) != day(d.closedAt)
+	changesPunctuality := promised && (at > d.promise.at) != (d.closedAt > d.promise.at)
+	return movesInTime || c.judgesAnew(d) || changesPunctuality
 }
 
-// judgesAnew reports whether a delivery is neither on time nor late only because the table lacks the closing time that the export has.
+// judgesAnew reports whether a delivery is neither on time nor late only because the table lacks its closing time,
+// and the export has that time.
 func (c *comparer) judgesAnew(d *delivery) bool {
-	return d.export.ClosedAt != 0 && d.promise.at != 0 && !d.promise.judged && c.settings.Lifecycle.Successful(d.status)
+	hasUnjudgedPromise := d.promise.at != 0 && !d.promise.judged
+	return d.export.ClosedAt != 0 && hasUnjudgedPromise && c.settings.Lifecycle.Successful(d.status)
 }
 
-// sinceResult is what an export says about the start of a live status.
-type sinceResult uint8
+// sinceVerdict is what an export says about the start of a live status.
+type sinceVerdict uint8
 
 const (
-	sinceProved   sinceResult = iota
-	sinceUnknown              // the row's time is not, or need not be, that of its status
-	sinceHarmless             // it differs a little, and the delivery is stuck by both times or by neither
+	sinceProved   sinceVerdict = iota
+	sinceUnknown               // the row's time is not, or need not be, that of its status
+	sinceHarmless              // it differs a little, and the delivery is stuck by both times or by neither
 	sinceDiffers
 )
 
@@ -91,7 +95,7 @@ const (
 func isSlight(shift int64) bool { return time.Duration(shift).Abs() <= 55*time.Minute }
 
 // compareSince compares the start of a live status that both sides have.
-func (c *comparer) compareSince(d *delivery) sinceResult {
+func (c *comparer) compareSince(d *delivery) sinceVerdict {
 	at := d.export.OccurredAt
 	switch {
 	case d.export.Updated:
@@ -106,7 +110,8 @@ func (c *comparer) compareSince(d *delivery) sinceResult {
 	return sinceDiffers
 }
 
-// hasLatestTime reports whether the row has the time of the delivery's latest event, which may only have repeated its status.
+// hasLatestTime reports whether the row has the time of the delivery's latest event, which may only have repeated its
+// status.
 func (c *comparer) hasLatestTime(d *delivery) bool {
 	return c.near(d.export.OccurredAt, d.lastEvent) || c.near(d.export.OccurredAt, d.realAt)
 }
@@ -117,8 +122,8 @@ func (c *comparer) stuck(d *delivery, since int64) bool {
 	return c.limits.StuckAt(d.status, &attributes, max(since, d.schedule[startsAt]), c.asOf) < c.asOf
 }
 
-// sinceToState returns the start of the status that a correction to the exported live status must state, or 0. occurredAt is the
-// time of the correction.
+// sinceToState returns the start of the status that a correction to the exported live status must state, or 0.
+// occurredAt is the time of the correction.
 func (c *comparer) sinceToState(d *delivery, occurredAt int64) int64 {
 	e := d.export
 	switch {
