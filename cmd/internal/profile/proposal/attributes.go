@@ -32,12 +32,15 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 		used = append(used, c.others...)
 	}
 	for _, f := range s.fields {
-		if slices.Contains(used, f) || f.inList || f.outer || f.previous || f.texts+f.numbers < f.n {
+		canBeAttribute := !f.inList && !f.outer && !f.previous
+		if slices.Contains(used, f) || !canBeAttribute || !f.onlyTextsAndNumbers() {
 			continue
 		}
 		named := max(f.score(n.store), f.score(n.region), f.score(n.service)) > 0
-		few := f.texts == f.n && len(f.values) > 1 && len(f.values) <= fewValues && 3*len(f.values) <= len(r.groups)
-		if named || few && kept(f) && s.readingOf(r, f) == nil && !timeOfDay.MatchString(f.order[0]) {
+		hasFewValues := len(f.values) > 1 && len(f.values) <= fewValues && 3*len(f.values) <= len(r.groups)
+		isCategory := f.texts == f.n && hasFewValues && kept(f)
+		isTime := func() bool { return s.readingOf(r, f) != nil || timeOfDay.MatchString(f.order[0]) }
+		if named || isCategory && !isTime() {
 			r.unmapped = append(r.unmapped, f)
 		}
 	}
@@ -101,7 +104,8 @@ func (w *writer) dimensionLabels() {
 		case name[0] > 'z':
 			labels = "ko: " + scalar(name)
 		default:
-			if labels = "en: " + scalar(strings.ToUpper(name[:1])+name[1:]); korean[name] != "" {
+			labels = "en: " + scalar(strings.ToUpper(name[:1])+name[1:])
+			if korean[name] != "" {
 				labels += ", ko: " + korean[name]
 			}
 		}

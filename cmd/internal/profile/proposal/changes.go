@@ -48,7 +48,8 @@ func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (r
 	if c.FillsColumns() {
 		r.before = c.Previous()
 	}
-	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate { // whose times have no zone
+	// The commit times of GoldenGate have no zone.
+	if at, ok := timeOf(s.timeDecoder, c.Committed.Raw, false); ok && c.Tool != changeevent.GoldenGate {
 		r.dateByCommit(at, c, s.connectorTime(envelope))
 	}
 	if c.Field != "" {
@@ -80,8 +81,8 @@ func (s *Sample) connectorTime(envelope gjson.Result) int64 {
 	return 0
 }
 
-// findTable tells the changes of a delivery table from those of a history. In a history, inserts bring the new statuses, and
-// updates only mark the previous row, as with an end time.
+// findTable tells the changes of a delivery table from those of a history. In a history, inserts bring the new
+// statuses, and updates only mark the previous row, as with an end time.
 func (r *roles) findTable(s *Sample) {
 	changes, byInsert, byUpdate := 0, 0, 0
 	for _, rows := range r.groups {
@@ -107,8 +108,12 @@ func (r *roles) findTable(s *Sample) {
 			}
 		}
 	}
-	// A row that moves is deleted and inserted again. So is each row that Flink updates, under the same key.
-	moves := byInsert <= s.deleted && (2*byInsert < len(r.groups) || s.tool == changeevent.Debezium && r.updates == 0 && s.isKeyedBy(r.delivery.field))
+	// A row that moves to another partition of its table is deleted and inserted again. Flink also sends each update
+	// as a delete and an insert, under the same key.
+	fewInserts := 2*byInsert < len(r.groups)
+	mayBeFlink := s.tool == changeevent.Debezium && r.updates == 0
+	mayAllBeMoves := fewInserts || mayBeFlink && s.isKeyedBy(r.delivery.field)
+	moves := byInsert <= s.deleted && mayAllBeMoves
 	r.inRows = changes > 0
 	switch {
 	case !r.inRows:
@@ -138,8 +143,8 @@ func (r *row) soleKey() (key string) {
 	return key
 }
 
-// isRevised reports whether the updates of a history change f in rows that were inserted before. Such a field does not date
-// the status of its row.
+// isRevised reports whether the updates of a history change f in rows that were inserted before. Such a field does not
+// date the status of its row.
 func (r *roles) isRevised(s *Sample, f *field) bool {
 	if r.kind != historyTable {
 		return false
@@ -160,8 +165,8 @@ func (r *roles) isRevised(s *Sample, f *field) bool {
 	return 4*revised > r.updates
 }
 
-// correctCommits looks for commit times that a connector has read in the wrong zone. If they are, the times at which the
-// changes were published take their place in the rows.
+// correctCommits looks for commit times that a connector has read in the wrong zone. If it finds such times, it
+// replaces them in the rows by the times at which the changes were published.
 func (s *Sample) correctCommits() {
 	// The lag of a connector may equal an offset by chance, but it does not stay there.
 	const minSpan = 10 * time.Minute
@@ -182,7 +187,8 @@ func (s *Sample) correctCommits() {
 	refuted := slices.ContainsFunc(s.fields, func(f *field) bool {
 		return !strings.HasPrefix(f.path, "__") && s.agrees(f, func(one *row) int64 { return one.published })
 	})
-	if !refuted && shift < 0 && (confirmed || !lasts) {
+	mayBeLag := shift < 0 && (confirmed || !lasts)
+	if mayBeLag && !refuted {
 		return
 	}
 	s.shift = shift
@@ -217,8 +223,8 @@ type invention struct {
 	sent, expected string
 }
 
-// dropInvented removes the invented values from the rows. A value is invented if the previous row of an update has it too, and
-// the last version of that row in the sample does not.
+// dropInvented removes the invented values from the rows. A value is invented if the previous row of an update has it
+// too, and the last version of that row in the sample does not.
 func (s *Sample) dropInvented(r *roles) (found invention) {
 	if r.kind != deliveryTable {
 		return found
@@ -260,7 +266,9 @@ func (s *Sample) dropInvented(r *roles) (found invention) {
 
 // hadBefore reports whether the previous row of an update has the value v too.
 func (r *row) hadBefore(v value) bool {
-	if r.before == "" || v.field.outer || v.field.inList || strings.HasPrefix(v.text, "__debezium") { // its mark for a value that it lacks
+	isUnavailable := strings.HasPrefix(v.text, "__debezium") // Debezium's mark for a value that it lacks
+	isColumn := !v.field.outer && !v.field.inList
+	if r.before == "" || !isColumn || isUnavailable {
 		return false
 	}
 	was := gjson.Get(r.before, v.field.path)

@@ -36,7 +36,8 @@ func (p place) path() string {
 
 // collect appends the scalar values in v to a row's values.
 func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
-	switch v = unquoted(v); {
+	v = unquoted(v)
+	switch {
 	case v.Type == gjson.Null:
 		s.noteNull(at)
 	case v.Type == gjson.String:
@@ -71,7 +72,8 @@ func (s *Sample) newest(elements gjson.Result, path string) (newest gjson.Result
 	}
 	var first, last, latest int64
 	for i, element := range elements.Array() {
-		if last = s.timeIn(element); i == 0 {
+		last = s.timeIn(element)
+		if i == 0 {
 			first = last
 		}
 		if last >= latest {
@@ -114,11 +116,13 @@ func (s *Sample) collectRecord(record *samples.Record, r *row) {
 	text := func(b []byte, at place) {
 		v := gjson.Result{Type: gjson.String, Str: string(b)}
 		if bytes.IndexAny(b, `{"`) == 0 && json.Valid(b) { // as a converter writes it
-			if v = gjson.ParseBytes(b); v.Get("payload").Exists() {
+			v = gjson.ParseBytes(b)
+			if v.Get("payload").Exists() {
 				v = v.Get("payload")
 			}
 		}
-		if at.outer = true; len(b) > 0 && utf8.Valid(b) && b[0] >= ' ' {
+		at.outer = true
+		if len(b) > 0 && utf8.Valid(b) && b[0] >= ' ' {
 			s.collect(v, at, &r.values)
 		}
 	}
@@ -136,7 +140,9 @@ func (s *Sample) collectRecord(record *samples.Record, r *row) {
 // isCalendar reports whether a list is a time such as [2026,12,24,10,15].
 func isCalendar(list gjson.Result) bool {
 	year, month := list.Get("0"), list.Get("1")
-	return year.Num >= 2015 && year.Num < 2100 && month.Num >= 1 && month.Num <= 12
+	isYear := year.Num >= 2015 && year.Num < 2100
+	isMonth := month.Num >= 1 && month.Num <= 12
+	return isYear && isMonth
 }
 
 func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
@@ -171,7 +177,9 @@ func newField(at place, index int) *field {
 	names = append([]string{"", at.root}, names...)
 	f := &field{index: index, path: at.path(), inList: at.inList, outer: at.outer, values: map[string]int{}}
 	f.name, f.parent = words(names[len(names)-1]), words(names[len(names)-2])
-	f.previous = slices.ContainsFunc(names[:len(names)-1], func(name string) bool { return vocabulary().oldRow.MatchString(words(name)) })
+	f.previous = slices.ContainsFunc(names[:len(names)-1], func(name string) bool {
+		return vocabulary().oldRow.MatchString(words(name))
+	})
 	if strings.HasSuffix(f.path, ".-1") { // the name of a list is in the plural
 		f.name = strings.TrimSuffix(strings.TrimSuffix(f.name, "_"), "s") + "_"
 	}

@@ -10,6 +10,6 @@
 // schedule.go which of them are the closing, the promise and the start; promises.go counts the sample with each.
 //
 // The vocabulary in words.go only suggests. write.go writes each decision with its evidence, or with a question,
-// and replay.go counts the sample with the result. given.go keeps the paths of a profile that answers those questions, and
-// doubts.go asks about paths.
+// and replay.go counts the sample with the result. given.go keeps the paths of a profile that answers those questions,
+// and doubts.go asks about paths.
 package proposal

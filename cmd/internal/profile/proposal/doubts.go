@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// keepPlausible removes the alternatives to the required fields that behave unlike such a field, or would count the same.
+// keepPlausible removes the alternatives to the required fields that behave unlike such a field, or would count the
+// same.
 func (r *roles) keepPlausible(s *Sample) {
 	r.delivery.others = slices.DeleteFunc(r.delivery.others, func(f *field) bool { return !r.mayBeID(s, f) })
 	r.status.others = slices.DeleteFunc(r.status.others, func(f *field) bool { return !r.mayBeOtherStatus(s, f) })
@@ -31,12 +32,17 @@ func (r *roles) mayBeID(s *Sample, f *field) bool {
 
 func (r *roles) mayBeOtherStatus(s *Sample, f *field) bool {
 	named := f.score(vocabulary().status)
-	if f.n == 0 || named < 0 || holdsTimes(f) || s.determines(f, r.status.field) && s.determines(r.status.field, f) {
+	if f.n == 0 || named < 0 || holdsTimes(f) {
+		return false
+	}
+	mirrorsStatus := s.determines(f, r.status.field) && s.determines(r.status.field, f)
+	if mirrorsStatus {
 		return false
 	}
 	changed, _ := r.changes(s, f, nil)
 	chosenChanged, _ := r.changes(s, r.status.field, nil)
-	return 2*changed >= chosenChanged && (named > 0 || 10*f.n >= 9*r.status.n && (changed > 0 || stages(f) > 0))
+	behavesLikeStatus := 10*f.n >= 9*r.status.n && (changed > 0 || stages(f) > 0)
+	return 2*changed >= chosenChanged && (named > 0 || behavesLikeStatus)
 }
 
 func (r *roles) mayBeOtherTime(s *Sample, f *field) bool {

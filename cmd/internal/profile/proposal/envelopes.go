@@ -35,7 +35,8 @@ func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 			inner = "data"
 			beside(place{root: "$cloudevent", outer: true}, inner)
 		case isChange && r.op == changeevent.Invalid:
-			if events = s.change(&change, v, r); len(events) != 1 {
+			events = s.change(&change, v, r)
+			if len(events) != 1 {
 				return events
 			}
 			v, at = events[0], at.to(change.Field)

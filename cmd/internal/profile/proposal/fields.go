@@ -40,10 +40,17 @@ type field struct {
 // words returns the names of f and of its parent as one name.
 func (f *field) words() string { return f.parent + f.name[1:] }
 
+// onlyTextsAndNumbers reports whether f has no value of another kind, such as a boolean.
+func (f *field) onlyTextsAndNumbers() bool { return f.texts+f.numbers == f.n }
+
+// isOneOf reports whether f is among some fields, which may be nil.
+func (f *field) isOneOf(fields ...*field) bool { return slices.Contains(fields, f) }
+
 // score returns the score of the name of f. A name such as id or no is qualified by its parent.
 func (f *field) score(hints []hint) float64 {
 	plain := best(hints, f.name)
-	if qualified := best(hints, strings.TrimSuffix(f.parent, "_")+f.name); vocabulary().generic.MatchString(f.name) && (qualified < 0 || qualified > plain) {
+	qualified := best(hints, strings.TrimSuffix(f.parent, "_")+f.name)
+	if vocabulary().generic.MatchString(f.name) && (qualified < 0 || qualified > plain) {
 		return qualified
 	}
 	return plain

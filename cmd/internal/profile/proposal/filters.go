@@ -44,11 +44,17 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 			return
 		}
 		f, status, id := find(r), r.status.field, r.delivery.field
-		if f == nil || len(f.listed) == 0 || !slices.ContainsFunc(s.rows, func(one row) bool { return !f.drops(&one) && one.text(status) != "" && one.text(id) != "" }) ||
-			slices.ContainsFunc(filters, func(other filter) bool { return other.field == f.field && other.except == f.except }) {
+		if f == nil || len(f.listed) == 0 {
 			return
 		}
-		f.promise = s.statedBy(r, func(one *row) bool { return f.drops(one) && one.text(status) == "" && len(one.values) > 0 })
+		isKeptEvent := func(one row) bool { return !f.drops(&one) && one.text(status) != "" && one.text(id) != "" }
+		isSameFilter := func(other filter) bool { return other.field == f.field && other.except == f.except }
+		if !slices.ContainsFunc(s.rows, isKeptEvent) || slices.ContainsFunc(filters, isSameFilter) {
+			return
+		}
+		f.promise = s.statedBy(r, func(one *row) bool {
+			return f.drops(one) && one.text(status) == "" && len(one.values) > 0
+		})
 		s.drop(f.drops)
 		r, filters = s.findRoles(), append(filters, *f)
 	}
@@ -56,7 +62,8 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 	// These two precede the other filters, which would ignore deletes, and leave gaps between the versions of a row.
 	if r.found() {
 		s.invented = s.dropInvented(r)
-		if s.dropRemovals(r) || s.invented.updates > 0 {
+		droppedRemovals := s.dropRemovals(r)
+		if droppedRemovals || s.invented.updates > 0 {
 			r = s.findRoles()
 		}
 	}
@@ -68,10 +75,14 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 
 // namesSeveral reports whether each element of a list names a delivery. A given path may select one element instead.
 func (r *roles) namesSeveral(s *Sample) bool {
-	return r.delivery.inList && (!r.delivery.given || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1"))
+	if !r.delivery.inList {
+		return false
+	}
+	return !r.delivery.given || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1")
 }
 
-// repeatsKey reports whether the chosen list only repeats the record key and a column, as CockroachDB's key_in_value does.
+// repeatsKey reports whether the chosen list only repeats the record key and a column, as CockroachDB's key_in_value
+// does.
 func (r *roles) repeatsKey(s *Sample) bool {
 	isColumn := func(f *field) bool { return !f.inList && !f.outer }
 	return !r.delivery.given && s.isKeyedBy(r.delivery.field) && slices.ContainsFunc(s.copiesOf(r.delivery.field), isColumn)
@@ -82,8 +93,15 @@ func (r *roles) found() bool { return r.status.field != nil && r.delivery.field 
 // kinds returns the fields with few values whose names match hints.
 func (s *Sample) kinds(r *roles, hints []hint) []*field {
 	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
-		return best(hints, f.name) == 0 || f == r.status.field || f.inList || f.texts < f.n || len(f.values) > fewValues ||
-			len(f.values) > 1 && len(f.values) == len(r.status.values) && f.n == r.status.n && s.determines(f, r.status.field)
+		if best(hints, f.name) == 0 || f == r.status.field || f.inList {
+			return true
+		}
+		if f.texts < f.n || len(f.values) > fewValues {
+			return true
+		}
+		// A field that only mirrors the status says nothing about the kind of a record.
+		sizedLikeStatus := len(f.values) > 1 && len(f.values) == len(r.status.values) && f.n == r.status.n
+		return sizedLikeStatus && s.determines(f, r.status.field)
 	})
 }
 
@@ -101,8 +119,11 @@ func (s *Sample) determines(a, b *field) bool {
 // delivery_items.
 func (s *Sample) otherTables(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().table) {
-		named := slices.DeleteFunc(slices.Clone(f.order), func(name string) bool { return !vocabulary().thing.MatchString(words(name)) })
-		if len(f.values) > 1 && len(named) > 0 && (f.path != "$topic" || len(named) == 1) {
+		named := slices.DeleteFunc(slices.Clone(f.order), func(name string) bool {
+			return !vocabulary().thing.MatchString(words(name))
+		})
+		severalTopicsFit := f.path == "$topic" && len(named) > 1
+		if len(f.values) > 1 && len(named) > 0 && !severalTopicsFit {
 			table := slices.MinFunc(named, func(a, b string) int { return len(a) - len(b) })
 			return &filter{field: f, listed: []string{table}, unsure: true, why: "Are the deliveries only in this table? The sample has " + examples(f) + ". List each that has some."}
 		}
@@ -110,8 +131,8 @@ func (s *Sample) otherTables(r *roles) *filter {
 	return nil
 }
 
-// otherKinds drops the kinds of records that do not change a status. If one kind has all changes, it keeps only
-// that, so that a kind which is added later cannot repeat an old status.
+// otherKinds drops the kinds of records that do not change a status. If one kind has all changes, the filter keeps
+// only that kind, so that a kind which is added later cannot repeat an old status.
 func (s *Sample) otherKinds(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().kind) {
 		const named, stated, repeated, changed = 0, 1, 2, 3
@@ -123,10 +144,12 @@ func (s *Sample) otherKinds(r *roles) *filter {
 			last := ""
 			for _, i := range rows {
 				n, status := cmp.Or(counts[s.rows[i].text(f)], counts[""]), s.rows[i].text(r.status.field)
-				if n[named]++; status == "" {
+				n[named]++
+				if status == "" {
 					continue
 				}
-				if n[stated]++; status == last {
+				n[stated]++
+				if status == last {
 					n[repeated]++
 				} else if last != "" {
 					n[changed]++
@@ -137,8 +160,11 @@ func (s *Sample) otherKinds(r *roles) *filter {
 		found := &filter{field: f, except: true}
 		var kept []string
 		for _, kind := range f.order {
-			switch n := counts[kind]; {
-			case n[stated] > 0 && n[changed] < n[repeated] && !isNoise(kind) && s.statedBy(r, func(one *row) bool { return one.text(f) == kind }) != nil:
+			n := counts[kind]
+			mostlyRepeats := n[stated] > 0 && n[changed] < n[repeated]
+			isOfKind := func(one *row) bool { return one.text(f) == kind }
+			switch {
+			case mostlyRepeats && !isNoise(kind) && s.statedBy(r, isOfKind) != nil:
 				kept = append(kept, kind) // it repeats the status to state or revise a promise
 				continue
 			case n[named] == 0, n[stated] == 0 && isNoise(kind), n[repeated] >= 2 && 10*n[changed] < n[repeated]:
@@ -157,7 +183,8 @@ func (s *Sample) otherKinds(r *roles) *filter {
 			continue
 		}
 		found.why = cmp.Or(strings.TrimSpace(found.why), fmt.Sprintf("The kinds %.60q do not change the status of a delivery in the sample.", found.listed))
-		if len(kept) == 1 && counts[""][stated] == 0 && !found.unsure && len(s.removals) == 0 { // a removal may be of another kind
+		oneKindHasAll := len(kept) == 1 && counts[""][stated] == 0
+		if oneKindHasAll && !found.unsure && len(s.removals) == 0 { // a removal may be of another kind
 			found.except, found.listed = false, kept
 		}
 		return found
@@ -179,7 +206,9 @@ func (s *Sample) otherStatuses(r *roles) *filter {
 	for _, one := range all {
 		recurs := 2*one.visits >= 3*one.reached && one.visits > one.reached+1
 		vague := !one.stage.known() || vocabulary().update.MatchString(words(one.short))
-		if one.builtin == "" && (isNoise(one.short) || vague && (recurs || one.crossed >= 2 && !named)) {
+		hasNoFixedPlace := one.crossed >= 2 && !named
+		behavesLikePing := vague && (recurs || hasNoFixedPlace)
+		if one.builtin == "" && (isNoise(one.short) || behavesLikePing) {
 			found.listed = append(found.listed, one.sent)
 			found.why += fmt.Sprintf(" %.60q occurs %d times in %d deliveries, both before and after %d statuses.", one.sent, one.n, one.reached, one.crossed)
 		}

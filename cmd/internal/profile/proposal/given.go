@@ -45,7 +45,9 @@ func (s *Sample) Keep(profile []byte) error {
 
 // paths returns the paths of fields in the value of a key. $commit and $record name no field.
 func (g given) paths(key string) []string {
-	return slices.DeleteFunc(scalarsIn(new(g[key])), func(path string) bool { return path == "$commit" || path == "$record" })
+	return slices.DeleteFunc(scalarsIn(new(g[key])), func(path string) bool {
+		return path == "$commit" || path == "$record"
+	})
 }
 
 func (g given) has(key string) bool { return len(g.paths(key)) > 0 }
@@ -56,10 +58,12 @@ func (g given) hasParts(key string) bool { return g[key].Kind == yaml.MappingNod
 // text returns the value of a key on one line.
 func (g given) text(key string) string { return flow(new(g[key])) }
 
-// settings returns t with the given zone and order of dates in place of its guesses. The name of a zone also replaces a proven
-// offset, because only a name covers daylight saving time.
+// settings returns t with the given zone and order of dates in place of the inferred ones. The name of a zone also
+// replaces a proven offset, because only a name covers daylight saving time.
 func (g given) settings(t timeFormat) timeFormat {
-	if zone := g["zone"].Value; zone != "" && t.zone != "" && (!t.proven || strings.Contains(zone, "/")) {
+	zone := g["zone"].Value
+	givenIsBetter := !t.proven || strings.Contains(zone, "/")
+	if zone != "" && t.zone != "" && givenIsBetter {
 		t.zone = zone
 	}
 	if t.ambiguous && g["dates"].Value == "month-first" {
@@ -125,15 +129,17 @@ func (s *Sample) concatenate(parts []*field) *field {
 func (s *Sample) checkGiven() error {
 	for _, key := range []string{keyID, keyStatus, keyTime} {
 		found := len(s.givenFields(key))
-		if s.given.has(key) && found == 0 || s.given.hasParts(key) && found < len(s.given.paths(key)) {
+		lacksField := s.given.has(key) && found == 0
+		lacksPart := s.given.hasParts(key) && found < len(s.given.paths(key))
+		if lacksField || lacksPart {
 			return fmt.Errorf("the profile has %s: %s, but no record has a value there; the fields are %s", key, s.given.text(key), s.names())
 		}
 	}
 	return nil
 }
 
-// keep writes an optional key. If the given profile has another value than derive writes, the given value replaces all that
-// derive has written. Otherwise the evidence and the questions stay.
+// keep writes an optional key. If the given profile has another value than derive writes, the given value replaces all
+// that derive has written. Otherwise the evidence and the questions stay.
 func (w *writer) keep(key string, derive func()) {
 	s, before, format := w.sample, w.String(), w.format
 	w.written = append(w.written, key)

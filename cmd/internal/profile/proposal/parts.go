@@ -19,8 +19,7 @@ func (r *roles) joinID(s *Sample) {
 	}
 	first, score := sortedValues(&field{values: firsts}), 0
 	for _, f := range s.fields {
-		if len(first) == 0 || len(f.values) > fewValues || f.n < r.delivery.n || f == r.status.field || f == r.status.fallback || f == r.time.field || f.inList ||
-			f.outer && best(vocabulary().service, f.name) == 0 && f.path != "$topic" && !strings.HasPrefix(f.path, "$key.") {
+		if len(first) == 0 || !r.mayBeIDPart(f) {
 			continue
 		}
 		// The later events must have the same values, which excludes a field that differs in each event, and a kind of
@@ -44,7 +43,8 @@ func (r *roles) joinID(s *Sample) {
 		if best(vocabulary().service, f.name) > 0 {
 			split *= 3
 		}
-		if split >= 3 && together > 2*apart && len(continued) > 1 && split > score {
+		separatesDeliveries := split >= 3 && together > 2*apart && len(continued) > 1
+		if separatesDeliveries && split > score {
 			r.idPart, score = f, split
 		}
 	}
@@ -60,8 +60,22 @@ func (r *roles) joinID(s *Sample) {
 	r.sortByTime(s)
 }
 
-// fallBack looks for a coarse status that all records have, and a fine one that only some have, such as those of an order and of
-// its shipment. It merges them into one field that has the fine status where there is one.
+// mayBeIDPart reports whether f has few values, is as common as the ID, and has no other role. Outside the event,
+// only the topic, a part of the key, or a field that is named like a carrier qualifies.
+func (r *roles) mayBeIDPart(f *field) bool {
+	if len(f.values) > fewValues || f.n < r.delivery.n || f.inList {
+		return false
+	}
+	if f.isOneOf(r.status.field, r.status.fallback, r.time.field) {
+		return false
+	}
+	isTopicOrKey := f.path == "$topic" || strings.HasPrefix(f.path, "$key.")
+	return !f.outer || isTopicOrKey || best(vocabulary().service, f.name) != 0
+}
+
+// fallBack looks for a coarse status that all records have, and a fine status that only some records have. An example
+// is the status of an order and the status of its shipment. fallBack merges the two into one field, which has the
+// fine status in the records that have one.
 func (r *roles) fallBack(s *Sample) {
 	for _, other := range s.fields {
 		if other == r.delivery.field || other == r.status.field || !mayBeStatus(other) {
@@ -71,11 +85,13 @@ func (r *roles) fallBack(s *Sample) {
 		if fine.n > coarse.n {
 			fine, coarse = coarse, fine
 		}
-		// A chosen status gives way only to a finer one that has the success which it lacks.
-		if coarse == r.status.field && (hasSuccess(coarse) || !hasSuccess(fine)) || coarse.also != nil {
+		// The chosen status becomes the fallback only if it has no status for a success, and the finer field has one.
+		keepsChosen := coarse == r.status.field && (hasSuccess(coarse) || !hasSuccess(fine))
+		if keepsChosen || coarse.also != nil {
 			continue
 		}
-		// Where the fine status is absent, the coarse one has to change: otherwise those records are pings, and would undo a step.
+		// Where the fine status is absent, the coarse one has to change: otherwise those records are pings, and would
+		// undo a step.
 		news, total := s.news(r, coarse, func(one *row) bool { return one.text(fine) == "" && one.text(coarse) != "" })
 		if 2*len(news) <= total || slices.ContainsFunc(s.rows, func(one row) bool { return one.text(fine) != "" && one.text(coarse) == "" }) {
 			continue
@@ -87,10 +103,13 @@ func (r *roles) fallBack(s *Sample) {
 	}
 }
 
-// mayBeStatus reports whether f has few values, and its name or most of them are those of a delivery's status.
+// mayBeStatus reports whether f has few values, and either its name or most of its values suggest a delivery's status.
 func mayBeStatus(f *field) bool {
 	hints := vocabulary().status
-	return len(f.values) <= fewValues && best(hints, f.parent+f.name) >= 0 && (f.score(hints) >= 1 || 2*stages(f) >= f.n)
+	if len(f.values) > fewValues || best(hints, f.parent+f.name) < 0 {
+		return false
+	}
+	return f.score(hints) >= 1 || 2*stages(f) >= f.n
 }
 
 func hasSuccess(f *field) bool {
@@ -118,10 +137,12 @@ func (r *roles) joinStatus(s *Sample) {
 	givenParts := s.givenFields(keyStatus)
 	for _, f := range s.fields {
 		isGiven := s.given.hasParts(keyStatus) && slices.Contains(givenParts, f)
-		if s.given.hasParts(keyStatus) && !isGiven || f.previous || r.isRevised(s, f) {
+		otherPartsAreGiven := s.given.hasParts(keyStatus) && !isGiven
+		if otherPartsAreGiven || f.previous || r.isRevised(s, f) {
 			continue
 		}
-		if len(f.values) > 5 || f == r.status.field || f == r.status.fallback || f == r.idPart || f == r.time.field || f == r.delivery.field || s.determines(r.status.field, f) {
+		hasRole := f.isOneOf(r.status.field, r.status.fallback, r.idPart, r.time.field, r.delivery.field)
+		if len(f.values) > 5 || hasRole || s.determines(r.status.field, f) {
 			continue
 		}
 		changed, _ := r.changes(s, f, nil)
@@ -141,8 +162,11 @@ func (r *roles) joinStatus(s *Sample) {
 			}
 		}
 		evidence := fmt.Sprintf("%s (%s) changes in %d deliveries, of which %d then repeat a status.", f.path, examples(f), changed, restarts)
+		namedLikeOutcome := f.score(n.outcome) > 0
+		inferred := !r.status.given && (changed > 0 || namedLikeOutcome)
+		hasFailures := namedLikeOutcome && slices.ContainsFunc(f.order, isFailure)
 		switch {
-		case len(joined) > 0 && (isGiven || !r.status.given && (changed > 0 || f.score(n.outcome) > 0)):
+		case len(joined) > 0 && (isGiven || inferred):
 			r.statusPart, r.joined, r.partDoubt = f, joined, evidence
 			if !proven {
 				r.partDoubt = "? " + evidence + " Does it change the outcome as the aliases say? If not, remove it from status."
@@ -151,7 +175,7 @@ func (r *roles) joinStatus(s *Sample) {
 				return cmp.Or(joined[one.text(r.status.field)+":"+one.text(f)], one.text(r.status.field))
 			})
 			return
-		case len(joined) > 0 || proven || f.score(n.outcome) > 0 && slices.ContainsFunc(f.order, isFailure):
+		case len(joined) > 0 || proven || hasFailures:
 			r.partDoubt = fmt.Sprintf("? %s Does it change the outcome? Then set status: {join: [%s, %s]}, and add aliases.", evidence, scalar(r.status.path), scalar(f.path))
 		}
 	}
@@ -162,8 +186,12 @@ func (r *roles) restarts(s *Sample, f *field) (n int) {
 	for _, rows := range r.groups {
 		status := func(i int) string { return s.rows[i].text(r.status.field) }
 		turn := slices.IndexFunc(rows, func(i int) bool { return s.rows[i].text(f) != s.rows[rows[0]].text(f) })
-		if turn > 0 && status(rows[turn]) != status(rows[turn-1]) && slices.ContainsFunc(rows[:turn], func(i int) bool { return status(i) == status(rows[turn]) }) &&
-			!slices.ContainsFunc(rows[turn:], func(i int) bool { return s.rows[i].text(f) != s.rows[rows[turn]].text(f) }) {
+		if turn <= 0 || status(rows[turn]) == status(rows[turn-1]) {
+			continue
+		}
+		goesBack := slices.ContainsFunc(rows[:turn], func(i int) bool { return status(i) == status(rows[turn]) })
+		changesAgain := func(i int) bool { return s.rows[i].text(f) != s.rows[rows[turn]].text(f) }
+		if goesBack && !slices.ContainsFunc(rows[turn:], changesAgain) {
 			n++
 		}
 	}

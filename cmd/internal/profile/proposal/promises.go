@@ -14,8 +14,9 @@ const (
 	minEvidence = 3
 	// significant is the least difference between two times of a record that is not that of two clocks.
 	significant = time.Minute
-	// promiseWord is the score of a name that says promise, and not only deadline; past is that of the time of the order.
-	promiseWord, past = 1.5, -2.0
+	// promiseWord is the score of a name that says promise, and not only deadline. creationWord is the score of a
+	// name for the time at which the order was created.
+	promiseWord, creationWord = 1.5, -2.0
 	// maxAlternatives bounds the questions about one choice.
 	maxAlternatives = 3
 	// maxMeasured bounds how often the sample is counted to find the promise.
@@ -24,15 +25,20 @@ const (
 
 // promise is a reading that may be the promised time, with the result of counting the sample with it.
 type promise struct {
-	*reading
+	*timeReading
 	value string  // in the profile
 	named float64 // what its name says
 
 	// Numbers of deliveries.
-	stated, ahead, revised int // that have it; in whose event it first lay in the future; in which it changed
-	judged, met            int // that succeeded; that did so in time
+	stated  int // that have the time
+	ahead   int // in which the time lay in the future when it first appeared
+	revised int // in which the time changed
+	judged  int // that succeeded, and so are on time or late
+	met     int // that succeeded in time
 
-	byLastStep, lateAfter map[string]int // of the judged ones: all; those that entered that status in time, and closed late
+	// Numbers of judged deliveries, by their last live status.
+	byLastStep map[string]int // all of them
+	lateAfter  map[string]int // those that entered that status in time, and closed late
 
 	distance time.Duration // median, from the closing
 	far      bool          // that is many times as long as a delivery takes
@@ -40,14 +46,17 @@ type promise struct {
 	atMidnight *promise // the same field as a time, if the sample supports that beside the day
 }
 
-// refuted reports whether no delivery meets p or, unless its name says promise, it is only known afterwards.
+// refuted reports whether the sample rules p out: no delivery meets p, or p is only known afterwards and is not named
+// like a promise.
 func (p *promise) refuted() bool {
-	return p.judged >= minEvidence && (p.met == 0 || p.ahead == 0 && p.named <= 0)
+	onlyKnownAfterwards := p.ahead == 0 && p.named <= 0
+	return p.judged >= minEvidence && (p.met == 0 || onlyKnownAfterwards)
 }
 
 // plausible reports whether the sample shows that p could be the promise, whatever its name.
 func (p *promise) plausible() bool {
-	return p.judged >= minEvidence && !p.refuted() && !p.far && p.distance >= significant
+	fitsClosings := !p.far && p.distance >= significant
+	return p.judged >= minEvidence && !p.refuted() && fitsClosings
 }
 
 // supported reports whether p is plausible, and most deliveries meet it.
@@ -55,13 +64,15 @@ func (p *promise) supported() bool { return p.plausible() && 2*p.met >= p.judged
 
 // possible reports whether the name or the sample speaks for p, and neither rules it out.
 func (p *promise) possible() bool {
-	return p.native() || p.named > 0 && !p.refuted() || p.named > past && p.plausible()
+	byName := p.named > 0 && !p.refuted()
+	bySample := p.named > creationWord && p.plausible()
+	return p.native() || byName || bySample
 }
 
 func (p *promise) native() bool { return isNative(p.field, "promised_by") }
 
-// compare orders the better choice first: by name, and then by evidence. Of two times with the same name, the later is the end
-// of a window. Of two without one, the nearer is more likely meant for the closing.
+// compare orders the better choice first: by name, and then by evidence. Of two times with the same name, the later is
+// the end of a window. Of two without one, the nearer is more likely meant for the closing.
 func (p *promise) compare(other *promise) int {
 	first := func(is func(*promise) bool) int {
 		return map[bool]int{true: 1}[is(other)] - map[bool]int{true: 1}[is(p)]
@@ -74,9 +85,10 @@ func (p *promise) compare(other *promise) int {
 }
 
 // measure counts the sample with a reading as the promise.
-func (w *writer) measure(x *reading, value string) *promise {
-	p := &promise{reading: x, value: value, named: best(vocabulary().promise, x.words()), byLastStep: map[string]int{}, lateAfter: map[string]int{}}
-	if w.measured++; w.measured > maxMeasured {
+func (w *writer) measure(x *timeReading, value string) *promise {
+	p := &promise{timeReading: x, value: value, named: best(vocabulary().promise, x.words()), byLastStep: map[string]int{}, lateAfter: map[string]int{}}
+	w.measured++
+	if w.measured > maxMeasured {
 		return p
 	}
 	var distances, durations []time.Duration
@@ -87,7 +99,8 @@ func (w *writer) measure(x *reading, value string) *promise {
 		}
 		times := d.Schedule.Times()
 		withClosing := d.LastStep != "" && d.ClosedAt != 0 && d.Schedule[first].OccurredAt >= d.ClosedAt
-		if p.stated++; times.FirstPromisedBy > d.Schedule[first].OccurredAt && !withClosing {
+		p.stated++
+		if times.FirstPromisedBy > d.Schedule[first].OccurredAt && !withClosing {
 			p.ahead++
 		}
 		if times.PromisedBy != times.FirstPromisedBy {
@@ -96,7 +109,8 @@ func (w *writer) measure(x *reading, value string) *promise {
 		if d.Punctuality == codecs.NotJudged {
 			continue
 		}
-		if p.judged++; d.Punctuality == codecs.OnTime {
+		p.judged++
+		if d.Punctuality == codecs.OnTime {
 			p.met++
 		} else if d.LastStepAt <= times.FirstPromisedBy {
 			p.lateAfter[d.LastStep]++
@@ -120,7 +134,7 @@ func median(sorted []time.Duration) time.Duration {
 }
 
 // measureField returns the readings of a time field that the sample leaves open.
-func (w *writer) measureField(x *reading) (all []*promise) {
+func (w *writer) measureField(x *timeReading) (all []*promise) {
 	s, r := w.sample, w.roles
 	alone := true
 	pairs, unread := s.joined(r, x)
@@ -154,14 +168,14 @@ func (w *writer) measureField(x *reading) (all []*promise) {
 }
 
 // promises measures the readings. It returns those that deliveries keep, the best first, and an estimate, or nil.
-func (w *writer) promises(readings []*reading) (kept []*promise, estimate *promise) {
-	changed, several := map[*reading]int{}, 0
+func (w *writer) promises(readings []*timeReading) (kept []*promise, estimate *promise) {
+	changed, several := map[*timeReading]int{}, 0
 	for _, x := range readings {
 		changed[x], several = w.roles.changes(w.sample, x.field, nil)
 	}
 	// The likely ones come first, because a sample may have more times than are measured.
-	named := func(x *reading) float64 { return max(0, best(vocabulary().promise, x.words())) }
-	for _, x := range slices.SortedStableFunc(slices.Values(readings), func(a, b *reading) int { return cmp.Or(cmp.Compare(named(b), named(a)), changed[a]-changed[b]) }) {
+	named := func(x *timeReading) float64 { return max(0, best(vocabulary().promise, x.words())) }
+	for _, x := range slices.SortedStableFunc(slices.Values(readings), func(a, b *timeReading) int { return cmp.Or(cmp.Compare(named(b), named(a)), changed[a]-changed[b]) }) {
 		if w.measured >= maxMeasured {
 			break
 		}

@@ -24,8 +24,8 @@ const eventZone = "$event"
 // maxProbed is how many values show the form of a field.
 const maxProbed = 200
 
-// reading is one way to read a time other than the event time.
-type reading struct {
+// timeReading is one way to read a time other than the event time.
+type timeReading struct {
 	*field
 	clock  *field // with the time of day, if that has a field of its own
 	form   string
@@ -34,15 +34,16 @@ type reading struct {
 }
 
 // written returns the reading as the value of a key, given the paths of its fields.
-func (x *reading) written(date, clock string) string {
+func (x *timeReading) written(date, clock string) string {
 	if x.clock == nil {
 		return fmt.Sprintf(x.form, date)
 	}
 	return fmt.Sprintf(x.form, date, clock)
 }
 
-// words returns the names of its fields and of their parent as one name. That of a date does not speak for any time of day.
-func (x *reading) words() string {
+// words returns the names of its fields and of their parent as one name. That of a date does not speak for any time of
+// day.
+func (x *timeReading) words() string {
 	switch {
 	case x.clock == nil:
 		return x.field.words()
@@ -63,7 +64,7 @@ func (s *Sample) rowsWith(f *field) (rows []int) {
 }
 
 // probe returns what a reading gives as the promise of these rows, with 0 for none, and whether most values are valid.
-func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []int64, valid bool) {
+func (s *Sample) probe(r *roles, x *timeReading, t timeFormat, rows []int) (times []int64, valid bool) {
 	t = timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}
 	key := t.lines() + x.form
 	if s.decoders[key] == nil {
@@ -72,7 +73,8 @@ func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []
 	balance := 0
 	for _, i := range rows {
 		out := promiseOf(s.decoders[key], quoted(r.eventTimes[i].Format(time.RFC3339)), s.rows[i].json(x.field), s.rows[i].json(x.clock))
-		if times = append(times, out.Event.PromisedBy); out.Event.PromisedBy != 0 {
+		times = append(times, out.Event.PromisedBy)
+		if out.Event.PromisedBy != 0 {
 			balance++
 		} else if out.Repairs != 0 { // an unset time is neither
 			balance--
@@ -82,12 +84,13 @@ func (s *Sample) probe(r *roles, x *reading, t timeFormat, rows []int) (times []
 }
 
 // completeFormat finds the settings that a reading needs, and reports whether it then gives times near the event time.
-func (s *Sample) completeFormat(r *roles, x *reading) bool {
+func (s *Sample) completeFormat(r *roles, x *timeReading) bool {
 	rows, t := s.rowsWith(x.field), timeFormat{zone: "Z"}
 	if r.times.dates == "" && slices.ContainsFunc(x.order, yearLast.MatchString) {
 		day, _ := s.probe(r, x, timeFormat{zone: "Z", dates: "day-first"}, rows)
 		month, _ := s.probe(r, x, timeFormat{zone: "Z", dates: "month-first"}, rows)
-		if t.dates, t.ambiguous = "day-first", countSet(day) == countSet(month); countSet(month) > countSet(day) {
+		t.dates, t.ambiguous = "day-first", countSet(day) == countSet(month)
+		if countSet(month) > countSet(day) {
 			t.dates = "month-first"
 		}
 	}
@@ -121,21 +124,26 @@ func countSet(times []int64) int {
 var hyphenated = regexp.MustCompile(`(?:^|[T ])(\d\d?:?\d\d)-(\d\d?:?\d\d)$`)
 
 // readingOf is findReading for a field by itself. It is remembered, because several decisions need it.
-func (s *Sample) readingOf(r *roles, f *field) *reading {
+func (s *Sample) readingOf(r *roles, f *field) *timeReading {
 	if _, known := r.readings[f]; !known {
 		r.readings[f] = s.findReading(r, f, nil)
 	}
 	return r.readings[f]
 }
 
-// findReading returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns nil
-// if it is neither.
-func (s *Sample) findReading(r *roles, f, clock *field) *reading {
-	plain, slot := &reading{field: f, form: asTime}, &reading{field: f, form: asSlot}
+// findReading returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns
+// nil if it is neither.
+func (s *Sample) findReading(r *roles, f, clock *field) *timeReading {
+	plain, slot := &timeReading{field: f, form: asTime}, &timeReading{field: f, form: asSlot}
 	if clock != nil {
 		plain.clock, plain.form, slot.clock, slot.form = clock, asDateAndTime, clock, asDateAndSlot
 	}
-	if f.texts+f.numbers < f.n && !strings.HasPrefix(f.order[0], "[") || !s.completeFormat(r, slot) { // as a slot, a plain time is valid too
+	hasOtherValues := !f.onlyTextsAndNumbers() && !strings.HasPrefix(f.order[0], "[")
+	if hasOtherValues {
+		return nil
+	}
+	isSlot := s.completeFormat(r, slot) // as a slot, a plain time is valid too
+	if !isSlot {
 		return nil
 	}
 	rows := s.rowsWith(f)
@@ -143,18 +151,31 @@ func (s *Sample) findReading(r *roles, f, clock *field) *reading {
 	slots, _ := s.probe(r, slot, slot.format, rows)
 	followsTheHour := !slices.ContainsFunc(cmp.Or(clock, f).order, func(text string) bool {
 		m := hyphenated.FindStringSubmatch(text)
-		return m == nil || m[2] <= m[1] && !strings.HasPrefix(m[2][1:], ":") && len(m[1]) >= len(m[2]) // an offset has two digits for its hour
+		if m == nil {
+			return true
+		}
+		// An offset has two digits for its hour.
+		return m[2] <= m[1] && !strings.HasPrefix(m[2][1:], ":") && len(m[1]) >= len(m[2])
 	})
-	if countSet(slots) > countSet(times) || followsTheHour || !s.completeFormat(r, plain) {
+	if countSet(slots) > countSet(times) || followsTheHour {
+		return slot
+	}
+	isTime := s.completeFormat(r, plain)
+	if !isTime {
 		return slot
 	}
 	return plain
 }
 
-// midnights returns the reading of a time in which midnight stands for its day, and the share of the values that it changes.
-func (s *Sample) midnights(r *roles, x *reading) (day *reading, share float64) {
-	day = &reading{field: x.field, form: asDay, unread: x.unread}
-	if x.form != asTime || !s.completeFormat(r, day) {
+// midnights returns the reading of a time in which midnight stands for its day, and the share of the values that it
+// changes.
+func (s *Sample) midnights(r *roles, x *timeReading) (day *timeReading, share float64) {
+	day = &timeReading{field: x.field, form: asDay, unread: x.unread}
+	if x.form != asTime {
+		return nil, 0
+	}
+	isDay := s.completeFormat(r, day)
+	if !isDay {
 		return nil, 0
 	}
 	rows := s.rowsWith(x.field)
@@ -172,19 +193,25 @@ func (s *Sample) midnights(r *roles, x *reading) (day *reading, share float64) {
 // timeOfDay matches the start of a time of day or of a slot.
 var timeOfDay = regexp.MustCompile(`(?i)^\d\d?(\s*([-:.h~–시]|[ap]\.?m)|\d\d-\d{3,4}$)`)
 
-// joined returns the readings of a date together with each field that may have its time of day, and such a field that cannot be read, or nil.
-func (s *Sample) joined(r *roles, date *reading) (all []*reading, unreadable *field) {
-	ends, _ := s.probe(r, &reading{field: date.field, form: asDay}, timeFormat{zone: "Z", dates: date.format.dates}, s.rowsWith(date.field))
+// joined returns the readings of a date together with each field that may have its time of day. unreadable is such a
+// field that cannot be read, or nil.
+func (s *Sample) joined(r *roles, date *timeReading) (all []*timeReading, unreadable *field) {
+	ends, _ := s.probe(r, &timeReading{field: date.field, form: asDay}, timeFormat{zone: "Z", dates: date.format.dates}, s.rowsWith(date.field))
 	if date.outer || slices.ContainsFunc(ends, func(at int64) bool { return at != 0 && (at+int64(time.Millisecond))%int64(time.Minute) != 0 }) {
 		return nil, nil // it has a time of day
 	}
 	for _, f := range s.fields {
 		named := isPair(date.field, f) && vocabulary().clock.MatchString(f.name)
-		if f.outer || f == date.field || len(all) == maxAlternatives && !named || !named && !slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString) {
+		if f.outer || f == date.field {
+			continue
+		}
+		startsWithTimeOfDay := slices.ContainsFunc(f.order[:min(len(f.order), 2)], timeOfDay.MatchString)
+		if !named && (len(all) == maxAlternatives || !startsWithTimeOfDay) {
 			continue
 		}
 		changed, of := r.changes(s, f, nil)
-		if 2*changed > of || s.readingOf(r, f) != nil || !slices.ContainsFunc(s.rowsWith(f), func(i int) bool { return s.rows[i].text(date.field) != "" }) {
+		hasDate := func(i int) bool { return s.rows[i].text(date.field) != "" }
+		if 2*changed > of || s.readingOf(r, f) != nil || !slices.ContainsFunc(s.rowsWith(f), hasDate) {
 			continue
 		}
 		isHour := !slices.ContainsFunc(f.order, func(text string) bool { return len(text) > len("1600") }) // it would be read as seconds
@@ -197,14 +224,17 @@ func (s *Sample) joined(r *roles, date *reading) (all []*reading, unreadable *fi
 	return all, unreadable
 }
 
-// isPair reports whether the names of two fields say that they belong together: they are in the same nested object, or begin with the same word.
+// isPair reports whether the names of two fields say that they belong together. The fields must be in the same object.
+// Their names must begin with the same word, or the object must be nested and the name of a begin with date or day.
 func isPair(a, b *field) bool {
 	word, _, _ := strings.Cut(a.name[1:], "_")
-	return parentPath(a) == parentPath(b) && (strings.HasPrefix(b.name, "_"+word+"_") || parentPath(a) != "" && (word == "date" || word == "day"))
+	sameFirstWord := strings.HasPrefix(b.name, "_"+word+"_")
+	isNestedDate := parentPath(a) != "" && (word == "date" || word == "day")
+	return parentPath(a) == parentPath(b) && (sameFirstWord || isNestedDate)
 }
 
-// statedBy returns a field in which most of the selected rows state a time ahead that is new for their delivery, or nil.
-// A field whose name says that it is no promise is left out.
+// statedBy returns a field in which most of the selected rows state a time ahead that is new for their delivery, or
+// nil. A field whose name says that it is no promise is left out.
 func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
 	for _, f := range s.fields {
 		news, total := s.news(r, f, selected)
@@ -236,7 +266,8 @@ func (s *Sample) news(r *roles, f *field, selected func(*row) bool) (news []int,
 		for _, i := range rows {
 			text := s.rows[i].text(f)
 			if selected(&s.rows[i]) {
-				if total++; text != "" && text != last {
+				total++
+				if text != "" && text != last {
 					news = append(news, i)
 				}
 			}

@@ -58,10 +58,13 @@ func (s *Sample) dropRemovals(r *roles) bool {
 func (s *Sample) deleteOperation(r *roles) *removal {
 	n := vocabulary()
 	for _, f := range s.fields {
-		if r.inRows || f == r.status.field || f.inList || len(f.values) > fewValues || !n.operation.MatchString(f.name) {
+		mayBeOperation := f != r.status.field && !f.inList && len(f.values) <= fewValues
+		if r.inRows || !mayBeOperation || !n.operation.MatchString(f.name) {
 			continue
 		}
-		values := slices.DeleteFunc(slices.Clone(f.order), func(text string) bool { return !n.deletion.MatchString(words(text)) })
+		values := slices.DeleteFunc(slices.Clone(f.order), func(text string) bool {
+			return !n.deletion.MatchString(words(text))
+		})
 		if len(values) == 0 {
 			continue
 		}
@@ -134,12 +137,14 @@ func (s *Sample) copiesOf(id *field) []*field {
 	return copies
 }
 
-// findIDOfRemovals adds a path to the delivery ID for the marked records that have it neither at its path nor as their key.
+// findIDOfRemovals adds a path to the delivery ID for the marked records that have it neither at its path nor as their
+// key.
 func (s *Sample) findIDOfRemovals(r *roles, marks func(*row) bool) {
 	id := r.delivery.field
 	for _, f := range s.copiesOf(id)[1:] {
 		if slices.ContainsFunc(s.rows, func(one row) bool {
-			return marks(&one) && one.text(id) == "" && one.text(f) != "" && one.soleKey() != one.text(f)
+			lacksID := marks(&one) && one.text(id) == ""
+			return lacksID && one.text(f) != "" && one.soleKey() != one.text(f)
 		}) {
 			s.merge(id, f)
 		}
@@ -151,26 +156,34 @@ func (s *Sample) alwaysNull() []*field {
 	return slices.DeleteFunc(slices.Clone(s.nulls), func(f *field) bool { return s.byPath[f.path] != nil })
 }
 
-// softDelete returns the entry for a column that marks its row as deleted, or nil if f is none. The name of such a column is
-// enough if it says deleted. A name such as archived or active needs a delivery that the mark has left unfinished.
+// softDelete returns the entry for a column that marks its row as deleted, or nil if f is none. The name of such a
+// column is enough if it says deleted. A name such as archived or active needs a delivery that the mark has left
+// unfinished.
 func (s *Sample) softDelete(r *roles, f *field) *removal {
 	n := vocabulary()
 	named := best(n.softDelete, f.name)
 	isOfTool := s.tool == changeevent.Flattened && f.path == "__deleted"
-	if named == 0 || isOfTool || !isBeside(f, r.status.field) || f == r.status.field || f == r.delivery.field {
+	if named == 0 || isOfTool {
+		return nil
+	}
+	if !isBeside(f, r.status.field) || f.isOneOf(r.status.field, r.delivery.field) {
 		return nil
 	}
 	isMark := func(text string) bool { return text != "" && n.unset.MatchString(text) == (named < 0) }
 	found := &removal{path: f.path, marks: func(one *row) bool { return isMark(one.text(f)) }}
 	alone, withEnd := r.countMarks(s, found.marks)
 	certain := named >= 1
-	if alone == 0 && (!certain || withEnd > 0) || !certain && r.kind == historyTable {
+	lacksEvidence := alone == 0 && (!certain || withEnd > 0)
+	if lacksEvidence || !certain && r.kind == historyTable {
 		return nil
 	}
 	found.listed = marksOf(f, isMark)
-	found.unusable = found.listed[0] == anySet && slices.ContainsFunc(f.order, func(text string) bool { return !isMark(text) && isSet(f, text) })
+	found.unusable = found.listed[0] == anySet && slices.ContainsFunc(f.order, func(text string) bool {
+		return !isMark(text) && isSet(f, text)
+	})
 	found.unsure = !certain || withEnd > 0
-	found.offered = found.unusable || r.kind == historyTable || withEnd > 0 && (!certain || withEnd > alone)
+	mayHideClosings := withEnd > 0 && (!certain || withEnd > alone)
+	found.offered = found.unusable || r.kind == historyTable || mayHideClosings
 	found.evidence = fmt.Sprintf("%s looks like the mark of a deleted row. %d unfinished deliveries get it.", f.path, alone)
 	if withEnd > 0 {
 		found.evidence += fmt.Sprintf(" %d get it with their last status, and would not count as closed.", withEnd)
@@ -181,8 +194,8 @@ func (s *Sample) softDelete(r *roles, f *field) *removal {
 	return found
 }
 
-// isBeside reports whether f is in the object that has other, or in an object around that. A mark elsewhere is about something else,
-// such as a customer.
+// isBeside reports whether f is in the object that has other, or in an object around that. A mark elsewhere is about
+// something else, such as a customer.
 func isBeside(f, other *field) bool {
 	object := parentPath(f)
 	if isTypeTag(f.path) {
@@ -191,8 +204,8 @@ func isBeside(f, other *field) bool {
 	return !f.outer && (object == "" || strings.HasPrefix(other.path, object+"."))
 }
 
-// countMarks returns how many deliveries end with a mark while their status is no end, and how many get the mark together with
-// a status that may be an end.
+// countMarks returns how many deliveries end with a mark while their status is no end, and how many get the mark
+// together with a status that may be an end.
 func (r *roles) countMarks(s *Sample, marks func(*row) bool) (alone, withEnd int) {
 	for _, rows := range r.groups {
 		first := len(rows)
@@ -255,7 +268,8 @@ func isSet(f *field, text string) bool {
 	return out.Event.Correction.FromStream()
 }
 
-// deleteWithoutCommit returns the entry for the deletes of a known envelope, or nil. Unlike deleted, it leaves the commit time unused.
+// deleteWithoutCommit returns the entry for the deletes of a known envelope, or nil. Unlike deleted, it leaves the
+// commit time unused.
 func (s *Sample) deleteWithoutCommit() *removal {
 	entry, known := map[changeevent.Tool][2]string{
 		changeevent.Debezium:  {"op", "d"},

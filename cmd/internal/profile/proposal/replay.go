@@ -55,7 +55,8 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 }
 
 // replay counts the sample with the profile in text. It returns the number of deliveries, and comments with the
-// counts and a question for each sign that they are wrong. ordered says that the last record of a delivery should have its status.
+// counts and a question for each sign that they are wrong. ordered says that the last record of a delivery should have
+// its status.
 func (s *Sample) replay(text string, ordered bool) (deliveries int, comments string) {
 	p, err := codecs.ParseProfile([]byte(text))
 	if err != nil {
@@ -79,7 +80,9 @@ func (s *Sample) replay(text string, ordered bool) (deliveries int, comments str
 			if _, known := first[e.DeliveryID]; !known {
 				first[e.DeliveryID] = e.Status
 			}
-			if last[e.DeliveryID] = e.Status; one == previous || e.Correction.FromStream() { // the order within a record says nothing, and a delete may yield
+			last[e.DeliveryID] = e.Status
+			// The order within a record says nothing, and a delete may yield.
+			if one == previous || e.Correction.FromStream() {
 				last[e.DeliveryID] = counted.Status(e.DeliveryID)
 			}
 			previous = one
@@ -139,8 +142,9 @@ func (s *Sample) whyUnread() error {
 	return fmt.Errorf("%d of %d records cannot be read; the first, in %s: %s", s.unread, s.records, s.firstUnread.Place, oneLine(why))
 }
 
-// builtin returns the built-in profile that decodes the sample and knows its statuses, or "". A profile of a
-// vendor follows its documentation, so it may miss a fifth, as may any if the sample offers no alternative.
+// builtin returns the built-in profile that decodes the sample and knows its statuses, or "". The profile of a vendor
+// follows that vendor's documentation, so it may miss one record for every five events. Any profile may miss as many
+// if alone is true, which means that the sample offers no alternative.
 func (s *Sample) builtin(alone bool) (name string, vendor bool) {
 	names := codecs.BuiltinProfiles()
 	for _, name := range names {
@@ -157,7 +161,8 @@ func (s *Sample) builtin(alone bool) (name string, vendor bool) {
 			}
 			return other < 100+events // give up on a profile that does not fit
 		})
-		if events > 0 && (other == 0 || other*5 <= events && (alone || p.Maps())) {
+		missesAreTolerated := other*5 <= events && (alone || p.Maps())
+		if events > 0 && (other == 0 || missesAreTolerated) {
 			return name, p.Maps()
 		}
 	}

@@ -67,23 +67,23 @@ type roles struct {
 	attributes             [4]choice // order, store, region and service
 	unmapped               []*field  // that could be dimensions
 	times                  timeFormat
-	eventTimes             []time.Time         // by row, in the offset with which each is written
-	readings               map[*field]*reading // of the other times; nil for a field that is none
-	idPart, statusPart     *field              // joined to the ID and to the status, if any
-	sent                   *field              // the status, or its meaning where its part changes that
-	joined                 map[string]string   // those meanings, by status and part
-	partDoubt              string              // the question about a part of the status
-	groups                 map[string][]int    // rows of a delivery, by its ID; in the order of their times
-	steps                  []*field            // times that few rows have, where each delivery has one row; the rarest first
-	still                  *field              // a time that does not advance
-	updates                int                 // rows that are updates in a change stream
-	inRows                 bool                // the events are the rows of a change stream
+	eventTimes             []time.Time             // by row, in the offset with which each is written
+	readings               map[*field]*timeReading // of the other times; nil for a field that is none
+	idPart, statusPart     *field                  // joined to the ID and to the status, if any
+	sent                   *field                  // the status, or its meaning where its part changes that
+	joined                 map[string]string       // those meanings, by status and part
+	partDoubt              string                  // the question about a part of the status
+	groups                 map[string][]int        // rows of a delivery, by its ID; in the order of their times
+	steps                  []*field                // times that few rows have, where each delivery has one row; the rarest first
+	still                  *field                  // a time that does not advance
+	updates                int                     // rows that are updates in a change stream
+	inRows                 bool                    // the events are the rows of a change stream
 	kind                   tableKind
 }
 
 // findRoles scores all fields, and chooses one for each role.
 func (s *Sample) findRoles() *roles {
-	n, r := vocabulary(), &roles{readings: map[*field]*reading{}}
+	n, r := vocabulary(), &roles{readings: map[*field]*timeReading{}}
 	r.findIDAndStatus(s)
 	if !r.found() {
 		return r
@@ -95,12 +95,17 @@ func (s *Sample) findRoles() *roles {
 	r.joinStatus(s)
 	r.keepPlausible(s)
 	used := []*field{r.delivery.field, r.status.field, r.time.field}
-	r.event = s.pick(s.named(n.event, used, func(f *field) bool { // it differs in each event, except in duplicates
-		return (f.n >= 5 || f.name != "_id_") && !f.outer && s.share(f) >= 0.9 && len(f.values) >= min(f.n, maxValues)*9/10
+	r.event = s.pick(s.named(n.event, used, func(f *field) bool {
+		// An event ID differs in each event, except in duplicates.
+		isUnique := len(f.values) >= min(f.n, maxValues)*9/10
+		hasEvidence := f.n >= 5 || f.name != "_id_"
+		inNearlyAllEvents := !f.outer && s.share(f) >= 0.9
+		return hasEvidence && inNearlyAllEvents && isUnique
 	}), 0.6)
 	r.sequence = s.pick(s.named(n.sequence, used, func(f *field) bool {
 		changed, of := r.changes(s, f, r.status.field)
-		return f.texts == 0 && s.share(f) >= 0.9 && 10*changed >= 9*of && (len(f.values) > 1 || f.n == 1)
+		advances := 10*changed >= 9*of && (len(f.values) > 1 || f.n == 1)
+		return f.texts == 0 && s.share(f) >= 0.9 && advances
 	}), 0.8)
 	r.findAttributes(s, append(used, r.event.field))
 	return r
@@ -119,7 +124,9 @@ func (r *roles) findIDAndStatus(s *Sample) {
 	}
 	if r.found() && !r.status.given && !r.delivery.given {
 		// A few deliveries and their statuses fit each other's roles, but there are more deliveries than statuses.
-		if id := r.status.field; len(id.values) > len(r.delivery.values) && id.score(n.status) < 1 && r.delivery.score(n.delivery) < 1 && 2*stages(id) < id.n {
+		id := r.status.field
+		namesAreVague := id.score(n.status) < 1 && r.delivery.score(n.delivery) < 1
+		if len(id.values) > len(r.delivery.values) && namesAreVague && 2*stages(id) < id.n {
 			r.status.field = r.delivery.field
 			r.delivery = s.findDelivery(r.status.field)
 		}
@@ -132,12 +139,16 @@ func (r *roles) findIDAndStatus(s *Sample) {
 		return
 	}
 	// Choose the status again, now that the groups show which fields change within a delivery.
-	if r.status = s.guess(s.statuses(r), 0.9); r.status.field == nil {
+	r.status = s.guess(s.statuses(r), 0.9)
+	if r.status.field == nil {
 		return
 	}
 	s.widen(r.status.field, func(f *field) bool {
 		paid := best(n.status, f.parent+f.name) < 0
-		return f != r.delivery.field && f.score(n.status) >= 1 && !paid && (f.name == r.status.name || 2*overlap(f, r.status.field) >= len(f.values))
+		if f == r.delivery.field || f.score(n.status) < 1 || paid {
+			return false
+		}
+		return f.name == r.status.name || 2*overlap(f, r.status.field) >= len(f.values)
 	})
 	r.fallBack(s)
 	r.status.unsure = r.status.unsure || r.status.score(n.status) < 1 && !slices.ContainsFunc(r.status.order, isStage)
@@ -146,13 +157,16 @@ func (r *roles) findIDAndStatus(s *Sample) {
 	}
 }
 
-// findDelivery chooses the ID. An order ID is no candidate if it is shared by the values of an ID that repeats too.
+// findDelivery chooses the delivery ID. An order ID is no candidate if its orders have several deliveries: another
+// candidate has more values, each within one order, and each with several statuses.
 func (s *Sample) findDelivery(status *field) choice {
 	hints, all := vocabulary().delivery, s.deliveries(status)
 	found := s.guess(slices.DeleteFunc(slices.Clone(all), func(order candidate) bool {
 		return order.field.score(vocabulary().order) > 0 && slices.ContainsFunc(all, func(c candidate) bool {
 			_, differing := s.repeats(c.field, status)
-			return c.field.score(hints) > 0 && differing > 0.6 && c.n >= order.n && len(c.values) > len(order.values) && s.determines(c.field, order.field)
+			behavesLikeID := c.field.score(hints) > 0 && differing > 0.6
+			isFiner := c.n >= order.n && len(c.values) > len(order.values)
+			return behavesLikeID && isFiner && s.determines(c.field, order.field)
 		})
 	}), 0.4)
 	if found.field != nil {
@@ -189,7 +203,8 @@ func (r *roles) changes(s *Sample, f, by *field) (changed, of int) {
 	}
 	for _, rows := range r.groups {
 		if len(rows) > 1 && (by == nil || varies(rows, by)) {
-			if of++; varies(rows, f) {
+			of++
+			if varies(rows, f) {
 				changed++
 			}
 		}
@@ -217,11 +232,19 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 	for _, f := range s.fields {
 		named := f.score(vocabulary().status)
 		few := len(f.values) <= fewValues && (f.n < 20 || len(f.values)*3 <= f.n)
-		if !few || named <= 0 && f.numbers > 0 || f.texts+f.numbers == 0 || s.share(f) < 0.3 && named < 1 || f == r.delivery.field {
+		unnamedNumber := named <= 0 && f.numbers > 0
+		hasWrongType := unnamedNumber || f.texts+f.numbers == 0
+		isRare := s.share(f) < 0.3 && named < 1
+		if !few || hasWrongType || isRare {
+			continue
+		}
+		if f == r.delivery.field {
 			continue
 		}
 		known := float64(stages(f)) / float64(f.n)
-		if known > 0.9 && len(f.values) >= 3 && len(f.values) <= 12 && !slices.ContainsFunc(f.order, func(text string) bool { return strings.Contains(text, " ") }) {
+		sizedLikeLifecycle := len(f.values) >= 3 && len(f.values) <= 12
+		hasSpace := func(text string) bool { return strings.Contains(text, " ") }
+		if known > 0.9 && sizedLikeLifecycle && !slices.ContainsFunc(f.order, hasSpace) {
 			named = max(named, 0) // they are the names of steps, and not a description, whatever the field is called
 		}
 		score := named + 1.2*known + depth(f) + 0.3*s.share(f)
@@ -255,10 +278,16 @@ func stages(f *field) (n int) {
 func (s *Sample) deliveries(status *field) (all []candidate) {
 	for _, f := range s.fields {
 		named := f.score(vocabulary().delivery)
-		if f == status || f.texts+f.numbers < f.n || named < 0 || 2*f.n < status.n || named == 0 && strings.Contains(f.order[0], ":") && holdsTimes(f) {
+		isRare := 2*f.n < status.n
+		if f == status || !f.onlyTextsAndNumbers() || isRare {
 			continue
 		}
-		if named == 0 && strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name) { // a list such as parcels
+		isUnnamedTime := named == 0 && strings.Contains(f.order[0], ":") && holdsTimes(f)
+		if named < 0 || isUnnamedTime {
+			continue
+		}
+		// The elements of a list such as parcels may be delivery IDs.
+		if named == 0 && strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name) {
 			named = 1
 		}
 		score := named + depth(f) + 0.5*s.share(f) - 0.5
@@ -300,7 +329,8 @@ func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 // named scores the unused fields by their names, if their values fit.
 func (s *Sample) named(hints []hint, used []*field, fits func(*field) bool) (all []candidate) {
 	for _, f := range s.fields {
-		if !slices.Contains(used, f) && f.score(hints) > 0 && !f.inList && f.texts+f.numbers == f.n && fits(f) {
+		isAvailable := !slices.Contains(used, f) && !f.inList && f.onlyTextsAndNumbers()
+		if isAvailable && f.score(hints) > 0 && fits(f) {
 			all = append(all, candidate{f, f.score(hints) + depth(f)})
 		}
 	}

@@ -55,7 +55,8 @@ type list struct{ timed, notFirst, notLast int }
 
 // Add adds a record to the sample.
 func (s *Sample) Add(record *samples.Record) {
-	if s.records++; s.byPath == nil {
+	s.records++
+	if s.byPath == nil {
 		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
 		s.seenNull = map[string]bool{}
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
@@ -63,9 +64,13 @@ func (s *Sample) Add(record *samples.Record) {
 	rows := s.rowsOf(record)
 	s.noteUnread(record, rows)
 	isNew := func(r row) bool {
-		return slices.ContainsFunc(r.values, func(v value) bool { return len(v.field.values) < fewValues && v.field.values[v.text] == 0 })
+		return slices.ContainsFunc(r.values, func(v value) bool {
+			return len(v.field.values) < fewValues && v.field.values[v.text] == 0
+		})
 	}
-	if (len(s.rows) >= maxRows || s.kept >= maxKept) && (s.kept >= 2*maxKept || !slices.ContainsFunc(rows, isNew)) {
+	// A full sample still takes the records that show a new value, until it has twice the usual size.
+	isFull := len(s.rows) >= maxRows || s.kept >= maxKept
+	if isFull && (s.kept >= 2*maxKept || !slices.ContainsFunc(rows, isNew)) {
 		return
 	}
 	for i := range rows {
@@ -117,7 +122,11 @@ func (s *Sample) recount() {
 // widen merges into f each field that fits, and that only the records without f have.
 func (s *Sample) widen(f *field, fits func(*field) bool) {
 	for _, other := range slices.Clone(s.fields) {
-		if other.outer || f.n+other.n > len(s.rows) || !fits(other) || slices.ContainsFunc(s.rows, func(r row) bool { return r.text(f) != "" && r.text(other) != "" }) {
+		if other.outer || f.n+other.n > len(s.rows) || !fits(other) {
+			continue
+		}
+		hasBoth := func(r row) bool { return r.text(f) != "" && r.text(other) != "" }
+		if slices.ContainsFunc(s.rows, hasBoth) {
 			continue
 		}
 		s.merge(f, other)

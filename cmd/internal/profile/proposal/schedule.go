@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// promise writes promised_by where name and evidence agree, and otherwise asks. It returns the reading that it wrote, or nil.
-func (w *writer) promise(readings []*reading) *reading {
+// promise writes promised_by where name and evidence agree, and otherwise asks. It returns the reading that it wrote,
+// or nil.
+func (w *writer) promise(readings []*timeReading) *timeReading {
 	all, estimate := w.promises(readings)
 	all = w.withoutImpossible(all)
 	if slices.ContainsFunc(all, func(p *promise) bool { return p.judged > 0 }) {
@@ -27,7 +28,9 @@ func (w *writer) promise(readings []*reading) *reading {
 		w.noPromise(nil, p)
 		return nil
 	}
-	if w.needs(p.format); p.named > 0 && !(w.native && p.native() && p.form == asTime) {
+	w.needs(p.format)
+	readByDefault := w.native && p.native() && p.form == asTime
+	if p.named > 0 && !readByDefault {
 		w.line("  # The promised time, revised in %d deliveries, such as %s.\n  promised_by: %s", p.revised, examples(p.field), p.value)
 	}
 	w.doubtChoice(p, all[1:])
@@ -36,14 +39,14 @@ func (w *writer) promise(readings []*reading) *reading {
 	if p.named <= 0 {
 		return nil
 	}
-	return p.reading
+	return p.timeReading
 }
 
 // withoutImpossible removes the times of creation by which most deliveries have already closed, and asks for the cause.
 // A date is no such time, because it lasts until the end of its day.
 func (w *writer) withoutImpossible(all []*promise) []*promise {
 	return slices.DeleteFunc(all, func(p *promise) bool {
-		if p.named != past || 2*p.met <= p.judged {
+		if p.named != creationWord || 2*p.met <= p.judged {
 			return false
 		}
 		hasClock := p.form == asTime && (p.numbers > 0 || strings.Contains(p.order[0], ":"))
@@ -54,10 +57,13 @@ func (w *writer) withoutImpossible(all []*promise) []*promise {
 	})
 }
 
-// doubtChoice asks whether p is the promise, unless its name and the sample agree, and asks about the others that may be it.
+// doubtChoice asks whether p is the promise, unless its name and the sample agree. It also asks about the other
+// candidates.
 func (w *writer) doubtChoice(p *promise, others []*promise) {
 	const question = "Is %s the time by which the customer was promised the delivery? %s"
-	proven := p.named > 0 && p.supported() && (p.named >= promiseWord || p.met < p.judged) // every delivery also meets the deadline of a refund
+	// That every delivery meets a time proves little, because every delivery also meets the deadline of a refund.
+	isDistinct := p.named >= promiseWord || p.met < p.judged
+	proven := p.named > 0 && p.supported() && isDistinct
 	switch {
 	case p.native() && !p.refuted():
 		return
@@ -70,10 +76,13 @@ func (w *writer) doubtChoice(p *promise, others []*promise) {
 	}
 	rivals := slices.DeleteFunc(slices.Clone(others), func(other *promise) bool {
 		byName := p.supported() && other.named < 0
-		byEvidence := proven && !other.supported() && other.named < promiseWord && other.field != p.field
+		isWeak := !other.supported() && other.named < promiseWord
+		byEvidence := proven && isWeak && other.field != p.field
 		countsAlike := p.judged > 0 && other.met == p.met && other.distance == p.distance
 		unnamed := other.named <= 0 && (other.outer || 2*other.ahead <= other.stated) // such as the time at which a connector read the record
-		return !other.possible() || unnamed || byName || byEvidence || countsAlike
+		ruledOut := !other.possible() || unnamed
+		losesToChoice := byName || byEvidence
+		return ruledOut || losesToChoice || countsAlike
 	})
 	for _, other := range rivals[:min(len(rivals), maxAlternatives)] {
 		w.needs(other.format)
@@ -97,7 +106,8 @@ func (w *writer) doubtForm(p *promise) {
 	}
 }
 
-// collections asks about a step after which deliveries are late far more often than others, as at a pickup point, where they wait for the customer.
+// collections asks about a step after which deliveries are late far more often than after other steps. An example is
+// the arrival at a pickup point, where deliveries wait for the customer.
 func (w *writer) collections(p *promise) {
 	total := 0
 	for _, late := range p.lateAfter {
@@ -106,7 +116,10 @@ func (w *writer) collections(p *promise) {
 	for _, step := range slices.Sorted(maps.Keys(p.lateAfter)) {
 		late, all := p.lateAfter[step], p.byLastStep[step]
 		stage := stageOf(step)
-		if step != "" && (!stage.known() || stage.name == "AT_PICKUP") && late >= minEvidence && 4*late >= all && late*(p.judged-all) > 2*(total-late)*all {
+		mayBePickupPoint := step != "" && (!stage.known() || stage.name == "AT_PICKUP")
+		oftenLate := late >= minEvidence && 4*late >= all
+		twiceAsOftenAsOthers := late*(p.judged-all) > 2*(total-late)*all
+		if mayBePickupPoint && oftenLate && twiceAsOftenAsOthers {
 			w.ask("%d of %d deliveries reached %s in time, and closed late. Is the promise kept by then, as at a pickup point? If so, add terminal: true, successful: true and final: true to that status.", late, all, step)
 		}
 	}
@@ -114,16 +127,24 @@ func (w *writer) collections(p *promise) {
 
 // noPromise says why a time that looks like a promise is not mapped.
 func (w *writer) noPromise(all []*promise, estimate *promise) {
-	if i := slices.IndexFunc(all, func(p *promise) bool {
-		return p.named > 0 || 2*p.ahead > p.stated && p.met == 0 && p.judged >= minEvidence && p.named == 0
-	}); i >= 0 {
+	looksLikePromise := func(p *promise) bool {
+		mostlyAhead := 2*p.ahead > p.stated
+		neverMet := p.met == 0 && p.judged >= minEvidence
+		byBehavior := p.named == 0 && mostlyAhead && neverMet
+		return p.named > 0 || byBehavior
+	}
+	if i := slices.IndexFunc(all, looksLikePromise); i >= 0 {
 		w.needs(all[i].format)
 		w.ask("No delivery met %s, so it is not mapped. Is it the promised time nevertheless? If so, add promised_by: %[1]s. "+
 			"If it is the start of the promised day in another zone, add promised_by: {date: %s} and set zone.", all[i].value, w.paths(all[i].paths()...))
 	}
 	for _, f := range w.sample.fields {
-		isNumeric := !slices.ContainsFunc(f.order, func(text string) bool { return !strings.ContainsAny(text, "0123456789") })
-		if isNumeric && !slices.ContainsFunc(all, func(p *promise) bool { return p.field == f || p.clock == f }) && f.score(vocabulary().promise) >= promiseWord && !isNative(f, "promised_by") {
+		isNumeric := !slices.ContainsFunc(f.order, func(text string) bool {
+			return !strings.ContainsAny(text, "0123456789")
+		})
+		isRead := slices.ContainsFunc(all, func(p *promise) bool { return p.field == f || p.clock == f })
+		namedLikePromise := f.score(vocabulary().promise) >= promiseWord && !isNative(f, "promised_by")
+		if isNumeric && !isRead && namedLikePromise {
 			w.ask("%s, such as %s, is no date or time within a year of the event time. Is it the promise? Then send it as in 2026-12-24T16:00:00+09:00.", w.path(f.path), examples(f))
 		}
 	}
@@ -135,13 +156,17 @@ func (w *writer) noPromise(all []*promise, estimate *promise) {
 	}
 }
 
-// start writes starts_at for a time whose name says so, or for the start of the promised slot, unless work begins before it.
-func (w *writer) start(readings []*reading, promised *reading) {
-	named := func(x *reading) float64 { return best(vocabulary().start, x.words()) }
-	all := slices.DeleteFunc(slices.Clone(readings), func(x *reading) bool { return named(x) <= 0 || promised != nil && x.field == promised.field })
-	slices.SortStableFunc(all, func(a, b *reading) int { return cmp.Compare(named(b), named(a)) })
-	if i := slices.IndexFunc(readings, func(x *reading) bool { return isNative(x.field, "starts_at") }); i >= 0 {
-		if w.needs(readings[i].format); !w.native || readings[i].form != asTime {
+// start writes starts_at for a time whose name says so, or for the start of the promised slot, unless work begins
+// before it.
+func (w *writer) start(readings []*timeReading, promised *timeReading) {
+	named := func(x *timeReading) float64 { return best(vocabulary().start, x.words()) }
+	all := slices.DeleteFunc(slices.Clone(readings), func(x *timeReading) bool {
+		return named(x) <= 0 || promised != nil && x.field == promised.field
+	})
+	slices.SortStableFunc(all, func(a, b *timeReading) int { return cmp.Compare(named(b), named(a)) })
+	if i := slices.IndexFunc(readings, func(x *timeReading) bool { return isNative(x.field, "starts_at") }); i >= 0 {
+		w.needs(readings[i].format)
+		if !w.native || readings[i].form != asTime {
 			w.line("  starts_at: %s", w.value(readings[i]))
 		}
 		return
@@ -153,7 +178,8 @@ func (w *writer) start(readings []*reading, promised *reading) {
 		begun, early := 0, 0
 		for d := range w.try("starts_at", w.value(x), x.format) {
 			if start := d.Schedule.Times().StartsAt; start != 0 && d.BegunAt != 0 {
-				if begun++; time.Duration(start-d.BegunAt) > significant {
+				begun++
+				if time.Duration(start-d.BegunAt) > significant {
 					early++
 				}
 			}

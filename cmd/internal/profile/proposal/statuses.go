@@ -54,7 +54,8 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 		if bySpelling[spelling] == nil {
 			one := &status{sent: sent, short: short(sent)}
 			one.builtin = cmp.Or(resolve(vocabulary().builtin, sent), resolve(vocabulary().builtin, one.short))
-			if one.stage = stageOf(one.short); one.builtin != "" && (!one.stage.known() || one.stage.terminal != endsIn(one.builtin)) {
+			one.stage = stageOf(one.short)
+			if one.builtin != "" && (!one.stage.known() || one.stage.terminal != endsIn(one.builtin)) {
 				one.stage = stageOf(one.builtin)
 			}
 			bySpelling[spelling], all = one, append(all, one)
@@ -64,7 +65,9 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	}
 	s.follow(r, bySent)
 	// A status that no delivery is seen to enter or leave may follow another after more time than the sample spans.
-	gaps := slices.ContainsFunc(all, func(one *status) bool { return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached })
+	gaps := slices.ContainsFunc(all, func(one *status) bool {
+		return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached
+	})
 	succeeds := slices.ContainsFunc(all, func(one *status) bool { return one.stage.succeeds() })
 	for _, one := range all {
 		one.judge(gaps, succeeds)
@@ -74,8 +77,9 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	return all
 }
 
-// judge decides whether a status ends a delivery, and asks unless name and evidence agree. No sample proves that an unknown name
-// is an end, because a step may take longer than it spans. succeeds says that the name of some status is that of a success.
+// judge decides whether a status ends a delivery, and asks unless its name and the evidence agree. No sample proves
+// that a status with an unknown name is an end, because a step may take longer than the sample spans.
+// succeeds says that some status is named like a success.
 func (one *status) judge(gaps, succeeds bool) {
 	moved := one.reached - one.rest
 	stops, stays := one.arrived >= 3 && 20*moved < one.reached, one.outlasted >= 8 && !gaps
@@ -85,19 +89,24 @@ func (one *status) judge(gaps, succeeds bool) {
 	case one.stage.terminal:
 		one.terminal = one.passed == 0 || moved < one.rest && 20*one.resumed < one.reached
 	default:
-		one.terminal = stops && (!one.stage.known() || stays) && one.builtin == ""
+		behavesLikeEnd := stops && (!one.stage.known() || stays)
+		one.terminal = behavesLikeEnd && one.builtin == ""
 	}
 	var proven bool
 	switch {
 	case one.builtin != "" && one.terminal == endsIn(one.builtin):
-		one.onlyRests = !one.terminal && stops && (!succeeds || one.outlasted >= 3)
-		proven = !one.onlyRests && (!one.terminal || one.passed == 0 || one.resumed == 0) // the replay asks about a late scan
+		mayBeEnd := stops && (!succeeds || one.outlasted >= 3)
+		one.onlyRests = !one.terminal && mayBeEnd
+		continuesAfterEnd := one.terminal && one.passed != 0 && one.resumed != 0 // the replay asks about a late scan
+		proven = !one.onlyRests && !continuesAfterEnd
 	case one.terminal:
-		proven = one.resumed == 0 && one.stage.terminal && one.outlasted >= 3 && !gaps
+		restsLong := one.outlasted >= 3 && !gaps
+		proven = one.resumed == 0 && one.stage.terminal && restsLong
 	case one.stage.terminal:
 		proven, one.builtin = moved >= 3 && moved >= one.rest && one.builtin == "", ""
 	default:
-		proven = one.passed > 0 && (moved >= one.outlasted || one.stage.known() && moved >= 3)
+		knownStepThatMoves := one.stage.known() && moved >= 3
+		proven = one.passed > 0 && (moved >= one.outlasted || knownStepThatMoves)
 	}
 	if !proven {
 		advice := map[bool]string{false: "If so, add terminal: true, and successful: true for a wanted outcome.", true: "If not, remove terminal and successful from it."}[one.terminal]
@@ -170,16 +179,19 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 		var entered int64
 		for _, i := range rows {
 			one, at := bySent[s.rows[i].text(r.sent)], cmp.Or(times[i], s.rows[i].sent)
-			if end = max(end, at); one == nil || one == last {
+			end = max(end, at)
+			if one == nil || one == last {
 				continue
 			}
-			if one.visits++; last != nil {
+			one.visits++
+			if last != nil {
 				steps = append(steps, at-entered)
 				follows[[2]*status{last, one}]++
 			} else if s.rows[i].blind && 2*i > len(s.rows) && i < maxRows { // early on, its other steps may precede the sample
 				one.unexplained++
 			}
-			if last, entered = one, at; !slices.Contains(path, one) {
+			last, entered = one, at
+			if !slices.Contains(path, one) {
 				for _, before := range path {
 					precedes[[2]*status{before, one}]++
 				}
@@ -225,7 +237,8 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 func rank(all []*status) {
 	position := func(one *status) float64 { return one.positions / float64(max(1, one.reached)) }
 	observed := !slices.ContainsFunc(all, func(one *status) bool {
-		return !one.terminal && (one.reached < 3 || one.arrived == 0 && one.passed == 0)
+		neverBesideAnother := one.arrived == 0 && one.passed == 0
+		return !one.terminal && (one.reached < 3 || neverBesideAnother)
 	})
 	key := func(one *status) int {
 		switch {
@@ -236,13 +249,15 @@ func rank(all []*status) {
 		}
 		return one.stage.rank
 	}
-	slices.SortStableFunc(all, func(a, b *status) int { return cmp.Or(key(a)-key(b), cmp.Compare(position(a), position(b))) })
+	slices.SortStableFunc(all, func(a, b *status) int {
+		return cmp.Or(key(a)-key(b), cmp.Compare(position(a), position(b)))
+	})
 }
 
 var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)
 
-// name sets the name of each status in the counts: its own in upper case, or that of its stage if it is not in
-// Latin letters.
+// name sets the name under which each status is counted. That is the sent name in upper case. A status that is not
+// written in Latin letters gets the name of its stage instead.
 func name(all []*status) {
 	inUse := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
 	for _, one := range all {

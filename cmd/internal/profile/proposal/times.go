@@ -129,14 +129,18 @@ func (r *roles) isGivenTime(s *Sample, created *field) bool {
 	return !s.given.hasParts(keyTime) && slices.Equal(chosen, s.givenFields(keyTime))
 }
 
-// chooseTime chooses among the times that advance when a status changes. If the chosen time is null until the first update of a
-// row, it returns the field that has the time until then, if there is one.
+// chooseTime chooses among the times that advance when a status changes. If the chosen time is null until the first
+// update of a row, it returns the field that has the time until then, if there is one.
 func (r *roles) chooseTime(s *Sample) (created *field) {
 	var all []candidate
 	var times []*field
 	for _, f := range slices.Clone(s.fields) {
 		named := f.score(vocabulary().time)
-		if f.n == 0 || f == r.delivery.field || f == r.status.field || f.previous || named < -1 || named == 0 && f.texts == 0 || !holdsTimes(f) || r.isRevised(s, f) {
+		if f.n == 0 || f.isOneOf(r.delivery.field, r.status.field) || f.previous {
+			continue
+		}
+		ruledOutByName := named < -1 || named == 0 && f.texts == 0
+		if ruledOutByName || !holdsTimes(f) || r.isRevised(s, f) {
 			continue
 		}
 		s.widen(f, func(other *field) bool { return other.name == f.name && !other.previous })
@@ -158,7 +162,8 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 			r.still = f
 		}
 	}
-	if r.time = s.pick(all, 0.3); r.time.field == nil {
+	r.time = s.pick(all, 0.3)
+	if r.time.field == nil {
 		return nil
 	}
 	if _, of := r.changes(s, r.time.field, r.status.field); of > 0 || r.time.score(vocabulary().time) > 1 {
@@ -172,15 +177,17 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 		lacksBoth := func(one row) bool {
 			return one.text(r.status.field) != "" && one.text(r.time.field) == "" && one.text(f) == ""
 		}
-		if (f == r.still || f.score(vocabulary().promise) == past) && !slices.ContainsFunc(s.rows, lacksBoth) && (created == nil || created.score(vocabulary().promise) != past) {
+		mayBeCreation := f == r.still || f.score(vocabulary().promise) == creationWord
+		foundByName := created != nil && created.score(vocabulary().promise) == creationWord
+		if mayBeCreation && !foundByName && !slices.ContainsFunc(s.rows, lacksBoth) {
 			created = f
 		}
 	}
 	return created
 }
 
-// startsNull reports whether f is a time that a row gets with its first update, and that each change of the status renews.
-// If no status changes in the sample, the name of f decides.
+// startsNull reports whether f is a time that a row gets with its first update, and that each change of the status
+// renews. If no status changes in the sample, the name of f decides.
 func (r *roles) startsNull(s *Sample, f *field) bool {
 	steps, renewed := 0, 0
 	for _, rows := range r.groups {
@@ -196,11 +203,12 @@ func (r *roles) startsNull(s *Sample, f *field) bool {
 		}
 	}
 	named := f.score(vocabulary().time)
-	return 10*renewed >= 9*steps && (named > 1 || steps > 0 && !isStage(f.name))
+	isGeneralTime := named > 1 || steps > 0 && !isStage(f.name)
+	return 10*renewed >= 9*steps && isGeneralTime
 }
 
-// eventTimes returns the event time of each row. One that has none is dated at the end of the sample, as it would have been
-// just after the export. If no row has one, that is the present, as in the replay.
+// eventTimes returns the event time of each row. One that has none is dated at the end of the sample, as it would have
+// been just after the export. If no row has one, that is the present, as in the replay.
 func (s *Sample) eventTimes(r *roles) (all []time.Time) {
 	times, newest := make([]int64, len(s.rows)), int64(0)
 	if r.time.field != nil {
@@ -222,8 +230,8 @@ func (s *Sample) eventTimes(r *roles) (all []time.Time) {
 	return all
 }
 
-// marksStep reports whether f is the time of a step, in a sample with one row per delivery: the deliveries of some status have
-// not reached it, or its name is that of an end.
+// marksStep reports whether f is the time of a step, in a sample with one row per delivery: the deliveries of some
+// status have not reached it, or its name is that of an end.
 func (r *roles) marksStep(s *Sample, f *field) bool {
 	having := map[string]int{}
 	for i := range s.rows {
@@ -232,21 +240,25 @@ func (r *roles) marksStep(s *Sample, f *field) bool {
 		}
 	}
 	return best(vocabulary().promise, f.words()) <= 0 &&
-		(stageOf(f.name).terminal || slices.ContainsFunc(r.status.order, func(status string) bool { return 10*having[status] < r.status.values[status] }))
+		(stageOf(f.name).terminal || slices.ContainsFunc(r.status.order, func(status string) bool {
+			return 10*having[status] < r.status.values[status]
+		}))
 }
 
 var yearLast = regexp.MustCompile(`^\D*\d\d?[-/ ]\d\d?[-/ ]\d{4}`)
 
 // formatOf returns the settings under which the most times of f are valid and agree with their records.
 func (s *Sample) formatOf(f *field, column bool) (t timeFormat) {
-	if t = s.zoneOf(f, "", column); !slices.ContainsFunc(f.order, yearLast.MatchString) {
+	t = s.zoneOf(f, "", column)
+	if !slices.ContainsFunc(f.order, yearLast.MatchString) {
 		return t
 	}
 	fit := func(t timeFormat) (n int) {
 		times, _ := s.read(f, t)
 		for i, at := range times {
 			if ahead := time.Duration(at - cmp.Or(s.rows[i].sent, time.Now().UnixNano())); at != 0 && ahead < 24*time.Hour {
-				if n++; s.rows[i].sent != 0 && ahead > -24*time.Hour {
+				n++
+				if s.rows[i].sent != 0 && ahead > -24*time.Hour {
 					n++
 				}
 			}
@@ -310,10 +322,14 @@ func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
 	if !t.proven {
 		t.offset = guess
 	}
-	t.utc = column && f.numbers > 0 && t.proven && t.offset == 0
-	switch seoul := 9 * time.Hour; {
-	case zoned == n && (!column || f.numbers == 0 || !t.proven || t.offset == 0):
-	case s.isKorean() && (t.offset == seoul || !t.proven && t.offset < seoul):
+	provenForNumbers := column && f.numbers > 0 && t.proven
+	t.utc = provenForNumbers && t.offset == 0
+	numbersNeedZone := provenForNumbers && t.offset != 0
+	const seoul = 9 * time.Hour
+	mayBeSeoul := t.offset == seoul || !t.proven && t.offset < seoul
+	switch {
+	case zoned == n && !numbersNeedZone:
+	case s.isKorean() && mayBeSeoul:
 		t.zone = "Asia/Seoul"
 	default:
 		t.zone = offsetOf(t.offset)
@@ -354,7 +370,9 @@ func parentOf(path string) string { return path[:max(strings.LastIndexByte(path,
 
 // isKorean reports whether any value contains Hangul, which suggests that times are in the Korean time zone.
 func (s *Sample) isKorean() bool {
-	return slices.ContainsFunc(s.fields, func(f *field) bool { return slices.ContainsFunc(f.order[:min(len(f.order), 50)], hasHangul) })
+	return slices.ContainsFunc(s.fields, func(f *field) bool {
+		return slices.ContainsFunc(f.order[:min(len(f.order), 50)], hasHangul)
+	})
 }
 
 func hasHangul(text string) bool {

@@ -142,7 +142,7 @@ func newNames() names {
 		service: hints(`^_(service|carrier|배달서비스|배송사|택배사|서비스)(_?(id|code|name|명|코드))?_$`, 1.5,
 			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1,
 			`^_(courier|shipper|shipping_method|service_level)_$`, 1.0),
-		promise: hints(created, past, `pick_?up|payment|invoice|billing|return|_(ship|dispatch|ready|min|earliest|starts?|from|eta|edd|est|estimated?|expected)_|픽업|결제|예상|예정`, -1.0,
+		promise: hints(created, creationWord, `pick_?up|payment|invoice|billing|return|_(ship|dispatch|ready|min|earliest|starts?|from|eta|edd|est|estimated?|expected)_|픽업|결제|예상|예정`, -1.0,
 			`promis|약속|보장`, promiseWord, `_(deadline|due|sla|no_later_than|deliver_by|delivery_by|latest_delivery|guaranteed|window|slot)_|마감|기한|납기`, 1.0),
 		start: hints(`payment|invoice|billing|return|drop_?off|결제`, -1.0,
 			`_(scheduled(_for|_at|_start|_time|_pickup(_at|_time)?)?|starts?_(at|after)|pickup_ready(_at|_dt)?|release_at|dispatch_after|not_before|no_earlier_than)_$|예약_?(일시|시각|시간)`, 1.0,

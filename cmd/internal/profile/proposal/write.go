@@ -29,8 +29,11 @@ func (s *Sample) Profile(from string) (string, error) {
 	if r.found() {
 		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
 	}
-	plain := len(filters) == 0 && r.idPart == nil && r.statusPart == nil && (r.still == nil || r.time.field != nil || r.kind == deliveryTable) && s.shift == 0 &&
-		!slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
+	joinsFields := r.idPart != nil || r.statusPart != nil
+	hasOnlyStillTime := r.still != nil && r.time.field == nil && r.kind != deliveryTable
+	needsSettings := len(filters) > 0 || joinsFields || s.shift != 0
+	needsLifecycle := slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
+	plain := !needsSettings && !hasOnlyStillTime && !needsLifecycle
 	var name string
 	var vendor bool
 	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
@@ -118,8 +121,11 @@ func (w *writer) field(key string, c choice, why, paths string) {
 	if c.field == nil {
 		return
 	}
-	// The given paths may have an index or an alternative that the sample does not show. They start in another place if the list of events is new.
-	if g := w.sample.given; c.given && key != keyTime && w.list == g["events"].Value && len(c.also) < len(g.paths(key)) {
+	// The given paths may have an index or an alternative that the sample does not show, so they are kept.
+	// That is not possible if the list of events is new, because paths then start in another place.
+	g := w.sample.given
+	keepsGiven := c.given && key != keyTime && w.list == g["events"].Value
+	if keepsGiven && len(c.also) < len(g.paths(key)) {
 		paths = g.text(key)
 	}
 	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, cmp.Or(paths, w.paths(c.paths()...)))
@@ -253,36 +259,41 @@ func (w *writer) timeField(first []string) {
 	}
 	changed, of := r.changes(s, r.time.field, r.status.field)
 	w.field(keyTime, r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), value)
+	hasClearName := r.time.name == "_occurred_at_" || r.time.name == "_updated_at_"
+	isInferred := first == nil && !r.time.given
 	if len(r.steps) > 0 {
 		w.askPath(keyTime, "Each delivery has one row with several times. Are these the times of its steps, last step first? If not, reorder them, and remove those that are none.")
-	} else if of == 0 && r.time.name != "_occurred_at_" && r.time.name != "_updated_at_" && first == nil && !r.time.given {
+	} else if of == 0 && !hasClearName && isInferred {
 		w.askPath(keyTime, "The sample cannot show whether %s advances. Is it the time of the status? If not, set the path of that time.", w.path(r.time.path))
 	}
 }
 
 // value returns a reading as it is written in the profile.
-func (w *writer) value(x *reading) string {
+func (w *writer) value(x *timeReading) string {
 	return x.written(w.paths(x.paths()...), w.paths(cmp.Or(x.clock, x.field).path))
 }
 
-// otherTimes writes the paths of the closing time, the promised time and the start time, and the settings that they need.
+// otherTimes writes the paths of the closing time, the promised time and the start time, and the settings that they
+// need.
 func (w *writer) otherTimes() {
 	s, r := w.sample, w.roles
-	var readings []*reading
+	var readings []*timeReading
 	for _, f := range s.fields {
-		if f != r.delivery.field && f != r.status.field && f != r.time.field && !slices.Contains(r.steps, f) && !f.previous && !r.isRevised(s, f) {
+		hasRole := f.isOneOf(r.delivery.field, r.status.field, r.time.field) || slices.Contains(r.steps, f)
+		if !hasRole && !f.previous && !r.isRevised(s, f) {
 			if x := s.readingOf(r, f); x != nil {
 				readings = append(readings, x)
 			}
 		}
 	}
-	var promised *reading
+	var promised *timeReading
 	w.keep("closed_at", func() { readings = w.closings(readings) })
 	w.keep("promised_by", func() { promised = w.promise(readings) })
 	w.keep("starts_at", func() { w.start(readings, promised) })
 }
 
-// otherSettings writes the settings that the times other than the event time need, and a given zone that no time of the sample needs.
+// otherSettings writes the settings that the times other than the event time need, and a given zone that no time of the
+// sample needs.
 func (w *writer) otherSettings() {
 	all := w.format
 	if w.roles.times.zone == "" {
@@ -308,10 +319,12 @@ func (w *writer) needs(t timeFormat) { w.format = w.format.with(t) }
 // settings writes the settings of the times other than the event time.
 func (w *writer) settings(t timeFormat) {
 	_, _ = w.WriteString(t.lines()) // a strings.Builder does not fail
-	switch f := w.roles.time.field; {
+	f := w.roles.time.field
+	hasNumericTimes := f != nil && f.numbers > 0
+	switch {
 	case w.roles.times.utc:
 		w.line("  unix_times: utc # the commit times prove it")
-	case t.zone != "" && w.sample.tool != "" && f != nil && f.numbers > 0:
+	case t.zone != "" && w.sample.tool != "" && hasNumericTimes:
 		w.line("  unix_times: utc # the event times are not in that zone")
 	}
 }
@@ -377,9 +390,12 @@ func (w *writer) status(one *status, begin string) {
 
 // statuses writes a lifecycle unless all statuses are built in, and the aliases that it needs.
 func (w *writer) statuses() {
-	builtin, live := true, map[string]bool{} // the built-in lifecycle must have all statuses, and distinguish the live ones
+	// The built-in lifecycle must have all statuses, and distinguish the live ones.
+	builtin, live := true, map[string]bool{}
 	for _, one := range w.all {
-		builtin, live[one.builtin] = builtin && one.builtin != "" && !one.onlyRests && !live[one.builtin], !one.terminal
+		fitsBuiltin := one.builtin != "" && !one.onlyRests && !live[one.builtin]
+		builtin = builtin && fitsBuiltin
+		live[one.builtin] = !one.terminal
 	}
 	if builtin {
 		w.evidence()
@@ -387,7 +403,8 @@ func (w *writer) statuses() {
 		w.lifecycle()
 	}
 	aliases := map[string]string{}
-	if p, err := codecs.ParseProfile([]byte("name: statuses\nevent: {zone: Z}\n" + w.String())); err == nil { // the replay reports an error
+	// An error is ignored here, because the replay reports it.
+	if p, err := codecs.ParseProfile([]byte("name: statuses\nevent: {zone: Z}\n" + w.String())); err == nil {
 		for _, one := range w.all {
 			if name := map[bool]string{true: one.builtin, false: one.name}[builtin]; resolve(p.Lifecycle(), one.sent) != name {
 				aliases[one.sent] = name
@@ -401,7 +418,8 @@ func (w *writer) statuses() {
 			}
 		}
 	}
-	if maps.Copy(aliases, w.roles.joined); len(aliases) > 0 {
+	maps.Copy(aliases, w.roles.joined)
+	if len(aliases) > 0 {
 		w.line("aliases:")
 	}
 	for _, sent := range slices.Sorted(maps.Keys(aliases)) {
@@ -409,10 +427,12 @@ func (w *writer) statuses() {
 	}
 }
 
-// mayEndEarly reports whether the sample has only built-in statuses, and seems to end in a live one. It may also be too short, and
-// lack those that follow.
+// mayEndEarly reports whether the sample has only built-in statuses, and seems to end in a live one. It may also be too
+// short, and lack those that follow.
 func (w *writer) mayEndEarly() bool {
-	return slices.ContainsFunc(w.all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" })
+	return slices.ContainsFunc(w.all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(w.all, func(one *status) bool {
+		return one.builtin == ""
+	})
 }
 
 func (w *writer) lifecycle() {
@@ -434,7 +454,10 @@ func (w *writer) lifecycle() {
 			all = slices.Insert(slices.Clip(all), next, &status{name: name, stage: stage, terminal: endsIn(name)})
 		}
 	}
-	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })) // a sole one is the success
+	// If only one terminal status is wanted, that status is the success.
+	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool {
+		return !one.terminal || !isWanted(one)
+	}))
 	for _, one := range all {
 		more := map[bool]string{true: ", terminal: true"}[one.terminal]
 		wanted := one.terminal && isWanted(one)
@@ -445,7 +468,8 @@ func (w *writer) lifecycle() {
 			more += ", labels: {ko: " + scalar(one.sent) + "}"
 		}
 		w.status(one, "- {name: "+scalar(one.name)+more+"} #")
-		if wanted && rivals > 1 && !one.stage.terminal && one.builtin == "" && one.sent != "" {
+		hasUnknownName := !one.stage.terminal && one.builtin == "" && one.sent != ""
+		if wanted && rivals > 1 && hasUnknownName {
 			w.ask("Is %s an outcome that the customer wanted? If not, set successful: false.", one.sent)
 		}
 	}
