@@ -99,7 +99,9 @@ func (f *liveFilter) needsLookup() bool { return f.judge != nil || f.hasCandidat
 
 // hasCandidates reports whether the query names rows that can be found without a scan.
 func (f *liveFilter) hasCandidates() bool {
-	return f.q.OrderID != "" || f.q.IDs != nil || f.search != nil || f.q.TakenBy != nil && *f.q.TakenBy != ""
+	namesDeliveries := f.q.OrderID != "" || f.q.IDs != nil
+	namesClaimant := f.q.TakenBy != nil && *f.q.TakenBy != ""
+	return namesDeliveries || namesClaimant || f.search != nil
 }
 
 func (f *liveFilter) matches(n uint32) bool {
