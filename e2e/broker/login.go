@@ -26,7 +26,7 @@ func StartWithLogin(ctx context.Context, dir, login string) (*Cluster, *Authorit
 	if err != nil {
 		return nil, nil, err
 	}
-	keystore := filepath.Join(dir, "broker.pem")
+	keystore, _, _ := certificateFiles(dir)
 	if err := os.WriteFile(keystore, append(key, certificate...), 0o600); err != nil {
 		return nil, nil, fmt.Errorf("writing the broker's certificate: %w", err)
 	}
@@ -40,15 +40,31 @@ func StartWithLogin(ctx context.Context, dir, login string) (*Cluster, *Authorit
 		return nil, nil, err
 	}
 	c.jvm = append(c.jvm, "-Djdk.net.hosts.file="+hosts)
-	clients := fmt.Sprintf("PLAINTEXT://%s,LOGIN://%s", c.nodes[0].address(), login)
-	c.overrides = []string{
+	c.overrides = append(c.loginSettings(login, keystore), "sasl.enabled.mechanisms=SCRAM-SHA-512")
+	return c, authority, c.formatAndStart(ctx)
+}
+
+// scramLogin is the JAAS configuration of a listener that accepts SCRAM.
+const scramLogin = "org.apache.kafka.common.security.scram.ScramLoginModule required;"
+
+// listener is a listener for clients, with its security protocol.
+type listener struct{ name, address, protocol string }
+
+// loginSettings returns the lines of server.properties for a single node with the plaintext listener, a listener for TLS
+// and SCRAM at the address login, and other listeners. The caller enables the SASL mechanisms.
+func (c *Cluster) loginSettings(login, keystore string, others ...listener) []string {
+	clients := "PLAINTEXT://" + c.nodes[0].address() + ",LOGIN://" + login
+	protocols := "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL"
+	for _, l := range others {
+		clients += "," + l.name + "://" + l.address
+		protocols += "," + l.name + ":" + l.protocol
+	}
+	return []string{
 		fmt.Sprintf("listeners=%s,CONTROLLER://127.0.0.1:%d", clients, c.nodes[0].controllerPort),
 		"advertised.listeners=" + clients,
-		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL",
+		"listener.security.protocol.map=" + protocols,
 		"ssl.keystore.type=PEM",
 		"ssl.keystore.location=" + keystore,
-		"sasl.enabled.mechanisms=SCRAM-SHA-512",
-		"listener.name.login.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
+		"listener.name.login.scram-sha-512.sasl.jaas.config=" + scramLogin,
 	}
-	return c, authority, c.formatAndStart(ctx)
 }

@@ -52,30 +52,24 @@ func StartSecured(ctx context.Context, dir string, issuer *Issuer, kdc *KDC, ove
 		Login: fmt.Sprintf("127.0.0.1:%d", ports[0]), Mutual: fmt.Sprintf("127.0.0.1:%d", ports[1]),
 		CommonName: fmt.Sprintf("localhost:%d", ports[3]),
 	}
-	plain := "PLAINTEXT://" + c.nodes[0].address()
-	clients := fmt.Sprintf("%s,LOGIN://%s,MUTUAL://%s,NAMED://%s", plain, s.Login, s.Mutual, s.CommonName)
+	listeners := []listener{{"MUTUAL", s.Mutual, "SSL"}, {"NAMED", s.CommonName, "SASL_SSL"}}
 	if kdc != nil {
 		settings, err := kdc.settings(ctx, "kerberos")
 		if err != nil {
 			return nil, err
 		}
 		s.Kerberos = fmt.Sprintf("localhost:%d", ports[2]) // the host is part of the broker's principal
-		clients += ",KERBEROS://" + s.Kerberos
+		listeners = append(listeners, listener{"KERBEROS", s.Kerberos, "SASL_SSL"})
 		overrides = append(settings, overrides...)
 		c.jvm = append(c.jvm, "-Djava.security.krb5.conf="+kdc.Config())
 	}
-	c.overrides = slices.Concat([]string{
-		fmt.Sprintf("listeners=%s,CONTROLLER://127.0.0.1:%d", clients, c.nodes[0].controllerPort),
-		"advertised.listeners=" + clients,
-		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL,MUTUAL:SSL,KERBEROS:SASL_SSL,NAMED:SASL_SSL",
+	c.overrides = slices.Concat(c.loginSettings(s.Login, keystore, listeners...), []string{
 		"listener.name.named.ssl.keystore.location=" + plainKeystore, "listener.name.named.sasl.enabled.mechanisms=SCRAM-SHA-512",
-		"listener.name.named.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
-		"ssl.keystore.type=PEM", "ssl.keystore.location=" + keystore,
+		"listener.name.named.scram-sha-512.sasl.jaas.config=" + scramLogin,
 		"ssl.truststore.type=PEM", "ssl.truststore.location=" + truststore,
 		"listener.name.mutual.ssl.client.auth=required",
 		"ssl.principal.mapping.rules=RULE:^CN=([^,]+).*$/$1/",
 		"sasl.enabled.mechanisms=SCRAM-SHA-512,OAUTHBEARER",
-		"listener.name.login.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
 		"super.users=User:ANONYMOUS", // clients of the plaintext listener
 	}, issuer.settings("login"), overrides)
