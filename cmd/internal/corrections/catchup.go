@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/audit"
@@ -74,10 +74,7 @@ func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, vi
 // sources returns the configured sources, and those that the processors report.
 func (t *Table) sources(ctx context.Context) ([]string, error) {
 	counted, err := t.audit().CountedPartitions(ctx)
-	names := slices.Clone(t.Sources)
-	for _, c := range counted {
-		names = slices.AppendSeq(names, strings.FieldsFuncSeq(c.Sources, func(r rune) bool { return r == ',' }))
-	}
+	names := slices.Concat(t.Sources, ledger.Sources(counted))
 	slices.Sort(names)
 	return slices.Compact(names), err
 }

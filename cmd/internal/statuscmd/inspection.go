@@ -218,12 +218,7 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 	if !n.Enabled {
 		return nil
 	}
-	for _, pause := range warningscmd.Pauses(facts, in.topics.Events) {
-		n.Pauses = append(n.Pauses, string(pause.Cause))
-		if pause.Cause == notify.SourceBehind { // the other causes are problems already
-			in.addProblem(notificationsPaused, pause.String(), in.reconcile())
-		}
-	}
+	in.addPauses(warningscmd.Pauses(facts, in.topics.Events))
 	in.addNotes(warningscmd.GapLines(facts, in.topics.Events)...)
 	const enoughRecords = 1000 // to get past the transaction markers of all partitions
 	partitions, err := brokers.Last(ctx, in.cluster.Client, in.topics.Notifications, enoughRecords)
@@ -236,4 +231,13 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 		}
 	}
 	return err
+}
+
+func (in *inspection) addPauses(pauses []notify.Pause) {
+	for _, pause := range pauses {
+		in.report.Notifications.Pauses = append(in.report.Notifications.Pauses, string(pause.Cause))
+		if pause.Cause == notify.SourceBehind { // the other causes are problems already
+			in.addProblem(notificationsPaused, pause.String(), in.reconcile())
+		}
+	}
 }

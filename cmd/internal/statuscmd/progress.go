@@ -7,12 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/warningscmd"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/plural"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
@@ -27,21 +26,21 @@ const (
 // watch follows how the records are processed that a topic had when the command began. A single reading cannot tell
 // a backlog from the records that are always on their way.
 type watch struct {
-	source   string // "" for the input
-	ranges   []sourceprogress.Range
-	next     func() ([]int64, error) // the next offsets to be processed; nil if the topic cannot be read
+	source   string               // "" for the input
+	backlog  *warningscmd.Backlog // nil if the topic cannot be read
 	firstLag int64
 	lag      int64
 	status   codecs.SourceStatus // only of a source
 }
 
-func (w *watch) poll() error {
-	next, err := w.next()
+// update measures the lag. Only the input needs counted, the partitions in the checkpoint row of the counts.
+func (w *watch) update(counted []codecs.PartitionCounts) error {
+	next, err := w.backlog.Next(counted)
 	if err != nil {
 		return err
 	}
 	w.lag = 0
-	for p, r := range w.ranges {
+	for p, r := range w.backlog.Ranges {
 		w.lag += r.Lag(next[p])
 	}
 	w.firstLag = max(w.firstLag, w.lag)
@@ -50,14 +49,19 @@ func (w *watch) poll() error {
 
 // watchProgress watches the sources and the input until they have caught up, or for a few seconds. The input is last.
 func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err error) {
-	counted := func() ([]codecs.PartitionCounts, error) {
-		return (&audit.Source{Client: in.cluster.Client, Topics: in.topics}).CountedPartitions(ctx)
+	input := &watch{}
+	input.backlog, err = warningscmd.ReadBacklog(ctx, in.cluster.Client, in.topics, "")
+	if err != nil {
+		return nil, fmt.Errorf("reading the offsets of %s: %w", in.topics.Events, err)
 	}
-	partitions, err := counted()
+	counted, err := in.countedPartitions(ctx)
 	if err != nil {
 		return nil, err
 	}
-	sources := slices.Concat(in.settings.Names(), ledger.Sources(partitions))
+	if err := input.update(counted); err != nil {
+		return nil, err
+	}
+	sources := slices.Concat(in.settings.Names(), ledger.Sources(counted))
 	slices.Sort(sources)
 	for _, source := range slices.Compact(sources) {
 		w, err := in.watchSource(ctx, source)
@@ -66,42 +70,33 @@ func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err erro
 		}
 		all = append(all, w)
 	}
-	identity, ranges, err := sourceprogress.Reader{Client: in.cluster.Client, Topic: in.topics.Events}.Ranges(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("reading the offsets of %s: %w", in.topics.Events, err)
-	}
-	input := &watch{ranges: ranges, next: func() ([]int64, error) {
-		partitions, err := counted()
-		return brokers.CountedOffsets(partitions, identity.ID, len(ranges)), err
-	}}
-	if err := input.poll(); err != nil {
-		return nil, err
-	}
 	all = append(all, input)
 	if in.stopped() {
 		return all, nil
 	}
-	return all, awaitCaughtUp(ctx, all, catchUpTime+2*in.settings.CommitInterval)
+	return all, in.awaitCaughtUp(ctx, all)
 }
 
-func (in *inspection) watchSource(ctx context.Context, source string) (*watch, error) {
-	w := &watch{source: source, status: codecs.SourceStatus{Topic: source, State: codecs.SourceConsuming}}
-	reader := sourceprogress.Reader{Client: in.cluster.Client, Topic: source, Group: in.topics.NormalizeGroup(source)}
-	identity, ranges, err := reader.Ranges(ctx)
+func (in *inspection) countedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
+	return (&audit.Source{Client: in.cluster.Client, Topics: in.topics}).CountedPartitions(ctx)
+}
+
+func (in *inspection) watchSource(ctx context.Context, source string) (w *watch, err error) {
+	w = &watch{source: source, status: codecs.SourceStatus{Topic: source, State: codecs.SourceConsuming}}
+	w.backlog, err = warningscmd.ReadBacklog(ctx, in.cluster.Client, in.topics, source)
 	if err == nil {
-		w.ranges, w.next = ranges, func() ([]int64, error) { return reader.Committed(identity) }
-		err = w.poll()
+		err = w.update(nil)
 	}
 	var unassigned []int32
 	var settled bool
 	if err == nil {
-		unassigned, settled, err = reader.Unassigned(len(ranges))
+		unassigned, settled, err = w.backlog.Reader.Unassigned(len(w.backlog.Ranges))
 	}
 	switch {
 	case kafkaapi.Forbidden(err):
-		w.status.State, w.next = codecs.SourceUnauthorized, nil
+		w.status.State, w.backlog = codecs.SourceUnauthorized, nil
 	case errors.As(err, new(*kafka.TopicError)):
-		w.status.State, w.next = codecs.SourceNotFound, nil
+		w.status.State, w.backlog = codecs.SourceNotFound, nil
 	case err != nil:
 		return nil, err
 	case settled && len(unassigned) > 0 && !in.stopped():
@@ -112,11 +107,11 @@ func (in *inspection) watchSource(ctx context.Context, source string) (*watch, e
 
 // pending reports whether the topic has records that a running processor should have processed by now.
 func (w *watch) pending() bool {
-	return w.next != nil && w.lag > 0 && w.status.State != codecs.SourceUnassigned
+	return w.backlog != nil && w.lag > 0 && w.status.State != codecs.SourceUnassigned
 }
 
-func awaitCaughtUp(ctx context.Context, all []*watch, limit time.Duration) error {
-	deadline := time.Now().Add(limit)
+func (in *inspection) awaitCaughtUp(ctx context.Context, all []*watch) error {
+	deadline := time.Now().Add(catchUpTime + 2*in.settings.CommitInterval)
 	for slices.ContainsFunc(all, (*watch).pending) && time.Now().Before(deadline) {
 		if err := kafka.Pause(ctx, pollInterval); err != nil {
 			return err
@@ -125,12 +120,23 @@ func awaitCaughtUp(ctx context.Context, all []*watch, limit time.Duration) error
 			if !w.pending() {
 				continue
 			}
-			if err := w.poll(); err != nil {
+			if err := in.poll(ctx, w); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+func (in *inspection) poll(ctx context.Context, w *watch) error {
+	if w.source != "" {
+		return w.update(nil)
+	}
+	counted, err := in.countedPartitions(ctx)
+	if err != nil {
+		return err
+	}
+	return w.update(counted)
 }
 
 // checkProgress reports each topic, and adds the states of the sources to the facts, from which their warnings follow.
@@ -140,7 +146,7 @@ func (in *inspection) checkProgress(all []*watch, facts *warnings.Facts) {
 		if w.source != "" {
 			progress.Topic, newest = w.source, facts.Counts.EventTimes[w.source]
 		}
-		if w.next != nil {
+		if w.backlog != nil {
 			progress.Lag = &w.lag
 		}
 		if newest != 0 && newest != codecs.None {

@@ -8,9 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/cmd/internal/brokers"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -35,8 +33,7 @@ func (p *progress) readUntil(ctx context.Context, source string) time.Time {
 	return own
 }
 
-// probe returns the timestamp of the oldest unread record of a topic. It returns the present if there is none. It also does if
-// ACLs or errors hide the records, so that a dead feed still has its warning.
+// probe calls oldestUnread once for each topic, and remembers the result.
 func (p *progress) probe(ctx context.Context, source string) time.Time {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -44,36 +41,33 @@ func (p *progress) probe(ctx context.Context, source string) time.Time {
 	if known {
 		return oldest
 	}
-	oldest = p.now
-	topic, ranges, next, err := p.offsets(ctx, source)
-	for i := 0; err == nil && i < len(ranges); i++ {
-		if ranges[i].Lag(next[i]) == 0 {
+	oldest = p.oldestUnread(ctx, source)
+	p.known[source] = oldest
+	return oldest
+}
+
+// oldestUnread returns the timestamp of the oldest unread record of a topic. It returns the present if there is none. It also does if
+// ACLs or errors hide the records, so that a dead feed still has its warning.
+func (p *progress) oldestUnread(ctx context.Context, source string) time.Time {
+	oldest := p.now
+	backlog, err := ReadBacklog(ctx, p.client, p.topics, source)
+	if err != nil {
+		return oldest
+	}
+	next, err := backlog.Next(p.counted)
+	if err != nil {
+		return oldest
+	}
+	for i, r := range backlog.Ranges {
+		if r.Lag(next[i]) == 0 {
 			continue
 		}
-		pull, stop := iter.Pull2(kafka.Records(ctx, p.client, topic, int32(i), max(next[i], ranges[i].Start), ranges[i].End))
+		pull, stop := iter.Pull2(kafka.Records(ctx, p.client, backlog.Reader.Topic, int32(i), max(next[i], r.Start), r.End))
 		first, err, found := pull()
 		stop()
 		if found && err == nil && first.Timestamp.Before(oldest) {
 			oldest = first.Timestamp
 		}
 	}
-	p.known[source] = oldest
 	return oldest
-}
-
-// offsets returns the name of a topic, the range of each partition, and the next offset that is to be counted there.
-func (p *progress) offsets(ctx context.Context, source string) (topic string, ranges []sourceprogress.Range, next []int64, err error) {
-	reader := sourceprogress.Reader{Client: p.client, Topic: p.topics.Events}
-	if source != "" {
-		reader.Topic, reader.Group = source, p.topics.NormalizeGroup(source)
-	}
-	identity, ranges, err := reader.Ranges(ctx)
-	if err != nil {
-		return "", nil, nil, err
-	}
-	if source != "" {
-		next, err = reader.Committed(identity)
-		return source, ranges, next, err
-	}
-	return reader.Topic, ranges, brokers.CountedOffsets(p.counted, identity.ID, len(ranges)), nil
 }

@@ -1,0 +1,96 @@
+package statuscmd
+
+import (
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kong"
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/config"
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/notify"
+)
+
+// offlineInspection returns an inspection with the default settings, for the checks that need no broker.
+func offlineInspection(t *testing.T) *inspection {
+	t.Helper()
+	var grammar struct {
+		Status    Command  `cmd:""`
+		Reconcile struct{} `cmd:""`
+	}
+	parsed, err := config.Parse(&grammar, config.Invocation{Args: []string{"status"}, Env: []string{"DELIVERYSTAT_KAFKA_BROKERS=a:1"}},
+		kong.Vars{"http_address": ":8080", "admin_address": ":8081"})
+	require.NoError(t, err)
+	return &inspection{settings: &grammar.Status, topics: grammar.Status.Topics(), parsed: parsed, report: newReport()}
+}
+
+func TestAShrinkingBacklogIsAProblemOnlyIfTheCountsAreStale(t *testing.T) {
+	stale := []problem{{
+		Type: "behind", Command: "deliverystat status",
+		Detail: "topic orders has 40 unprocessed records, so the counts are stale: let the processors catch up",
+	}}
+	stalled := []problem{{
+		Type: "behind", Command: "curl http://localhost:8081/readyz",
+		Detail: "topic orders has 40 unprocessed records, and the processors do not advance: check that the replicas are running and ready; " +
+			"the partitions of a stopped replica move after --session-timeout",
+	}}
+	for _, test := range []struct {
+		name           string
+		firstLag       int64
+		oldestUnread   time.Duration // the age of that record
+		nothingCounted bool
+		want           []problem
+	}{
+		{name: "shrinks, and is recent", firstLag: 100, oldestUnread: time.Second, want: []problem{}},
+		{name: "shrinks, and is as old as --stale-after", firstLag: 100, oldestUnread: 30 * time.Second, want: []problem{}},
+		{name: "shrinks, and is older", firstLag: 100, oldestUnread: 31 * time.Second, want: stale},
+		{name: "shrinks before anything is counted", firstLag: 100, nothingCounted: true, want: stale},
+		{name: "does not shrink", firstLag: 40, oldestUnread: time.Second, want: stalled},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			in := offlineInspection(t)
+			facts := &warnings.Facts{Counts: &codecs.Counts{}, Now: time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)}
+			if !test.nothingCounted {
+				facts.ReadUntil = func(source string) time.Time {
+					require.Equal(t, "orders", source)
+					return facts.Now.Add(-test.oldestUnread)
+				}
+			}
+
+			in.checkBacklog(&watch{source: "orders", firstLag: test.firstLag, lag: 40}, "orders", facts)
+
+			require.Equal(t, test.want, in.report.Problems)
+		})
+	}
+}
+
+func TestOnlyASourceThatIsBehindIsReportedAsNotificationsPaused(t *testing.T) {
+	sourceBehind := notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
+	paused := []problem{{Type: "notifications_paused", Detail: sourceBehind.String(), Command: "deliverystat reconcile export.csv --as-of=now"}}
+	for _, test := range []struct {
+		name   string
+		pauses []notify.Pause
+		want   []problem
+	}{
+		{"no pause", nil, []problem{}},
+		{"source behind", []notify.Pause{sourceBehind}, paused},
+		{"source interrupted", []notify.Pause{{Cause: notify.SourceInterrupted, Topic: "orders"}}, []problem{}},
+		{"backlog", []notify.Pause{{Cause: notify.Backlog, Topic: "orders"}}, []problem{}},
+		{"source behind and profile changed", []notify.Pause{sourceBehind, {Cause: notify.ProfileChanged}}, paused},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			in := offlineInspection(t)
+
+			in.addPauses(test.pauses)
+
+			require.Equal(t, test.want, in.report.Problems)
+			causes := []string{}
+			for _, pause := range test.pauses {
+				causes = append(causes, string(pause.Cause))
+			}
+			require.Equal(t, causes, in.report.Notifications.Pauses)
+		})
+	}
+}
