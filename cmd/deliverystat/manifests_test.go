@@ -412,7 +412,7 @@ func TestHelmTestGetsAResponse(t *testing.T) {
 	})
 	require.Positive(t, limited)
 
-	help := clitest.Invoke(t, "verify", "--help").Stdout
+	help := clitest.Invoke(t, "verify", "--help-all").Stdout
 	flags := regexp.MustCompile(`- (--[a-z-]+)=`).FindAllStringSubmatch(deployed(t, "helm/deliverystat/templates/tests/*.yaml")["verify.yaml"], -1)
 	require.Len(t, flags, 4)
 	for _, flag := range flags {

@@ -21,7 +21,7 @@ type Command struct {
 
 	DryRun      bool `help:"Report what would be published, and write nothing."`
 	SkipInvalid bool `help:"Publish the valid rows even if others are invalid."`
-	AcceptLate  bool `help:"Publish late rows too. Use it only if the file has the last event of each of its deliveries."`
+	AcceptLate  bool `help:"Also publish rows that are too old to be counted (late). Use only if the file has the last event of every delivery in the file."`
 }
 
 // Check implements config.Checker.

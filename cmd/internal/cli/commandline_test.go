@@ -211,7 +211,7 @@ func TestCommandsThatEndSayThatThereIsNoBroker(t *testing.T) {
 	}
 }
 
-// Every flag that the contract names is in --help, with its environment
+// Every flag that the contract names is in --help-all, with its environment
 // variable.
 func TestHelpListsEveryFlag(t *testing.T) {
 	for command, flags := range map[string]string{
@@ -231,7 +231,7 @@ func TestHelpListsEveryFlag(t *testing.T) {
 		"profile check": "sample",
 		"verify":        "from url kafka-brokers key-partitioner profile",
 	} {
-		got := clitest.Invoke(t, append(strings.Fields(command), "--help")...)
+		got := clitest.Invoke(t, append(strings.Fields(command), "--help-all")...)
 		require.Equal(t, 0, got.Code)
 		require.Empty(t, got.Stderr)
 		text := strings.Join(strings.Fields(got.Stdout), " ")

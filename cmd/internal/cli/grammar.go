@@ -24,28 +24,30 @@ import (
 
 //go:generate go test -run ^TestCommandReferenceIsCurrent$ . -update
 
-// Grammar is the command line: the common flags, and the commands.
+// Grammar is the command line: the common flags, and the commands. The help of a command shows its example tags,
+// and begins with the flags in its tag mainflags.
 type Grammar struct {
+	HelpAll helpAllFlag `help:"Show the help with all flags and their environment variables." argsonly:""`
 	config.Common
 
-	Demo        demo.Command           `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',set='notify=true',help='Run the service with an in-memory broker, on simulated deliveries or your own events.',group='Service commands',example='demo',example='demo --events=events.jsonl --profile=korean'"`
-	Serve       serve.Command          `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
+	Demo        demo.Command           `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',set='notify=true',help='Run the service with an in-memory broker, on simulated deliveries or your own events.',group='Service commands',mainflags='events profile http-address',example='demo',example='demo --events=events.jsonl --profile=korean'"`
+	Serve       serve.Command          `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',mainflags='kafka-brokers topic-prefix sources profile dimensions time-zone abandon-after api-token-file instance-id state-dir',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
 	Simulate    simulate.Command       `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      topicscmd.Command      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
-	Status      statuscmd.Command      `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Say whether all is well, and what to run next. Takes the settings of serve, and only reads.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
-	Verify      verify.Command         `cmd:"" help:"Recount and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
-	Explain     verify.ExplainCommand  `cmd:"" help:"Show each event of one delivery and its effect." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
+	Status      statuscmd.Command      `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Say whether all is well, and what to run next. Changes nothing.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
+	Verify      verify.Command         `cmd:"" help:"Recount the deliveries, and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
+	Explain     verify.ExplainCommand  `cmd:"" help:"Show each event of one delivery, and the effect of the event." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
 	DeadLetters deadletters.Command    `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
 	Warnings    warningscmd.Command    `cmd:"" help:"List or acknowledge warnings about missing events, missing fields and silent sources." group:"Diagnostic commands"`
-	Rules       rules.Command          `cmd:"" help:"Show or change stuck thresholds while the service runs." group:"Operations commands"`
-	Reread      reread.Command         `cmd:"" help:"Read the sources or the input again with the current profile, and correct the deliveries that differ. This repairs a changed profile, and rejected, ignored and skipped events." group:"Operations commands" example:"reread orders --kafka-brokers=localhost:9092 --sources=orders=orders.yaml --dry-run"`
-	Import      backfill.Command       `cmd:"" help:"Publish a file of events to the input." group:"Operations commands" example:"import events.csv --kafka-brokers=localhost:9092 --dry-run"`
-	Reconcile   reconcile.Command      `cmd:"" help:"Compare an export of your database with the table, and optionally correct the differences." group:"Operations commands" example:"reconcile export.csv --kafka-brokers=localhost:9092 --as-of=now --apply"`
+	Rules       rules.Command          `cmd:"" help:"Show or change thresholds and working days while the service runs." group:"Operations commands"`
+	Reread      reread.Command         `cmd:"" help:"Read the sources or the input again with the current profile, and correct the deliveries that differ. This repairs a changed profile, and rejected, ignored and skipped events." group:"Operations commands" mainflags:"sources" example:"reread orders --kafka-brokers=localhost:9092 --sources=orders=orders.yaml --dry-run"`
+	Import      backfill.Command       `cmd:"" help:"Publish a file of events to the input topic." group:"Operations commands" example:"import events.csv --kafka-brokers=localhost:9092 --dry-run"`
+	Reconcile   reconcile.Command      `cmd:"" help:"Compare a database export with deliverystat, and correct the differences if asked." group:"Operations commands" example:"reconcile export.csv --kafka-brokers=localhost:9092 --as-of=now --apply"`
 	Close       closecmd.CloseCommand  `cmd:"" help:"Close deliveries whose final event will never arrive." group:"Operations commands" example:"close D-1 D-2 --status=CANCELLED --reason=duplicates --kafka-brokers=localhost:9092"`
 	Remove      closecmd.RemoveCommand `cmd:"" help:"Remove deliveries from all counts, without an outcome: test orders, soft deletes and mistakes." group:"Operations commands" example:"remove D-1 D-2 --reason=tests --kafka-brokers=localhost:9092"`
 	Archive     archive.Command        `cmd:"" help:"Write closed deliveries to daily Parquet files in a directory or S3." group:"Operations commands" example:"archive --kafka-brokers=localhost:9092 --to=./archive"`
-	Outbox      outbox.Command         `cmd:"" help:"Check the outbox pipeline." group:"Diagnostic commands"`
-	Leave       leave.Command          `cmd:"" help:"Remove a stopped replica from the consumer groups, so that its partitions move immediately." group:"Operations commands" example:"leave --kafka-brokers=localhost:9092 --instance-id=two"`
+	Outbox      outbox.Command         `cmd:"" help:"Check the pipeline from your outbox table to Kafka." group:"Diagnostic commands"`
+	Leave       leave.Command          `cmd:"" help:"Remove a stopped replica from the consumer groups, so that other replicas get its partitions immediately." group:"Operations commands" mainflags:"instance-id sources" example:"leave --kafka-brokers=localhost:9092 --instance-id=two"`
 	Profile     profile.Command        `cmd:"" help:"Check or propose a profile, which maps your field names and statuses." group:"Setup commands"`
 	Version     version.Command        `cmd:"" help:"Print the version." group:"Diagnostic commands" example:"version"`
 }

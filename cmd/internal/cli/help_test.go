@@ -3,9 +3,11 @@ package cli_test
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/alecthomas/kong"
 	"github.com/stretchr/testify/require"
@@ -23,22 +25,153 @@ func model(t *testing.T) *kong.Application {
 	return parsed.Context.Model
 }
 
-func TestEachCommandHasAValidExampleInItsHelp(t *testing.T) {
-	testtier.Slow(t)
-	for _, node := range model(t).Leaves(true) {
-		t.Run(node.Path(), func(t *testing.T) {
-			help := clitest.Invoke(t, append(strings.Fields(node.Path()), "--help")...)
-			require.Zero(t, help.Code)
-			require.NotContains(t, help.Stdout, "…,...")
-			require.NotEmpty(t, cli.Examples(node))
-			for _, line := range cli.Examples(node) {
-				require.Contains(t, help.Stdout, line)
-				parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{Args: strings.Fields(line)[1:]})
-				require.NoError(t, err, line)
-				require.Equal(t, node.Path(), parsed.Context.Selected().Path())
-			}
-		})
+// forEachHelp runs a subtest for the program, each command and each subcommand, with the output of a help flag.
+func forEachHelp(t *testing.T, flag string, check func(t *testing.T, node *kong.Node, help string)) {
+	t.Helper()
+	nodes := []*kong.Node{model(t).Node}
+	for i := 0; i < len(nodes); i++ {
+		nodes = append(nodes, nodes[i].Children...)
 	}
+	require.Greater(t, len(nodes), 30)
+	for _, node := range nodes {
+		t.Run(node.FullPath(), func(t *testing.T) { check(t, node, helpOf(t, node.Path()+" "+flag)) })
+	}
+}
+
+func helpOf(t *testing.T, args string) string {
+	t.Helper()
+	got := clitest.Invoke(t, strings.Fields(args)...)
+	require.Zero(t, got.Code)
+	require.Empty(t, got.Stderr)
+	return got.Stdout
+}
+
+// describedFlags returns the names of the flags that have an entry in a help text, in order.
+func describedFlags(help string) (names []string) {
+	for _, match := range regexp.MustCompile(`(?m)^(?:  |  -h, |      )--([a-z0-9-]+)(?:=|  |$)`).FindAllStringSubmatch(help, -1) {
+		names = append(names, match[1])
+	}
+	return names
+}
+
+func TestHelpFitsOnAScreen(t *testing.T) {
+	testtier.Slow(t)
+	forEachHelp(t, "--help", func(t *testing.T, node *kong.Node, help string) {
+		for line := range strings.SplitSeq(help, "\n") {
+			require.LessOrEqual(t, utf8.RuneCountInString(line), 80, line)
+		}
+		if node.Path() != "serve" {
+			require.LessOrEqual(t, strings.Count(help, "\n"), 60, help)
+		}
+	})
+}
+
+func TestHelpHasThePurposeAndValidExamples(t *testing.T) {
+	testtier.Slow(t)
+	forEachHelp(t, "--help", func(t *testing.T, node *kong.Node, help string) {
+		purpose := node.Help
+		if node.Type == kong.ApplicationNode {
+			purpose = "Exact live counts of deliveries"
+		}
+		require.NotEmpty(t, purpose)
+		require.Contains(t, strings.Join(strings.Fields(help), " "), purpose)
+		_, examples, found := strings.Cut(help, "\nExamples:\n")
+		require.True(t, found)
+		examples, _, _ = strings.Cut(examples, "\n\n")
+		for example := range strings.SplitSeq(strings.ReplaceAll(examples, "\\\n", ""), "\n") {
+			words := strings.Fields(example)
+			require.NotEmpty(t, words)
+			require.Equal(t, "deliverystat", words[0])
+			parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{Args: words[1:]})
+			require.NoError(t, err, example)
+			require.True(t, strings.HasPrefix(parsed.Context.Selected().FullPath(), node.FullPath()), example)
+		}
+	})
+}
+
+func TestHelpDescribesTheOwnFlagsOfACommand(t *testing.T) {
+	testtier.Slow(t)
+	connection := []string{"Kafka connection", "Schema registry"}
+	ofServe := []string{"Topics", "Event format", "Counting", "Sign-in", "Notifications", "Replica", "HTTP API"}
+	forEachHelp(t, "--help", func(t *testing.T, node *kong.Node, help string) {
+		require.Contains(t, help, "--help-all")
+		for _, child := range node.Children {
+			require.Contains(t, help, "\n  "+child.Name+"  ")
+		}
+		if len(node.Children) > 0 {
+			return
+		}
+		for _, arg := range node.Positional {
+			require.Contains(t, help, "\n  "+arg.Summary()+"  ")
+		}
+		described := describedFlags(help)
+		for _, f := range node.Flags {
+			switch {
+			case f.Group != nil && slices.Contains(connection, f.Group.Title):
+				require.Regexp(t, `\nConnection flags: .*--(`+f.Name+`|kafka-\*|schema-registry-\*)`, help)
+			case f.Group != nil && slices.Contains(ofServe, f.Group.Title) && node.Path() != "serve":
+				require.Regexp(t, `--`+f.Name+`\b|all flags of serve`, help)
+			default:
+				require.Contains(t, described, f.Name)
+			}
+		}
+	})
+}
+
+func TestHelpAllDescribesEveryFlag(t *testing.T) {
+	testtier.Slow(t)
+	forEachHelp(t, "--help-all", func(t *testing.T, node *kong.Node, help string) {
+		require.NotContains(t, help, "…,...")
+		described := describedFlags(help)
+		flags := slices.Concat(node.AllFlags(false)...)
+		require.NotEmpty(t, flags)
+		for _, f := range flags {
+			require.Contains(t, described, f.Name)
+		}
+		for _, example := range cli.Examples(node) {
+			require.Contains(t, help, example)
+		}
+	})
+}
+
+// These are the settings of docs/start/first-day.md.
+func TestTheHelpOfServeBeginsWithTheFlagsThatMostUsersNeed(t *testing.T) {
+	_, flags, _ := strings.Cut(helpOf(t, "serve --help"), "\nFlags:\n")
+	first, _, _ := strings.Cut(flags, "\n\n")
+
+	require.Equal(t, []string{
+		"kafka-brokers", "topic-prefix", "sources", "profile", "dimensions", "time-zone", "abandon-after", "api-token-file", "instance-id", "state-dir",
+	}, describedFlags(first))
+}
+
+func TestHelpNamesTheFlagsThatItLeavesOut(t *testing.T) {
+	for command, want := range map[string]string{
+		"status":      "Connection flags: --kafka-brokers, --kafka-*, --schema-registry-*\nAlso takes all flags of serve.\n",
+		"demo":        "Also takes all flags of serve, except --kafka-brokers, --kafka-*,\n  --instance-id, --state-dir\n",
+		"close":       "Connection flags: --kafka-brokers, --kafka-*\nAlso takes these flags of serve: --topic-prefix, ",
+		"topics acls": "Connection flags: --kafka-config-file\n",
+		"version":     "\n\nCommon flags: --config, --log-format, --log-level\n",
+	} {
+		require.Contains(t, helpOf(t, command+" --help"), want)
+	}
+}
+
+func TestHelpIgnoresTheOtherArguments(t *testing.T) {
+	testtier.Slow(t)
+	for _, flag := range []string{"-h", "--help", "--help-all"} {
+		want := helpOf(t, "explain "+flag)
+		for _, args := range []string{flag + " explain", "explain D-1 " + flag, "explain --unknown " + flag, "explain --timeout=soon " + flag} {
+			require.Equal(t, want, helpOf(t, args), args)
+		}
+	}
+}
+
+func TestHelpAllIsNoSetting(t *testing.T) {
+	parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{Args: []string{"version"}, Env: []string{"DELIVERYSTAT_HELP_ALL=true"}})
+
+	require.NoError(t, err)
+	require.Equal(t, []string{"DELIVERYSTAT_HELP_ALL"}, parsed.UnknownVariables)
+	require.NotContains(t, parsed.Effective(), config.HelpAll)
 }
 
 func TestTheFlagsOfServeAreGrouped(t *testing.T) {
@@ -109,6 +242,7 @@ func reference(t *testing.T) string {
 	var b strings.Builder
 	b.WriteString("<!-- Generated from the help texts by `make generate`. -->\n# Commands and flags\n\n" +
 		"A flag is shown with its default or, in capitals, a placeholder. Every command takes the [common flags](#common-flags).\n" +
+		"`deliverystat COMMAND --help` describes the command's own flags, and `--help-all` describes all of its flags.\n" +
 		"[Configuration](configuration.md) covers environment variables, files and exit codes.\n\n## Commands\n")
 	for _, node := range app.Leaves(true) {
 		fmt.Fprintf(&b, "\n### `%s`\n\n%s\n\n```sh\n%s\n```\n", node.Path(), strings.TrimSpace(node.Help+" "+node.Detail), strings.Join(cli.Examples(node), "\n"))

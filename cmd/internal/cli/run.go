@@ -24,7 +24,7 @@ import (
 func Run(ctx context.Context, p command.Process) int {
 	var grammar Grammar
 	parsed, err := config.Parse(&grammar, config.Invocation{Args: p.Args, Env: p.Env, Stdout: p.Stdout, Stderr: p.Stderr},
-		kong.Description("Exact live counts of deliveries per status, from Kafka."), kong.PostBuild(addExamples))
+		kong.Description("Exact live counts of deliveries per status, from Kafka."), kong.Help(printHelp))
 	if errors.Is(err, config.ErrHelp) {
 		return exit.OK
 	}

@@ -18,7 +18,7 @@ import (
 type CloseCommand struct {
 	corrections.Flags `set:"required_reason= (required)"`
 
-	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or none, they are read from standard input, one per line."`
+	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or no ID, the IDs are read from standard input, one per line."`
 	Status string      `help:"Terminal status (required)." placeholder:"STATUS"`
 	DryRun bool        `help:"Report what would be closed, and write nothing."`
 }
@@ -49,7 +49,7 @@ func (c *CloseCommand) Run(ctx context.Context, p *command.Process) error {
 type RemoveCommand struct {
 	corrections.Flags `set:"required_reason= (required)"`
 
-	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or none, they are read from standard input, one per line."`
+	IDs    deliveryIDs `arg:"" optional:"" sep:"none" name:"id" help:"Delivery IDs. With - or no ID, the IDs are read from standard input, one per line."`
 	DryRun bool        `help:"Report what would be removed, and write nothing."`
 }
 

@@ -17,7 +17,7 @@ import (
 // ClientFile is the flag that names a client.properties file. [Parse] fills the flags that were
 // not given from it; its secrets have no flags, and are read from it again for each use.
 type ClientFile struct {
-	KafkaConfigFile string `help:"Kafka client properties, for Java or librdkafka: brokers, TLS, SASL and schema registry. Flags override it." placeholder:"FILE" group:"Kafka connection"`
+	KafkaConfigFile string `help:"Kafka client properties, for Java or librdkafka: brokers, TLS, SASL and schema registry. Flags override the file." placeholder:"FILE" group:"Kafka connection"`
 
 	client *clientFile
 }

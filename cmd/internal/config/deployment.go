@@ -26,7 +26,7 @@ func (d *Deployment) Check(problems *Problems) {
 
 // Notifications has the flag that serve shares with the topics commands.
 type Notifications struct {
-	Notify bool `help:"Use the topic delivery-notifications, which says when a delivery becomes stuck, at risk or overdue, and when that clears." default:"${notify=false}" group:"Notifications"`
+	Notify bool `help:"Enable notifications. The topic delivery-notifications gets a record when a delivery becomes stuck, at risk or overdue, and when the condition ends." default:"${notify=false}" group:"Notifications"`
 }
 
 // CheckNotify reports a problem if notifications would be written to a topic with events. Without the flag, their names are free.

@@ -20,15 +20,15 @@ import (
 type Kafka struct {
 	ClientFile
 
-	KafkaBrokers                 []string `help:"Bootstrap brokers, comma-separated (required, unless --kafka-config-file names them)." placeholder:"HOST:PORT" group:"Kafka connection"`
+	KafkaBrokers                 []string `help:"Bootstrap brokers, comma-separated (required, unless --kafka-config-file has the brokers)." placeholder:"HOST:PORT" group:"Kafka connection"`
 	KafkaTLSEnable               bool     `name:"kafka-tls-enable" help:"Enable TLS with the system's CA certificates." group:"Kafka connection"`
 	KafkaTLSCAFile               string   `name:"kafka-tls-ca-file" help:"CA certificates to verify the brokers with (PEM, PKCS#12 or JKS); enables TLS." placeholder:"FILE" group:"Kafka connection"`
-	KafkaTLSCAPasswordFile       string   `name:"kafka-tls-ca-password-file" help:"File whose first line is the password of that truststore." placeholder:"FILE" group:"Kafka connection"`
+	KafkaTLSCAPasswordFile       string   `name:"kafka-tls-ca-password-file" help:"File whose first line is the password of --kafka-tls-ca-file." placeholder:"FILE" group:"Kafka connection"`
 	KafkaTLSCertFile             string   `name:"kafka-tls-cert-file" help:"Client certificate for mutual TLS (PEM); enables TLS." placeholder:"FILE" group:"Kafka connection"`
 	KafkaTLSKeyFile              string   `name:"kafka-tls-key-file" help:"Private key of the client certificate (PEM)." placeholder:"FILE" group:"Kafka connection"`
 	KafkaTLSKeystoreFile         string   `name:"kafka-tls-keystore-file" help:"Client certificate and key in one file (PKCS#12, JKS or PEM); enables TLS." placeholder:"FILE" group:"Kafka connection"`
 	KafkaTLSKeystorePasswordFile string   `name:"kafka-tls-keystore-password-file" help:"File whose first line is the keystore's password." placeholder:"FILE" group:"Kafka connection"`
-	KafkaTLSKeyPasswordFile      string   `name:"kafka-tls-key-password-file" help:"File whose first line is the password of an encrypted key, if not the keystore's." placeholder:"FILE" group:"Kafka connection"`
+	KafkaTLSKeyPasswordFile      string   `name:"kafka-tls-key-password-file" help:"File whose first line is the password of an encrypted key (default: the keystore's password)." placeholder:"FILE" group:"Kafka connection"`
 	KafkaSASLMechanism           string   `name:"kafka-sasl-mechanism" help:"SASL mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI or AWS_MSK_IAM; empty disables SASL." oneof:",PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER,GSSAPI,AWS_MSK_IAM" placeholder:"NAME" group:"Kafka connection"`
 	KafkaSASLUser                string   `name:"kafka-sasl-user" help:"SASL user name, Kerberos principal, or the OAuth client ID with --kafka-sasl-token-url." placeholder:"NAME" group:"Kafka connection"`
 	KafkaSASLPasswordFile        string   `name:"kafka-sasl-password-file" help:"File whose first line is the SASL password or the OAuth client secret." placeholder:"FILE" group:"Kafka connection"`
@@ -38,13 +38,13 @@ type Kafka struct {
 	KafkaSASLScopes              []string `name:"kafka-sasl-scopes" help:"OAUTHBEARER: OAuth scopes to request, comma-separated." placeholder:"SCOPE" group:"Kafka connection"`
 	KafkaSASLAudience            string   `name:"kafka-sasl-audience" help:"OAUTHBEARER: audience to request, if the issuer needs one." placeholder:"NAME" group:"Kafka connection"`
 	KafkaSASLExtensions          []string `name:"kafka-sasl-extensions" help:"OAUTHBEARER: SASL extensions, comma-separated, such as logicalCluster=lkc-1." placeholder:"NAME=VALUE" group:"Kafka connection"`
-	KafkaKerberosKeytabFile      string   `help:"GSSAPI: keytab; without it or a password, kinit's ticket cache is used." placeholder:"FILE" group:"Kafka connection"`
+	KafkaKerberosKeytabFile      string   `help:"GSSAPI: keytab. Without a keytab or a password, the ticket cache of kinit is used." placeholder:"FILE" group:"Kafka connection"`
 	KafkaKerberosConfigFile      string   `help:"GSSAPI: Kerberos configuration, if not $KRB5_CONFIG or /etc/krb5.conf." placeholder:"FILE" group:"Kafka connection"`
 	KafkaKerberosServiceName     string   `help:"GSSAPI: first part of the brokers' principal." default:"kafka" group:"Kafka connection"`
-	KafkaAWSRegion               string   `name:"kafka-aws-region" help:"AWS_MSK_IAM: region of the cluster, if the brokers' names do not contain it." placeholder:"NAME" group:"Kafka connection"`
+	KafkaAWSRegion               string   `name:"kafka-aws-region" help:"AWS_MSK_IAM: region of the cluster, if the brokers' names contain no region." placeholder:"NAME" group:"Kafka connection"`
 	KafkaAWSRoleARN              string   `name:"kafka-aws-role-arn" help:"AWS_MSK_IAM: role to assume." placeholder:"ARN" group:"Kafka connection"`
 	KafkaCompression             string   `help:"Compression of all records written: lz4, none, gzip, snappy or zstd." default:"lz4" oneof:"lz4,none,gzip,snappy,zstd" group:"Kafka connection"`
-	KafkaRack                    string   `help:"Rack or zone of this process, to consume from the nearest replica." placeholder:"NAME" group:"Kafka connection"`
+	KafkaRack                    string   `help:"Rack or zone of this process, to consume from the nearest broker." placeholder:"NAME" group:"Kafka connection"`
 }
 
 // Check implements [Checker].

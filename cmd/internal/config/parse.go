@@ -17,6 +17,9 @@ import (
 // EnvPrefix begins the name of every environment variable.
 const EnvPrefix = "DELIVERYSTAT_"
 
+// HelpAll is the name of the flag that prints the complete help. Like --help, it is not a setting.
+const HelpAll = "help-all"
+
 // ErrHelp is returned after help was asked for and printed.
 var ErrHelp = errors.New("help printed")
 
@@ -42,7 +45,7 @@ type Parsed struct {
 
 // Common are the flags that every command has.
 type Common struct {
-	Config    string `help:"YAML configuration file; its keys are the flag names." placeholder:"FILE" group:"Common flags"`
+	Config    string `help:"YAML configuration file, with flag names as keys." placeholder:"FILE" group:"Common flags"`
 	LogFormat string `help:"Log format: text, json, or auto (text on a terminal)." default:"auto" oneof:"auto,text,json" group:"Common flags"`
 	LogLevel  string `help:"Minimum log level: debug, info, warn or error." default:"info" oneof:"debug,info,warn,error" group:"Common flags"`
 }
@@ -112,7 +115,6 @@ func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.
 		kong.Writers(in.Stdout, in.Stderr),
 		kong.Exit(func(int) { p.helped = true }),
 		kong.Vars{"profiles": strings.Join(codecs.BuiltinProfiles(), ", ")},
-		kong.ConfigureHelp(kong.HelpOptions{NoExpandSubcommands: true}),
 		kong.ValueFormatter(helpWithEnv),
 		kong.WithBeforeResolve(p.openFile),
 		kong.Resolvers(kong.ResolverFunc(p.resolve)),
@@ -206,10 +208,10 @@ func variable(flag string) string {
 	return EnvPrefix + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// helpWithEnv names in --help the environment variable of each flag, and its
+// helpWithEnv names in --help-all the environment variable of each flag, and its
 // default where the placeholder hides that.
 func helpWithEnv(v *kong.Value) string {
-	if v.Flag == nil || v.Name == "help" || v.Tag.Has(argsOnly) {
+	if v.Flag == nil || isHelp(v.Flag) || v.Tag.Has(argsOnly) {
 		return v.Help
 	}
 	notes := "$" + variable(v.Name)
@@ -219,10 +221,12 @@ func helpWithEnv(v *kong.Value) string {
 	return strings.TrimSuffix(v.Help, ".") + " (" + notes + ")."
 }
 
+func isHelp(flag *kong.Flag) bool { return flag.Name == "help" || flag.Name == HelpAll }
+
 func flagNames(node *kong.Node) []string {
 	var names []string
 	for _, flag := range node.Flags {
-		if flag.Name != "help" {
+		if !isHelp(flag) {
 			names = append(names, flag.Name)
 		}
 	}
@@ -237,7 +241,7 @@ func (p *Parsed) Effective() map[string]string {
 	effective := map[string]string{}
 	maps.Copy(effective, p.withoutFlags)
 	for _, flag := range p.Context.Flags() {
-		if flag.Name != "help" {
+		if !isHelp(flag) {
 			effective[flag.Name] = strings.Join(values(flag.Target), ",")
 		}
 	}

@@ -29,12 +29,12 @@ type SchemaRegistry struct {
 	SchemaRegistryLogicalCluster       string   `help:"Confluent Cloud with OAuth: the registry's cluster ID." placeholder:"ID" group:"Schema registry"`
 	SchemaRegistryIdentityPool         string   `help:"Confluent Cloud with OAuth: the identity pool's ID." placeholder:"ID" group:"Schema registry"`
 	SchemaRegistryCAFile               string   `name:"schema-registry-ca-file" help:"CA certificates to verify the schema registry with (PEM, PKCS#12 or JKS)." placeholder:"FILE" group:"Schema registry"`
-	SchemaRegistryCAPasswordFile       string   `name:"schema-registry-ca-password-file" help:"File whose first line is the password of that truststore." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryCAPasswordFile       string   `name:"schema-registry-ca-password-file" help:"File whose first line is the password of --schema-registry-ca-file." placeholder:"FILE" group:"Schema registry"`
 	SchemaRegistryCertFile             string   `help:"Client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
 	SchemaRegistryKeyFile              string   `help:"Private key of the client certificate for the schema registry (PEM)." placeholder:"FILE" group:"Schema registry"`
 	SchemaRegistryKeystoreFile         string   `help:"Client certificate and key in one file (PKCS#12, JKS or PEM)." placeholder:"FILE" group:"Schema registry"`
 	SchemaRegistryKeystorePasswordFile string   `help:"File whose first line is the keystore's password." placeholder:"FILE" group:"Schema registry"`
-	SchemaRegistryKeyPasswordFile      string   `help:"File whose first line is the password of an encrypted key, if not the keystore's." placeholder:"FILE" group:"Schema registry"`
+	SchemaRegistryKeyPasswordFile      string   `help:"File whose first line is the password of an encrypted key (default: the keystore's password)." placeholder:"FILE" group:"Schema registry"`
 
 	registryClient *clientFile
 }

@@ -14,7 +14,7 @@ import (
 // Naming names the topics and groups of one deployment.
 type Naming struct {
 	TopicPrefix    string `help:"Prefix for the default names of topics, consumer groups and transactional IDs." placeholder:"PREFIX" group:"Topics"`
-	EventsTopic    string `help:"Input topic (default delivery-events)." placeholder:"TOPIC" group:"Topics"`
+	EventsTopic    string `help:"Input topic, whose events are counted (default delivery-events)." placeholder:"TOPIC" group:"Topics"`
 	DeskTopic      string `help:"Topic for thresholds, claims and acknowledgments (default delivery-desk)." placeholder:"TOPIC" group:"Topics"`
 	HistoryTopic   string `help:"Topic for per-minute counts (default counts-history)." placeholder:"TOPIC" group:"Topics"`
 	KeyPartitioner string `help:"Partitioner of the input's producers: murmur2 (Java, Debezium), crc32 (librdkafka) or fnv1a (Sarama)." default:"murmur2" oneof:"murmur2,crc32,fnv1a" group:"Topics"`
@@ -58,8 +58,8 @@ func (n *Naming) Hasher() kafka.Hasher { return kafka.Hasher(n.KeyPartitioner) }
 
 // Window are the settings that decide how long a delivery is kept before it is evicted.
 type Window struct {
-	AllowedLateness time.Duration `help:"How long a closed delivery counts as closed and keeps its row, in event time. A status that follows later can start a new delivery." default:"24h" group:"Counting"`
-	AbandonAfter    time.Duration `help:"Event time without events after which a live delivery becomes ABANDONED; 0 disables it." default:"168h" group:"Counting"`
+	AllowedLateness time.Duration `help:"How long a closed delivery is counted as closed and keeps its row, in event time. After that time, a newer status can start a new delivery." default:"24h" group:"Counting"`
+	AbandonAfter    time.Duration `help:"Close a live delivery as ABANDONED after this long without an event, in event time; 0 for never." default:"168h" group:"Counting"`
 }
 
 // Check implements [Checker].
@@ -85,10 +85,10 @@ type Semantics struct {
 
 // Counting are the settings of [Semantics] that do not affect the topics.
 type Counting struct {
-	RememberEndings time.Duration `help:"How long the ending of an evicted delivery is remembered, in event time. Older events of unknown deliveries are rejected as late. Needs about 35 bytes of disk space per delivery." default:"720h" group:"Counting"`
-	OrderBy         string        `help:"Order of a delivery's events: event-time, or sequence (rejects events without one)." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
-	MaxFuture       time.Duration `help:"Reject events whose time is more than this after their record timestamp." default:"10m" group:"Counting"`
-	TerminalSkew    time.Duration `help:"Added to the time of terminal events for ordering, if their producer has a slow clock." default:"0s" group:"Counting"`
+	RememberEndings time.Duration `help:"How long to remember that a delivery has ended after its row is evicted, in event time. Older events of unknown deliveries are rejected as late. Needs about 35 bytes of disk space per delivery." default:"720h" group:"Counting"`
+	OrderBy         string        `help:"Order of a delivery's events: event-time or sequence. With sequence, an event without a sequence number is rejected." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
+	MaxFuture       time.Duration `help:"Reject an event whose event time is more than this far ahead of its Kafka record timestamp." default:"10m" group:"Counting"`
+	TerminalSkew    time.Duration `help:"Order terminal events as if they had happened this much later. For a producer whose clock is slow." default:"0s" group:"Counting"`
 	Dimensions      []string      `help:"Attributes to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
 }
 

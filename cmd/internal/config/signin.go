@@ -10,15 +10,15 @@ import (
 
 // SignIn has the flags that verify the JWT of an authenticating proxy.
 type SignIn struct {
-	APIJWTIssuer      string   `name:"api-jwt-issuer" help:"Issuer (iss) of the JWT that an authenticating proxy forwards. With it, every API request needs a JWT or a token of --api-token-file." placeholder:"URL" group:"Sign-in"`
+	APIJWTIssuer      string   `name:"api-jwt-issuer" help:"Issuer (iss) of the JWT that an authenticating proxy forwards. If an issuer is set, every API request needs a JWT or a token from --api-token-file." placeholder:"URL" group:"Sign-in"`
 	APIJWTAudience    []string `name:"api-jwt-audience" help:"Accepted audiences (aud), comma-separated, such as the client ID of the proxy." placeholder:"AUDIENCE" group:"Sign-in"`
 	APIJWTKeysURL     string   `name:"api-jwt-keys-url" help:"URL of the issuer's JSON Web Key Set (default: found by OpenID Connect discovery)." placeholder:"URL" group:"Sign-in"`
-	APIJWTCAFile      string   `name:"api-jwt-ca-file" help:"CA certificates of the issuer, instead of the system's (PEM); reloaded when it changes." placeholder:"FILE" group:"Sign-in"`
-	APIJWTHeader      string   `name:"api-jwt-header" help:"Request header with the JWT, with or without Bearer before it." default:"Authorization" placeholder:"NAME" group:"Sign-in"`
-	APIJWTNameClaim   []string `name:"api-jwt-name-claim" help:"JWT claims for the name that is recorded with changes, comma-separated; the first with a value applies. It must be unique to a person." default:"email,sub" placeholder:"PATH" group:"Sign-in"`
-	APIJWTGroupsClaim string   `name:"api-jwt-groups-claim" help:"JWT claim with a group or a list of groups; a dotted path such as realm_access.roles for a nested one." default:"groups" placeholder:"PATH" group:"Sign-in"`
+	APIJWTCAFile      string   `name:"api-jwt-ca-file" help:"CA certificates of the issuer, instead of the system's (PEM). A changed file is reloaded." placeholder:"FILE" group:"Sign-in"`
+	APIJWTHeader      string   `name:"api-jwt-header" help:"Request header that holds the JWT. The prefix Bearer is optional." default:"Authorization" placeholder:"NAME" group:"Sign-in"`
+	APIJWTNameClaim   []string `name:"api-jwt-name-claim" help:"JWT claims that name the author of a change, comma-separated. The first JWT claim with a value is used. The value must be unique to a person." default:"email,sub" placeholder:"PATH" group:"Sign-in"`
+	APIJWTGroupsClaim string   `name:"api-jwt-groups-claim" help:"JWT claim that holds a group or a list of groups. For a nested JWT claim, give a dotted path such as realm_access.roles." default:"groups" placeholder:"PATH" group:"Sign-in"`
 	APIJWTReadGroups  []string `name:"api-jwt-read-groups" help:"Groups that may read, comma-separated; * is everybody who signed in." placeholder:"GROUP" group:"Sign-in"`
-	APIJWTWriteGroups []string `name:"api-jwt-write-groups" help:"Groups that may read, and change thresholds, calendars and claims." placeholder:"GROUP" group:"Sign-in"`
+	APIJWTWriteGroups []string `name:"api-jwt-write-groups" help:"Groups that may read, and change thresholds, working days and claims." placeholder:"GROUP" group:"Sign-in"`
 	APIJWTCloseGroups []string `name:"api-jwt-close-groups" help:"Groups that may read, and close deliveries by hand." placeholder:"GROUP" group:"Sign-in"`
 }
 

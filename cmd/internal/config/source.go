@@ -20,7 +20,7 @@ type Source struct {
 
 // Sourcing names the topics that a deployment republishes to its input.
 type Sourcing struct {
-	Sources []string `help:"Source topics with any key or partitioner, comma-separated. Their events are republished to the input." placeholder:"TOPIC[=PROFILE]" group:"Topics"`
+	Sources []string `help:"Your topics of events, comma-separated, with any key or partitioner. deliverystat copies the events to the input topic." placeholder:"TOPIC[=PROFILE]" group:"Topics"`
 }
 
 // SourceList returns the sources in the order given.

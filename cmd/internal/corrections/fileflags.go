@@ -19,11 +19,11 @@ import (
 
 // FileFlags are the argument and the flags that describe a file of rows.
 type FileFlags struct {
-	File        string `arg:"" help:"File in a format that demo --events reads, or - for standard input." name:"file"`
-	FileProfile string `help:"Profile that maps the file's columns, if it differs from the deployment's --profile." placeholder:"FILE|NAME"`
-	Zone        string `help:"Time zone of times without one, such as UTC or Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
+	File        string `arg:"" help:"JSON or CSV file, or - for standard input." name:"file"`
+	FileProfile string `help:"Profile of the file's columns (default: --profile)." placeholder:"FILE|NAME"`
+	Zone        string `help:"Time zone of the file's times that have no zone, such as Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
 
-	Override []string `help:"Guards to switch off, comma-separated or repeated, if one rejects a correct file: ids, question-marks, and for reconcile age, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
+	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks; for reconcile also age, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
 }
 
 // CheckFile validates the flags. Commands call it from their own Check.

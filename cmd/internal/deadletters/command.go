@@ -20,7 +20,7 @@ import (
 // Command is deliverystat dead-letters.
 type Command struct {
 	List   listCommand   `cmd:"" help:"List rejected records with their reasons." example:"dead-letters list --kafka-brokers=localhost:9092 --since=2h"`
-	Replay replayCommand `cmd:"" help:"Send rejected records back to the topic that they came from, which may be a source with other consumers. Use it for edited records; otherwise prefer reread." example:"dead-letters replay --kafka-brokers=localhost:9092 --from=fixed.jsonl --dry-run"`
+	Replay replayCommand `cmd:"" help:"Send rejected records back to their original topic, which may be a source with other consumers. Use replay for records that you have edited. For other records, prefer reread." example:"dead-letters replay --kafka-brokers=localhost:9092 --from=fixed.jsonl --dry-run"`
 }
 
 // filterFlags are the flags of list and replay.
@@ -109,9 +109,9 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 type replayCommand struct {
 	filterFlags
 
-	From       string `help:"Replay corrected records from this output of list --output=json instead; - for stdin." placeholder:"FILE|-"`
-	AcceptLate bool   `help:"Replay late events too, with a header that makes them count. This can revive deliveries that have ended: use reconcile --apply instead."`
-	DryRun     bool   `help:"Print the records without sending them."`
+	From       string `help:"Replay the records in this file, an edited output of list --output=json; - for standard input." placeholder:"FILE|-"`
+	AcceptLate bool   `help:"Replay late events too, and have the late events counted. A late event can revive a delivery that has ended, so prefer reconcile --apply."`
+	DryRun     bool   `help:"Print the records, and send nothing."`
 }
 
 // Run implements command.Command.

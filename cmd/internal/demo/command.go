@@ -18,7 +18,7 @@ type Command struct {
 	config.Serve
 	config.Listen
 
-	Events string  `help:"Read events from this JSON or CSV file instead of simulating them; - for stdin." placeholder:"FILE"`
+	Events string  `help:"Read events from this JSON or CSV file instead of simulating events; - for standard input." placeholder:"FILE"`
 	Rate   float64 `help:"Events per second; 0 means about 2 when simulating, and unlimited for a file. A higher rate makes the simulated deliveries faster." default:"0"`
 	Seed   int64   `help:"Random seed of the simulation." default:"1"`
 }

@@ -26,8 +26,8 @@ type Command struct {
 
 // Help returns the long description of the command.
 func (*Command) Help() string {
-	return "Without this command, a stopped replica keeps its partitions for --session-timeout, so that it can restart without a rebalance. " +
-		"Removing a running replica is safe: it repeats its current transaction and rejoins within seconds. Pass the same --sources as to serve."
+	return "Without this command, a stopped replica keeps its partitions for --session-timeout, so that a restart causes no rebalance. " +
+		"Removing a running replica is safe: the replica repeats its current transaction and rejoins within seconds. Pass the same --sources as to serve."
 }
 
 // Check implements config.Checker.

@@ -18,15 +18,15 @@ import (
 
 // Command is deliverystat profile.
 type Command struct {
-	Check   checkCommand   `cmd:"" help:"Validate a profile and show how it reads a file or topic." example:"profile check korean --sample=events.jsonl"`
-	Propose proposeCommand `cmd:"" help:"Propose a profile for the events in a file or topic, with questions where they are ambiguous." example:"profile propose events.jsonl"`
+	Check   checkCommand   `cmd:"" help:"Validate a profile, and show how the profile reads a file or topic." example:"profile check korean --sample=events.jsonl"`
+	Propose proposeCommand `cmd:"" help:"Propose a profile for the events in a file or topic, with questions where the events are ambiguous." example:"profile propose events.jsonl"`
 }
 
 type checkCommand struct {
 	TopicSample
 
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
-	Sample        string `help:"JSON or CSV file of events to decode; - for stdin." placeholder:"FILE"`
+	Sample        string `help:"JSON or CSV file of events to decode; - for standard input." placeholder:"FILE"`
 	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
 }
 

@@ -31,18 +31,18 @@ type Command struct {
 	corrections.Flags
 	corrections.FileFlags
 
-	AsOf           string        `help:"When the export's query began: a time in RFC 3339, a duration ago, or now, which for a file is when it was saved (default: the time of its newest row)." placeholder:"TIME"`
-	InFlight       time.Duration `help:"How long an event may take from its event time to Kafka. Differences are reported only after this wait." default:"10s"`
-	Partial        bool          `help:"The export has only some deliveries: do not report those that it lacks."`
-	Record         string        `help:"Store the verdict, which responses then show, and promise the next run within this time; once promises none. The exit code is then 1 only while the warning differs_from_database holds." placeholder:"INTERVAL"`
+	AsOf           string        `help:"When the export's query began: an RFC 3339 time, a duration ago, or now. For a file, now is when the file was saved (default: the newest row's time)." placeholder:"TIME"`
+	InFlight       time.Duration `help:"How long an event may need to reach Kafka. Differences are reported only after this wait." default:"10s"`
+	Partial        bool          `help:"The export has only some deliveries: do not report missing deliveries."`
+	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once for a single run. Differences then cause exit code 1 only while the warning differs_from_database is raised." placeholder:"INTERVAL"`
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
-	Apply          bool          `help:"Publish corrections, and wait until they are counted."`
+	Apply          bool          `help:"Publish corrections, and wait until the counts include the corrections."`
 	CloseMissing   string        `help:"With --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
 	RemoveMissing  bool          `help:"With --apply, remove the live and closed deliveries that the export lacks from all counts."`
-	AllowMassClose bool          `help:"Same as --override=mass-close: let --close-missing or --remove-missing change a large share of the deliveries."`
+	AllowMassClose bool          `help:"Same as --override=mass-close: allow closing or removing a large share of the deliveries."`
 
-	TimeZone   string `help:"As for serve: the zone whose midnight starts a day. A closing on another day is a difference." default:"UTC" placeholder:"ZONE"`
-	StuckAfter string `help:"As for serve: the default stuck threshold. A status that began at another time is a difference if that changes what is stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
+	TimeZone   string `help:"As for serve. A delivery differs if its two closing times fall on different days in this zone." default:"UTC" placeholder:"ZONE"`
+	StuckAfter string `help:"As for serve. Two start times of a status differ if only one of the times makes the delivery stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
 }
 
 // Check implements config.Checker.

@@ -22,12 +22,12 @@ type Command struct {
 	config.Deployment
 	config.SchemaRegistry
 
-	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: all of them."`
-	Since   string        `help:"Only records with a timestamp since this RFC 3339 time, or this long ago (default: all that can be counted exactly). The warning profile_changed then stays, unless the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
+	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: the input and all sources."`
+	Since   string        `help:"Read only records with a timestamp since this RFC 3339 time, or since this long ago (default: all records that can be counted exactly). With this flag, the warning profile_changed ends only if the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
 	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
 	Timeout time.Duration `help:"Timeout of the command." default:"24h"`
 
-	Override []string `help:"Guards to switch off, comma-separated, if the profile is right for the earlier events too: events-ignored, event-time-shifted, field-missing." placeholder:"GUARD" repeatable:"" argsonly:""`
+	Override []string `help:"Guards (checks of the profile) to switch off, comma-separated: events-ignored, event-time-shifted, field-missing. Use only if the profile is right for the earlier events too." placeholder:"GUARD" repeatable:"" argsonly:""`
 
 	since time.Time // set by Check
 }

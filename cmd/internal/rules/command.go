@@ -19,8 +19,8 @@ import (
 // Command shows or changes the thresholds and working days of all replicas.
 type Command struct {
 	Get   getCommand   `cmd:"" help:"Show the thresholds and working days, and who set them." example:"rules get --kafka-brokers=localhost:9092"`
-	Set   setCommand   `cmd:"" help:"Set thresholds or working days. All replicas apply them within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
-	Unset unsetCommand `cmd:"" help:"Remove working days, a temporary override or, if there is none, the permanent threshold." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
+	Set   setCommand   `cmd:"" help:"Set thresholds or working days. All replicas apply the change within a second." example:"rules set stuck-after PICKED_UP=40m --where=region=jeju --until=22:00 --kafka-brokers=localhost:9092"`
+	Unset unsetCommand `cmd:"" help:"Remove a threshold or the working days. If a threshold has a temporary override, only the override is removed." example:"rules unset stuck-after PICKED_UP --kafka-brokers=localhost:9092"`
 }
 
 // changeOptions are the flags of set and unset.
@@ -53,7 +53,7 @@ type setCommand struct {
 	calendarOptions
 
 	Rule   string        `arg:"" help:"One of stuck-after, silent-after, at-risk-within and working-days."`
-	Limits thresholdArgs `arg:"" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never. For working-days: weekdays such as Mon-Fri, or all."`
+	Limits thresholdArgs `arg:"" name:"thresholds" help:"STATUS=DURATION pairs, applied atomically. STATUS may be a label or all; DURATION may be never. For working-days: weekdays such as Mon-Fri, or all."`
 	Until  string        `help:"End of a temporary override: 22:00 (local time), '2026-12-31 09:00', 2h or RFC 3339." placeholder:"TIME"`
 }
 
@@ -78,9 +78,10 @@ func (l thresholdArgs) items() []string {
 
 // Help returns the long description of the command.
 func (*setCommand) Help() string {
-	return "A delivery is stuck after the stuck-after time in a status, or the silent-after time without an event. Both count only " +
-		"working-days, if those are set. It is at risk from the at-risk-within time before its promised time. " +
-		"A rule with --where takes precedence over one without."
+	return "A delivery is stuck after the stuck-after time in one status, or after the silent-after time without an event. " +
+		"If working-days are set, only working days count toward both times. " +
+		"A delivery is at risk when its promised time is nearer than at-risk-within. " +
+		"A rule with --where takes precedence over a rule without --where."
 }
 
 // Check implements config.Checker.

@@ -26,7 +26,7 @@ type Command struct {
 	Deliveries    int           `help:"Number of deliveries; 0 for a sixth of --events." default:"0"`
 	Rate          float64       `help:"Records per second; 0 for unlimited." default:"0"`
 	Seed          int64         `help:"Random seed." default:"1"`
-	FirstNumber   int           `help:"Number of the first delivery; change it to add deliveries in a second run." default:"1"`
+	FirstNumber   int           `help:"Number of the first delivery. Choose a higher number to add deliveries in a second run." default:"1"`
 	Duplicates    float64       `help:"Fraction of events that are duplicates." default:"0"`
 	OutOfOrder    float64       `help:"Fraction of events that arrive out of order." default:"0"`
 	Late          float64       `help:"Fraction of events that arrive after their delivery ended." default:"0"`

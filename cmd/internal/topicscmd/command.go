@@ -21,8 +21,8 @@ import (
 
 // Command is deliverystat topics.
 type Command struct {
-	Create createCommand `cmd:"" help:"Create missing topics. Tables get the partition count of an existing input." example:"topics create --kafka-brokers=localhost:9092 --sources=my-events"`
-	Check  checkCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics, and what the given settings would change in the tables." example:"topics check --kafka-brokers=localhost:9092"`
+	Create createCommand `cmd:"" help:"Create missing topics. Tables get the partition count of an existing input." mainflags:"sources allow-unsafe" example:"topics create --kafka-brokers=localhost:9092 --sources=my-events"`
+	Check  checkCommand  `cmd:"" help:"Report missing, misconfigured or unsafe topics, and what the given settings would change in the tables." mainflags:"sources allow-unsafe" example:"topics check --kafka-brokers=localhost:9092"`
 	ACLs   aclsCommand   `cmd:"" name:"acls" help:"Print the required ACLs as kafka-acls.sh commands. Runs offline." example:"topics acls --principal=User:deliverystat --sources=my-events"`
 }
 
@@ -32,7 +32,7 @@ type commonFlags struct {
 	config.Window
 	config.Notifications
 
-	Partitions        int32 `help:"Partition count of a new input (default: that of its table, or 8)." placeholder:"N" group:"New topics"`
+	Partitions        int32 `help:"Partition count of a new input (default: the partition count of the existing deliveries table, or 8)." placeholder:"N" group:"New topics"`
 	ReplicationFactor int16 `help:"Replication factor of new topics." default:"3" group:"New topics"`
 }
 

@@ -24,7 +24,7 @@ type Command struct {
 	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
 	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
 	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
-	From         string        `help:"What to recount: table (its rows) or events (all that the input and sources retain)." default:"table" oneof:"table,events"`
+	From         string        `help:"What to recount: table (the stored row of each delivery) or events (all events that the input and the sources retain)." default:"table" oneof:"table,events"`
 	Timeout      time.Duration `help:"Timeout of the command." default:"10m"`
 
 	replica API // at --url; set by Check

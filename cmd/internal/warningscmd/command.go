@@ -17,7 +17,7 @@ import (
 
 // Command shows and acknowledges the incidents that the processors have recorded.
 type Command struct {
-	List        listCommand        `cmd:"" help:"List recorded warnings, including acknowledged ones, and what pauses the notifications. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
+	List        listCommand        `cmd:"" help:"List the recorded warnings, acknowledged or not, and the reasons why notifications are paused. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
 	Acknowledge acknowledgeCommand `cmd:"" help:"Remove a recorded warning from responses until its cause recurs." example:"warnings acknowledge events_lost --note=republished --kafka-brokers=localhost:9092"`
 }
 
@@ -82,7 +82,7 @@ type acknowledgeCommand struct {
 
 	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
-	Note  string `help:"What was done about it." placeholder:"TEXT"`
+	Note  string `help:"What was done about the warning." placeholder:"TEXT"`
 	By    string `help:"Author of the acknowledgment (default: your user name)." placeholder:"NAME"`
 }
 

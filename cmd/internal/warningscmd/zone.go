@@ -10,7 +10,7 @@ import (
 
 // ZoneFlag lets a command judge the sources as the replicas do, whatever the zone of the machine is.
 type ZoneFlag struct {
-	TimeZone string `help:"As for serve: the time zone of the opening hours of the sources." default:"UTC" placeholder:"ZONE"`
+	TimeZone string `help:"As for serve: the time zone in which deliverystat learns the hours when a source usually has events." default:"UTC" placeholder:"ZONE"`
 }
 
 // CheckZone adds the problem of the flag, if it has one.
