@@ -28,7 +28,7 @@ func (b bookkeeping) keep(r *kafka.Record) {
 		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
 	}
 	s := b[r.Partition]
-	// Without the header, it has no series.
+	// A record without the header gives a report without series.
 	if report, err := codecs.ReadReport(table.Header(r, processors.HeaderSourceReport)); err == nil {
 		for i := range report.Series {
 			s.series.Merge(&report.Series[i])

@@ -130,7 +130,7 @@ func (r *run) replaceAll(ctx context.Context) error {
 	}
 	var meanwhile []brokers.Span
 	for p, row := range r.collection.rows {
-		// Retention may have emptied it.
+		// Retention may have emptied the partition.
 		start, err := (&kafka.Log{Client: r.table.Client, Topic: r.accounts.input, Partition: int32(p)}).Start()
 		if err != nil {
 			return err

@@ -18,7 +18,7 @@ func silentSince(f *codecs.Feed) int64 {
 	for _, period := range b.periods {
 		greatest = max(greatest, b.ageAt(f.Last-period))
 	}
-	// Negated, because of two periods the higher age is the cautious one.
+	// The ages are negated so that usual takes the higher of two, which is the cautious choice.
 	age := -usual(b.periods, func(period int64) int64 {
 		if b.eventsAt(f.Last-period) == 0 { // it may have been a holiday
 			return -greatest
