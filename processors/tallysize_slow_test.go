@@ -60,7 +60,7 @@ func TestTalliesAndTheCountsTableStaySmall(t *testing.T) {
 
 			for i := range more {
 				deliver(day+i, "CREATED", "ASSIGNED", "PICKED_UP", "DELIVERING")
-				for range 5 { // at this rate each event has an epoch of its own
+				for range 5 { // the worst case: each event has an epoch of its own
 					first.step(1)
 				}
 			}

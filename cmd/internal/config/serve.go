@@ -36,22 +36,37 @@ type Serve struct {
 	SignIn
 	Notifications
 
-	Roles             []string      `help:"Roles of this process: processors, api, counts (the part of api that needs no delivery rows)." default:"processors,api" oneof:"processors,api,counts" group:"Replica"`
-	Standby           bool          `help:"Keep standby state stores for the partitions of other replicas, as the api role always does, so that a failover restores only the latest rows. Needs disk space for the whole table and its endings, and CPU to consume them." group:"Replica"`
+	Roles             []string      `help:"Roles of this replica, comma-separated: processors (counts the events), api (serves the API and the board), counts (serves only the routes that need no delivery rows)." default:"processors,api" oneof:"processors,api,counts" group:"Replica"`
+	Standby           bool          `help:"Keep state stores for the partitions of other replicas, so that a failover is faster. The api role always keeps these stores. Needs disk space and CPU for a copy of all rows and endings." group:"Replica"`
 	SessionTimeout    time.Duration `help:"Consumer group session timeout: a replica without heartbeats for this long loses its partitions." default:"30s" group:"Replica"`
-	CommitInterval    time.Duration `help:"Interval between transaction commits; down to half of it while commits are fast, or under load with --sources." default:"50ms" group:"Replica"`
-	AuditInterval     time.Duration `help:"Interval between audits, which recount the rows of each partition and compare them with its counts; 0 disables them." default:"1h" group:"Replica"`
-	RejectedThreshold float64       `help:"Percentage of a topic's events in an hour or a day whose rejection raises the warning events_refused, if they are at least three." default:"1" placeholder:"PERCENT" group:"Replica"`
-	StaleAfter        time.Duration `help:"Staleness above which responses report stale: true." default:"30s" group:"HTTP API"`
-	MaxStaleness      time.Duration `help:"Staleness above which the count gauges are not exported." default:"5m" group:"HTTP API"`
-	TimeZone          string        `help:"Time zone, such as Asia/Seoul, whose midnight starts the day in the metrics and in Grafana, and by which notifications learn opening hours. It does not affect how event times are read." default:"UTC" placeholder:"ZONE" group:"HTTP API"`
+	CommitInterval    time.Duration `help:"Fixed interval between transaction commits; commits that are fast come up to twice as often. By default, the interval follows the traffic: 50ms for a lone event or a high rate, and up to 1s for a steady low rate." placeholder:"DURATION" group:"Replica"`
+	AuditInterval     time.Duration `help:"Interval between audits; 0 for no audits. An audit recounts the rows of each partition, and compares the result with the partition's counts." default:"1h" group:"Replica"`
+	RejectedThreshold float64       `help:"Raise the warning events_refused when this percentage of a topic's events is rejected in an hour or a day. Fewer than three rejected events raise no warning." default:"1" placeholder:"PERCENT" group:"Replica"`
+	StaleAfter        time.Duration `help:"A response that may be older than this reports stale: true." default:"30s" group:"HTTP API"`
+	MaxStaleness      time.Duration `help:"Stop exporting the count gauges while the counts may be older than this." default:"5m" group:"HTTP API"`
+	TimeZone          string        `help:"Time zone, such as Asia/Seoul, of the day in the metrics and in Grafana, and of the opening hours that notifications learn. The zone does not affect how event times are read." default:"UTC" placeholder:"ZONE" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
-	AcceptNewMeaning  bool          `help:"Accept a change of settings that is more than an addition, and upgrade the semantics version of the tables. It applies once all processors have restarted with it." group:"Counting"`
-	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens, one per line: TOKEN (read-only), or TOKEN NAME and read, write, close or write,close. Reloaded when it changes; a file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
-	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example; they get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
+	AcceptNewMeaning  bool          `help:"Accept settings that change what events mean, and upgrade the tables to the newest counting rules (semantics version). The change applies once all processors have restarted with this flag." group:"Counting"`
+	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens. Each line is TOKEN (read-only) or TOKEN NAME ACCESS, where ACCESS is read, write, close or write,close. A changed file is reloaded. A file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
+	APIAllowedOrigins []string      `name:"api-allowed-origins" help:"Allowed CORS origins, comma-separated, such as https://wall.example. These origins get read-only access." placeholder:"ORIGIN" group:"HTTP API"`
 	APIPublicOrigin   string        `name:"api-public-origin" help:"Public origin of the board, such as https://deliveries.example, if a reverse proxy rewrites the Host header." placeholder:"ORIGIN" group:"HTTP API"`
-	NotifyDelay       time.Duration `help:"How long a notification waits for an event that is on its way. Set it above the usual delay of your events." default:"1m" group:"Notifications"`
+	NotifyDelay       time.Duration `help:"How long a notification waits for delayed events. Choose more than the usual delay of your events." default:"1m" group:"Notifications"`
 	DrainDelay        time.Duration `help:"How long a stopping replica keeps serving requests after its readiness probe starts to fail." default:"0s" group:"Replica"`
+}
+
+// QuietInterval is the time between commits at a steady low rate of events, and between probes of idle topics. Both add to the
+// staleness, so the interval stays far below the staleness that the user accepts.
+func (s *Serve) QuietInterval() time.Duration {
+	return min(time.Second, s.StaleAfter/10, s.MaxStaleness/10)
+}
+
+// CommitIntervals returns the interval between commits, and the longer one between commits of few events. The second is 0 if
+// the user has chosen the first.
+func (s *Serve) CommitIntervals() (usual, small time.Duration) {
+	if s.CommitInterval != 0 {
+		return s.CommitInterval, 0
+	}
+	return 50 * time.Millisecond, s.QuietInterval()
 }
 
 // Instance names one replica and its disk.
@@ -111,7 +126,9 @@ func (s *Serve) Check(problems *Problems) {
 		}
 	}
 	atLeast("session-timeout", s.SessionTimeout, 6*time.Second)
-	atLeast("commit-interval", s.CommitInterval, time.Millisecond)
+	if s.CommitInterval != 0 {
+		atLeast("commit-interval", s.CommitInterval, time.Millisecond)
+	}
 	if s.AuditInterval != 0 {
 		atLeast("audit-interval", s.AuditInterval, time.Second)
 	}
@@ -188,7 +205,7 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 // Listen are the addresses of the two HTTP servers.
 type Listen struct {
 	HTTPAddress     string `name:"http-address" help:"Listen address of the API and the board." default:"${http_address}" placeholder:"HOST:PORT" group:"HTTP API"`
-	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Certificate chain to serve the API over TLS (PEM); reloaded when it changes." placeholder:"FILE" group:"HTTP API"`
+	HTTPTLSCertFile string `name:"http-tls-cert-file" help:"Certificate chain to serve the API over TLS (PEM). A changed file is reloaded." placeholder:"FILE" group:"HTTP API"`
 	HTTPTLSKeyFile  string `name:"http-tls-key-file" help:"Private key of the server certificate (PEM)." placeholder:"FILE" group:"HTTP API"`
 	AdminAddress    string `help:"Listen address of probes, metrics and diagnostics." default:"${admin_address}" placeholder:"HOST:PORT" group:"HTTP API"`
 }

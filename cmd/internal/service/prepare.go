@@ -101,10 +101,10 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 // noteOtherDeployment only logs, because the replacement of a deployment's only source looks the same and must start.
 func (s *Service) noteOtherDeployment(ctx context.Context, cluster *brokers.Cluster) {
 	note := brokers.OtherDeployment(ctx, cluster, s.topics, s.o.Names())
-	if note != "" && note != s.otherDeployment {
+	if note != "" && note != s.otherDeploymentNote {
 		s.log.Warn("the topics may belong to another deployment", "finding", note)
 	}
-	s.otherDeployment = note
+	s.otherDeploymentNote = note
 }
 
 // usesRows reports whether a role of this replica reads the delivery table.

@@ -112,8 +112,8 @@ func knownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
 func (s *Service) checkChange(cluster *brokers.Cluster, change *processors.SettingsChange) error {
 	description := strings.Join(config.DescribeChange(change), ". ")
 	if !change.Addition && !s.o.AcceptNewMeaning {
-		if s.otherDeployment != "" { // first, because accepting the change would damage the counts of that deployment
-			description = s.otherDeployment + ". Otherwise, " + description
+		if s.otherDeploymentNote != "" { // first, because accepting the change would damage the counts of that deployment
+			description = s.otherDeploymentNote + ". Otherwise, " + description
 		}
 		return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
 	}

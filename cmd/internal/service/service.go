@@ -62,8 +62,8 @@ type Service struct {
 
 	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
 
-	createTopics    string // Options.CreateTopics for this cluster; set by prepare
-	otherDeployment string // says whose topics these are, if that seems to be another deployment; set by prepare
+	createTopics        string // Options.CreateTopics for this cluster; set by prepare
+	otherDeploymentNote string // says whose topics these are, if that seems to be another deployment; set by prepare
 
 	silences warnings.Cache
 
@@ -148,7 +148,7 @@ func (s *Service) readers() (err error) {
 	options := api.Options{
 		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL,
 		Counts: s.views.Counts, Freshness: s.views.Freshness, History: s.history,
-		Sources: s.views.Sources, Warnings: s.warningsOf, Interrupted: s.interruptedOf, CountsOnly: !s.o.Has(config.RoleAPI),
+		Sources: s.views.Sources, Refresh: s.views.Refresh, Warnings: s.warningsOf, Interrupted: s.interruptedOf, CountsOnly: !s.o.Has(config.RoleAPI),
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
 		StaleAfter: s.o.StaleAfter, MaxStaleness: s.o.MaxStaleness, Replica: s.o.Name(), StuckAfter: stuck,
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
@@ -179,6 +179,7 @@ func (s *Service) newViews() (*views.Replica, error) {
 	cfg := views.Config{
 		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log, Dir: s.o.StateDir,
 		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter, Serving: s.o.Has(config.RoleCounts), OmitGroups: true,
+		IdleInterval: s.o.QuietInterval(),
 	}
 	if s.o.Has(config.RoleAPI) {
 		return views.New(cfg)
@@ -217,9 +218,9 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	base := exactlyonce.Config{
 		Client: s.o.Client, Instance: s.o.Name(), Stores: s.stores,
 		Standby:        s.o.Standby || s.o.Has(config.RoleAPI), // views follow the tables, but not the endings
-		SessionTimeout: s.o.SessionTimeout, CommitInterval: s.o.CommitInterval,
-		Observer: s.observer, Logger: s.log,
+		SessionTimeout: s.o.SessionTimeout, Observer: s.observer, Logger: s.log,
 	}
+	base.CommitInterval, base.SmallCommitInterval = s.o.CommitIntervals()
 	rows := base
 	if len(s.o.SourceList()) == 1 { // else the backlog of one would delay the events of the others
 		rows.UpstreamBehind = s.sourcesBehind
