@@ -34,7 +34,7 @@ func TestACorrectedDeadLetterCountsOnce(t *testing.T) {
 
 	table := s.DeadLetters(t, "--reason=unreadable,late")
 	require.Len(t, table, 2)
-	require.Contains(t, table[0], "REFUSED")
+	require.Contains(t, table[0], "REJECTED")
 	require.Contains(t, table[1], `"\xff\x00"`, "nothing reaches a terminal as it is")
 	require.Len(t, s.DeadLetters(t, "--delivery-id=D-2", "--output=json"), 1)
 	require.Len(t, s.DeadLetters(t, "--key=D-3", "--output=json"), 1)

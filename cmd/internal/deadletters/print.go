@@ -36,7 +36,7 @@ func NewTable(w io.Writer) *Table {
 // Print adds a line, which may be buffered until [Table.Close].
 func (p *Table) Print(l *Letter) error {
 	if p.lines == 0 {
-		_, _ = fmt.Fprintln(p.writer, "REFUSED\tREASON\tRECORD\tKEY\tVALUE\tDETAIL") // errors show in Flush
+		_, _ = fmt.Fprintln(p.writer, "REJECTED\tREASON\tRECORD\tKEY\tVALUE\tDETAIL") // errors show in Flush
 	}
 	p.lines++
 	value := quotePrefix(l.Value)
