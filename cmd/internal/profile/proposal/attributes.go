@@ -10,8 +10,11 @@ import (
 	"deliverystat/codecs"
 )
 
-// findAttributes chooses the attributes by their names, among the fields that most deliveries keep. It notes the
-// other fields by which one might count.
+// findAttributes chooses the fields for order_id, store_id, region and service by their names. A field qualifies if its
+// value changes in at most half of the deliveries that have several events, or if the field has the attribute's own
+// name. A path in the user's profile (--profile) overrides the choice. The fields in used already have another role.
+//
+// findAttributes also lists in r.unmapped the remaining fields that could be dimensions.
 func (r *roles) findAttributes(s *Sample, used []*field) {
 	n := vocabulary()
 	kept := func(f *field) bool {
@@ -46,10 +49,12 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 	}
 }
 
-// maxCarriers is the number of values beyond which a courier is a person rather than a company.
+// maxCarriers is the most values that a field named courier may have as an attribute. With more values, the field
+// probably names persons rather than companies.
 const maxCarriers = 20
 
-// isNative reports whether a native event has f as the field with this name.
+// isNative reports whether f is a top-level field of the event with this name, as in deliverystat's own event format.
+// The spelling may differ: storeId matches store_id.
 func isNative(f *field, name string) bool {
 	return f.name == "_"+name+"_" && !f.outer && !strings.Contains(f.path, ".")
 }
@@ -67,7 +72,7 @@ func (w *writer) attributes() {
 	}
 }
 
-// unmapped names the fields by which one might count instead.
+// unmapped writes a comment that lists up to ten fields which the user could also map as a dimension.
 func (w *writer) unmapped() {
 	var all []string
 	for _, f := range w.roles.unmapped[:min(len(w.roles.unmapped), 10)] {

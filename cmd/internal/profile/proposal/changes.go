@@ -13,13 +13,13 @@ import (
 
 // stream holds what the envelopes of a sample say about its change stream.
 type stream struct {
-	tool        changeevent.Tool // that wrote the changes, if there are any
-	byConnector bool             // they have its clock, and no commit time
-	opless      bool             // an update arrives as an insert
+	tool        changeevent.Tool // the tool that wrote the changes; "" if the sample has none
+	byConnector bool             // changes have the connector's clock instead of a commit time
+	opless      bool             // changes name no operation, so an update looks like an insert
 	truncated   bool
 	deleted     int           // rows that were deleted
 	tombstones  int           // records with a key and no value
-	shift       time.Duration // by which the commit times are wrong
+	shift       time.Duration // the error of the commit times; see correctCommits
 }
 
 // tableKind is what the rows of a change stream are.
@@ -31,9 +31,10 @@ const (
 	historyTable                   // a row for each status of a delivery, as also in an outbox with plain columns
 )
 
-// change notes a change event in r, and returns its rows unless they were deleted.
+// change records the operation and the times of a change event in r. It returns the table rows that the event contains,
+// or nothing for a delete or a truncation.
 func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (rows []gjson.Result) {
-	if c.Op == changeevent.Invalid { // the replay names the operation
+	if c.Op == changeevent.Invalid { // Sample.replay reports the unknown operation
 		return nil
 	}
 	s.tool = cmp.Or(c.Tool, s.tool)
@@ -65,7 +66,9 @@ func (s *Sample) change(c *changeevent.Change, envelope gjson.Result, r *row) (r
 	return rows
 }
 
-// dateByCommit replaces the record timestamp of r by the commit time. read is when the connector read the change, or 0.
+// dateByCommit replaces the record timestamp of r by the commit time. read is the time at which the connector read the
+// change, or 0. For a real commit time, r.published keeps the record timestamp or else read, so that
+// [Sample.correctCommits] can compare the two clocks.
 func (r *row) dateByCommit(commit int64, c *changeevent.Change, read int64) {
 	if !c.ByConnector {
 		r.published = cmp.Or(r.sent, read)
@@ -81,8 +84,9 @@ func (s *Sample) connectorTime(envelope gjson.Result) int64 {
 	return 0
 }
 
-// findTable tells the changes of a delivery table from those of a history. In a history, inserts bring the new
-// statuses, and updates only mark the previous row, as with an end time.
+// findTable decides whether a change stream comes from a table with one row per delivery, or from a history table with
+// one row per status. The evidence is the operation that brings each new status. In a delivery table, that operation is
+// an update. In a history table it is an insert, and updates only mark the previous row, for example with an end time.
 func (r *roles) findTable(s *Sample) {
 	changes, byInsert, byUpdate := 0, 0, 0
 	for _, rows := range r.groups {
@@ -108,8 +112,9 @@ func (r *roles) findTable(s *Sample) {
 			}
 		}
 	}
-	// A row that moves to another partition of its table is deleted and inserted again. Flink also sends each update
-	// as a delete and an insert, under the same key.
+	// An insert with a new status does not always indicate a history table. A row that moves to another partition of
+	// its table is deleted and inserted again. Flink sends every update as a delete and an insert with the same key.
+	// Both cases need at least as many deletes as such inserts.
 	fewInserts := 2*byInsert < len(r.groups)
 	mayBeFlink := s.tool == changeevent.Debezium && r.updates == 0
 	mayAllBeMoves := fewInserts || mayBeFlink && s.isKeyedBy(r.delivery.field)
@@ -124,7 +129,7 @@ func (r *roles) findTable(s *Sample) {
 	}
 }
 
-// isKeyedBy reports whether the key of each record is nothing but its value of f.
+// isKeyedBy reports whether, in every row that has f, the record key consists only of the value of f.
 func (s *Sample) isKeyedBy(f *field) bool {
 	return !slices.ContainsFunc(s.rows, func(one row) bool { return one.text(f) != "" && one.soleKey() != one.text(f) })
 }
@@ -143,8 +148,8 @@ func (r *row) soleKey() (key string) {
 	return key
 }
 
-// isRevised reports whether the updates of a history change f in rows that were inserted before. Such a field does not
-// date the status of its row.
+// isRevised reports whether more than a quarter of the updates of a history table change f. An example is valid_to,
+// which is set when the next status is inserted. Such a field does not hold the time of the status in its own row.
 func (r *roles) isRevised(s *Sample, f *field) bool {
 	if r.kind != historyTable {
 		return false
@@ -165,10 +170,15 @@ func (r *roles) isRevised(s *Sample, f *field) bool {
 	return 4*revised > r.updates
 }
 
-// correctCommits looks for commit times that a connector has read in the wrong zone. If it finds such times, it
-// replaces them in the rows by the times at which the changes were published.
+// correctCommits detects commit times that a connector has read in the wrong time zone. The sign is that most commit
+// times differ from the times of publication by the same zone offset: for example, a change that is published at
+// 10:00:02 has the commit time 19:00:00. correctCommits then stores the offset in s.shift, and dates the rows by their
+// times of publication.
+//
+// Commit times that are too early may also come from a connector that lags. Such times are kept if a column confirms
+// them, or if the commits span at most ten minutes. A column that matches the times of publication overrules both.
 func (s *Sample) correctCommits() {
-	// The lag of a connector may equal an offset by chance, but it does not stay there.
+	// The lag of a connector may equal a zone offset by chance, but is unlikely to do so for longer than minSpan.
 	const minSpan = 10 * time.Minute
 	var lags []time.Duration
 	var commits []int64
@@ -197,7 +207,8 @@ func (s *Sample) correctCommits() {
 	}
 }
 
-// agrees reports whether most changes have in f the time that clock returns for them.
+// agrees reports whether, in most changes that have a commit time, the time in f is within maxLag of the time that
+// clock returns.
 func (s *Sample) agrees(f *field, clock func(*row) int64) bool {
 	if f.n == 0 || f.outer || !holdsTimes(f) {
 		return false
@@ -216,15 +227,20 @@ func (s *Sample) agrees(f *field, clock func(*row) int64) bool {
 	return balance > 0
 }
 
-// invention describes the values that a connector has invented for the columns which an update has not changed.
+// invention describes column values that a connector has made up. If the database logs only the changed columns of an
+// update, a connector may fill the other columns with wrong values. The fields column, sent and expected hold one
+// example.
 type invention struct {
 	updates        int
-	column         *field // of an example, which is the status if possible
+	column         *field // the status column, if that column is affected
 	sent, expected string
 }
 
-// dropInvented removes the invented values from the rows. A value is invented if the previous row of an update has it
-// too, and the last version of that row in the sample does not.
+// dropInvented removes from the rows the values that a connector has made up (see [invention]). A value is made up if
+// an update shows it as unchanged, although the sample last had another value in that column of the table row.
+//
+// For example, the sample last had the status PICKED_UP. The next update has CREATED both before and after the change.
+// CREATED is then dropped.
 func (s *Sample) dropInvented(r *roles) (found invention) {
 	if r.kind != deliveryTable {
 		return found
@@ -234,7 +250,7 @@ func (s *Sample) dropInvented(r *roles) (found invention) {
 		one := &s.rows[i]
 		id := one.text(r.delivery.field)
 		id += one.key                                 // several rows may have one ID
-		if id == one.key || one.sent < lastSent[id] { // a replay repeats old versions
+		if id == one.key || one.sent < lastSent[id] { // a connector may send old versions again
 			continue
 		}
 		if lastValues[id] == nil {
@@ -264,7 +280,7 @@ func (s *Sample) dropInvented(r *roles) (found invention) {
 	return found
 }
 
-// hadBefore reports whether the previous row of an update has the value v too.
+// hadBefore reports whether an update shows v as unchanged: the row before the update has the same value.
 func (r *row) hadBefore(v value) bool {
 	isUnavailable := strings.HasPrefix(v.text, "__debezium") // Debezium's mark for a value that it lacks
 	isColumn := !v.field.outer && !v.field.inList
@@ -275,7 +291,8 @@ func (r *row) hadBefore(v value) bool {
 	return was.Type != gjson.Null && cmp.Or(was.Str, strings.Trim(was.Raw, `"`)) == v.text
 }
 
-// deletes writes what deleted rows mean.
+// deletes writes the key deleted, which says whether a deleted row removes its delivery from the counts. If the sample
+// does not decide that, deletes may write a question instead.
 func (w *writer) deletes() {
 	s, r := w.sample, w.roles
 	switch {
@@ -294,7 +311,7 @@ func (w *writer) deletes() {
 	}
 }
 
-// doubtStream says what a change stream lacks.
+// doubtStream writes a note or a question for each sign that a change stream lacks something that the counts need.
 func (w *writer) doubtStream() {
 	s, r := w.sample, w.roles
 	if r.kind == historyTable && s.deleted > 0 {

@@ -10,26 +10,29 @@ import (
 	"deliverystat/codecs"
 )
 
-// closingCandidate is a reading that may be the time at which deliveries got a terminal status.
+// closingCandidate is a time field that may say when deliveries got a terminal status. An example is delivered_at:
+// 14:00 in a record that reports DELIVERED at 14:20. In this file, the report is a delivery's first record with the
+// terminal status, and the delay is the report's event time minus the candidate: here 20 minutes.
 type closingCandidate struct {
 	*timeReading
-	own   bool // no live record has the time, or it is the time of the latest scan
-	named bool // no live record has the time, and the name of its field is that of the status
+	own   bool // no record with a live status has the time, or the time is in a list such as scans
+	named bool // no record with a live status has the time, and the field is named after the status
 
 	// Numbers of deliveries.
-	earlier   int // in which the time precedes the report of the closing
-	overtaken int // in which the time is not after the previous record
-	premature int // in which the time is not clearly after the first record either
+	earlier   int // in which the time is at least a minute before the report
+	overtaken int // in which the time is not after the record that precedes the report
+	premature int // overtaken, and at most a minute after the delivery's first record
 
-	delays []time.Duration // until the reports, sorted
+	delays []time.Duration // one for each delivery, sorted
 }
 
-// closings writes closed_at for each terminal status whose records say when it happened, and returns the other
-// readings.
+// closings writes closed_at for each terminal status whose records say when the delivery closed. Among several
+// candidates, a field named after the status wins, and then the shortest median delay. closings returns the readings
+// (the time fields) that it has not used.
 func (w *writer) closings(readings []*timeReading) []*timeReading {
 	p, err := codecs.ParseProfile([]byte(w.profile("")))
 	if err != nil {
-		return readings // the replay reports it
+		return readings // Sample.replay reports the error
 	}
 	reports, live := w.sample.reports(w.roles, p.Lifecycle())
 	var entries []string
@@ -66,11 +69,12 @@ func (w *writer) closings(readings []*timeReading) []*timeReading {
 	return others
 }
 
-// doubtClosing asks about the closing time of a status, unless its name and the sample agree. It also asks about
-// the other candidates.
+// doubtClosing writes questions about c, the chosen closing time of a status. If the delays suggest a local time that
+// was read as UTC, it asks about the field and the time zone. Otherwise it asks only if the field is not named after
+// the status. It also offers the other candidates that fit equally well.
 func (w *writer) doubtClosing(status string, c *closingCandidate, all []*closingCandidate) {
 	const question = "Is it the time at which a delivery became %s%s? If not, remove %[1]s from closed_at."
-	if c.delays[0] > time.Hour-5*time.Minute || 2*c.overtaken > len(c.delays) { // as a local time that is taken for UTC would be
+	if c.delays[0] > time.Hour-5*time.Minute || 2*c.overtaken > len(c.delays) { // signs of a wrong zone
 		w.ask(question, status, ", and in the right time zone")
 	} else if !c.named {
 		w.ask(question, status, "")
@@ -83,8 +87,9 @@ func (w *writer) doubtClosing(status string, c *closingCandidate, all []*closing
 	}
 }
 
-// reports returns, by terminal status, the rows of each delivery up to its first with that status. It also returns the
-// live rows.
+// reports returns, for each terminal status, the deliveries that reached the status. Each delivery is a list of row
+// indexes that ends with the delivery's first row in that status. live has the indexes of all rows whose status is not
+// terminal.
 func (s *Sample) reports(r *roles, l *codecs.Lifecycle) (reports map[string][][]int, live []int) {
 	reports = map[string][][]int{}
 	for _, id := range slices.Sorted(maps.Keys(r.groups)) {
@@ -101,8 +106,10 @@ func (s *Sample) reports(r *roles, l *codecs.Lifecycle) (reports map[string][][]
 	return reports, live
 }
 
-// closingOf returns x as the closing time of a status, or nil. A closing time first appears in the record that reports
-// the status, and lies before that report.
+// closingOf returns x as a candidate for the closing time of a status, or nil if x does not behave like a closing time.
+// The value of a closing time first appears in the record that reports the status, and is earlier than the event time
+// of that record. A field that is not named after the status must have such a new value in at least half of the
+// deliveries.
 func (s *Sample) closingOf(r *roles, x *timeReading, status string, reports [][]int, live []int) *closingCandidate {
 	undated := r.time.field == nil && s.rows[reports[0][0]].sent == 0
 	isScheduled := best(vocabulary().promise, x.words()) != 0 || isNative(x.field, "starts_at")
@@ -115,7 +122,9 @@ func (s *Sample) closingOf(r *roles, x *timeReading, status string, reports [][]
 	c := &closingCandidate{timeReading: x, own: countSet(whileLive) == 0 || x.inList}
 	namedLikeStatus := strings.Contains(x.words(), words(status)) || end.terminal && step == end
 	c.named = countSet(whileLive) == 0 && namedLikeStatus
-	// Without earlier records of its delivery, only the name or the live records of others show that a value is new.
+	// If the report is the first record of its delivery, no earlier record shows that the value is new. The value then
+	// counts only if the field is named after the status, or if the live records of other deliveries show that the
+	// field belongs to the closing (see own).
 	newAlone := c.named || c.own && len(live) > 0
 	reports, later := reports[:min(len(reports), maxProbed)], 0
 	for _, rows := range reports {

@@ -16,7 +16,7 @@ import (
 
 // place is the location of a value in a record.
 type place struct {
-	root   string // such as $header, "" in the event
+	root   string // such as $header; "" for a value in the event
 	names  []string
 	inList bool
 	outer  bool
@@ -34,7 +34,8 @@ func (p place) path() string {
 	return p.root + "." + codecs.JoinPath(p.names...)
 }
 
-// collect appends the scalar values in v to a row's values.
+// collect appends the scalar values in v to a row's values. Of a list, only one element is collected (see
+// [Sample.newest]), and its path has the index -1: scans.-1.status.
 func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	v = unquoted(v)
 	switch {
@@ -56,7 +57,7 @@ func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	}
 }
 
-// unquoted returns the JSON that v holds if it is such a string, and else v.
+// unquoted returns the parsed content of v if v is a string that holds a JSON object or array. Otherwise it returns v.
 func unquoted(v gjson.Result) gjson.Result {
 	if v.Type == gjson.String && strings.IndexAny(v.Str, "{[") == 0 && json.Valid([]byte(v.Str)) {
 		return gjson.Parse(v.Str)
@@ -64,7 +65,9 @@ func unquoted(v gjson.Result) gjson.Result {
 	return v
 }
 
-// newest returns the element of a list with the latest time, or the last one if they have no times.
+// newest returns the element of a list that has the latest time, or the last element if no element has a time. It
+// counts in s.lists at which end of the list that element was. The list at the path s.each is an exception: each
+// element becomes a row, so newest returns the element s.nth.
 func (s *Sample) newest(elements gjson.Result, path string) (newest gjson.Result) {
 	if all := elements.Array(); path == s.each && len(all) > 0 {
 		s.size = len(all)
@@ -115,7 +118,7 @@ func (s *Sample) timeIn(element gjson.Result) (at int64) {
 func (s *Sample) collectRecord(record *samples.Record, r *row) {
 	text := func(b []byte, at place) {
 		v := gjson.Result{Type: gjson.String, Str: string(b)}
-		if bytes.IndexAny(b, `{"`) == 0 && json.Valid(b) { // as a converter writes it
+		if bytes.IndexAny(b, `{"`) == 0 && json.Valid(b) { // as Kafka Connect's JSON converter writes it
 			v = gjson.ParseBytes(b)
 			if v.Get("payload").Exists() {
 				v = v.Get("payload")
@@ -157,7 +160,8 @@ func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
 	*to = append(*to, value{f, text, kind})
 }
 
-// noteNull remembers a column for soft deletes, which may be null in all rows of a sample.
+// noteNull remembers a null field whose name suggests a soft delete, such as deleted_at. Such a column may be null in
+// every row of the sample, and would otherwise be unknown.
 func (s *Sample) noteNull(at place) {
 	if len(at.names) == 0 || len(s.seenNull) == maxFields || s.seenNull[at.path()] {
 		return
@@ -169,7 +173,8 @@ func (s *Sample) noteNull(at place) {
 }
 
 func newField(at place, index int) *field {
-	// Indexes and the types of MongoDB and DynamoDB, such as $oid and S, name nothing.
+	// List indexes and the type tags of MongoDB and DynamoDB, such as $oid and S, say nothing about the meaning of a
+	// field. The name of the field is therefore taken from the rest of the path.
 	names := slices.DeleteFunc(slices.Clone(at.names), func(name string) bool { return name == "-1" || name[0] == '$' })
 	if isTypeTag(at.path()) && len(names) > 0 {
 		names = names[:len(names)-1]
@@ -196,5 +201,5 @@ func (p place) isWritable() bool {
 	return !slices.Contains(p.names, "") && len(p.path()) <= maxValue && !strings.ContainsFunc(p.path(), isUnwritable)
 }
 
-// isUnwritable reports whether a path cannot have r.
+// isUnwritable reports whether the character r is not allowed in a path of a profile.
 func isUnwritable(r rune) bool { return unicode.IsControl(r) || r == utf8.RuneError || r == '\u00a0' }

@@ -1,15 +1,28 @@
-// Package proposal infers a profile from sample events.
+// Package proposal infers a profile from sample events. A profile tells the decoder which fields of a record hold the
+// delivery ID, the status and the times, and which statuses end a delivery.
 //
-// A [Sample] (sample.go) has the values of every field (fields.go) of the events, their envelopes and their records.
-// collect.go and envelopes.go find those values.
-// roles.go and times.go pick the delivery ID, status and event time by how the values behave: a status has few
-// values and changes within a delivery, and time advances. parts.go finds IDs and statuses of two fields,
-// filters.go the records that are no status changes, and statuses.go which statuses end a delivery.
-// changes.go finds what a change stream holds, and removals.go the records that remove a delivery.
-// attributes.go finds the attributes. readings.go finds how the other times can be read, and closings.go and
-// schedule.go which of them are the closing, the promise and the start; promises.go counts the sample with each.
+// The package uses these terms:
 //
-// The vocabulary in words.go only suggests. write.go writes each decision with its evidence, or with a question,
-// and replay.go counts the sample with the result. given.go keeps the paths of a profile that answers those questions,
-// and doubts.go asks about paths.
+//   - A field is a path in the records. A row is one event of the sample, with the values of its fields.
+//   - A role is what a field means to the profile, such as the delivery ID, the status or the event time.
+//   - A reading is one way to interpret a field as a time, for example as an instant, a whole day or a time slot.
+//   - A stage is the step of a delivery that the words of a status suggest, such as PICKED_UP for "collected".
+//   - A question is a comment in the proposed profile that starts with "?". The user answers by editing the profile.
+//   - The given profile is such an edited profile, which the user passes to the next run with --profile.
+//
+// A [Sample] (sample.go) holds the values of every field (fields.go) of the events, their envelopes and their records.
+// collect.go and envelopes.go extract the values. The decisions follow:
+//
+//   - roles.go and times.go pick the delivery ID, the status and the event time by how the values behave: a status has
+//     few values and changes within a delivery, and the event time advances.
+//   - parts.go finds IDs and statuses that consist of two fields.
+//   - filters.go finds the records that are not status changes, and statuses.go the statuses that end a delivery.
+//   - changes.go finds the kind of table behind a change stream, and removals.go the records that remove a delivery.
+//   - attributes.go finds the attributes.
+//   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the
+//     closing time, the promise and the start. promises.go counts the sample with each candidate for the promise.
+//
+// The field names and status names in words.go only suggest a decision. write.go writes each decision with its evidence
+// or with a question, and replay.go counts the sample with the resulting profile. doubts.go asks about paths, and
+// given.go keeps the paths of the given profile.
 package proposal

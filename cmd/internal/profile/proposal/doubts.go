@@ -8,8 +8,9 @@ import (
 	"time"
 )
 
-// keepPlausible removes the alternatives to the required fields that behave unlike such a field, or would count the
-// same.
+// keepPlausible prunes the alternatives to the delivery ID, the status and the event time, because each alternative
+// becomes a question to the user. An alternative is dropped if its values do not behave as the role requires. An
+// alternative is also dropped if it would give the same counts as the chosen field.
 func (r *roles) keepPlausible(s *Sample) {
 	r.delivery.others = slices.DeleteFunc(r.delivery.others, func(f *field) bool { return !r.mayBeID(s, f) })
 	r.status.others = slices.DeleteFunc(r.status.others, func(f *field) bool { return !r.mayBeOtherStatus(s, f) })
@@ -59,7 +60,8 @@ func (r *roles) mayBeOtherTime(s *Sample, f *field) bool {
 	return false
 }
 
-// askPath asks a question whose answer may be another path for a key.
+// askPath writes a question whose answer may be another path for a key of the profile. Other decisions depend on the
+// ID, the status and the event time, so a question about these keys also tells the user to run the command again.
 func (w *writer) askPath(key, format string, args ...any) {
 	question := fmt.Sprintf(format, args...)
 	if key == keyID || key == keyStatus || key == keyTime {
@@ -71,7 +73,8 @@ func (w *writer) askPath(key, format string, args ...any) {
 	w.ask("%s", question)
 }
 
-// askAlternatives asks about a choice that is a guess, and about the other fields that may be right.
+// askAlternatives writes a question if the field for a key is only a guess, and a question for each other field that
+// may be the right one.
 func (w *writer) askAlternatives(key string, c choice) {
 	if c.unsure {
 		w.askPath(key, "No field clearly holds %s, so this is a guess. The fields are %s%s. If the guess is wrong, set another path.", key, w.sample.names(), w.sample.exportHint())
@@ -85,7 +88,8 @@ func (w *writer) askAlternatives(key string, c choice) {
 	}
 }
 
-// doubtID asks whether the chosen ID is that of one delivery.
+// doubtID writes a question if the chosen ID may identify something other than a delivery, such as an order or an
+// event. repeats says that at least one ID occurs in several events.
 func (w *writer) doubtID(repeats bool) {
 	switch r := w.roles; {
 	case r.delivery.given:
@@ -100,8 +104,8 @@ func (w *writer) doubtID(repeats bool) {
 
 var questionLine = regexp.MustCompile(`(?m)^ *# \? (.*)\n`)
 
-// withFirstQuestions returns text with only the questions about the ID and the status, if there are any. The other
-// questions may be meaningless until those are answered.
+// withFirstQuestions removes all other questions from text if there is a question about the ID or the status. The other
+// questions may be meaningless until the ID and the status are settled.
 func (w *writer) withFirstQuestions(text string) string {
 	if len(w.first) == 0 {
 		return text

@@ -9,8 +9,9 @@ import (
 	"deliverystat/internal/changeevent"
 )
 
-// unwrap removes the envelopes that the decoder removes before it applies a profile: JSON in a string,
-// Connect, CloudEvents and change events. It collects their fields in r, and returns the events.
+// unwrap removes the envelopes that the decoder removes before it applies a profile: JSON in a string, Kafka Connect's
+// schema and payload, CloudEvents, outbox rows and change events. unwrap collects the fields of the envelopes in r, and
+// returns the events inside.
 func (s *Sample) unwrap(text []byte, r *row) (events []gjson.Result) {
 	if len(text) > 5 && text[0] == 0 { // the frame of a schema registry
 		text = text[5:]

@@ -18,19 +18,19 @@ type value struct {
 
 // field is a path in the events, with statistics of its values.
 type field struct {
-	index  int // in the sample
+	index  int // the order of discovery, by which the values of a row are sorted
 	path   string
-	also   []string // the paths at which other records have it
-	name   string   // last name of the path, as words
-	parent string   // the name before it, as words
+	also   []string // other paths whose values were merged into this field
+	name   string   // the last name in the path, in the form of [words]: "_order_id_"
+	parent string   // the name before the last, in the same form
 	inList bool
-	outer  bool // it is not in the event, but in its envelope or record
+	outer  bool // the field is in the envelope, the key, a header or the topic, and not in the event
 
-	previous bool // it is in the previous row of an unknown envelope
+	previous bool // the field is in an object such as before or old_image, which holds a row's former values
 
-	fallback *field // the last of also, if the records with this field have that one too
+	fallback *field // a coarser status that fills in where this field is absent; see roles.fallBack
 
-	n       int            // records that have it
+	n       int            // rows that have the field
 	values  map[string]int // frequencies, of up to maxValues values
 	order   []string       // the values in order of first appearance
 	numbers int            // values that are numbers
@@ -43,10 +43,11 @@ func (f *field) words() string { return f.parent + f.name[1:] }
 // onlyTextsAndNumbers reports whether f has no value of another kind, such as a boolean.
 func (f *field) onlyTextsAndNumbers() bool { return f.texts+f.numbers == f.n }
 
-// isOneOf reports whether f is among some fields, which may be nil.
+// isOneOf reports whether f is among the fields. The list may contain nil.
 func (f *field) isOneOf(fields ...*field) bool { return slices.Contains(fields, f) }
 
-// score returns the score of the name of f. A name such as id or no is qualified by its parent.
+// score returns how strongly the name of f suggests the role that the hints describe. A generic name such as id says
+// little, so the parent's name is tried with it: customer.id is scored as customer_id.
 func (f *field) score(hints []hint) float64 {
 	plain := best(hints, f.name)
 	qualified := best(hints, strings.TrimSuffix(f.parent, "_")+f.name)
@@ -80,17 +81,18 @@ func (f *field) add(v *value) {
 type row struct {
 	values []value        // in the order of the fields
 	sent   int64          // the commit time, or else the record timestamp; 0 if there is none
-	op     changeevent.Op // Invalid unless it is the change of a row that is not in an outbox
+	op     changeevent.Op // Invalid if the event is not a change event, or comes from an outbox table
 	sparse bool           // a change that has only some columns
 	blind  bool           // an update that has the whole row, but not the previous one
 
 	key       string // of the record
-	before    string // the previous row of an update, if the tool may invent its values
+	before    string // the row before an update, if the connector may make up unchanged columns
 	published int64  // if sent is a commit time: the record timestamp, or else the connector's time
-	afterGap  bool   // records before it may not have been examined
+	afterGap  bool   // an earlier record was left out, because the sample was full
 }
 
-// count sorts the values, and adds them to their fields. Of a repeated member, the last counts, as in the decoder.
+// count sorts the values of r, and adds them to the statistics of their fields. If a JSON object repeats a member, the
+// last value counts, as in the decoder.
 func (r *row) count() {
 	slices.Reverse(r.values)
 	slices.SortStableFunc(r.values, func(a, b value) int { return byField(a, b.field) })
@@ -128,7 +130,7 @@ func (r *row) firstText(fields []*field) string {
 	return ""
 }
 
-// json returns the value of f, which may be nil, as JSON.
+// json returns the value of f as JSON. It returns null if f is nil, or if the row lacks f.
 func (r *row) json(f *field) []byte {
 	if f != nil {
 		if v, ok := r.at(f); ok && v.kind == gjson.String {

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// filter is an entry of only or except.
+// filter is an entry of the profile's key only or except. With only, a record is ignored unless the field has a listed
+// value. With except, a record is ignored if the field has a listed value.
 type filter struct {
 	*field
 	except bool
@@ -15,13 +16,14 @@ type filter struct {
 	why    string
 	unsure bool
 
-	promise *field // a time ahead that the ignored records state
+	promise *field // a future time in ignored records without a status; may be a promise that is lost
 }
 
 func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.field)) == f.except }
 
-// narrow removes the records that are not status changes, and returns the roles in the rest. They are found
-// again after each filter, because other records distort the evidence.
+// narrow drops the rows that are not status changes. It returns the filters that ignore such records, and the roles
+// (which field is the ID, the status and so on) in the remaining rows. The roles are chosen again after each filter,
+// because the dropped rows have distorted the evidence.
 func (s *Sample) narrow() (r *roles, filters []filter) {
 	s.correctCommits()
 	r = s.findRoles()
@@ -30,6 +32,7 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		r = s.findRoles()
 	}
 	if r.found() && r.namesSeveral(s) {
+		// The sample has only one element of each list so far. Collect it again, with a row for each element.
 		all := &Sample{given: s.given, each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
 		for i := range s.examined {
 			all.Add(&s.examined[i])
@@ -59,7 +62,8 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		r, filters = s.findRoles(), append(filters, *f)
 	}
 	apply(s.otherTables)
-	// These two precede the other filters, which would ignore deletes, and leave gaps between the versions of a row.
+	// dropInvented and dropRemovals must run before the remaining filters. Those filters would discard the deletes that
+	// dropRemovals looks for, and the intermediate versions of a row that dropInvented compares.
 	if r.found() {
 		s.invented = s.dropInvented(r)
 		droppedRemovals := s.dropRemovals(r)
@@ -73,7 +77,8 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 	return r, filters
 }
 
-// namesSeveral reports whether each element of a list names a delivery. A given path may select one element instead.
+// namesSeveral reports whether the delivery ID is in a list, so that one record can name several deliveries. A path
+// from the user's profile, such as parcels.0.id, may select a single element instead.
 func (r *roles) namesSeveral(s *Sample) bool {
 	if !r.delivery.inList {
 		return false
@@ -81,8 +86,8 @@ func (r *roles) namesSeveral(s *Sample) bool {
 	return !r.delivery.given || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1")
 }
 
-// repeatsKey reports whether the chosen list only repeats the record key and a column, as CockroachDB's key_in_value
-// does.
+// repeatsKey reports whether the list that was chosen as the delivery ID only repeats the record key and a column.
+// CockroachDB's option key_in_value adds such a list. The column is then the better ID.
 func (r *roles) repeatsKey(s *Sample) bool {
 	isColumn := func(f *field) bool { return !f.inList && !f.outer }
 	return !r.delivery.given && s.isKeyedBy(r.delivery.field) && slices.ContainsFunc(s.copiesOf(r.delivery.field), isColumn)
@@ -90,7 +95,8 @@ func (r *roles) repeatsKey(s *Sample) bool {
 
 func (r *roles) found() bool { return r.status.field != nil && r.delivery.field != nil }
 
-// kinds returns the fields with few values whose names match hints.
+// kinds returns the text fields that may tell kinds of records apart, such as event_type: they have few values, and
+// their names match the hints.
 func (s *Sample) kinds(r *roles, hints []hint) []*field {
 	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
 		if best(hints, f.name) == 0 || f == r.status.field || f.inList {
@@ -105,7 +111,7 @@ func (s *Sample) kinds(r *roles, hints []hint) []*field {
 	})
 }
 
-// determines reports whether each value of a comes with one value of b.
+// determines reports whether all rows with the same value of a also have the same value of b.
 func (s *Sample) determines(a, b *field) bool {
 	seen := map[string]string{}
 	return !slices.ContainsFunc(s.rows, func(r row) bool {
@@ -115,8 +121,8 @@ func (s *Sample) determines(a, b *field) bool {
 	})
 }
 
-// otherTables keeps the table that is named after deliveries. The shortest such name leaves out
-// delivery_items.
+// otherTables returns a filter for a sample that mixes several tables, or nil. The filter keeps the table whose name
+// suggests deliveries. Among several such tables, the shortest name wins: deliveries rather than delivery_items.
 func (s *Sample) otherTables(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().table) {
 		named := slices.DeleteFunc(slices.Clone(f.order), func(name string) bool {
@@ -131,10 +137,16 @@ func (s *Sample) otherTables(r *roles) *filter {
 	return nil
 }
 
-// otherKinds drops the kinds of records that do not change a status. If one kind has all changes, the filter keeps
-// only that kind, so that a kind which is added later cannot repeat an old status.
+// otherKinds returns a filter that ignores the kinds of records that do not change a status, such as the event_type
+// location_updated. It returns nil if there is no such kind.
+//
+// If one remaining kind has all status changes, the filter uses only instead of except. A kind that the producer adds
+// later is then ignored too, and cannot bring back an old status. The filter stays with except if a question is open,
+// or if some records remove their delivery.
 func (s *Sample) otherKinds(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().kind) {
+		// For each kind, count the rows that name a delivery, that state a status, that repeat the delivery's previous
+		// status, and that change the status.
 		const named, stated, repeated, changed = 0, 1, 2, 3
 		counts := map[string]*[4]int{"": {}}
 		for _, kind := range f.order {
@@ -165,7 +177,7 @@ func (s *Sample) otherKinds(r *roles) *filter {
 			isOfKind := func(one *row) bool { return one.text(f) == kind }
 			switch {
 			case mostlyRepeats && !isNoise(kind) && s.statedBy(r, isOfKind) != nil:
-				kept = append(kept, kind) // it repeats the status to state or revise a promise
+				kept = append(kept, kind) // these records state or revise a promised time
 				continue
 			case n[named] == 0, n[stated] == 0 && isNoise(kind), n[repeated] >= 2 && 10*n[changed] < n[repeated]:
 			case n[stated] == 0:
@@ -192,13 +204,17 @@ func (s *Sample) otherKinds(r *roles) *filter {
 	return nil
 }
 
+// isNoise reports whether a name suggests a record that is not a step of a delivery, such as a GPS ping or a rating.
 func isNoise(name string) bool {
 	return vocabulary().noise.MatchString(words(name)) && !strings.Contains(words(name), "_arriv")
 }
 
-// otherStatuses drops the records without a status, and the values that are no steps: those that recur, have no
-// fixed place among the others, or are named like pings. It proposes except, not only, so that a status missing
-// from the sample is not ignored silently.
+// otherStatuses returns a filter that ignores the records without a status, and the status values that are not steps of
+// a delivery. A built-in status is never ignored. Another value is ignored if it is named like a ping or a rating. A
+// value with a vague name, such as UPDATED, is also ignored if deliveries enter it repeatedly, or if it has no fixed
+// place in the order of the statuses.
+//
+// The filter uses except rather than only, so that a status which the sample lacks is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
 	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery? If not, remove them from the list, and add them to the lifecycle."}
 	all := s.statusesOf(r)
@@ -219,7 +235,7 @@ func (s *Sample) otherStatuses(r *roles) *filter {
 	return found
 }
 
-// withoutID drops the records that name no delivery.
+// withoutID returns a filter that ignores the records without a delivery ID, or nil.
 func (s *Sample) withoutID(r *roles) *filter {
 	if r.delivery.n == len(s.rows) || r.delivery.also != nil {
 		return nil

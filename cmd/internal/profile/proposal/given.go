@@ -22,7 +22,8 @@ const (
 // rerun ends each question whose answer changes other decisions.
 const rerun = "Then run profile propose again, with --profile and this file."
 
-// given is the section event of the profile that a proposal starts from, by key.
+// given holds the section event of the given profile, by key. The given profile is the file that the user passes with
+// --profile, usually an earlier proposal with corrected paths. The new proposal keeps those paths.
 type given map[string]yaml.Node
 
 // Keep makes the proposal keep the paths in the section event of a profile, which may be incomplete.
@@ -58,8 +59,10 @@ func (g given) hasParts(key string) bool { return g[key].Kind == yaml.MappingNod
 // text returns the value of a key on one line.
 func (g given) text(key string) string { return flow(new(g[key])) }
 
-// settings returns t with the given zone and order of dates in place of the inferred ones. The name of a zone also
-// replaces a proven offset, because only a name covers daylight saving time.
+// settings returns t with the zone and the order of dates of the given profile in place of the inferred settings. The
+// given zone applies only to times that need a zone. If the sample has proved an offset, only a zone name such as
+// Europe/Berlin replaces that offset, because only a name covers daylight saving time. The given order of dates applies
+// only if the sample fits both orders.
 func (g given) settings(t timeFormat) timeFormat {
 	zone := g["zone"].Value
 	givenIsBetter := !t.proven || strings.Contains(zone, "/")
@@ -88,8 +91,9 @@ func (s *Sample) givenFields(key string) (fields []*field) {
 	return fields
 }
 
-// givenField returns one field with the values that the given profile reads for a key, or nil. Of a joined status, it
-// returns the first part, because the other parts only change the meaning of some statuses.
+// givenField returns one field with the values that the given profile reads for a key, or nil if the sample has no such
+// values. Alternative paths are merged into the first field, and the parts of a join are concatenated. For a joined
+// status, givenField returns only the first part, because the other parts only change the meaning of some statuses.
 func (s *Sample) givenField(key string) *field {
 	fields := s.givenFields(key)
 	switch {
@@ -105,7 +109,8 @@ func (s *Sample) givenField(key string) *field {
 	return fields[0]
 }
 
-// concatenate derives a field from the values of several, with the name of the last.
+// concatenate derives a field that joins the values of the parts, and has the path and the name of the last part. It
+// returns nil if no row has all parts.
 func (s *Sample) concatenate(parts []*field) *field {
 	f := s.derive(func(one *row) string {
 		var texts []string
@@ -125,7 +130,8 @@ func (s *Sample) concatenate(parts []*field) *field {
 	return f
 }
 
-// checkGiven returns an error if the sample lacks a field on which the other decisions depend.
+// checkGiven returns an error if the given profile names a path for the ID, the status or the event time that the
+// sample lacks. Of alternative paths, one is enough. Of a join, all parts are needed.
 func (s *Sample) checkGiven() error {
 	for _, key := range []string{keyID, keyStatus, keyTime} {
 		found := len(s.givenFields(key))
@@ -138,14 +144,15 @@ func (s *Sample) checkGiven() error {
 	return nil
 }
 
-// keep writes an optional key. If the given profile has another value than derive writes, the given value replaces all
-// that derive has written. Otherwise the evidence and the questions stay.
+// keep writes an optional key. It first calls derive, which writes the inferred value with its evidence and questions.
+// That text stays if the given profile lacks the key or has the same value. A different given value replaces the text.
+// If the given value is invalid in the new profile, the inferred text stays, and a question says so.
 func (w *writer) keep(key string, derive func()) {
 	s, before, format := w.sample, w.String(), w.format
 	w.written = append(w.written, key)
 	derive()
 	var derived given
-	_ = yaml.Unmarshal([]byte(w.String()[len(before):]), &derived) // the replay reports invalid YAML
+	_ = yaml.Unmarshal([]byte(w.String()[len(before):]), &derived) // Sample.replay reports invalid YAML
 	if !s.given.has(key) || derived.text(key) == s.given.text(key) {
 		return
 	}
@@ -171,7 +178,8 @@ func (w *writer) keep(key string, derive func()) {
 
 func otherTimeKeys() []string { return []string{"closed_at", "promised_by", "starts_at"} }
 
-// keepRest writes the given optional keys that a built-in profile would otherwise decide.
+// keepRest copies the optional keys of the given profile for which keep has not been called. That happens if the
+// proposal extends a built-in profile, whose paths would otherwise replace the user's paths.
 func (w *writer) keepRest() {
 	for _, key := range append([]string{"event_id", "sequence", "order_id", "store_id", "region", "service"}, otherTimeKeys()...) {
 		if !slices.Contains(w.written, key) {

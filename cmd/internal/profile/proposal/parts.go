@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// joinID looks for a field that distinguishes deliveries with the same ID. The evidence is an ID that has the
-// initial status several times, once with each value of the field.
+// joinID looks for a second field that tells apart deliveries with the same ID. For example, two carriers both use the
+// tracking number 123, so the sample has CREATED twice for 123: once with carrier A, and once with carrier B. With
+// enough such evidence, joinID sets r.idPart and groups the rows by both fields.
 func (r *roles) joinID(s *Sample) {
 	if r.delivery.given {
 		return
@@ -22,8 +23,10 @@ func (r *roles) joinID(s *Sample) {
 		if len(first) == 0 || !r.mayBeIDPart(f) {
 			continue
 		}
-		// The later events must have the same values, which excludes a field that differs in each event, and a kind of
-		// record that only repeats the first status.
+		// split counts the additional starts: initial statuses of one ID that differ in both f and the time. together
+		// counts the other events whose value of f matches a start, and apart counts the rest. Most events must match a
+		// start. That excludes a field that differs in each event, and a kind of record that only repeats the initial
+		// status.
 		split, together, apart, continued := 0, 0, 0, map[string]bool{}
 		for _, rows := range r.groups {
 			starts, times := map[string]bool{}, map[string]bool{} // a duplicate has the same time
@@ -60,8 +63,9 @@ func (r *roles) joinID(s *Sample) {
 	r.sortByTime(s)
 }
 
-// mayBeIDPart reports whether f has few values, is as common as the ID, and has no other role. Outside the event,
-// only the topic, a part of the key, or a field that is named like a carrier qualifies.
+// mayBeIDPart reports whether f could be the second part of the delivery ID: f has few values, is in as many rows as
+// the ID, and is neither the status nor the event time. Outside the event, only the topic, a part of the key, or a
+// field that is named like a carrier qualifies.
 func (r *roles) mayBeIDPart(f *field) bool {
 	if len(f.values) > fewValues || f.n < r.delivery.n || f.inList {
 		return false
@@ -90,8 +94,8 @@ func (r *roles) fallBack(s *Sample) {
 		if keepsChosen || coarse.also != nil {
 			continue
 		}
-		// Where the fine status is absent, the coarse one has to change: otherwise those records are pings, and would
-		// undo a step.
+		// In most records without the fine status, the coarse status must have changed. Otherwise those records are
+		// only pings, and their coarse status would undo the step that the fine status last reported.
 		news, total := s.news(r, coarse, func(one *row) bool { return one.text(fine) == "" && one.text(coarse) != "" })
 		if 2*len(news) <= total || slices.ContainsFunc(s.rows, func(one row) bool { return one.text(fine) != "" && one.text(coarse) == "" }) {
 			continue
@@ -116,7 +120,9 @@ func hasSuccess(f *field) bool {
 	return slices.ContainsFunc(f.order, func(text string) bool { return stageOf(text).succeeds() })
 }
 
-// hiddenEnd returns a question if a coarse status ends deliveries whose fine status does not, or "".
+// hiddenEnd returns a question if a record has a terminal coarse status and a live fine status (see [roles.fallBack]),
+// such as a cancelled order whose shipment is in transit. The fine status counts, so the delivery would stay live. If
+// there is no such record, hiddenEnd returns "".
 func (r *roles) hiddenEnd(s *Sample) string {
 	for i := 0; r.status.fallback != nil && i < len(s.rows); i++ {
 		fine, coarse := s.rows[i].text(r.status.field), s.rows[i].text(r.status.fallback)
@@ -129,8 +135,12 @@ func (r *roles) hiddenEnd(s *Sample) string {
 	return ""
 }
 
-// joinStatus looks for a second field that changes the outcome: one that says whether a delivery has failed, or
-// is on its way back. The evidence for the latter is that deliveries repeat their statuses once it changes.
+// joinStatus looks for a second field that changes the meaning of the status, because the field says that a delivery
+// has failed or is on its way back. For example, DELIVERED with result: failed means FAILED, and DELIVERED with
+// is_return: true means RETURNED.
+//
+// The field's name and values suggest such a meaning. The sample proves a return if deliveries go back to an earlier
+// status when the field changes (see [roles.restarts]). Without that proof, the join is written with a question.
 func (r *roles) joinStatus(s *Sample) {
 	r.sent = r.status.field
 	n, statuses := vocabulary(), s.statusesOf(r)
@@ -181,7 +191,8 @@ func (r *roles) joinStatus(s *Sample) {
 	}
 }
 
-// restarts counts the deliveries that go back to an earlier status in the event in which f first changes.
+// restarts counts the deliveries that go back to an earlier status in the event in which f first changes. A delivery
+// counts only if f does not change again.
 func (r *roles) restarts(s *Sample, f *field) (n int) {
 	for _, rows := range r.groups {
 		status := func(i int) string { return s.rows[i].text(r.status.field) }

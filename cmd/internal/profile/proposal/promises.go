@@ -10,12 +10,13 @@ import (
 )
 
 const (
-	// minEvidence is how many deliveries it takes to support or refute a name.
+	// minEvidence is how many deliveries it takes to confirm or refute what the name of a field suggests.
 	minEvidence = 3
-	// significant is the least difference between two times of a record that is not that of two clocks.
+	// significant is the smallest difference between two times that matters. A smaller difference may only be the skew
+	// between two clocks.
 	significant = time.Minute
-	// promiseWord is the score of a name that says promise, and not only deadline. creationWord is the score of a
-	// name for the time at which the order was created.
+	// promiseWord and creationWord are scores of field names in vocabulary().promise. promiseWord is for an explicit
+	// name such as promised_at; deadline and due score less. creationWord is for a name such as created_at.
 	promiseWord, creationWord = 1.5, -2.0
 	// maxAlternatives bounds the questions about one choice.
 	maxAlternatives = 3
@@ -23,11 +24,12 @@ const (
 	maxMeasured = 30
 )
 
-// promise is a reading that may be the promised time, with the result of counting the sample with it.
+// promise is a candidate for the promised time: one way to read a time field, with the result of counting the sample
+// with that time as promised_by.
 type promise struct {
 	*timeReading
-	value string  // in the profile
-	named float64 // what its name says
+	value string  // the value of promised_by in the profile
+	named float64 // the score of the field's name: positive suggests a promise, negative another time
 
 	// Numbers of deliveries.
 	stated  int // that have the time
@@ -37,17 +39,18 @@ type promise struct {
 	met     int // that succeeded in time
 
 	// Numbers of judged deliveries, by their last live status.
-	byLastStep map[string]int // all of them
-	lateAfter  map[string]int // those that entered that status in time, and closed late
+	byLastStep map[string]int // all judged deliveries
+	lateAfter  map[string]int // deliveries that entered that status in time, but closed late
 
-	distance time.Duration // median, from the closing
-	far      bool          // that is many times as long as a delivery takes
+	distance time.Duration // the median distance between the first promise and the closing
+	far      bool          // distance exceeds five times a delivery's median duration, plus a day
 
-	atMidnight *promise // the same field as a time, if the sample supports that beside the day
+	atMidnight *promise // the rival reading in which 00:00 is the deadline itself, and not the whole day
 }
 
-// refuted reports whether the sample rules p out: no delivery meets p, or p is only known afterwards and is not named
-// like a promise.
+// refuted reports whether the sample rules p out, which takes minEvidence judged deliveries. p is ruled out if no
+// delivery meets p. Unless p is named like a promise, p is also ruled out if the time never lay in the future when it
+// first appeared.
 func (p *promise) refuted() bool {
 	onlyKnownAfterwards := p.ahead == 0 && p.named <= 0
 	return p.judged >= minEvidence && (p.met == 0 || onlyKnownAfterwards)
@@ -62,7 +65,9 @@ func (p *promise) plausible() bool {
 // supported reports whether p is plausible, and most deliveries meet it.
 func (p *promise) supported() bool { return p.plausible() && 2*p.met >= p.judged }
 
-// possible reports whether the name or the sample speaks for p, and neither rules it out.
+// possible reports whether p can be offered as the promise. The field promised_by always can. A field that is named
+// like a promise can unless the sample refutes it. Any other field must be plausible, and not named like a time of
+// creation.
 func (p *promise) possible() bool {
 	byName := p.named > 0 && !p.refuted()
 	bySample := p.named > creationWord && p.plausible()
@@ -71,8 +76,12 @@ func (p *promise) possible() bool {
 
 func (p *promise) native() bool { return isNative(p.field, "promised_by") }
 
-// compare orders the better choice first: by name, and then by evidence. Of two times with the same name, the later is
-// the end of a window. Of two without one, the nearer is more likely meant for the closing.
+// compare orders the better candidate first. The criteria are, in this order: possible, native, the score of the name,
+// and supported.
+//
+// In a tie between two fields that are named like a promise, the time that more deliveries meet wins, because the later
+// time is the end of a delivery window. In a tie between other fields, the less negative name wins, and then the time
+// nearer to the closings.
 func (p *promise) compare(other *promise) int {
 	first := func(is func(*promise) bool) int {
 		return map[bool]int{true: 1}[is(other)] - map[bool]int{true: 1}[is(p)]
@@ -84,7 +93,8 @@ func (p *promise) compare(other *promise) int {
 	return cmp.Or(byName, cmp.Compare(other.named, p.named), cmp.Compare(p.distance, other.distance))
 }
 
-// measure counts the sample with a reading as the promise.
+// measure counts the sample with x as the promise. value is x as written in the profile. After maxMeasured calls,
+// measure no longer counts, and the result has no deliveries.
 func (w *writer) measure(x *timeReading, value string) *promise {
 	p := &promise{timeReading: x, value: value, named: best(vocabulary().promise, x.words()), byLastStep: map[string]int{}, lateAfter: map[string]int{}}
 	w.measured++
@@ -133,7 +143,9 @@ func median(sorted []time.Duration) time.Duration {
 	return sorted[len(sorted)/2]
 }
 
-// measureField returns the readings of a time field that the sample leaves open.
+// measureField measures the ways in which the field of x can be read as a promise, and returns those that the sample
+// leaves open. A date can be joined with a time of day from another field. A time in a list can come from the first or
+// the last element. A time of 00:00 can stand for the whole day that begins then.
 func (w *writer) measureField(x *timeReading) (all []*promise) {
 	s, r := w.sample, w.roles
 	alone := true
@@ -147,7 +159,7 @@ func (w *writer) measureField(x *timeReading) (all []*promise) {
 	}
 	x.unread = unread
 	asDays, share := s.midnights(r, x)
-	if before, after, inList := strings.Cut(x.path, ".-1."); inList { // the stops of a tour are in no order of time
+	if before, after, inList := strings.Cut(x.path, ".-1."); inList { // either end of the list may hold the promise
 		if share == 1 {
 			x = asDays
 		}
@@ -167,13 +179,15 @@ func (w *writer) measureField(x *timeReading) (all []*promise) {
 	return append(all, plain) // some times fall on midnight by chance
 }
 
-// promises measures the readings. It returns those that deliveries keep, the best first, and an estimate, or nil.
+// promises measures the readings as promised times. kept has the candidates, the best first. A time that changes in
+// most deliveries with several events is not a candidate, unless its name explicitly says promise. estimate is the
+// first such changing time that mostly lay in the future, such as an ETA, or nil.
 func (w *writer) promises(readings []*timeReading) (kept []*promise, estimate *promise) {
 	changed, several := map[*timeReading]int{}, 0
 	for _, x := range readings {
 		changed[x], several = w.roles.changes(w.sample, x.field, nil)
 	}
-	// The likely ones come first, because a sample may have more times than are measured.
+	// Measure the likely candidates first, because a sample may have more than maxMeasured readings.
 	named := func(x *timeReading) float64 { return max(0, best(vocabulary().promise, x.words())) }
 	for _, x := range slices.SortedStableFunc(slices.Values(readings), func(a, b *timeReading) int { return cmp.Or(cmp.Compare(named(b), named(a)), changed[a]-changed[b]) }) {
 		if w.measured >= maxMeasured {

@@ -18,19 +18,22 @@ const (
 	asDateAndSlot = "{date: %s, slot: %s}"
 )
 
-// eventZone is the zone that stands for that of each event time.
+// eventZone is the value of the profile's key zone that reads a time without a zone in the UTC offset of its event
+// time.
 const eventZone = "$event"
 
-// maxProbed is how many values show the form of a field.
+// maxProbed is how many rows are decoded to find out how a field can be read.
 const maxProbed = 200
 
-// timeReading is one way to read a time other than the event time.
+// timeReading, or reading for short, is one way to read a time other than the event time. For example, the field due
+// can be read as an instant, as a whole day with {date: due}, or together with a time of day with {date: due, time:
+// due_hour}.
 type timeReading struct {
 	*field
-	clock  *field // with the time of day, if that has a field of its own
+	clock  *field // the separate field with the time of day, or nil
 	form   string
-	unread *field     // may have the time of day, but in no form that can be read
-	format timeFormat // the settings that it needs, and the event times do not
+	unread *field     // a field that is named like the time of day, but cannot be parsed
+	format timeFormat // the settings that this reading needs beyond those of the event time
 }
 
 // written returns the reading as the value of a key, given the paths of its fields.
@@ -41,8 +44,9 @@ func (x *timeReading) written(date, clock string) string {
 	return fmt.Sprintf(x.form, date, clock)
 }
 
-// words returns the names of its fields and of their parent as one name. That of a date does not speak for any time of
-// day.
+// words returns the name by which x is matched against the vocabulary: the names of the parent and of the fields,
+// joined. If the names of the date and the time of day do not belong together (see [isPair]), the date's name is left
+// out. Otherwise promised_date would make any time of day look like a promise.
 func (x *timeReading) words() string {
 	switch {
 	case x.clock == nil:
@@ -53,7 +57,7 @@ func (x *timeReading) words() string {
 	return x.clock.words()
 }
 
-// rowsWith returns the first rows that have f.
+// rowsWith returns the indexes of the first maxProbed rows that have f.
 func (s *Sample) rowsWith(f *field) (rows []int) {
 	for i := 0; i < len(s.rows) && len(rows) < maxProbed; i++ {
 		if s.rows[i].text(f) != "" {
@@ -63,7 +67,9 @@ func (s *Sample) rowsWith(f *field) (rows []int) {
 	return rows
 }
 
-// probe returns what a reading gives as the promise of these rows, with 0 for none, and whether most values are valid.
+// probe decodes the rows with x as the promised time, and returns one time for each row, or 0 for a row without a valid
+// time. valid reports whether more values were accepted than rejected. The settings of the event time take precedence
+// over t, because a profile has only one zone and one order of dates.
 func (s *Sample) probe(r *roles, x *timeReading, t timeFormat, rows []int) (times []int64, valid bool) {
 	t = timeFormat{zone: cmp.Or(r.times.zone, t.zone), dates: cmp.Or(r.times.dates, t.dates)}
 	key := t.lines() + x.form
@@ -76,14 +82,15 @@ func (s *Sample) probe(r *roles, x *timeReading, t timeFormat, rows []int) (time
 		times = append(times, out.Event.PromisedBy)
 		if out.Event.PromisedBy != 0 {
 			balance++
-		} else if out.Repairs != 0 { // an unset time is neither
+		} else if out.Repairs != 0 { // an unset time counts as neither accepted nor rejected
 			balance--
 		}
 	}
 	return times, balance > 0
 }
 
-// completeFormat finds the settings that a reading needs, and reports whether it then gives times near the event time.
+// completeFormat stores in x.format the zone and the order of dates that x needs. It returns false, and stores nothing,
+// unless the decoder accepts most values of x as promised times.
 func (s *Sample) completeFormat(r *roles, x *timeReading) bool {
 	rows, t := s.rowsWith(x.field), timeFormat{zone: "Z"}
 	if r.times.dates == "" && slices.ContainsFunc(x.order, yearLast.MatchString) {
@@ -108,7 +115,7 @@ func (s *Sample) completeFormat(r *roles, x *timeReading) bool {
 	case slices.Equal(inUTC, elsewhere):
 		t.zone = ""
 	case len(offsets) > 1 || !offsets[0]:
-		t.zone, t.local = eventZone, len(offsets) > 1 && !offsets[0] // a single offset, or UTC, may be that of a server
+		t.zone, t.local = eventZone, len(offsets) > 1 && !offsets[0] // one offset, or UTC, may be a server's
 	case s.isKorean():
 		t.zone = "Asia/Seoul"
 	}
@@ -120,10 +127,12 @@ func countSet(times []int64) int {
 	return len(slices.DeleteFunc(slices.Clone(times), func(at int64) bool { return at == 0 }))
 }
 
-// hyphenated matches two times of day, of which the second may also be the offset of the first.
+// hyphenated matches a text that ends like 14:00-16:00. That is either a time slot, or a time with a negative UTC
+// offset, as in 14:00-05:00.
 var hyphenated = regexp.MustCompile(`(?:^|[T ])(\d\d?:?\d\d)-(\d\d?:?\d\d)$`)
 
-// readingOf is findReading for a field by itself. It is remembered, because several decisions need it.
+// readingOf returns the result of [Sample.findReading] for f without a separate time of day. The result is cached,
+// because several decisions need it.
 func (s *Sample) readingOf(r *roles, f *field) *timeReading {
 	if _, known := r.readings[f]; !known {
 		r.readings[f] = s.findReading(r, f, nil)
@@ -131,8 +140,8 @@ func (s *Sample) readingOf(r *roles, f *field) *timeReading {
 	return r.readings[f]
 }
 
-// findReading returns how f, with the time of day in clock if that is not nil, is read as a time or a slot. It returns
-// nil if it is neither.
+// findReading returns how f can be read: as a time, or as a slot such as 14:00-16:00. clock is a separate field with
+// the time of day, or nil. findReading returns nil if f holds neither times nor slots.
 func (s *Sample) findReading(r *roles, f, clock *field) *timeReading {
 	plain, slot := &timeReading{field: f, form: asTime}, &timeReading{field: f, form: asSlot}
 	if clock != nil {
@@ -167,8 +176,8 @@ func (s *Sample) findReading(r *roles, f, clock *field) *timeReading {
 	return plain
 }
 
-// midnights returns the reading of a time in which midnight stands for its day, and the share of the values that it
-// changes.
+// midnights returns a reading of the field of x in which 00:00 stands for the whole day that begins then. share is the
+// fraction of the values whose meaning differs from x. If the field cannot be read in that way, day is nil.
 func (s *Sample) midnights(r *roles, x *timeReading) (day *timeReading, share float64) {
 	day = &timeReading{field: x.field, form: asDay, unread: x.unread}
 	if x.form != asTime {
@@ -193,12 +202,12 @@ func (s *Sample) midnights(r *roles, x *timeReading) (day *timeReading, share fl
 // timeOfDay matches the start of a time of day or of a slot.
 var timeOfDay = regexp.MustCompile(`(?i)^\d\d?(\s*([-:.h~–시]|[ap]\.?m)|\d\d-\d{3,4}$)`)
 
-// joined returns the readings of a date together with each field that may have its time of day. unreadable is such a
-// field that cannot be read, or nil.
+// joined returns a reading for each field that may hold the time of day of a date, such as delivery_slot for
+// delivery_date. unreadable is a field that is named like that time of day but cannot be parsed, or nil.
 func (s *Sample) joined(r *roles, date *timeReading) (all []*timeReading, unreadable *field) {
 	ends, _ := s.probe(r, &timeReading{field: date.field, form: asDay}, timeFormat{zone: "Z", dates: date.format.dates}, s.rowsWith(date.field))
 	if date.outer || slices.ContainsFunc(ends, func(at int64) bool { return at != 0 && (at+int64(time.Millisecond))%int64(time.Minute) != 0 }) {
-		return nil, nil // it has a time of day
+		return nil, nil // the field is outside the event, or already has a time of day
 	}
 	for _, f := range s.fields {
 		named := isPair(date.field, f) && vocabulary().clock.MatchString(f.name)
@@ -214,7 +223,8 @@ func (s *Sample) joined(r *roles, date *timeReading) (all []*timeReading, unread
 		if 2*changed > of || s.readingOf(r, f) != nil || !slices.ContainsFunc(s.rowsWith(f), hasDate) {
 			continue
 		}
-		isHour := !slices.ContainsFunc(f.order, func(text string) bool { return len(text) > len("1600") }) // it would be read as seconds
+		// A number such as 16 or 1600 would be read as seconds, and not as an hour.
+		isHour := !slices.ContainsFunc(f.order, func(text string) bool { return len(text) > len("1600") })
 		if x := s.findReading(r, date.field, f); x != nil && (f.numbers == 0 || !isHour) {
 			all = append(all, x)
 		} else if named {
@@ -233,8 +243,9 @@ func isPair(a, b *field) bool {
 	return parentPath(a) == parentPath(b) && (sameFirstWord || isNestedDate)
 }
 
-// statedBy returns a field in which most of the selected rows state a time ahead that is new for their delivery, or
-// nil. A field whose name says that it is no promise is left out.
+// statedBy returns a field that the selected rows may use to state or revise a promise, or nil. In most of those rows,
+// the field must hold a future time that differs from the delivery's previous value. A field whose name suggests
+// another time, such as eta or pickup_at, is left out.
 func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
 	for _, f := range s.fields {
 		news, total := s.news(r, f, selected)
@@ -259,7 +270,8 @@ func (s *Sample) statedBy(r *roles, selected func(*row) bool) *field {
 	return nil
 }
 
-// news returns the selected rows in which f has another value than before in their delivery, and how many are selected.
+// news returns the selected rows in which f has a new value: the delivery's first value, or a value that differs from
+// the previous one. total is the number of selected rows.
 func (s *Sample) news(r *roles, f *field, selected func(*row) bool) (news []int, total int) {
 	for _, rows := range r.groups {
 		last := ""

@@ -12,10 +12,11 @@ import (
 	"deliverystat/internal/changeevent"
 )
 
-// anySet is the entry of removed that matches any value that is set.
+// anySet is the value in an entry of removed that matches any value that is set, such as any time in deleted_at.
 const anySet = "$set"
 
-// removal is an entry of removed.
+// removal is an entry of the profile's key removed, such as is_deleted: [true]. A record that matches an entry takes
+// its delivery out of the counts. This file calls such a record marked.
 type removal struct {
 	path     string
 	listed   []string // as YAML
@@ -27,8 +28,9 @@ type removal struct {
 	marks func(*row) bool
 }
 
-// dropRemovals finds the records that remove their delivery, and drops their rows, which say nothing about statuses.
-// It reports whether it dropped any.
+// dropRemovals finds the records that remove their delivery, and stores the entries for them in s.removals. It drops
+// the marked rows from the sample, because those rows say nothing about statuses. The rows of an entry that is only
+// offered stay. If no event would remain, all entries are discarded. dropRemovals reports whether it dropped a row.
 func (s *Sample) dropRemovals(r *roles) bool {
 	if found := cmp.Or(s.deleteOperation(r), s.missingRow(r)); found != nil {
 		s.findIDOfRemovals(r, found.marks)
@@ -54,7 +56,8 @@ func (s *Sample) dropRemovals(r *roles) bool {
 	return len(s.rows) < size
 }
 
-// deleteOperation looks for the operation of an unknown envelope, such as DynamoDB's eventName.
+// deleteOperation looks for a field that names a delete in an envelope that the decoder does not know, such as
+// DynamoDB's eventName: REMOVE. At least half of the marked records must be the last of their delivery.
 func (s *Sample) deleteOperation(r *roles) *removal {
 	n := vocabulary()
 	for _, f := range s.fields {
@@ -83,7 +86,8 @@ func (s *Sample) deleteOperation(r *roles) *removal {
 	return nil
 }
 
-// missingRow looks for records that name a delivery, and lack the object in which the other records have their row.
+// missingRow looks for deletes that show only by the absence of the new row: records that name a delivery, but lack the
+// object, such as after or new_image, in which the other records have their status.
 func (s *Sample) missingRow(r *roles) *removal {
 	object := r.status.path
 	for object != "" && !vocabulary().newRow.MatchString(words(object[strings.LastIndexByte(object, '.')+1:])) {
@@ -93,7 +97,7 @@ func (s *Sample) missingRow(r *roles) *removal {
 		return nil
 	}
 	copies := s.copiesOf(r.delivery.field)
-	inRow := func(v value) bool { // the ID may be from its other path
+	inRow := func(v value) bool { // the ID may have been merged in from another path
 		return strings.HasPrefix(v.field.path, object+".") && v.field != r.delivery.field
 	}
 	found := &removal{path: object, listed: []string{"null"}}
@@ -109,7 +113,8 @@ func (s *Sample) missingRow(r *roles) *removal {
 	return found
 }
 
-// countRemovals returns how many marked rows name a delivery, and after how many of those it has no unmarked row.
+// countRemovals returns how many marked rows name a delivery. last is how many of those rows are not followed by an
+// unmarked row of the same delivery.
 func (s *Sample) countRemovals(r *roles, marks func(*row) bool) (marked, last int) {
 	copies := s.copiesOf(r.delivery.field)
 	for i := range s.rows {
@@ -137,8 +142,8 @@ func (s *Sample) copiesOf(id *field) []*field {
 	return copies
 }
 
-// findIDOfRemovals adds a path to the delivery ID for the marked records that have it neither at its path nor as their
-// key.
+// findIDOfRemovals adds another path to the delivery ID if marked records need one. For example, a delete has its ID in
+// before.id, while the other records have after.id. No path is added if the record key is the ID.
 func (s *Sample) findIDOfRemovals(r *roles, marks func(*row) bool) {
 	id := r.delivery.field
 	for _, f := range s.copiesOf(id)[1:] {
@@ -156,9 +161,12 @@ func (s *Sample) alwaysNull() []*field {
 	return slices.DeleteFunc(slices.Clone(s.nulls), func(f *field) bool { return s.byPath[f.path] != nil })
 }
 
-// softDelete returns the entry for a column that marks its row as deleted, or nil if f is none. The name of such a
-// column is enough if it says deleted. A name such as archived or active needs a delivery that the mark has left
-// unfinished.
+// softDelete returns the entry for f if f is a column that marks its row as deleted, and otherwise nil.
+//
+// A name such as is_deleted or deleted_at is enough, even if no row of the sample is marked. A name such as archived or
+// active needs evidence: a delivery that gets the mark while its status is not terminal. With either name, there is no
+// entry if the sample shows the mark only together with closings, because the entry would remove those closed
+// deliveries from the counts.
 func (s *Sample) softDelete(r *roles, f *field) *removal {
 	n := vocabulary()
 	named := best(n.softDelete, f.name)
@@ -194,8 +202,8 @@ func (s *Sample) softDelete(r *roles, f *field) *removal {
 	return found
 }
 
-// isBeside reports whether f is in the object that has other, or in an object around that. A mark elsewhere is about
-// something else, such as a customer.
+// isBeside reports whether f is in the same object as other, or in an enclosing object. A mark elsewhere is about
+// something else: customer.deleted does not remove the delivery.
 func isBeside(f, other *field) bool {
 	object := parentPath(f)
 	if isTypeTag(f.path) {
@@ -204,8 +212,9 @@ func isBeside(f, other *field) bool {
 	return !f.outer && (object == "" || strings.HasPrefix(other.path, object+"."))
 }
 
-// countMarks returns how many deliveries end with a mark while their status is no end, and how many get the mark
-// together with a status that may be an end.
+// countMarks counts the deliveries whose last rows are marked. alone counts the deliveries that get the mark while
+// their status is not terminal. withEnd counts the deliveries that get the mark in the same row as a new status that is
+// terminal or has an unknown name.
 func (r *roles) countMarks(s *Sample, marks func(*row) bool) (alone, withEnd int) {
 	for _, rows := range r.groups {
 		first := len(rows)
@@ -228,7 +237,9 @@ func (r *roles) countMarks(s *Sample, marks func(*row) bool) (alone, withEnd int
 	return alone, withEnd
 }
 
-// marksOf returns the list of an entry for a flag or a time, even if no row of the sample is marked.
+// marksOf returns the values that the entry for f lists. For a flag, these are the values that mark a row. If no row is
+// marked, they are the opposites of the values in the sample: true for false. For any other column, such as a time, the
+// list is $set.
 func marksOf(f *field, isMark func(string) bool) (listed []string) {
 	n := vocabulary()
 	marks := slices.DeleteFunc(slices.Clone(f.order), func(text string) bool { return !isMark(text) })
@@ -268,8 +279,9 @@ func isSet(f *field, text string) bool {
 	return out.Event.Correction.FromStream()
 }
 
-// deleteWithoutCommit returns the entry for the deletes of a known envelope, or nil. Unlike deleted, it leaves the
-// commit time unused.
+// deleteWithoutCommit returns an entry of removed that matches the deletes of the sample's change stream, or nil if the
+// tool has no such entry. The entry replaces the key deleted when the commit times are wrong, because that key would
+// use the commit times.
 func (s *Sample) deleteWithoutCommit() *removal {
 	entry, known := map[changeevent.Tool][2]string{
 		changeevent.Debezium:  {"op", "d"},

@@ -14,8 +14,8 @@ import (
 	"deliverystat/internal/changeevent"
 )
 
-// decode decodes the kept records with a profile, until each returns false. As in a source topic, keys are
-// ignored unless the profile names them.
+// decode decodes the examined records with a profile, and calls each for every result. It stops after the record for
+// which each returns false. As in a source topic, record keys are ignored unless the profile names them.
 func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.Decoded) bool) {
 	d, err := p.NewDecoder(codecs.FormatAuto)
 	if err != nil {
@@ -35,14 +35,15 @@ func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.De
 	}
 }
 
-// try counts the sample with the profile so far and one more key, and yields its deliveries.
+// try counts the sample with the profile written so far plus one more key, and yields the resulting deliveries. t has
+// the time settings that the key needs.
 func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	more := writer{sample: w.sample, roles: w.roles}
 	more.line("  %s: %s", key, value)
 	more.settings(w.format.with(t))
 	p, err := codecs.ParseProfile([]byte(w.profile(more.String())))
 	if err != nil {
-		return func(func(trial.Delivery) bool) {} // the replay reports it
+		return func(func(trial.Delivery) bool) {} // Sample.replay reports the error
 	}
 	counted := trial.New(trial.SettingsOf(p))
 	w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
@@ -54,9 +55,9 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	return counted.Deliveries
 }
 
-// replay counts the sample with the profile in text. It returns the number of deliveries, and comments with the
-// counts and a question for each sign that they are wrong. ordered says that the last record of a delivery should have
-// its status.
+// replay counts the sample with the profile in text. It returns the number of deliveries, and YAML comments with the
+// counts and with a question for each sign that the counts are wrong. If ordered is true, each delivery is expected to
+// end in the status of its last record, and replay asks if more than a fifth of the deliveries do not.
 func (s *Sample) replay(text string, ordered bool) (deliveries int, comments string) {
 	p, err := codecs.ParseProfile([]byte(text))
 	if err != nil {
@@ -81,7 +82,9 @@ func (s *Sample) replay(text string, ordered bool) (deliveries int, comments str
 				first[e.DeliveryID] = e.Status
 			}
 			last[e.DeliveryID] = e.Status
-			// The order within a record says nothing, and a delete may yield.
+			// The last event does not always decide the status. The order of events within one record means nothing,
+			// and a delete from a change stream may lose against another event. In both cases, expect the counted
+			// status.
 			if one == previous || e.Correction.FromStream() {
 				last[e.DeliveryID] = counted.Status(e.DeliveryID)
 			}
@@ -95,7 +98,9 @@ func (s *Sample) replay(text string, ordered bool) (deliveries int, comments str
 	if events == 0 {
 		questions = append(questions, "No record is counted. Are the paths and filters right?")
 	}
-	// A file may have its newest records first, but then no delivery is left at the first status.
+	// A file may list its newest records first. Each delivery then ends in the status of its first record. That is
+	// accepted only if some delivery has closed, because a wrong profile can also leave every delivery in its first
+	// status.
 	n := counted.Differing(last)
 	if counted.Closed() > 0 {
 		n = min(n, counted.Differing(first))
@@ -110,7 +115,8 @@ func (s *Sample) replay(text string, ordered bool) (deliveries int, comments str
 	return len(last), comments
 }
 
-// noteUnread counts a record without rows as a tombstone, or as one that may be unreadable.
+// noteUnread counts a record that gave no row. A record with a key and no value is a tombstone. A record with a value
+// may be unreadable; the first such record is kept for [Sample.whyUnread].
 func (s *Sample) noteUnread(record *samples.Record, rows []row) {
 	switch {
 	case len(rows) > 0:
@@ -126,7 +132,8 @@ func (s *Sample) noteUnread(record *samples.Record, rows []row) {
 	}
 }
 
-// whyUnread returns why the decoder rejects the records, if most have no event. Otherwise it returns nil.
+// whyUnread returns an error with the decoder's reason for rejecting the first unread record, if most records other
+// than tombstones gave no row. Otherwise it returns nil.
 func (s *Sample) whyUnread() error {
 	if 2*s.unread <= s.records-s.tombstones {
 		return nil
@@ -142,9 +149,12 @@ func (s *Sample) whyUnread() error {
 	return fmt.Errorf("%d of %d records cannot be read; the first, in %s: %s", s.unread, s.records, s.firstUnread.Place, oneLine(why))
 }
 
-// builtin returns the built-in profile that decodes the sample and knows its statuses, or "". The profile of a vendor
-// follows that vendor's documentation, so it may miss one record for every five events. Any profile may miss as many
-// if alone is true, which means that the sample offers no alternative.
+// builtin returns the name of a built-in profile that decodes the sample and knows its statuses, or "". vendor reports
+// whether that profile maps a vendor's format.
+//
+// Normally a profile must fit every record. A vendor's profile may miss one record for every five events, because it
+// follows the vendor's documentation. Every profile gets that tolerance if alone is true, which means that no ID or no
+// status could be inferred from the sample.
 func (s *Sample) builtin(alone bool) (name string, vendor bool) {
 	names := codecs.BuiltinProfiles()
 	for _, name := range names {

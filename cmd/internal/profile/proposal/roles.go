@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// candidate is a field that may have a role.
+// candidate is a field that may have a role, such as the delivery ID or the status. A higher score is a better fit.
 type candidate struct {
 	*field
 	score float64
@@ -19,14 +19,15 @@ type candidate struct {
 type choice struct {
 	*field // nil if there is none
 	others []*field
-	unsure bool // no field was good enough, and this is the best
-	given  bool // it is that of the given profile
+	unsure bool // the evidence is weak, so the choice is written with a question
+	given  bool // the user's profile (--profile) names the field
 }
 
 // scoreMargin is how far below the best score an alternative is still mentioned.
 const scoreMargin = 0.6
 
-// pick chooses the best candidate above minScore.
+// pick chooses the best candidate with at least minScore. Up to three candidates within scoreMargin of the best become
+// alternatives, unless they have the same values as the chosen field.
 func (s *Sample) pick(all []candidate, minScore float64) choice {
 	all = slices.DeleteFunc(all, func(c candidate) bool { return c.score < minScore })
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
@@ -42,7 +43,8 @@ func (s *Sample) pick(all []candidate, minScore float64) choice {
 	return chosen
 }
 
-// guess is pick, but falls back on the best candidates below minScore.
+// guess is like pick. If no candidate reaches minScore, guess still chooses the best candidate, and marks the choice as
+// unsure. A sample with fewer than two rows is too small for such a guess.
 func (s *Sample) guess(all []candidate, minScore float64) choice {
 	if c := s.pick(slices.Clone(all), minScore); c.field != nil || len(s.rows) < 2 {
 		return c
@@ -60,22 +62,22 @@ func (s *Sample) equal(a, b *field) bool {
 // share returns the fraction of the rows that have f.
 func (s *Sample) share(f *field) float64 { return float64(f.n) / float64(max(1, len(s.rows))) }
 
-// roles are the fields of a profile that were found.
+// roles says which field of the sample has which meaning in the profile, and holds the evidence for later decisions.
 type roles struct {
 	delivery, status, time choice
 	event, sequence        choice
 	attributes             [4]choice // order, store, region and service
-	unmapped               []*field  // that could be dimensions
+	unmapped               []*field  // fields without a role that could be dimensions
 	times                  timeFormat
-	eventTimes             []time.Time             // by row, in the offset with which each is written
-	readings               map[*field]*timeReading // of the other times; nil for a field that is none
+	eventTimes             []time.Time             // by row, each in the UTC offset of its record
+	readings               map[*field]*timeReading // the cache of readingOf; nil for a field without times
 	idPart, statusPart     *field                  // joined to the ID and to the status, if any
-	sent                   *field                  // the status, or its meaning where its part changes that
-	joined                 map[string]string       // those meanings, by status and part
-	partDoubt              string                  // the question about a part of the status
-	groups                 map[string][]int        // rows of a delivery, by its ID; in the order of their times
-	steps                  []*field                // times that few rows have, where each delivery has one row; the rarest first
-	still                  *field                  // a time that does not advance
+	sent                   *field                  // the status field, with the meanings in joined applied
+	joined                 map[string]string       // meanings by "status:part", as "DONE:failed" to FAILED
+	partDoubt              string                  // the evidence or the question about a part of the status
+	groups                 map[string][]int        // row indexes by delivery ID; see sortByTime for the order
+	steps                  []*field                // times such as picked_up_at (see marksStep), the rarest first
+	still                  *field                  // a time that does not advance with the status, as created_at
 	updates                int                     // rows that are updates in a change stream
 	inRows                 bool                    // the events are the rows of a change stream
 	kind                   tableKind
@@ -111,7 +113,8 @@ func (s *Sample) findRoles() *roles {
 	return r
 }
 
-// findIDAndStatus chooses the two fields together, because each is recognized by how it behaves with the other.
+// findIDAndStatus chooses the delivery ID and the status together, because each is recognized by means of the other:
+// rows with the same ID have different statuses, and the status changes within a delivery.
 func (r *roles) findIDAndStatus(s *Sample) {
 	n := vocabulary()
 	r.delivery.field, r.status.field = s.givenField(keyID), s.givenField(keyStatus)
@@ -123,7 +126,9 @@ func (r *roles) findIDAndStatus(s *Sample) {
 		r.delivery = s.findDelivery(r.status.field)
 	}
 	if r.found() && !r.status.given && !r.delivery.given {
-		// A few deliveries and their statuses fit each other's roles, but there are more deliveries than statuses.
+		// In a sample with few deliveries, the ID also has few values, and can be mistaken for the status. A sample
+		// usually has more deliveries than statuses. So if the supposed status has more values than the ID, and neither
+		// names nor values confirm the choice, use the supposed ID as the status and choose the ID again.
 		id := r.status.field
 		namesAreVague := id.score(n.status) < 1 && r.delivery.score(n.delivery) < 1
 		if len(id.values) > len(r.delivery.values) && namesAreVague && 2*stages(id) < id.n {
@@ -152,13 +157,14 @@ func (r *roles) findIDAndStatus(s *Sample) {
 	})
 	r.fallBack(s)
 	r.status.unsure = r.status.unsure || r.status.score(n.status) < 1 && !slices.ContainsFunc(r.status.order, isStage)
-	if r.status.unsure && !r.delivery.given && r.delivery.score(n.delivery) == 0 { // its score depends on the status
+	if r.status.unsure && !r.delivery.given && r.delivery.score(n.delivery) == 0 { // the ID was scored by the status
 		r.delivery.unsure = true
 	}
 }
 
-// findDelivery chooses the delivery ID. An order ID is no candidate if its orders have several deliveries: another
-// candidate has more values, each within one order, and each with several statuses.
+// findDelivery chooses the delivery ID. An order ID is excluded if the sample shows orders with several deliveries. The
+// evidence is another candidate that is named like a delivery ID and has more values. Each of those values must belong
+// to one order, and the rows of a value must mostly differ in their status.
 func (s *Sample) findDelivery(status *field) choice {
 	hints, all := vocabulary().delivery, s.deliveries(status)
 	found := s.guess(slices.DeleteFunc(slices.Clone(all), func(order candidate) bool {
@@ -192,7 +198,8 @@ func (r *roles) group(s *Sample, by *field) {
 	}
 }
 
-// changes returns how many deliveries have several values of f, among those that have several of by.
+// changes returns in how many deliveries f has more than one value, and of how many deliveries. Only deliveries with
+// several rows are considered. If by is not nil, only deliveries in which by has more than one value are considered.
 func (r *roles) changes(s *Sample, f, by *field) (changed, of int) {
 	varies := func(rows []int, f *field) bool {
 		seen := map[string]bool{"": true}
@@ -212,7 +219,8 @@ func (r *roles) changes(s *Sample, f, by *field) (changed, of int) {
 	return changed, of
 }
 
-// depth returns a penalty for nested fields, which decides between fields of the same name.
+// depth returns a penalty for the place of f, which decides between fields of the same name. Nesting costs little. A
+// place in the envelope, in an object in a list, or in the previous row of an update costs more.
 func depth(f *field) float64 {
 	d := -0.05 * float64(strings.Count(f.path, "."))
 	if f.inList && !strings.HasSuffix(f.path, ".-1") {
@@ -245,7 +253,7 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 		sizedLikeLifecycle := len(f.values) >= 3 && len(f.values) <= 12
 		hasSpace := func(text string) bool { return strings.Contains(text, " ") }
 		if known > 0.9 && sizedLikeLifecycle && !slices.ContainsFunc(f.order, hasSpace) {
-			named = max(named, 0) // they are the names of steps, and not a description, whatever the field is called
+			named = max(named, 0) // the values name steps, so a field name such as description is no penalty
 		}
 		score := named + 1.2*known + depth(f) + 0.3*s.share(f)
 		if len(f.values) == 1 && f.n >= 5 {
@@ -253,7 +261,7 @@ func (s *Sample) statuses(r *roles) (all []candidate) {
 		}
 		if r.groups != nil {
 			if changed, of := r.changes(s, f, nil); of > 0 {
-				// A status moves on, while the kinds of records alternate.
+				// A status rarely repeats within a delivery, whereas a field with the kind of the record does.
 				_, differing := s.repeats(r.delivery.field, f)
 				score += float64(changed)/float64(of) + 1.5*differing - 1.5
 			}
@@ -307,8 +315,9 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 	return all
 }
 
-// repeats returns how many values of f occur in several rows, and the ratio of distinct statuses to rows for
-// those values.
+// repeats returns how many values of f occur in several rows. differing is the ratio of distinct statuses to rows for
+// those values. For a delivery ID, differing is near 1, because each event has another status. For a store ID it is
+// near 0, because the deliveries of a store repeat the same statuses.
 func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 	sizes, pairs := map[string]int{}, map[[2]string]bool{}
 	rows := 0
@@ -326,7 +335,8 @@ func (s *Sample) repeats(f, status *field) (repeated int, differing float64) {
 	return repeated, float64(len(pairs)-len(sizes)+repeated) / float64(max(1, rows))
 }
 
-// named scores the unused fields by their names, if their values fit.
+// named returns as candidates the fields whose names match the hints and for which fits returns true. Fields in used
+// and fields in lists are left out.
 func (s *Sample) named(hints []hint, used []*field, fits func(*field) bool) (all []candidate) {
 	for _, f := range s.fields {
 		isAvailable := !slices.Contains(used, f) && !f.inList && f.onlyTextsAndNumbers()

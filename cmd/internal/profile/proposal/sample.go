@@ -14,28 +14,28 @@ import (
 // fields.
 const (
 	maxRecords = 1_000_000
-	maxRows    = 10_000   // beyond, only rows with a new value of a field that may be the status
-	maxKept    = 32 << 20 // bytes of the records of rows, and valueSize for each of their values
+	maxRows    = 10_000   // later records are kept only for a new value of a field with few values
+	maxKept    = 32 << 20 // the same limit in bytes: the kept records, plus valueSize for each value
 	valueSize  = 32
 	maxFields  = 1_000
-	maxValues  = 5_000 // of one field
-	fewValues  = 60    // of a status
+	maxValues  = 5_000 // distinct values of one field
+	fewValues  = 60    // the most distinct values that a status or a category may have
 	maxValue   = 256   // bytes
 	maxNesting = 8
 )
 
 // Sample collects the fields and values of sample events. The zero value is ready to use.
 type Sample struct {
-	records     int              // all, with or without an event
-	examined    []samples.Record // those that have rows
+	records     int              // all added records, with or without an event
+	examined    []samples.Record // the records that were kept; see Add
 	rows        []row
 	kept        int // see maxKept
 	fields      []*field
 	byPath      map[string]*field
 	lists       map[string]*list           // by path
 	timeDecoder *codecs.Decoder            // reads the times in lists
-	decoders    map[string]*codecs.Decoder // of probes, by their settings
-	nulls       []*field                   // that were null, and are named like the mark of a deleted row
+	decoders    map[string]*codecs.Decoder // the cache of probe, by time settings and form
+	nulls       []*field                   // fields such as deleted_at that were null in some record
 	seenNull    map[string]bool            // by path
 	given       given
 
@@ -50,7 +50,8 @@ type Sample struct {
 	nth, size int    // the element that is being collected, and the length of that list
 }
 
-// list counts the records in which the newest element of a list was not at one of its ends.
+// list shows the order of a list in the records. notFirst counts the records in which the first element was older than
+// the newest element, and notLast does the same for the last element. timed counts the records of either kind.
 type list struct{ timed, notFirst, notLast int }
 
 // Add adds a record to the sample.
@@ -68,7 +69,8 @@ func (s *Sample) Add(record *samples.Record) {
 			return len(v.field.values) < fewValues && v.field.values[v.text] == 0
 		})
 	}
-	// A full sample still takes the records that show a new value, until it has twice the usual size.
+	// A full sample still takes a record with a new value of a field that has few values, so that a rare status is not
+	// missed. That ends when the sample has twice maxKept bytes.
 	isFull := len(s.rows) >= maxRows || s.kept >= maxKept
 	if isFull && (s.kept >= 2*maxKept || !slices.ContainsFunc(rows, isNew)) {
 		return
@@ -119,7 +121,8 @@ func (s *Sample) recount() {
 	s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f.n == 0 })
 }
 
-// widen merges into f each field that fits, and that only the records without f have.
+// widen merges into f each field of the event for which fits returns true, and which never occurs in the same row as f.
+// That finds a value that different kinds of records have at different paths, such as id and delivery.id.
 func (s *Sample) widen(f *field, fits func(*field) bool) {
 	for _, other := range slices.Clone(s.fields) {
 		if other.outer || f.n+other.n > len(s.rows) || !fits(other) {
@@ -133,7 +136,8 @@ func (s *Sample) widen(f *field, fits func(*field) bool) {
 	}
 }
 
-// merge gives f the value of other in the rows that have none.
+// merge moves the value of other to f in each row that lacks f, and records the path of other as an alternative path of
+// f.
 func (s *Sample) merge(f, other *field) {
 	if !slices.Contains(f.also, other.path) {
 		f.also = append(f.also, other.path)

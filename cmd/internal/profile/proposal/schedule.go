@@ -8,8 +8,10 @@ import (
 	"time"
 )
 
-// promise writes promised_by where name and evidence agree, and otherwise asks. It returns the reading that it wrote,
-// or nil.
+// promise chooses the promised time among the readings, which are the ways to read the sample's other time fields. The
+// best candidate is used if its field is promised_by itself. Another field is used only if it is named like a promise,
+// and the sample does not refute it. Doubtful cases get questions. promise returns the reading that the profile will
+// use, or nil.
 func (w *writer) promise(readings []*timeReading) *timeReading {
 	all, estimate := w.promises(readings)
 	all = w.withoutImpossible(all)
@@ -24,7 +26,7 @@ func (w *writer) promise(readings []*timeReading) *timeReading {
 		return nil
 	}
 	p := all[0]
-	if w.native && p.named < 0 { // a producer of native events knows the name for a promise
+	if w.native && p.named < 0 { // a producer of native events would have called a promise promised_by
 		w.noPromise(nil, p)
 		return nil
 	}
@@ -42,8 +44,10 @@ func (w *writer) promise(readings []*timeReading) *timeReading {
 	return p.timeReading
 }
 
-// withoutImpossible removes the times of creation by which most deliveries have already closed, and asks for the cause.
-// A date is no such time, because it lasts until the end of its day.
+// withoutImpossible removes each candidate that is named like a time of creation, and that most deliveries would meet
+// as a promise. A delivery cannot close before it was created, so such a result suggests a wrong zone or event time,
+// and withoutImpossible asks about both. It does not ask about a date without a time of day: a date is read as the end
+// of its day, so a delivery can close before then.
 func (w *writer) withoutImpossible(all []*promise) []*promise {
 	return slices.DeleteFunc(all, func(p *promise) bool {
 		if p.named != creationWord || 2*p.met <= p.judged {
@@ -57,11 +61,12 @@ func (w *writer) withoutImpossible(all []*promise) []*promise {
 	})
 }
 
-// doubtChoice asks whether p is the promise, unless its name and the sample agree. It also asks about the other
-// candidates.
+// doubtChoice asks whether p is the promise, unless both the name of p and the sample say so. It also offers up to
+// maxAlternatives other candidates that would give different counts.
 func (w *writer) doubtChoice(p *promise, others []*promise) {
 	const question = "Is %s the time by which the customer was promised the delivery? %s"
-	// That every delivery meets a time proves little, because every delivery also meets the deadline of a refund.
+	// A time that every delivery meets needs an explicit name, because every delivery also meets an unrelated deadline,
+	// such as the deadline for a refund.
 	isDistinct := p.named >= promiseWord || p.met < p.judged
 	proven := p.named > 0 && p.supported() && isDistinct
 	switch {
@@ -79,7 +84,7 @@ func (w *writer) doubtChoice(p *promise, others []*promise) {
 		isWeak := !other.supported() && other.named < promiseWord
 		byEvidence := proven && isWeak && other.field != p.field
 		countsAlike := p.judged > 0 && other.met == p.met && other.distance == p.distance
-		unnamed := other.named <= 0 && (other.outer || 2*other.ahead <= other.stated) // such as the time at which a connector read the record
+		unnamed := other.named <= 0 && (other.outer || 2*other.ahead <= other.stated) // as a connector's timestamp
 		ruledOut := !other.possible() || unnamed
 		losesToChoice := byName || byEvidence
 		return ruledOut || losesToChoice || countsAlike
@@ -90,7 +95,8 @@ func (w *writer) doubtChoice(p *promise, others []*promise) {
 	}
 }
 
-// doubtForm asks where the values of a promise can be read in another way.
+// doubtForm writes a question for each other way to read the values of p: in one fixed zone, with midnight as the
+// deadline itself, with a separate time of day, or with a UTC offset in place of the end of a slot.
 func (w *writer) doubtForm(p *promise) {
 	if changed, _ := w.roles.changes(w.sample, p.field, nil); p.format.zone == eventZone && p.clock == nil && p.revised > changed {
 		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
@@ -125,7 +131,8 @@ func (w *writer) collections(p *promise) {
 	}
 }
 
-// noPromise says why a time that looks like a promise is not mapped.
+// noPromise explains, for a profile without promised_by, why a time that looks like a promise is not mapped: no
+// delivery met the time, the values cannot be read, or the time looks like an estimate.
 func (w *writer) noPromise(all []*promise, estimate *promise) {
 	looksLikePromise := func(p *promise) bool {
 		mostlyAhead := 2*p.ahead > p.stated
@@ -156,8 +163,10 @@ func (w *writer) noPromise(all []*promise, estimate *promise) {
 	}
 }
 
-// start writes starts_at for a time whose name says so, or for the start of the promised slot, unless work begins
-// before it.
+// start writes starts_at, the time before which nobody has to work on a delivery. A field named starts_at is always
+// used. Otherwise the candidates are the times with a name such as scheduled_for, and then the start of the promised
+// slot. A candidate is rejected if work began more than a minute before that time in more than a tenth of the
+// deliveries.
 func (w *writer) start(readings []*timeReading, promised *timeReading) {
 	named := func(x *timeReading) float64 { return best(vocabulary().start, x.words()) }
 	all := slices.DeleteFunc(slices.Clone(readings), func(x *timeReading) bool {

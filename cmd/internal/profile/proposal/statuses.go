@@ -14,28 +14,30 @@ import (
 // maxStatuses limits the statuses in a profile. A field with more values is not a status.
 const maxStatuses = 100
 
-// status is a status value of the sample, with its evidence.
+// status is a status value of the sample, with the evidence for its meaning. In this file, an end is a terminal status,
+// and a delivery rests in the last status that the sample has for it. The stage of a status is the step that the words
+// in its name suggest.
 type status struct {
 	sent    string
 	short   string // without the prefix and suffix that all statuses share
 	name    string // the name in the counts
 	builtin string // the built-in status of exactly this name; "" if there is none
-	stage   stage  // what its words suggest
+	stage   stage  // see stageOf
 
-	n, visits int // events that have it, and how often deliveries entered it
+	n, visits int // events with this status; how often deliveries entered this status
 
 	// Numbers of deliveries.
-	reached, rest int // that had it; whose last status it is
-	arrived       int // that had another status before it
-	passed        int // that went on to a status which never comes before it
-	resumed       int // that went on to a status which is no end
-	outlasted     int // that have rested there for longer than nine in ten steps take
-	unexplained   int // that first appear with it late in the sample, in an update without the previous row
+	reached, rest int // that had this status; that rest in this status
+	arrived       int // that had another status before this one
+	passed        int // that went on to a status which never precedes this one in any delivery
+	resumed       int // that went on directly to a status which does not look like an end
+	outlasted     int // that have rested here for longer than 90% of all status changes took
+	unexplained   int // that first appear with this status, in an update without the previous row
 
-	crossed   int     // statuses that come before it in some deliveries, and after it in others
-	positions float64 // sum of its relative positions in deliveries, each from 0 to 1
+	crossed   int     // statuses that precede this one in some deliveries, and follow it in others
+	positions float64 // the sum of the positions in deliveries, each from 0 (first) to 1 (last)
 	terminal  bool
-	onlyRests bool   // it is a built-in live status, but the sample shows an end
+	onlyRests bool   // a built-in live status that behaves like an end in the sample
 	doubt     string // the question, if the evidence does not decide
 }
 
@@ -44,7 +46,7 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	bySent, bySpelling := map[string]*status{}, map[string]*status{}
 	short := shortener(r.status.order)
 	for _, sent := range sortedValues(r.sent)[:min(len(r.sent.values), maxStatuses)] {
-		if !codecs.ValidID(sent) { // no profile can name it either; the replay reports its records
+		if !codecs.ValidID(sent) { // no profile can name such a status; Sample.replay reports its records
 			continue
 		}
 		spelling := strings.ReplaceAll(words(sent), "_", "")
@@ -64,7 +66,8 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 		bySent[sent].n += r.sent.values[sent]
 	}
 	s.follow(r, bySent)
-	// A status that no delivery is seen to enter or leave may follow another after more time than the sample spans.
+	// gaps is true if there is a status that at least three deliveries have, but that none is seen to enter or leave. A
+	// step may then take longer than the sample spans, so a long rest in a status proves nothing.
 	gaps := slices.ContainsFunc(all, func(one *status) bool {
 		return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached
 	})
@@ -77,9 +80,18 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	return all
 }
 
-// judge decides whether a status ends a delivery, and asks unless its name and the evidence agree. No sample proves
-// that a status with an unknown name is an end, because a step may take longer than the sample spans.
-// succeeds says that some status is named like a success.
+// judge decides whether a status ends a delivery. It sets a question in one.doubt unless the name and the evidence
+// agree.
+//
+//   - A built-in status keeps its built-in meaning, unless most deliveries move on from it and at least three have
+//     passed it.
+//   - A status that is named like an end is terminal, unless deliveries pass it and too many of them move on.
+//   - Any other status is terminal only if at least three deliveries arrive in it, and fewer than 5% move on. If the
+//     status is named like a live step, deliveries must also have rested there for long.
+//
+// A terminal status with an unknown name always gets a question, because the next step may take longer than the sample
+// spans. gaps says that the sample seems too short to show every step. succeeds says that some status is named like a
+// success.
 func (one *status) judge(gaps, succeeds bool) {
 	moved := one.reached - one.rest
 	stops, stays := one.arrived >= 3 && 20*moved < one.reached, one.outlasted >= 8 && !gaps
@@ -97,7 +109,7 @@ func (one *status) judge(gaps, succeeds bool) {
 	case one.builtin != "" && one.terminal == endsIn(one.builtin):
 		mayBeEnd := stops && (!succeeds || one.outlasted >= 3)
 		one.onlyRests = !one.terminal && mayBeEnd
-		continuesAfterEnd := one.terminal && one.passed != 0 && one.resumed != 0 // the replay asks about a late scan
+		continuesAfterEnd := one.terminal && one.passed != 0 && one.resumed != 0 // replay asks about late scans
 		proven = !one.onlyRests && !continuesAfterEnd
 	case one.terminal:
 		restsLong := one.outlasted >= 3 && !gaps
@@ -114,6 +126,7 @@ func (one *status) judge(gaps, succeeds bool) {
 	}
 }
 
+// stageOf returns the stage that the words of a status suggest. An unknown status ranks among the middle live steps.
 func stageOf(status string) stage {
 	stages, w := vocabulary().stages, words(status)
 	if i := slices.IndexFunc(stages, func(rule stageRule) bool { return rule.words.MatchString(w) }); i >= 0 {
@@ -137,8 +150,9 @@ func endsIn(builtin string) bool {
 	return ok && vocabulary().builtin.Terminal(status)
 }
 
-// shortener returns a function that removes the words that all names begin with, such as the package of an
-// event class, and a last word "event".
+// shortener returns a function that removes the leading words that all names share, and a last word "event". For
+// example, com.acme.DeliveredEvent and com.acme.PickedUpEvent become delivered and picked_up. The shared words stay if
+// the last of them names a step.
 func shortener(names []string) func(string) string {
 	split := func(name string) []string {
 		return strings.Split(strings.Trim(strings.TrimSuffix(words(name), "_event_"), "_"), "_")
@@ -173,6 +187,8 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 	var paths [][]*status // each status once
 	var steps []int64     // how long each took
 	precedes, follows, since, end := map[[2]*status]int{}, map[[2]*status]int{}, map[*status][]int64{}, int64(0)
+	// A delivery that first appears in an update counts as unexplained only in the second half of the sample. In the
+	// first half, the delivery's earlier statuses may simply precede the sample.
 	for _, rows := range r.groups {
 		var path []*status
 		var last *status
@@ -187,7 +203,7 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 			if last != nil {
 				steps = append(steps, at-entered)
 				follows[[2]*status{last, one}]++
-			} else if s.rows[i].blind && 2*i > len(s.rows) && i < maxRows { // early on, its other steps may precede the sample
+			} else if s.rows[i].blind && 2*i > len(s.rows) && i < maxRows { // see unexplained
 				one.unexplained++
 			}
 			last, entered = one, at
@@ -233,7 +249,9 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 	}
 }
 
-// rank sorts the statuses: live ones by their observed positions or, in a small sample, by their words.
+// rank sorts the statuses, with the terminal statuses last. Live statuses are sorted by their mean position within
+// deliveries. If the sample shows too little of some live status, the stages that the names suggest come before the
+// positions.
 func rank(all []*status) {
 	position := func(one *status) float64 { return one.positions / float64(max(1, one.reached)) }
 	observed := !slices.ContainsFunc(all, func(one *status) bool {
@@ -256,8 +274,9 @@ func rank(all []*status) {
 
 var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)
 
-// name sets the name under which each status is counted. That is the sent name in upper case. A status that is not
-// written in Latin letters gets the name of its stage instead.
+// name sets the name under which each status is counted: the shortened value in upper case, such as PICKED_UP for
+// pickedUp. A value with characters outside ASCII gets the name of its built-in status or of its stage instead. A name
+// that is already in use gets a suffix such as _2.
 func name(all []*status) {
 	inUse := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
 	for _, one := range all {

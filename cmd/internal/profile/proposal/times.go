@@ -18,13 +18,13 @@ type timeFormat struct {
 	zone      string // "" if the times include a zone
 	dates     string // day-first or month-first; "" if no setting is needed
 	offset    time.Duration
-	proven    bool // the times are ahead of their records by offset
-	utc       bool // the times are numbers in a column, and their commit times prove that they count from 1970 in UTC
-	local     bool // the event times show several local offsets, so theirs is the zone of the other times
+	proven    bool // most times are ahead of their record timestamps by offset
+	utc       bool // a numeric column holds the times, and the commit times prove Unix time in UTC
+	local     bool // the event times have several offsets and none is UTC, so they are local times
 	ambiguous bool // the sample fits both orders of day and month
 }
 
-// lines returns the settings in a profile.
+// lines returns the settings as lines of a profile's section event.
 func (t timeFormat) lines() (text string) {
 	if t.zone != "" {
 		text += "  zone: " + strconv.Quote(t.zone) + "\n"
@@ -35,7 +35,7 @@ func (t timeFormat) lines() (text string) {
 	return text
 }
 
-// with returns t with the settings of other that it lacks.
+// with returns t, with each setting that t lacks taken from other.
 func (t timeFormat) with(other timeFormat) timeFormat {
 	if t.zone == "" || t.zone == other.zone && t.local {
 		t.zone, t.local = other.zone, other.local
@@ -46,7 +46,8 @@ func (t timeFormat) with(other timeFormat) timeFormat {
 	return t
 }
 
-// decoder returns a decoder whose event time is the field "t", and which reads a promise as given.
+// decoder returns a decoder for testing how values parse with the settings t. The decoder reads the event time from the
+// field "t". promise is the value of promised_by in its profile, such as "p" or "{date: p}".
 func (t timeFormat) decoder(promise string) (*codecs.Decoder, error) {
 	p, err := codecs.ParseProfile([]byte("name: times\nevent:\n  delivery_id: i\n  status: s\n  occurred_at: t\n  promised_by: " + promise + "\n" + t.lines()))
 	if err != nil {
@@ -71,7 +72,7 @@ func promiseOf(d *codecs.Decoder, eventTime, p, q []byte) (out codecs.Decoded) {
 	return out
 }
 
-// read returns the time of f in each row, 0 where it has none, and how many have one.
+// read returns the time in f for each row, or 0 for a row without a valid time. n is the number of valid times.
 func (s *Sample) read(f *field, t timeFormat) (times []int64, n int) {
 	d, _ := t.decoder("p") // its settings are valid
 	times = make([]int64, len(s.rows))
@@ -115,22 +116,23 @@ func (r *roles) findTime(s *Sample) {
 			r.times = s.given.settings(r.times)
 		}
 		r.sortByTime(s)
-	case r.still != nil && r.inRows: // the time of the creation still shows the zone of the table
+	case r.still != nil && r.inRows: // a time that does not advance, as created_at, still shows the table's zone
 		if t := s.formatOf(r.still, true); t.proven {
 			r.times = s.given.settings(t)
 		}
 	}
 }
 
-// isGivenTime reports whether the given profile has the paths that were chosen.
+// isGivenTime reports whether the user's profile (--profile) has the same paths for the event time as chooseTime chose.
 func (r *roles) isGivenTime(s *Sample, created *field) bool {
 	chosen := append(slices.Clone(r.steps), r.time.field, created)
 	chosen = slices.DeleteFunc(chosen, func(f *field) bool { return f == nil })
 	return !s.given.hasParts(keyTime) && slices.Equal(chosen, s.givenFields(keyTime))
 }
 
-// chooseTime chooses among the times that advance when a status changes. If the chosen time is null until the first
-// update of a row, it returns the field that has the time until then, if there is one.
+// chooseTime sets r.time to the best of the time fields that advance when the status changes. The chosen field may be
+// null until the first update of a row, as updated_at often is. chooseTime then returns the field that dates the rows
+// until that update, such as created_at. Otherwise it returns nil.
 func (r *roles) chooseTime(s *Sample) (created *field) {
 	var all []candidate
 	var times []*field
@@ -186,8 +188,9 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 	return created
 }
 
-// startsNull reports whether f is a time that a row gets with its first update, and that each change of the status
-// renews. If no status changes in the sample, the name of f decides.
+// startsNull reports whether f, which some rows lack, behaves like an updated_at that is null until the first update:
+// at least 90% of the status changes give f a new value. A field that is named after one step, such as delivered_at,
+// does not qualify. If no status changes in the sample, the name of f alone decides.
 func (r *roles) startsNull(s *Sample, f *field) bool {
 	steps, renewed := 0, 0
 	for _, rows := range r.groups {
@@ -207,8 +210,9 @@ func (r *roles) startsNull(s *Sample, f *field) bool {
 	return 10*renewed >= 9*steps && isGeneralTime
 }
 
-// eventTimes returns the event time of each row. One that has none is dated at the end of the sample, as it would have
-// been just after the export. If no row has one, that is the present, as in the replay.
+// eventTimes returns the event time of each row, or else the row's record timestamp or commit time. A row with none of
+// these gets the newest time of the sample, as if it had been published just after the export. If no row has a time,
+// all rows get the current time, as in [Sample.replay].
 func (s *Sample) eventTimes(r *roles) (all []time.Time) {
 	times, newest := make([]int64, len(s.rows)), int64(0)
 	if r.time.field != nil {
@@ -218,7 +222,8 @@ func (s *Sample) eventTimes(r *roles) (all []time.Time) {
 		times[i] = cmp.Or(times[i], s.rows[i].sent)
 		newest = max(newest, times[i])
 	}
-	// The decoder does not return an offset, but applies it to a promise without one.
+	// The decoder does not return the UTC offset of an event time, but applies that offset to a promise without a zone.
+	// So pass the event time in UTC as such a promise: the difference between the two results is the offset.
 	d, _ := timeFormat{zone: eventZone, dates: r.times.dates}.decoder("p") // its settings are valid
 	for i, nanos := range times {
 		at := time.Unix(0, cmp.Or(nanos, newest, time.Now().UnixNano())).UTC()
@@ -230,8 +235,9 @@ func (s *Sample) eventTimes(r *roles) (all []time.Time) {
 	return all
 }
 
-// marksStep reports whether f is the time of a step, in a sample with one row per delivery: the deliveries of some
-// status have not reached it, or its name is that of an end.
+// marksStep reports whether f is the time of one step, such as picked_up_at, in a sample in which no status changes.
+// The evidence is a status whose rows nearly all lack f, or a name that suggests a terminal status. A field that is
+// named like a promise never qualifies.
 func (r *roles) marksStep(s *Sample, f *field) bool {
 	having := map[string]int{}
 	for i := range s.rows {
@@ -247,7 +253,8 @@ func (r *roles) marksStep(s *Sample, f *field) bool {
 
 var yearLast = regexp.MustCompile(`^\D*\d\d?[-/ ]\d\d?[-/ ]\d{4}`)
 
-// formatOf returns the settings under which the most times of f are valid and agree with their records.
+// formatOf returns the zone and the order of day and month with which the most times of f are valid and near their
+// record timestamps. column says that f is a column in a change stream.
 func (s *Sample) formatOf(f *field, column bool) (t timeFormat) {
 	t = s.zoneOf(f, "", column)
 	if !slices.ContainsFunc(f.order, yearLast.MatchString) {
@@ -273,10 +280,12 @@ func (s *Sample) formatOf(f *field, column bool) (t timeFormat) {
 	return day
 }
 
-// The limits within which the difference between two clocks is the offset of a zone.
+// A difference between two clocks counts as a zone offset if it is within maxLag of a multiple of offsetStep, and that
+// multiple is at most maxOffset.
 const offsetStep, maxLag, maxOffset = 15 * time.Minute, 3 * time.Minute, 14 * time.Hour
 
-// commonOffset returns the offset of a zone that most differences are near, if there is one.
+// commonOffset returns the zone offset that more than half of the differences are near. It returns false if there is no
+// such offset.
 func commonOffset(differences []time.Duration) (time.Duration, bool) {
 	counts := map[time.Duration]int{}
 	for _, difference := range differences {
@@ -292,8 +301,14 @@ func commonOffset(differences []time.Duration) (time.Duration, bool) {
 	return 0, false
 }
 
-// zoneOf returns the zone of the times in f that have none: the offset by which most differ from their records,
-// or else a guess that puts none into the future. The number in a column may be such a time too.
+// zoneOf infers the zone of the times in f that are written without one. If most times differ from their record
+// timestamps by one zone offset, that offset is proven: 19:00 in a record of 10:00 UTC gives +09:00. Otherwise zoneOf
+// guesses the smallest offset in whole hours, from UTC eastward, that puts no time into the future.
+//
+// column says that f is a column in a change stream. A number in such a column may be a local time too, so it gets a
+// zone if an offset other than zero is proven.
+//
+// If the sample has Korean text and the evidence allows +09:00, the zone is Asia/Seoul.
 func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
 	t := timeFormat{dates: dates}
 	_, zoned := s.read(f, t)
@@ -313,7 +328,8 @@ func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
 			guess = max(guess, (ahead + time.Hour - maxLag).Truncate(time.Hour))
 		}
 	}
-	// A snapshot has old rows, and an insert or an update may leave the time as it is.
+	// Judge each operation separately, because inserts or updates may leave the time unchanged. Snapshot rows are left
+	// out, because their times are older than their records.
 	for _, op := range []changeevent.Op{changeevent.Invalid, changeevent.Insert, changeevent.Update} {
 		if !t.proven {
 			t.offset, t.proven = commonOffset(differences[op])
@@ -342,8 +358,9 @@ func offsetOf(d time.Duration) string {
 	return time.Unix(0, 0).In(time.FixedZone("", int(d.Seconds()))).Format("Z07:00")
 }
 
-// sortByTime sorts the events of each delivery by event time, unless they are in the order of a log. Ties keep
-// their input order, which is reversed if the sample has its newest events first.
+// sortByTime sorts the rows of each delivery by event time. The changes of a table with one row per delivery are not
+// sorted, because they are already in the order of the database's log. Rows with equal times keep their input order, or
+// the reverse order if the sample lists its newest events first.
 func (r *roles) sortByTime(s *Sample) {
 	if r.time.field == nil || r.kind == deliveryTable {
 		return

@@ -33,7 +33,8 @@ func words(name string) string {
 	return b.String()
 }
 
-// hint scores a field name for a role. The first match applies.
+// hint gives a score to the field names that match a pattern. A positive score speaks for a role, such as the delivery
+// ID, and a negative score speaks against it.
 type hint struct {
 	name  *regexp.Regexp
 	score float64
@@ -47,6 +48,8 @@ func hints(pairs ...any) []hint {
 	return all
 }
 
+// best returns the score of the first hint that matches name, which need not be the highest score. It returns 0 if no
+// hint matches.
 func best(all []hint, name string) float64 {
 	for _, h := range all {
 		if h.name.MatchString(name) {
@@ -56,8 +59,9 @@ func best(all []hint, name string) float64 {
 	return 0
 }
 
-// names are the hints of all roles. Names are matched as words returns them, with the name
-// of the object before it where a name such as id says little by itself.
+// names holds the patterns for field names and status values. Most patterns match the form that [words] returns, such
+// as "_order_id_". unset and flag match raw values. For a generic name such as id, [field.score] also tries the name of
+// the enclosing object.
 type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
 	promise, start, softDelete                                                                   []hint
@@ -161,7 +165,7 @@ func newNames() names {
 type stage struct {
 	rank     int
 	terminal bool
-	name     string // for a status whose own name is not of Latin letters
+	name     string // also the name in the counts for a status that is not written in ASCII
 }
 
 // known reports whether the words of a status suggest a stage.
@@ -169,7 +173,8 @@ func (s stage) known() bool { return s.name != "" }
 
 func (s stage) succeeds() bool { return s.name == "DELIVERED" }
 
-// stageRule finds a stage by the words of a status. The first that matches counts.
+// stageRule gives a stage to the statuses whose words match a pattern. The first matching rule applies, so specific
+// rules precede general rules: not_delivered must not match the rule for delivered.
 type stageRule struct {
 	words *regexp.Regexp
 	stage

@@ -18,8 +18,8 @@ import (
 // ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.
 var ErrNoEvents = errors.New("no field looks like the status of a delivery")
 
-// Profile returns a profile for the sample as YAML; from names the sample. Comments give the evidence, and
-// those that start with "?" ask about uncertain choices.
+// Profile returns a profile for the sample as YAML. from is the name of the sample, for the heading. Comments in the
+// YAML give the evidence for each choice. A comment that starts with "?" asks the user about an uncertain choice.
 func (s *Sample) Profile(from string) (string, error) {
 	if err := s.checkGiven(); err != nil {
 		return "", cmp.Or(s.whyUnread(), err)
@@ -88,7 +88,8 @@ func (s *Sample) names() string {
 	return cmp.Or(strings.Join(all, ", "), "none: the records are not JSON objects")
 }
 
-// exportHint returns advice for a sample that has only the values of its records.
+// exportHint returns the advice to export keys and headers too, if no record of the sample has either. Otherwise it
+// returns "".
 func (s *Sample) exportHint() string {
 	if len(s.fields) == 0 || slices.ContainsFunc(s.examined, func(r samples.Record) bool { return len(r.Key)+len(r.Headers) > 0 }) {
 		return ""
@@ -96,13 +97,14 @@ func (s *Sample) exportHint() string {
 	return ". If it is in the key or a header, export those too, for example with kcat -J"
 }
 
-// writer writes a profile. What it has written is the section event, apart from the sections in rest.
+// writer writes a profile as YAML. The embedded Builder holds the section event. rest holds the later sections, such as
+// lifecycle, so that keys can still be added to the section event after those sections are written.
 type writer struct {
 	strings.Builder
-	base     string // the built-in profile that it extends, if any
+	base     string // the built-in profile that the proposal extends, if any
 	rest     string
-	measured int        // readings that were tried as the promise
-	format   timeFormat // what the other times need beyond the event time
+	measured int        // the number of candidates for the promise that were tried
+	format   timeFormat // the settings that only the promise, the start or the closing time needs
 	sample   *Sample    // without the records that filters drop
 	roles    *roles
 	filters  []filter
@@ -121,8 +123,9 @@ func (w *writer) field(key string, c choice, why, paths string) {
 	if c.field == nil {
 		return
 	}
-	// The given paths may have an index or an alternative that the sample does not show, so they are kept.
-	// That is not possible if the list of events is new, because paths then start in another place.
+	// Keep the paths of the user's profile (--profile) as written, because they may have a list index or an alternative
+	// that the sample does not show. That is not possible if the key events has changed, because paths are relative to
+	// the elements of that list.
 	g := w.sample.given
 	keepsGiven := c.given && key != keyTime && w.list == g["events"].Value
 	if keepsGiven && len(c.also) < len(g.paths(key)) {
@@ -135,7 +138,7 @@ func (w *writer) field(key string, c choice, why, paths string) {
 // eventEntry matches a key of the section event, or a question whose answer may be one.
 var eventEntry = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
 
-// profile returns the whole profile, with more lines in its section event.
+// profile returns the whole profile as written so far, with the lines in more appended to the section event.
 func (w *writer) profile(more string) string {
 	event := w.String() + more
 	var head string
@@ -170,7 +173,8 @@ func (w *writer) event() {
 	w.doubts()
 }
 
-// events says which element of a list has the status.
+// events handles records whose status or delivery ID is in a list. If each element is an event, it writes the key
+// events. Otherwise it explains how the list is read, or asks if the sample does not show the order of the list.
 func (w *writer) events() {
 	path, _, inList := strings.Cut(w.roles.status.path, ".-1.")
 	path = cmp.Or(w.sample.each, path)
@@ -189,7 +193,8 @@ func (w *writer) events() {
 	}
 }
 
-// time writes the paths of the event time, of which the first that is present counts, and their settings.
+// time writes occurred_at and the settings that its times need. If occurred_at has several paths, the decoder uses the
+// first path that a record has.
 func (w *writer) time() {
 	s, r := w.sample, w.roles
 	var paths []string
@@ -222,7 +227,8 @@ func (w *writer) time() {
 	}
 }
 
-// noTime writes the event time of a sample in which no field has it. first is $commit, or empty.
+// noTime writes occurred_at for a sample without a field for the event time, and uses the record timestamp ($record).
+// first has the path $commit if the commit time takes precedence, and is otherwise nil.
 func (w *writer) noTime(first []string) {
 	s, r := w.sample, w.roles
 	const question = "Which field holds the event time? Put its path in place of $record."
@@ -239,7 +245,8 @@ func (w *writer) noTime(first []string) {
 	}
 }
 
-// timeField writes the event time of a sample in which a field has it. first is $commit, or empty.
+// timeField writes occurred_at for a sample with a field for the event time. first has the path $commit if the commit
+// time takes precedence, and is otherwise nil.
 func (w *writer) timeField(first []string) {
 	s, r := w.sample, w.roles
 	paths := slices.Clone(first)
@@ -268,7 +275,7 @@ func (w *writer) timeField(first []string) {
 	}
 }
 
-// value returns a reading as it is written in the profile.
+// value returns x as it is written in the profile, such as due_at or {date: due_date, slot: due_slot}.
 func (w *writer) value(x *timeReading) string {
 	return x.written(w.paths(x.paths()...), w.paths(cmp.Or(x.clock, x.field).path))
 }
@@ -292,8 +299,8 @@ func (w *writer) otherTimes() {
 	w.keep("starts_at", func() { w.start(readings, promised) })
 }
 
-// otherSettings writes the settings that the times other than the event time need, and a given zone that no time of the
-// sample needs.
+// otherSettings writes the zone and the order of dates that the promise, the start or the closing time needs, with
+// questions about them. A zone from the user's profile is kept even if no time of the sample needs a zone.
 func (w *writer) otherSettings() {
 	all := w.format
 	if w.roles.times.zone == "" {
@@ -313,7 +320,7 @@ func (w *writer) otherSettings() {
 	}
 }
 
-// needs adds the settings of a reading to those that the profile gets.
+// needs notes that the profile needs the time settings t. [writer.otherSettings] writes them.
 func (w *writer) needs(t timeFormat) { w.format = w.format.with(t) }
 
 // settings writes the settings of the times other than the event time.
@@ -340,7 +347,7 @@ func (w *writer) filter(key string, except bool) {
 			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
 		}
 		path := f.path
-		if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // it lacks only where both do
+		if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // the status is absent only if its fallback is
 			path = f.fallback.path
 		}
 		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(path), strings.Join(listed, ", "))
@@ -350,7 +357,8 @@ func (w *writer) filter(key string, except bool) {
 	}
 }
 
-// doubts writes what deletes mean, and asks about records that are counted without evidence.
+// doubts writes how deletes are counted, and asks about records that are counted although the sample does not show that
+// they are status changes.
 func (w *writer) doubts() {
 	s, r := w.sample, w.roles
 	w.deletes()
@@ -370,7 +378,7 @@ func (w *writer) doubts() {
 	}
 }
 
-// evidence lists the statuses in comments.
+// evidence writes, for a profile without a lifecycle, a comment for each status with the numbers of its deliveries.
 func (w *writer) evidence() {
 	w.line("# All statuses are built in. Their deliveries:")
 	for _, one := range w.all {
@@ -390,7 +398,8 @@ func (w *writer) status(one *status, begin string) {
 
 // statuses writes a lifecycle unless all statuses are built in, and the aliases that it needs.
 func (w *writer) statuses() {
-	// The built-in lifecycle must have all statuses, and distinguish the live ones.
+	// The built-in lifecycle is enough if every status is built in and behaves as such, and if no two live statuses of
+	// the sample would be counted as the same built-in status.
 	builtin, live := true, map[string]bool{}
 	for _, one := range w.all {
 		fitsBuiltin := one.builtin != "" && !one.onlyRests && !live[one.builtin]
@@ -427,8 +436,9 @@ func (w *writer) statuses() {
 	}
 }
 
-// mayEndEarly reports whether the sample has only built-in statuses, and seems to end in a live one. It may also be too
-// short, and lack those that follow.
+// mayEndEarly reports whether all statuses of the sample are built in, but deliveries seem to end in a live status such
+// as DELIVERING. The sample may only be too short to show the later statuses, so the lifecycle then also gets the
+// built-in statuses that the sample lacks.
 func (w *writer) mayEndEarly() bool {
 	return slices.ContainsFunc(w.all, func(one *status) bool { return one.onlyRests }) && !slices.ContainsFunc(w.all, func(one *status) bool {
 		return one.builtin == ""
@@ -454,7 +464,8 @@ func (w *writer) lifecycle() {
 			all = slices.Insert(slices.Clip(all), next, &status{name: name, stage: stage, terminal: endsIn(name)})
 		}
 	}
-	// If only one terminal status is wanted, that status is the success.
+	// rivals counts the terminal statuses that may be a success. A single such status must be the success, so the
+	// question below is asked only if there are several.
 	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool {
 		return !one.terminal || !isWanted(one)
 	}))

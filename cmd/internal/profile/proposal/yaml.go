@@ -17,7 +17,7 @@ func (w *writer) ask(format string, args ...any) {
 	w.line("  # ? %s", oneLine(fmt.Sprintf(format, args...)))
 }
 
-// oneLine keeps the text of a sample from ending a comment.
+// oneLine replaces unprintable characters by spaces, so that a line break in a sample value cannot end a YAML comment.
 func oneLine(text string) string {
 	return strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
@@ -27,7 +27,9 @@ func oneLine(text string) string {
 	}, text)
 }
 
-// path returns the path in the profile, with the index of the newest element of each list.
+// path converts the path of a field to the form in the profile. In a field's path, the index -1 stands for the newest
+// element of a list. If the list has its newest element first, scans.-1.status becomes scans.0.status. If the elements
+// of the list are the events (events: scans), the path becomes status.
 func (w *writer) path(path string) string {
 	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
 		if l := w.sample.lists[path[:i]]; path[:i] == w.list {
@@ -39,7 +41,8 @@ func (w *writer) path(path string) string {
 	return path
 }
 
-// paths returns one path, or a list of which the first that is present counts.
+// paths returns one path as a YAML scalar, or several paths as a YAML list. The decoder uses the first path of a list
+// that a record has.
 func (w *writer) paths(all ...string) string {
 	for i, path := range all {
 		all[i] = scalar(w.path(path))
@@ -50,7 +53,7 @@ func (w *writer) paths(all ...string) string {
 	return "[" + strings.Join(all, ", ") + "]"
 }
 
-// join returns the paths of a joined field, or "" if it has one part.
+// join returns the YAML that joins the fields a and b, or "" if either is nil.
 func (w *writer) join(a, b *field) string {
 	if a == nil || b == nil {
 		return ""
@@ -69,7 +72,7 @@ func (w *writer) writeRest(sections ...func()) {
 	w.replace(event)
 }
 
-// replace makes text all that w has written.
+// replace discards what w has written so far, and writes text instead.
 func (w *writer) replace(text string) {
 	w.Reset()
 	_, _ = w.WriteString(text) // a strings.Builder does not fail
