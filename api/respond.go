@@ -27,6 +27,9 @@ func set(h http.Header, headers ...string) {
 
 // etagOf returns the entity tag of the parts that determine a representation. All tags are weak,
 // because responses with the same tag may differ in staleness and content coding.
+//
+// Callers leave the member as_of out of the parts, apart from its position. A change of the staleness or of the last
+// comparison with the database therefore does not change the tag.
 func etagOf(parts ...string) string { return etagOfHead(nil, parts...) }
 
 // etagOfHead is etagOf with a last part that may be too large to copy.

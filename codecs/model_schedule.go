@@ -42,8 +42,9 @@ func (s Schedule) Times() (t ScheduleTimes) {
 	return t
 }
 
-// Delay returns by how much a delivery closed after its first promise, in nanoseconds. That is unknown without a promise,
-// and unless an event or a correction has told when it really closed: a closing by hand has the time of the request.
+// Delay returns by how much a delivery closed after its first promise, in nanoseconds. The delay is unknown without a
+// promise. The delay is also unknown if a correction closed the delivery without the true closing time. Such a closing
+// has the time of the request or an estimate, so a cleanup of old deliveries would otherwise change the on-time rate.
 func (l *Lifecycle) Delay(row *Row, closing Closing) (delay int64, known bool) {
 	promise := row.Schedule.Times().FirstPromisedBy
 	if promise == 0 || !l.Terminal(closing.Status) || closing.Status == l.Abandoned() {

@@ -66,6 +66,8 @@ func (r *Rollout) Plan(all []codecs.PartitionCounts, running []int32, firstRow f
 	var agreed agreement
 	var first *codecs.NumberedSettings
 	for p, own := range r.reflected(all, running) {
+		// A backlog can make more tombstones and summaries due than one commit writes. A change of settings waits until
+		// they are written, because the settings in force decide which rows are evicted or abandoned.
 		if all[p].Settings.Deferred {
 			continue
 		}

@@ -10,7 +10,8 @@ const longest = 255;
 export const stamp = (d) => new Date(d.getTime() - d.getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace("T", " ");
 
 /** cell writes numbers and times as they are, and text so that it stays text: as a formula
- * that has this text as its result, where the plain text would become something else. */
+ * that has this text as its result, where the plain text would become something else.
+ * Excel would show a leading apostrophe, so that serves only for text too long for a formula. */
 export function cell(value) {
   if (typeof value === "number") return String(value);
   if (value instanceof Date) return stamp(value);

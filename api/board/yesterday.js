@@ -18,6 +18,7 @@ const iso = (time) => new Date(time).toISOString();
 /**
  * Chooses among the last points of a day the latest that counts from the day's start. There is none after
  * a gap, a quiet evening or a day of 23 hours; then it is the last point, if that covers roughly the day.
+ * On a day of 25 hours, the last 24-hour window that starts at midnight ends an hour before the day does.
  * @param {Point[]} points in the order of time
  * @param {number} start
  * @returns {Total | null}

@@ -10,6 +10,10 @@ type observation struct{ completeUntil, countsAt time.Time }
 // An observation counts only once the table reflects all that Kafka had when it was made. While a producer replays a backlog,
 // one partition may be minutes of event time ahead of another, so its newest event proves nothing about the others. And a producer
 // may send a current event before its backlog, so that gets the delay to arrive.
+//
+// The clock stands still while the staleness is unknown. While the processors lag, the clock can be behind by twice the
+// staleness, plus the delay: an observation is already that stale when it is made, and then waits as long again for the
+// table.
 func (s *State) advance(f *Facts) {
 	if s.pause.Cause != "" { // what is true stays news until the rows are right
 		s.observed = nil

@@ -33,6 +33,9 @@ func Supersede(s *processors.Settings, e *codecs.Event, latest *codecs.OrderKey)
 // affect other deliveries of its partition. That is now, unless now would end the period in which
 // the partition evicts nothing (see [processors.Settings.CanForget]). Then it is the end of that
 // period, and no earlier, because brokers limit and expire records by their timestamps.
+//
+// If the topic has message.timestamp.type=LogAppendTime, the broker replaces this timestamp. Eviction then starts as it
+// would with the next real event.
 func RecordTime(s *processors.Settings, at processors.StreamTime, occurredAt int64, now time.Time) time.Time {
 	after := at
 	after.LastRecord = max(at.LastRecord, now.UnixNano())

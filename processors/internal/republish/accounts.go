@@ -51,6 +51,7 @@ func (n *State) account(r *kafka.Record, v counting.Verdict) *ledger.Ticket {
 	if v.Result != counting.Ignored {
 		a.meter.Event(source, at, in.ForLedger(&v, replayed, n.cfg.Decoder))
 	} else if r.Value != nil && n.cfg.Decoder.Filters() {
+		// The warning events_ignored about a source therefore needs a filter (only or except) in the profile.
 		a.meter.Ignored(source, at)
 		if a.ignored++; a.ignored <= 3 || at-a.ignoredReported >= ignoredReportEvery {
 			a.ignoredDue, a.ignoredReported = true, at
