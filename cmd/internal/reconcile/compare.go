@@ -10,16 +10,17 @@ import (
 	"deliverystat/processors"
 )
 
-// verdict is the result of comparing one delivery.
+// verdict is the result of comparing one delivery in the export (a file from the user's database) with the same
+// delivery in the table (deliverystat's state). "Here" in a name means in the table.
 type verdict uint8
 
 const (
 	equal          verdict = iota
-	notCompared            // too long ago to be known or counted, or absent from an export that need not have it
-	undatedClosing         // closed in the export, absent here, and possibly updated long after it ended
-	moved                  // changed after the export was taken
-	tooRecent              // changed so shortly before or after that the export may not have seen the commit
-	sameCounts             // has a closing time that is far off, which --apply corrects although no daily count depends on it
+	notCompared            // ended too long ago to be known or counted, or the export may omit the delivery
+	undatedClosing         // the table lacks the delivery, and the closed row has only a last-update time
+	moved                  // the table's delivery changed after the export was taken
+	tooRecent              // the delivery changed so close to the export that the export may lack the change
+	sameCounts             // the closing times are far apart, but no count changes; --apply corrects the time
 	missing                // the first of the verdicts that are differences
 	liveOnlyHere
 	closedOnlyHere
@@ -35,12 +36,15 @@ func (v verdict) differs() bool { return v >= missing }
 func (v verdict) correctable() bool { return v >= sameCounts }
 
 // comparer compares deliveries at one position of the table.
+//
+// The table keeps the row of a closed delivery for the allowed lateness, and then evicts the row. A short record of the
+// delivery, called an ending, remains for longer. Stream time is the greatest event time that a partition has seen.
 type comparer struct {
 	*ledger
 	times     corrections.StreamTimes
 	eventTime int64 // the newest stream time of all partitions
-	watermark int64 // the newest eviction watermark
-	reach     int64 // the newest reach of the endings
+	watermark int64 // the latest event time among the evicted deliveries
+	reach     int64 // how far back the endings go in all partitions
 	asOf      int64
 	snapshot  int64 // the earliest time at which the export's query may have begun
 	inFlight  time.Duration
@@ -77,10 +81,12 @@ func (c *comparer) reaches(at int64) bool {
 	return c.settings.HasEndings() && at > c.reach && at+int64(period)-margin(period) > max(c.eventTime, c.asOf, c.newest)
 }
 
-// known reports whether a delivery that ended at this time certainly has a row or an ending, if the table saw its end.
+// known reports whether a delivery that ended at this time certainly has a row or an ending, provided that the closing
+// event has arrived. Only then does the absence of the delivery prove that events were lost.
 func (c *comparer) known(at int64) bool { return c.retained(at) || c.reaches(at) && at > c.inputStart }
 
-// state returns the state of a delivery in the table. Forgotten is true if it has neither a row nor an ending.
+// state returns the state of a delivery in the table. Forgotten is true if the delivery has neither a row nor an
+// ending.
 func (c *comparer) state(h *tableRow) processors.RowState {
 	if !h.present {
 		return processors.RowState{Forgotten: true}
@@ -98,7 +104,8 @@ func (c *comparer) state(h *tableRow) processors.RowState {
 	return c.settings.RowState(&row, c.times[h.partition])
 }
 
-// difference compares a delivery, regardless of when it has changed.
+// difference compares both sides of a delivery. Unlike compare, difference does not ask whether the table has changed
+// after the export.
 func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
 	lifecycle, e := c.settings.Lifecycle, d.export
 	switch {
@@ -132,7 +139,10 @@ func (c *comparer) difference(d *delivery, st processors.RowState) verdict {
 	return equal
 }
 
-// absence is difference for a delivery that the export lacks, or marks as removed.
+// absence returns the verdict on a delivery that the export lacks, or marks as removed.
+//
+// A closed delivery is no difference if a change stream has already reported the delete of the database row. That also
+// holds for a soft delete, which the export shows as a row marked as removed: deleting a closed row is only a cleanup.
 func (c *comparer) absence(d *delivery, st processors.RowState) verdict {
 	switch {
 	case st.Forgotten, st.Removed, c.partial && d.marked == nil:
@@ -165,14 +175,19 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 	}
 }
 
-// laterChange returns moved if the table has a change that the export cannot have, and tooRecent if the table has a
-// change that the export may lack. Otherwise it returns equal.
+// laterChange decides whether a recent change in the table explains a difference. The result is moved if the export
+// cannot have the change, and tooRecent if the export may lack the change. Otherwise the result is equal, which here
+// means that the difference stands.
+//
+// Example: an export as of 03:00:00 has ASSIGNED at 02:00, and --in-flight is 10s. PICKED_UP at 03:00:05 in the table
+// gives moved. PICKED_UP at 02:59:55 gives tooRecent, if the table has any event after 03:00:00.
 func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
-	// The time of the delete decides, because a final status hides that the row has changed in between.
+	// For a deleted database row, the time of the delete decides. The time of the table's latest event may be too
+	// early, because a final status hides later changes.
 	removedByDelete := d.deleted && st.Removed && !c.missedClosing(d)
 	deleted := d.origin == byDelete || removedByDelete
-	// The query may have read the row before its delete, unless the export has a later change. If only
-	// the end of the query is known, the query may have begun at any time since its newest row.
+	// The query may have read the row before the delete, unless the export has a change that is later than the delete.
+	// If only the end of the query is known, the query may have begun at any time since the newest exported row.
 	mayPrecedeDelete := d.removedAt > c.newest && (c.finished || d.removedAt > c.asOf-int64(c.inFlight))
 	switch {
 	case deleted && d.removedAt > c.asOf:
@@ -186,7 +201,8 @@ func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
 		}
 	case d.occurredAt > c.asOf:
 		return moved
-	// An event time precedes its commit. Without any later event, nothing was being committed.
+	// The database commits a change after the event time, so the query may have missed a slightly earlier event. If the
+	// table has no event after the export, the system was idle, and no commit is assumed to have been pending.
 	case d.occurredAt > c.snapshot-int64(c.inFlight) && c.eventTime > c.asOf:
 		return tooRecent
 		// The delivery may have been created while the query ran, however quiet the system is.
@@ -210,14 +226,16 @@ func (c *comparer) missedFinal(d *delivery) bool {
 	return l.Final(d.export.Status) && !l.Terminal(d.status) && c.order(d) < 0
 }
 
-// missedClosing reports whether the export has an outcome that is newer than the table's row. A later delete yields to
-// it.
+// missedClosing reports whether the export has a terminal status that is newer than the table's row. Had that closing
+// arrived, a later delete would have been only a cleanup, so the delete does not explain the difference.
 func (c *comparer) missedClosing(d *delivery) bool {
 	return d.export != nil && c.settings.Lifecycle.Terminal(d.export.Status) && c.order(d) < 0
 }
 
-// order compares the latest event in the table with the exported row: negative if it is older,
-// positive if it is newer, and 0 if the export's precision cannot order them.
+// order compares the latest event in the table with the exported row. The result is negative if the event is older,
+// positive if the event is newer, and 0 if the export's times are too coarse to tell.
+//
+// Example: if all exported times are whole minutes, an event at 10:00:40 and a row at 10:00 give 0.
 func (c *comparer) order(d *delivery) int {
 	final := c.settings.Lifecycle.Final
 	exportIsClosed := c.settings.Lifecycle.Terminal(d.export.Status)
@@ -225,7 +243,7 @@ func (c *comparer) order(d *delivery) int {
 	case !counting.Legacy(c.settings.Rules) && exportIsClosed && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt):
 		return 1 // the ID was used again
 	case c.replacesClosing(d) && d.export.OccurredAt > max(c.reuse.ReusableAfter(d.closedAt), d.occurredAt):
-		return -1 // sequences may have begun again
+		return -1 // the row may be a new delivery with the same ID, whose sequence numbers begin again
 	case final(d.export.Status) && !final(d.status):
 		return -1
 	}
@@ -243,13 +261,15 @@ func (c *comparer) order(d *delivery) int {
 	return 0
 }
 
-// replacesClosing reports whether a table with endings has an outcome, and the export another status.
+// replacesClosing reports whether the table has a terminal status, and the export has another status. The result is
+// always false for a table with legacy counting rules.
 func (c *comparer) replacesClosing(d *delivery) bool {
 	hasOutcome := d.present && c.settings.Lifecycle.Terminal(d.status)
 	return !counting.Legacy(c.settings.Rules) && hasOutcome && d.status != d.export.Status
 }
 
-// reusesID reports whether the export has the first status of a new delivery, where the table has a closed one.
+// reusesID reports whether the exported row starts a new delivery under the ID of a delivery that is closed in the
+// table. Only a row with the lifecycle's first status shows that.
 func (c *comparer) reusesID(d *delivery) bool {
 	l, e := c.settings.Lifecycle, d.export
 	return l.Terminal(d.status) && e.Status == l.First() && c.reuse.StartsDelivery(d.status, d.closedAt, e.Status, e.OccurredAt)

@@ -62,7 +62,9 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeNeverSeen
 	case d.status == d.export.Status && !st.Removed:
 		return causeAbandoned
-	case d.correctedAsOf == 0 && d.origin != byDelete && c.order(d) > 0: // a row that outlasts its delete has only moved
+	// Neither a correction nor a delete counts as a newer event. If the export still has a deleted row, the database
+	// has only moved the row, for example to another partition of the database table.
+	case d.correctedAsOf == 0 && d.origin != byDelete && c.order(d) > 0:
 		return causeNewerEvent
 	case c.replace(d, st, nil) == nil:
 		return causeFinalStatus
@@ -83,8 +85,9 @@ func (c *comparer) abandoned(last, at int64) bool {
 	return c.settings.AbandonAfter > 0 && last+int64(c.settings.AbandonAfter) < at
 }
 
-// correct returns the events that remove a difference, in the order in which they must be
-// published. closeAs is the status for deliveries that the export lacks; nil leaves them alone.
+// correct returns the events that remove a difference, in the order in which the events must be published. closeAs is
+// the status for live deliveries that the export lacks; with nil, such deliveries are not closed. mark labels the
+// events as corrections.
 func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correction) []codecs.Event {
 	v, st := c.compare(d)
 	if !v.correctable() {
@@ -101,7 +104,7 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 		if closeAs == nil || v == closedOnlyHere {
 			return nil
 		}
-		// The end is dated to the last event, so that the real end wins if it still arrives.
+		// The closing gets the time of the last event, so that the real closing wins if that event still arrives.
 		e := codecs.Event{DeliveryID: d.id, Status: *closeAs, OccurredAt: d.occurredAt, Correction: mark}
 		corrections.Supersede(c.settings, &e, new(d.key())) // a terminal status can follow any live one
 		return []codecs.Event{e}
@@ -115,7 +118,7 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	case !st.Forgotten && d.status == e.Status:
 		return []codecs.Event{c.repeat(e)}
 	default:
-		return []codecs.Event{c.repeat(e), e} // in this order it is not abandoned in between
+		return []codecs.Event{c.repeat(e), e} // the repeat comes first, or the old event e would be abandoned at once
 	}
 }
 
@@ -139,8 +142,9 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	if terminal && stampedAtClosing {
 		e.OccurredAt = closedAt
 	}
-	// A delete that yields counts again once a correction before it has revived the delivery. And no status outranks
-	// a removal. So e must follow all deletes and removals, which are compared as if they had the status of e.
+	// The correction e must follow all deletes and removals, for two reasons. A delete that has no effect after a
+	// closing takes effect again once an earlier correction has reopened the delivery. And with equal times, no status
+	// outranks a removal. For this ordering, the deletes and removals are treated as if they had the status of e.
 	removedBeforeExport := d.removedAt != 0 && d.removedAt <= c.asOf
 	if removedBeforeExport && (st.Removed || !terminal) {
 		corrections.Supersede(c.settings, &e, &codecs.OrderKey{OccurredAt: d.removedAt, Status: e.Status, Sequence: d.removedSequence})
@@ -179,9 +183,9 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	return events
 }
 
-// mustStateClosing reports whether the correction e must state the closing time closedAt. Without that statement, e
-// closes the delivery at its own event time, unless the table has had an outcome before. An exported closing time
-// is always stated, because only then does it count against a promise.
+// mustStateClosing reports whether the correction e must state the closing time closedAt explicitly. Without that
+// statement, the closing time is the event time of e, or may be that of an earlier closing in the table. An exported
+// closed_at is always stated, because only a stated time makes the delivery count as on time or late.
 func (c *comparer) mustStateClosing(d *delivery, e *codecs.Event, closedAt int64) bool {
 	if counting.Legacy(c.settings.Rules) {
 		return false
@@ -193,16 +197,24 @@ func (c *comparer) mustStateClosing(d *delivery, e *codecs.Event, closedAt int64
 	return d.present && (e.OccurredAt != closedAt || mayHaveHadOutcome)
 }
 
-// replaceClosing is replace for a closed delivery in a table with endings. There an event more than the
-// allowed lateness after the closing starts a new delivery, which inherits nothing.
+// replaceClosing returns the events that give the status of e to a delivery that is closed in the table. The result is
+// nil if no event can do that. An event more than the allowed lateness after the closing can start a new delivery,
+// which inherits nothing from the closed delivery.
+//
+// So the correction repeats the table's attributes wherever the exported row has no value. The exception is a new
+// delivery whose row has the lifecycle's first status: the ID was reused, and only the row's attributes apply.
+//
+// Example: the allowed lateness is one hour, and the table has a final DELIVERED at 10:00. An export as of 12:00 has
+// PICKED_UP at 10:30. If stream time is 12:00 too, the result is the first status and PICKED_UP, both just after 11:00.
 func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	s := c.settings
 	terminal, newFrom := s.Lifecycle.Terminal(e.Status), c.reuse.ReusableAfter(d.closedAt)+1
 	if terminal && undated(d.export) && e.OccurredAt >= newFrom {
-		e.OccurredAt = d.occurredAt // a rating must not close it a second time
+		e.OccurredAt = d.occurredAt // a later update, such as a rating, must not count as a second closed delivery
 	}
-	// Only a new delivery can follow a final status. A live delivery may be started later than its row says.
-	// A closed delivery may be started later only if that is outside the window of closed deliveries.
+	// Only a new delivery can follow a final status, so the correction may need a later time than the exported row has.
+	// That later time must not be in the future. For a terminal status, the later time must also be too old for the
+	// counts of recently closed deliveries, which would otherwise include a closing at an invented time.
 	restart := s.Lifecycle.Final(d.status) && !s.Lifecycle.Final(e.Status)
 	start := max(e.OccurredAt, newFrom, s.OrderTime(d.newest, d.status)+1)
 	startsInFuture := start > min(c.asOf, c.eventTime)
@@ -219,7 +231,7 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	}
 	startsNew := c.reuse.StartsDelivery(d.status, d.closedAt, e.Status, e.OccurredAt)
 	if !restart && !startsNew {
-		corrections.Supersede(s, &e, new(d.key())) // for its sequence
+		corrections.Supersede(s, &e, new(d.key())) // gives e a sequence number that follows the table's
 	}
 	if !c.reusesID(d) {
 		for a, value := range d.attributes {
@@ -234,7 +246,9 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	return []codecs.Event{first, e}
 }
 
-// undelete is replace for a final status that stems from a delete: it makes the deletes yield, and then adds e.
+// undelete returns the events that give the status of e to a delivery whose final status stems from a delete in a
+// change stream. No event can replace a final status. So the first events cancel the deletes, as an insert of the same
+// database row would, and e follows.
 func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event) {
 	undo := *d.undo
 	for _, k := range undo {
@@ -244,22 +258,27 @@ func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event)
 	return append(events, e)
 }
 
-// keepLive returns the event that keeps a delivery on which both sides agree from being abandoned
-// while the export still has it live. The corrections themselves may advance stream time that far.
+// keepLive returns a repeat for a live delivery on which both sides agree, if the table would soon abandon the
+// delivery. A repeat is a correction that confirms the status at a recent time. The other corrections of this run may
+// already advance stream time far enough to abandon the delivery.
 func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
 	if v, _ := c.compare(d); v != equal || !c.nearlyAbandoned(d.status, max(d.newest, d.schedule[startsAt])) {
 		return nil
 	}
 	e := d.export.Event()
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
-	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // those of the table may be more precise
+	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // the table's times may be more precise
 	c.stateLastEvent(&e, d.lastEvent)
 	c.stateSince(d, &e)
 	return []codecs.Event{c.repeat(e)}
 }
 
-// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that is six
-// hours late. A short --abandon-after limits it, because a repeat must be older than the events in flight.
+// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that run is
+// six hours late. A short --abandon-after limits the period, because a repeat must be older than the events that are
+// still on their way to Kafka.
+//
+// With an --abandon-after under 31 hours, the period is --abandon-after minus one hour. Under 10 hours, the period is
+// nine tenths of --abandon-after. Example: 48h gives 30h, 24h gives 23h, and 5h gives 4h30m.
 func (c *comparer) keptFor() time.Duration {
 	return min(30*time.Hour, c.settings.AbandonAfter-time.Duration(margin(c.settings.AbandonAfter)))
 }
@@ -269,14 +288,14 @@ func (c *comparer) nearlyAbandoned(status codecs.Status, last int64) bool {
 	return !c.settings.Lifecycle.Terminal(status) && last < c.repeatTime() && c.abandoned(last, max(c.eventTime, c.asOf)+int64(c.keptFor()))
 }
 
-// repeatTime is recent enough to keep a delivery live, and old enough to lose to the events that
-// may still arrive.
+// repeatTime returns the event time of a repeat. That time is recent enough to keep a delivery live, and old enough
+// that real events which may still arrive are newer.
 func (c *comparer) repeatTime() int64 {
 	return c.asOf - int64(min(c.settings.Lateness, c.settings.AbandonAfter/2, c.settings.AbandonAfter-c.keptFor()))
 }
 
-// repeat returns e at the repeat time. That does not change when the delivery entered its status, or since when it is
-// silent.
+// repeat returns e with the repeat time, unless e is already later. The repeat records the original time of e, so that
+// a silent delivery does not look active. A repeat does not change when the status began either.
 func (c *comparer) repeat(e codecs.Event) codecs.Event {
 	if e.OccurredAt < c.repeatTime() {
 		c.stateLastEvent(&e, e.OccurredAt)
@@ -285,8 +304,8 @@ func (c *comparer) repeat(e codecs.Event) codecs.Event {
 	return e
 }
 
-// stateLastEvent makes the silence of a delivery count from at instead of from its correction e, unless e already
-// states a time.
+// stateLastEvent records in the correction e that the delivery's last real event was at the time at. The time without
+// events is then measured from at, and not from the correction. A time that e already states is kept.
 func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
 	if e.Correction != nil && e.Correction.LastEventAt.IsZero() && !counting.Legacy(c.settings.Rules) {
 		e.Correction = new(*e.Correction)
@@ -294,8 +313,8 @@ func (c *comparer) stateLastEvent(e *codecs.Event, at int64) {
 	}
 }
 
-// stateSince makes e, a correction to the exported live status, state when that status began, if the events would give
-// another time.
+// stateSince records in the correction e when the exported live status began. That is needed only if the table would
+// derive another time from the events.
 func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
 	since := c.sinceToState(d, e.OccurredAt)
 	if since != 0 && e.Correction != nil {
@@ -305,7 +324,8 @@ func (c *comparer) stateSince(d *delivery, e *codecs.Event) {
 	}
 }
 
-// corrections yields all events to publish, each with its difference, or nil if it only keeps a delivery live.
+// corrections yields all events to publish, each with the difference that the event corrects. The difference is nil for
+// an event that only keeps a delivery live.
 func (c *comparer) corrections(r *Report, closeAs *codecs.Status, mark *codecs.Correction) iter.Seq2[codecs.Event, *Difference] {
 	return func(yield func(codecs.Event, *Difference) bool) {
 		for d := range c.all() {

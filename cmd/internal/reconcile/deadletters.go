@@ -11,7 +11,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// findDeadLetters names a rejected record as the cause where it may be the event that the table lacks.
+// findDeadLetters names a dead letter (a rejected record) as the cause of a difference, if the rejected record may be
+// the event that the table lacks.
 func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 	if len(report.Differences) == 0 {
 		return nil
@@ -41,8 +42,8 @@ func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 	return nil
 }
 
-// deliveryOf returns the delivery ID of a dead letter. It first tries the decoders that may have rejected it,
-// because the key of one source is a delivery ID and that of another is not.
+// deliveryOf returns the delivery ID of a dead letter. The decoders that may have rejected the record are tried first,
+// because the record key is a delivery ID in some sources and not in others.
 func (r *run) deliveryOf(letter *deadletters.Letter) string {
 	record := letter.Record()
 	record.Timestamp = letter.Source.Time.UnixNano()

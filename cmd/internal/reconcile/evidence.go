@@ -6,13 +6,13 @@ import (
 	"deliverystat/codecs"
 )
 
-// This file decides what an export proves about attributes, and about the deliveries that it lacks.
+// This file decides what an export proves about attributes, and about the deliveries that the export lacks.
 
 // few is how many deliveries can be absent or changed without any suspicion about the export.
 const few = 10
 
 // otherAttributes returns the attributes that the export proves wrong. An attribute that no event carries would differ
-// in every new delivery, so it is returned only if it is a dimension.
+// in every new delivery. So such an attribute is returned only if it is a dimension, by which deliveries are counted.
 func (c *comparer) otherAttributes(d *delivery) (wrong []codecs.Attribute) {
 	closedBeforeWindow := c.settings.Lifecycle.Terminal(d.status) && !c.counts(d.closedAt)
 	if d.attributes == nil || d.ended || closedBeforeWindow {
@@ -26,8 +26,10 @@ func (c *comparer) otherAttributes(d *delivery) (wrong []codecs.Attribute) {
 	return wrong
 }
 
-// filtersOutcomes reports whether the export's query leaves out whole outcomes: it has no row with one that many
-// deliveries have here.
+// filtersOutcomes reports whether the export's query seems to leave out a terminal status altogether. The evidence is
+// that many deliveries in the table have that status, and no exported row has.
+//
+// Example: the table has 11 recently CANCELLED deliveries, and the export of the same period has only DELIVERED rows.
 func (c *comparer) filtersOutcomes() bool {
 	absent := make([]int, c.settings.Lifecycle.Len())
 	for _, o := range c.others {

@@ -10,7 +10,7 @@ import (
 	"deliverystat/processors"
 )
 
-// The names of the counts in as_of.comparison.not_proved, beside those of the dimensions.
+// The names of the counts in the API field as_of.comparison.not_proved. That field can also name dimensions.
 const (
 	closedCounts  = "closed"
 	stuckCounts   = "stuck"
@@ -26,11 +26,11 @@ const (
 	repeatGap  = stuckGap + "(a row's time may be that of an event that has repeated the status)"
 )
 
-// gaps collects what an export has not proved.
+// gaps collects the counts that an export can neither confirm nor refute, for example because a column is missing.
 type gaps struct {
 	*comparer
-	deliveries map[string]int  // by the format of their description
-	names      map[string]bool // of the affected counts
+	deliveries map[string]int  // the number of affected deliveries, by the format string that describes the gap
+	names      map[string]bool // the names of the affected counts
 	coverage   comparison.Coverage
 }
 
@@ -38,8 +38,9 @@ func newGaps(c *comparer) *gaps {
 	return &gaps{c, map[string]int{}, map[string]bool{}, comparison.CoversTimes}
 }
 
-// note counts a delivery. name is that of the affected count, or "" if no export could prove more. With such a gap, an
-// export has at most this coverage.
+// note adds one delivery to the gap that format describes. name is the affected count, or "" if no export could prove
+// more. coverage is the most that an export with this gap can cover. The lowest coverage of all gaps limits which
+// warnings the comparison can end.
 func (g *gaps) note(format, name string, coverage comparison.Coverage) {
 	g.deliveries[format]++
 	g.coverage = min(g.coverage, coverage)
@@ -68,7 +69,8 @@ func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
 		g.addClosed(d)
 	case agrees && !st.Closed:
 		g.addLive(d)
-	// A tracker may repeat the status after each export.
+	// A producer that keeps repeating the status changes the delivery after every export, so no run would ever compare
+	// the start of that status.
 	case changedSinceExport && d.since < g.asOf && g.difference(d, st) == otherSince:
 		g.note(repeatGap, stuckCounts, comparison.CoversCounts)
 	}
@@ -102,8 +104,8 @@ func (g *gaps) addAbsent(d *delivery, v verdict, st processors.RowState) {
 	}
 }
 
-// timeCoverage is that of a row whose time proves nothing about its status. If the status began at that time here, the
-// events are at least read in the right zone.
+// timeCoverage returns the coverage for a row whose time need not be the start of the row's status. began is that start
+// in the table. If the two times agree anyway, the events are at least read in the right time zone.
 func (g *gaps) timeCoverage(d *delivery, began int64) comparison.Coverage {
 	if g.near(d.export.OccurredAt, began) {
 		return comparison.CoversTimes
@@ -129,6 +131,8 @@ func (g *gaps) addClosed(d *delivery) {
 	switch {
 	case scheduleOf(d.export)[promisedBy] == 0:
 		g.note(onTimeGap+"(promised_by has no value)", onTimeCounts, comparison.CoversCounts)
+	// Punctuality is judged by the first promise, and an export has only the latest. So a revised or corrected promise
+	// proves nothing. The exception is a corrected promise that replaced the promise of the closing event.
 	case d.promise.revised && !d.promise.refuted:
 		g.note(onTimeGap+"(their promises were revised or corrected, and an export has only the latest)", onTimeCounts, comparison.CoversTimes)
 	case !dated || !d.promise.judged:
@@ -174,7 +178,7 @@ func countOf(column string) string {
 	return cmp.Or(map[string]string{"promised_by": overdueCounts, "starts_at": stuckCounts, "closed_at": closedCounts}[column], column)
 }
 
-// addTo writes all that the export has not proved into a report.
+// addTo writes everything that the export has not proved into the report r.
 func (g *gaps) addTo(r *Report) {
 	r.NotProved = []string{}
 	if g.partial {

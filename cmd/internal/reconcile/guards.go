@@ -12,8 +12,9 @@ import (
 	"deliverystat/internal/plural"
 )
 
-// checkAge rejects an outdated export, as of a job whose query has stopped: nearly all deliveries would have moved
-// since, and it would succeed without comparing them. Without endings, it would also revive those that were evicted.
+// checkAge rejects an outdated export, such as the last file of a job that has stopped. Nearly all deliveries would
+// have changed since the export, so the run would succeed without comparing them. If the table keeps no endings
+// (records of evicted deliveries), the corrections would also revive evicted deliveries.
 func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 	s := c.settings
 	if c.retained(c.asOf) && !c.abandoned(c.repeatTime()-margin(s.AbandonAfter), c.eventTime) {
@@ -52,8 +53,9 @@ func (c *comparer) checkEmpty(overrides corrections.Overrides, hasHeader bool) *
 	return corrections.GuardEmpty.Refuse("the export is empty, but the table has %s: check that the query has succeeded", plural.Count(live, "live delivery"))
 }
 
-// checkZone rejects an export whose times are off by a time zone. Recent changes would then count as moved, and
-// corrections would get wrong times. Each column of times may have another type, so it is checked apart.
+// checkZone rejects an export whose times are off by a time zone. Recent changes would then seem to have happened after
+// the export, and corrections would get wrong times. Each time column is checked separately, because the columns may
+// have different database types.
 func (c *comparer) checkZone() *corrections.Refusal {
 	var rows, closings shifts
 	var schedules [len(scheduleTimes{})]shifts
@@ -107,8 +109,9 @@ func (s *shifts) add(nanos int64) {
 	}
 }
 
-// zone returns the offset of most times and their number, or 0. A wrong zone shifts all times, whereas a job that
-// updates closed rows after a fixed delay leaves the others equal.
+// zone returns the zone offset by which most times differ, and the number of such times. Both results are 0 if there is
+// no such offset, or if more than a tiny share of the times agree. A wrong zone shifts all times, whereas a job that
+// updates closed rows after a fixed delay leaves the other rows equal.
 func (s *shifts) zone() (time.Duration, int) {
 	for offset, n := range s.byOffset {
 		isMajority := n >= few && 2*n > s.total
@@ -120,7 +123,8 @@ func (s *shifts) zone() (time.Duration, int) {
 	return 0, 0
 }
 
-// checkCorrections returns the refusals of corrections that suggest a wrong export.
+// checkCorrections runs the guards that judge an export by the corrections that --apply would publish. The result may
+// contain nil for a guard that passes.
 func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusal {
 	newer := r.having(func(d *Difference) bool { return d.tableTime > c.newest && d.kind <= otherStatus })
 	var all []*corrections.Refusal
@@ -142,7 +146,7 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 }
 
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
-// differences that are newer than all its rows.
+// differing deliveries whose latest event in the table is newer than all exported rows.
 func (c *comparer) checkMassClose(r *Report, newer int) *corrections.Refusal {
 	const suspicion = "so the export may be empty, cut off or outdated"
 	flag, verb := "--close-missing", "close"
@@ -218,8 +222,12 @@ func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 	return nil
 }
 
-// checkMassChange rejects an export with a wrong column or other IDs. Lost events move deliveries forward and leave
-// attributes empty; they rarely undo what real events have said.
+// checkMassChange rejects an export that seems to have a wrong column or other IDs. Corrections for lost events move
+// deliveries forward and fill empty attributes. Such corrections rarely contradict real events, so many contradictions
+// suggest a wrong export.
+//
+// Reopening an abandoned delivery contradicts no real event, and does not count. Neither does changing an earlier
+// correction. Rows that are marked as removed always count.
 func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 	l := c.settings.Lifecycle
 	var backwards, outcomes, closings, replaced, rescheduled, repromised, restarted, marked int

@@ -15,8 +15,8 @@ import (
 
 type attributes = [codecs.NumAttributes]string
 
-// ledger has the export's and the table's state of each delivery. It keeps some 200 bytes per row of the export,
-// and as much for each other row of the table.
+// ledger has the export's and the table's state of each delivery. A ledger takes some 200 bytes for each exported row,
+// and as much for each row that only the table has.
 type ledger struct {
 	settings *processors.Settings
 	reuse    counting.ReuseRule
@@ -25,8 +25,9 @@ type ledger struct {
 	index    *corrections.Index
 	texts    *corrections.TextCheck
 	unread   map[string][]string          // see corrections.File
-	later    map[string][]corrections.Row // by ID: the rows long after a final status that start no delivery by themselves
-	// attributes are those of the table, by index, where the export has other ones or another outcome.
+	later    map[string][]corrections.Row // by ID: rows long after a final status; see choose
+	// attributes has the table's attributes, by the index in exported. To save memory, a delivery has an entry only if
+	// the export contradicts an attribute or the table's terminal status.
 	attributes map[int32]*attributes
 	others     map[string]tableOnlyRow // not in the export
 
@@ -36,7 +37,7 @@ type ledger struct {
 
 	inputStart int64 // see corrections.Table.InputStart
 
-	newest       int64  // time in the export; codecs.None if it is empty
+	newest       int64  // the latest time in the export; codecs.None if the export is empty
 	oldestClosed int64  // the earliest time of a closed row; codecs.None if there is none
 	outcomes     []bool // by status: the export has such a row
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
@@ -46,9 +47,10 @@ type ledger struct {
 	partial       bool // deliveries that the export lacks are not compared
 	removeMissing bool
 	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
-	// finished means that the as-of time is the end of the export's query, not its snapshot.
+	// finished means that the as-of time is when the export's query ended. The query has read the database earlier.
 	finished bool
-	// changedLater has the differing deliveries that an event has changed which reached Kafka after the export.
+	// changedLater has the IDs of the differing deliveries that were changed by an event that reached Kafka after the
+	// export.
 	changedLater map[string]bool
 
 	zone   *time.Location // whose midnight starts the day
@@ -58,7 +60,7 @@ type ledger struct {
 // tableOnlyRow is a row of the table that the export lacks.
 type tableOnlyRow struct {
 	tableRow
-	groups unique.Handle[[codecs.NumAttributes]*groupState] // nil for a value that is no group; many rows share them
+	groups unique.Handle[[codecs.NumAttributes]*groupState] // nil where an attribute forms no group
 }
 
 // group is a region, or a value of another dimension.
@@ -69,8 +71,8 @@ type group struct {
 
 type groupState struct {
 	group
-	exported bool // the export has one of its deliveries
-	named    bool // with this value
+	exported bool // the export has a delivery of the group
+	named    bool // the export has such a delivery, and does not contradict the group's value
 }
 
 // newLedger takes ownership of the rows of file.
@@ -145,8 +147,9 @@ func (l *ledger) group(a codecs.Attribute, value string) *groupState {
 	return g
 }
 
-// visitEnding implements corrections.Visitor for the endings of exported deliveries. A row is more recent
-// than an ending, and leaves a new one when it is evicted.
+// visitEnding implements corrections.Visitor for the endings of exported deliveries. An ending is the short record that
+// remains of an evicted delivery. If the table has both a row and an ending for an ID, the row is more recent and is
+// compared. The eviction of that row writes a new ending.
 func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
 	i, exported := l.texts.Find(id, ending)
 	if !exported {
@@ -156,7 +159,8 @@ func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
 	case !h.present || h.ended:
 		l.set(i, partition, ending)
 		h.ended = ending != nil
-	case ending != nil && h.correctedAsOf != 0 && h.realStatus == codecs.Unknown: // only corrections have started it again
+	// The row consists only of corrections, so the ending has the last real event.
+	case ending != nil && h.correctedAsOf != 0 && h.realStatus == codecs.Unknown:
 		h.realStatus, h.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
 	}
 }
@@ -184,8 +188,8 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 	}
 }
 
-// contradicts reports whether an exported value proves that of the table wrong. An empty cell does not,
-// because no event can clear an attribute. Tables lose the blanks around a value.
+// contradicts reports whether an exported value proves the table's value wrong. An empty cell proves nothing, because
+// no event can clear an attribute. Blanks around the table's value are ignored, because exports lose such blanks.
 func contradicts(exported, table string) bool {
 	return exported != "" && exported != table && exported != strings.TrimSpace(table)
 }
@@ -193,8 +197,8 @@ func contradicts(exported, table string) bool {
 // delivery is one delivery on both sides.
 type delivery struct {
 	id         string
-	export     *corrections.Row // nil if the export lacks it, or marks it as removed
-	marked     *corrections.Row // in the second case
+	export     *corrections.Row // nil if the export lacks the delivery, or marks the row as removed
+	marked     *corrections.Row // the exported row if that row is marked as removed; otherwise nil
 	attributes *attributes      // see ledger.attributes
 	tableRow
 }
@@ -230,8 +234,15 @@ func (l *ledger) all() iter.Seq[delivery] {
 	}
 }
 
-// choose picks the row to compare among several with one ID: the latest of the ID's current delivery. The
-// counting rules say where that begins.
+// choose picks the row to compare among several exported rows with one ID. An ID can be reused, so choose takes the
+// latest row of the ID's current delivery. The counting rules decide where that delivery begins.
+//
+// A row long after a final status may be only a scan, so the row with the final status is compared. The later rows are
+// kept in l.later, and the report lists the ID as not proved. That changes once a row or an event with the lifecycle's
+// first status shows that the ID was reused; see followReuse.
+//
+// Example: the allowed lateness is one hour, and the rows are a final DELIVERED at 10:00 and PICKED_UP at 14:00.
+// DELIVERED is chosen. With another row CREATED at 13:00, PICKED_UP is chosen.
 func (l *ledger) choose(i int32, rows []corrections.Row) {
 	var merged *codecs.Row
 	for _, row := range rows {
@@ -246,7 +257,7 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 	e := &l.exported[i]
 	repeatsStatus := func(r corrections.Row) bool { return r.Status == e.Status && r.Line != e.Line }
 	if !l.settings.Lifecycle.Terminal(e.Status) && slices.ContainsFunc(rows, repeatsStatus) {
-		e.Updated = true // a history repeats the status, so the latest row need not have its start
+		e.Updated = true // several rows have the status, so the latest row need not say when the status began
 	}
 	rows = slices.DeleteFunc(rows, func(r corrections.Row) bool {
 		return exportedClosing(&r) <= l.reuse.ReusableAfter(exportedClosing(e))
@@ -257,8 +268,8 @@ func (l *ledger) choose(i int32, rows []corrections.Row) {
 	}
 }
 
-// followReuse chooses again if the table has seen the start of a new delivery. An export with one row per
-// delivery lacks that as soon as the delivery has left its first status.
+// followReuse chooses among the later rows of an ID if the table has seen a new delivery start under that ID. An export
+// with one row per delivery cannot show that start once the new delivery has left the first status.
 func (l *ledger) followReuse(i int32) {
 	e := &l.exported[i]
 	if later := l.later[e.ID()]; later != nil && l.tableRow[i].opened > l.reuse.ReusableAfter(exportedClosing(e)) {

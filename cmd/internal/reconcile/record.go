@@ -26,7 +26,7 @@ import (
 	"deliverystat/processors"
 )
 
-// parseInterval reads the flag --record. It returns 0 for a run that promises no other.
+// parseInterval reads the flag --record, which is the time until the next run. The result is 0 for "once".
 func parseInterval(text string) (time.Duration, error) {
 	if text == "once" {
 		return 0, nil
@@ -46,7 +46,8 @@ type recorder struct {
 	interval time.Duration
 }
 
-// verdict returns the run to record. It has the differences that remain, and that nobody has intended.
+// verdict returns the run to record. Corrected differences are left out. Intended differences, such as a delivery that
+// an operator has closed by hand, are only counted in LeftOut.
 func (r *Report) verdict() *comparison.Run {
 	run := &comparison.Run{Keys: map[string][]uint32{}, Result: comparison.Result{
 		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
@@ -69,8 +70,8 @@ func (r *Report) verdict() *comparison.Run {
 	return run
 }
 
-// key is equal in two runs if a delivery differs in the same way. A wrong attribute or time stays the same fault while
-// the status moves on.
+// key identifies a difference across runs: two runs give the same key if a delivery differs in the same way. The key of
+// a wrong attribute or time omits the status, because that fault persists while the status advances.
 func (d *Difference) key() uint32 {
 	way := d.kind.name()
 	if d.kind == otherStatus || d.kind == liveOnlyHere {
@@ -79,8 +80,8 @@ func (d *Difference) key() uint32 {
 	return uint32(xxhash.Sum64String(d.ID + "\x00" + way))
 }
 
-// recordRefusal records that the guard zone has refused an export, if that is the cause of err. It returns the error of
-// the command.
+// recordRefusal records the refusal if err comes from the guard against a wrong time zone. The result is the error that
+// the command returns.
 func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	refused, byGuard := errors.AsType[*refusedError](err)
 	refusal, _ := errors.AsType[*corrections.Refusal](err)
@@ -90,8 +91,8 @@ func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	return r.recordWrongZone(ctx, refused.asOf, refusal.Reason, err)
 }
 
-// recordWrongZone records that the times of an export have prevented its comparison. It returns the error of the
-// command, which wraps err.
+// recordWrongZone records that an export was not compared because the times seem to be in a wrong zone. The result is
+// the error that the command returns, which wraps err.
 func (r *recorder) recordWrongZone(ctx context.Context, asOf time.Time, reason string, err error) error {
 	_, recordErr := r.store(ctx, &comparison.Run{Result: comparison.Result{ComparedAt: asOf.UTC()}, Refused: reason}, &Options{})
 	if recordErr != nil {
@@ -100,8 +101,8 @@ func (r *recorder) recordWrongZone(ctx context.Context, asOf time.Time, reason s
 	return fmt.Errorf("%w; only this refusal was recorded", err)
 }
 
-// record stores the verdict of a report, and adds notes about that. It returns an error while responses have the
-// warning.
+// record stores the verdict of a report, and adds notes about the verdict to the report. The result is an error if the
+// stored verdict raises a warning in API responses, unless that warning is acknowledged.
 func (r *recorder) record(ctx context.Context, report *Report, o *Options) error {
 	run := report.verdict()
 	if o.AsOf.IsZero() {
@@ -148,7 +149,8 @@ type stored struct {
 	ended []string // the types of the warnings that the change has acknowledged
 }
 
-// store commits the record after a run, together with the acknowledgment of the warnings that it disproves.
+// store commits the verdict of a run to the desk topic. The same change acknowledges the warnings that two comparisons
+// without differences have disproved.
 func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (result stored, err error) {
 	facts, err := warningscmd.RecordedFacts(ctx, r.cluster, r.topics, cmp.Or(o.Zone, time.UTC))
 	if err != nil {

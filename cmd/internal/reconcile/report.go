@@ -26,11 +26,11 @@ type Report struct {
 	Equal       int     `json:"equal"`
 	Moved       int     `json:"moved"`
 	TooRecent   int     `json:"too_recent"`
-	NotCompared int     `json:"not_compared"` // closed rows that the table lacks, and that may have ended before it could know
+	NotCompared int     `json:"not_compared"` // closed rows that the table lacks, and may have forgotten
 	KeptLive    int     `json:"kept_live"`    // equal deliveries that would be abandoned before the next night
 
-	// Aliases has the names of the export that the profile has read as another status. The events pass through the same
-	// profile, so a comparison cannot find a wrong alias.
+	// Aliases has the status names in the export that the profile has mapped to a status with another name. The events
+	// pass through the same profile, so a comparison cannot find a wrong alias.
 	Aliases []Alias `json:"aliases"`
 	// NotProved lists the parts of the counts that this export says nothing about.
 	NotProved   []string     `json:"not_proved"`
@@ -42,15 +42,15 @@ type Report struct {
 	coverage comparison.Coverage
 
 	asOf         time.Time
-	undated      int // those of NotCompared that a closing time would let the next run compare
+	undated      int // the rows in NotCompared that could be compared if they had a closing time
 	exportedLive int
-	live, closed int // in the table; the closed ones as far as they were compared
-	matched      int // of those, the deliveries that the export has
+	live, closed int // the table's deliveries; closed has only the recent ones that were compared
+	matched      int // how many of live and closed the export has
 	endsMissing  bool
 }
 
-// Count compares the number of deliveries in one status: Export + Moved + Difference = Table.
-// Closed deliveries count only if the export has them, or would have them.
+// Count compares the number of deliveries in one status: Export + Moved + Difference = Table. A closed delivery counts
+// only if the export has the delivery, or should have the delivery.
 type Count struct {
 	Status     string `json:"status"`
 	Export     int    `json:"export"`
@@ -74,7 +74,7 @@ type Difference struct {
 	Corrected bool
 
 	kind                      verdict
-	intended                  bool // by the desk, or by --abandon-after
+	intended                  bool // caused on purpose, by an operator or by --abandon-after
 	line                      int32
 	exportStatus, tableStatus string
 	exportTime, tableTime     int64
@@ -125,7 +125,8 @@ func (r *Report) count(kind verdict) int {
 	return r.having(func(d *Difference) bool { return d.kind == kind })
 }
 
-// absent counts the uncorrected differences of a kind whose deliveries the export does not even mark as removed.
+// absent counts the uncorrected differences of a kind for which the export has no row, not even a row marked as
+// removed.
 func (r *Report) absent(kind verdict) int {
 	return r.having(func(d *Difference) bool { return d.kind == kind && d.line == 0 && !d.Corrected })
 }
@@ -212,7 +213,8 @@ func (c *comparer) addNotes(r *Report, unseen int64) {
 	}
 }
 
-// aliases counts the exported rows by their name of a status, unless that is only another spelling of the status.
+// aliases counts the exported rows by the name that the row gives to its status. A name that is only another spelling
+// of the status is left out.
 func (l *ledger) aliases() []Alias {
 	rows := map[Alias]int{}
 	for i := range l.exported {
@@ -241,8 +243,12 @@ func (c *Count) add(v verdict, export, table int) {
 	}
 }
 
-// intended reports whether the desk or --abandon-after has caused a difference. The difference is not intended if the
-// status in the database has changed since. The event of that change would have won, so it must be lost.
+// intended reports whether an operator or --abandon-after has caused a difference. The difference is not intended if
+// the status in the database has changed since. The event of that change would have replaced the table's status, so the
+// event must have been lost.
+//
+// Example: an operator cancels an ASSIGNED delivery at 12:00. An exported ASSIGNED is an intended difference. An
+// exported DELIVERED with occurred_at 13:00 is not.
 func (c *comparer) intended(d *delivery, cause string, st processors.RowState) bool {
 	e := d.export
 	switch {

@@ -40,8 +40,8 @@ type Options struct {
 	Overrides     corrections.Overrides
 	By, Reason    string
 
-	// Zone starts the days by which closed deliveries are counted, and Limits has the stuck thresholds. They decide
-	// whether another time changes a count. nil means UTC, and no thresholds.
+	// Zone starts the days by which closed deliveries are counted, and Limits has the stuck thresholds. Both decide
+	// whether a differing time changes a count. A nil Zone means UTC, and nil Limits mean no thresholds.
 	Zone   *time.Location
 	Limits *codecs.Limits
 
@@ -68,8 +68,8 @@ type refusedError struct {
 
 func (e *refusedError) Unwrap() error { return e.error }
 
-// Run compares an export with the table, and corrects the differences if o says so. It takes ownership of the
-// rows of export. If it fails after the comparison, it returns the report too.
+// Run compares an export with the table, and corrects the differences if o.Apply is set. Run takes ownership of the
+// rows of export. After a failure that follows the comparison, Run returns both the report and the error.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
 	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export)}
 	r.ledger.partial, r.ledger.removeMissing, r.ledger.deleted, r.ledger.finished = o.Partial, o.RemoveMissing, o.Deleted, o.AsOf.Equal(o.Finished)
@@ -128,8 +128,9 @@ func (r *run) comparer() *comparer {
 	return newComparer(r.ledger, r.table.StreamTimes(), r.asOf, r.InFlight)
 }
 
-// awaitInFlight follows the table until no difference is left, or the events of everything that
-// the export has seen must have arrived. It keeps waiting while a connector works off a backlog.
+// awaitInFlight follows the table, because the events for the export's latest changes may still be on their way. The
+// wait ends when no difference is left, or when InFlight has passed. The InFlight period starts again whenever the
+// table advances from an event time before the export, because a connector is then working off a backlog.
 func (r *run) awaitInFlight(ctx context.Context) error {
 	c, since := r.comparer(), r.Finished
 	var open []string
@@ -173,8 +174,11 @@ func (r *run) awaitInFlight(ctx context.Context) error {
 // fileClockLag is how far the modification time of a file can be behind the clock.
 const fileClockLag = 10 * time.Millisecond
 
-// findLaterChanges looks for differences that stem from a commit after the export. Their event times do not show that
-// if a phone was offline, or a transaction was slow.
+// findLaterChanges looks for differences that stem from a database commit after the export. The event time does not
+// reveal such a commit if a phone was offline or a transaction was slow, so the arrival in Kafka decides.
+//
+// Example: a phone records PICKED_UP at 02:40, and sends the event at 03:05. An export from 03:00 rightly lacks that
+// status.
 func (r *run) findLaterChanges(ctx context.Context) (err error) {
 	c := r.comparer()
 	var ids []string
@@ -190,7 +194,7 @@ func (r *run) findLaterChanges(ctx context.Context) (err error) {
 	return err
 }
 
-// apply publishes the corrections, waits until they are counted, and marks what they have resolved.
+// apply publishes the corrections, waits until the corrections are counted, and marks the resolved differences.
 func (r *run) apply(ctx context.Context, report *Report) error {
 	c := r.comparer()
 	// The age is checked again, because the wait may have been long.
@@ -202,7 +206,8 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	records := func(yield func(*corrections.Record) bool) {
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
-			// Such a delivery was closed or removed, which says nothing about how far the feed is.
+			// This correction closes or removes a delivery that the export lacks, which says nothing about the progress
+			// of the real events. So the record gets a timestamp that does not start the eviction of other deliveries.
 			if d := r.ledger.lookup(e.DeliveryID); d.export == nil {
 				record.Timestamp = corrections.RecordTime(c.settings, c.times[d.partition], e.OccurredAt, time.Now())
 			}
@@ -236,8 +241,8 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	return nil
 }
 
-// ParseAsOf reads the flag --as-of; "" is the zero time. An export cannot be newer than the time at
-// which it was saved, so that is what "now" means.
+// ParseAsOf reads the flag --as-of; "" gives the zero time. "now" gives saved, because an export cannot be newer than
+// the time at which the file was saved.
 func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 	text = strings.TrimSpace(text)
 	if text == "" {
@@ -264,8 +269,8 @@ func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("want now, a time with a zone such as 2026-12-25T03:00:00Z, or a duration such as 5m, got %.64q", text)
 }
 
-// asOf returns when the export was taken. Too early a time only hides recent differences, but too
-// late a time makes new deliveries look absent. So a row from a fast clock does not count.
+// asOf returns when the export was taken. Too early a time only hides recent differences, but too late a time makes new
+// deliveries look absent. So a time taken from the newest row is limited to Saved, in case the row's clock was fast.
 func (o *Options) asOf(newest int64) int64 {
 	switch {
 	case !o.AsOf.IsZero():

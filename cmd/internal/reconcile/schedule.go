@@ -23,8 +23,9 @@ func scheduleOf(r *corrections.Row) scheduleTimes {
 
 func scheduleColumn(i int) string { return [...]string{"promised_by", "starts_at"}[i] }
 
-// otherSchedule returns the times of a counted delivery that the export proves wrong. An empty cell proves
-// nothing, because no event can clear a time.
+// otherSchedule returns the indexes in scheduleTimes of the times that the export proves wrong. An empty cell proves
+// nothing, because no event can clear a time. Of a recently closed delivery, only the promise is compared, because the
+// start time no longer affects a count. Of a delivery that closed earlier, neither time is compared.
 func (c *comparer) otherSchedule(d *delivery) (wrong []int) {
 	closed := c.settings.Lifecycle.Terminal(d.status)
 	if closed && (d.ended || !c.counts(d.closedAt)) {
@@ -65,15 +66,15 @@ func (c *comparer) describeSchedule(d *delivery) (details []string) {
 type firstPromise struct {
 	at int64 // 0 for none
 
-	// These describe the first event that had it.
+	// These fields describe the first event that had the promise.
 	occurredAt, sequence int64
 	status               codecs.Status
 	sequenced            bool
 
-	revised   bool // a later event had another one
-	atClosing bool // the closing had it too
-	refuted   bool // the closing had another one, and a correction has restored this one
-	judged    bool // the delivery has closed at a known time
+	revised   bool // a later event had another promise
+	atClosing bool // the last event with a promise has a terminal status
+	refuted   bool // the closing event had another promise, and a correction has restored the first promise
+	judged    bool // the delivery has closed at a known time, so the delivery is either on time or late
 }
 
 func firstPromiseOf(s *processors.Settings, row *codecs.Row) (p firstPromise) {
@@ -98,6 +99,9 @@ func firstPromiseOf(s *processors.Settings, row *codecs.Row) (p firstPromise) {
 // An export has only the latest promise. If the events had a single promise, a different exported one shows that the
 // promise of the events was wrong. The exception is a later exported promise, if an event that postponed the promise
 // can have been lost.
+//
+// Example: the events of a delivery had only the promise 12:00. An exported 11:00 replaces that promise. An exported
+// 13:00 replaces the promise only if the closing event had 12:00 too, which rules out a postponement.
 func (c *comparer) replacePromise(d *delivery, mark *codecs.Correction) []codecs.Event {
 	p, exported := d.promise, scheduleOf(d.export)[promisedBy]
 	sameOutcome := c.settings.Lifecycle.Terminal(d.status) && d.status == d.export.Status
@@ -110,7 +114,9 @@ func (c *comparer) replacePromise(d *delivery, mark *codecs.Correction) []codecs
 		return nil
 	}
 	e := codecs.Event{DeliveryID: d.id, Status: p.status, OccurredAt: p.occurredAt - 1, Sequence: p.sequence, Sequenced: p.sequenced, PromisedBy: exported}
-	if mark != nil { // an import counts like a real event, and so keeps its place before the reports of a change stream
+	// The event is marked as an import, because an import counts like a real event. The event thus stays ahead of the
+	// events from a change stream, and provides the first promise.
+	if mark != nil {
 		e.Correction = new(*mark)
 		e.Correction.Kind = codecs.CorrectionImport
 	}

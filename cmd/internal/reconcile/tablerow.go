@@ -12,27 +12,30 @@ import (
 	"deliverystat/processors"
 )
 
-// tableRow is the part of a table row, or of an ending, that the comparison needs. There is one for each delivery, so
-// its size decides the memory of a run: the small fields are last, where they need no padding.
+// tableRow is the part of a table row that the comparison needs. For an evicted delivery, the values come from the
+// ending, which is the short record that remains. There is one tableRow for each delivery, so the size of this type
+// decides the memory of a run. The small fields are last, where they need no padding.
 type tableRow struct {
 	occurredAt, sequence int64 // of the latest event
-	newest               int64 // event time in the row, which with --order-by=sequence may be another
-	lastEvent            int64 // from which its silence counts
+	newest               int64 // the greatest event time; can differ from occurredAt with --order-by=sequence
+	lastEvent            int64 // the time from which the delivery counts as having no events
 	since                int64 // when the status began
 	opened               int64 // the latest event time of the lifecycle's first status; 0 if there is none
-	correctedAsOf        int64 // 0 unless the latest event is a correction
-	// closedAt is when it got its terminal status. For a live status it is 0, unless the row has recorded an
-	// abandonment, perhaps under another --abandon-after.
+	correctedAsOf        int64 // the as-of time of the latest event if that event is a correction; otherwise 0
+	// closedAt is when the delivery got a terminal status. For a live status, closedAt is the time of an abandonment
+	// that the row has recorded, perhaps under another --abandon-after. Otherwise closedAt is 0.
 	closedAt int64
-	// realAt is the time of the last event that is no correction, or the start of its status if that is terminal.
-	// Without such an event it is the time of the first correction.
+	// realAt is the time of the last real event, which is an event that is not a correction. If that event has a
+	// terminal status, realAt is when the status began. Without a real event, realAt is the time of the first
+	// correction.
 	realAt    int64
-	realOther int64 // the latest time of an event that is no correction and has another status than the row
-	// removedAt and removedSequence are the greatest among the removals and deletes since the latest event, including
-	// that event and those that yield. removedAt is 0 if there is none.
+	realOther int64 // the latest time of a real event whose status differs from the row's
+	// removedAt and removedSequence are the greatest time and sequence number among the removals and deletes since the
+	// latest event. That includes the latest event itself, and deletes that have had no effect. removedAt is 0 if there
+	// is no removal or delete.
 	removedAt, removedSequence int64
-	// undo has the events to which the deletes yield, if one of them has given the delivery a final status. No event
-	// follows that. It is a pointer, because it is nearly always nil.
+	// undo is set if a delete has given the delivery a final status, which no event can replace. undo then has the
+	// events that cancel the deletes; see undoDeletes. The field is a pointer because it is nearly always nil.
 	undo *[]codecs.OrderKey
 
 	schedule      scheduleTimes
@@ -47,7 +50,7 @@ type tableRow struct {
 	removed       bool
 	removedByHand bool
 	statedSince   bool   // a correction has stated when the status began
-	deleted       bool   // a change stream has deleted the row since its latest event, so no export has it
+	deleted       bool   // a change stream has deleted the database row since the latest event
 	origin        origin // of the status
 }
 
@@ -56,9 +59,9 @@ type origin uint8
 
 const (
 	byEvent  origin = iota
-	byDelete        // of a change stream, under a profile that gives deleted rows an outcome
+	byDelete        // a delete in a change stream, if the profile gives deleted rows a terminal status
 	byExport
-	byUndatedExport // which had the outcome, but not its time
+	byUndatedExport // an export that had the terminal status, but not the closing time
 	byMissing       // --close-missing
 	byHand
 )
@@ -69,7 +72,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	times := row.Schedule.Times()
 	h.schedule, h.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
 	h.since, h.promise = row.StatusSince(), firstPromiseOf(s, row)
-	var previous, first int64 // the last event time of other statuses, and the first of the current one
+	var previous, first int64 // the last event time of other statuses, and the first of the current status
 	for _, t := range row.Timeline {
 		h.newest = max(h.newest, t.Last)
 		if t.Status == l.First() {
@@ -120,14 +123,16 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 		return c.Since.Equal(time.Unix(0, h.since))
 	})
 	h.findRealEvent(l, row, &history)
-	h.realAt = min(h.realAt, h.lastEvent) // a row recognizes only the latest of several repeats
-	// A mark that is dated in the future must not hide its delivery until then.
+	// A row lists only the latest of several repeats as a correction, so the earlier repeats look like real events.
+	h.realAt = min(h.realAt, h.lastEvent)
+	// A correction hides the delivery's differences from exports that are older than the correction's as-of time. So an
+	// as-of time in the future is ignored, or the differences would be hidden until then.
 	c := row.Correction()
 	if c == nil || time.Until(c.AsOf) >= time.Minute {
 		return h
 	}
 	h.removedByHand = h.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, defaultReason)
-	// A closing that no export has dated has the time of the event before it.
+	// A correction that does not know the closing time closes the delivery at the time of the preceding event.
 	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
 	h.correctedAsOf = c.AsOf.UnixNano()
 	switch {
@@ -143,9 +148,9 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	return h
 }
 
-// undoDeletes returns an event for each delete since a time, oldest first. Like the insert that completes a move, it
-// has the time of the delete and follows it. It repeats the live status that the delivery had then. The result is nil
-// without deletes.
+// undoDeletes returns an event that cancels each delete since a time, oldest first, or nil if there are no deletes.
+// When a database moves a row, the change stream has a delete and then an insert with the same time, and the insert
+// cancels the delete. Each returned event imitates that insert, with the live status that the delivery had then.
 func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) *[]codecs.OrderKey {
 	var undo []codecs.OrderKey
 	for _, c := range history.Corrections.All() {
@@ -167,7 +172,8 @@ func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) *[]c
 	return &undo
 }
 
-// findRealEvent sets what h says about the events of row that are no corrections.
+// findRealEvent sets realStatus, realAt and realOther from the events of row that are not corrections. A delete from a
+// change stream counts as a real event.
 func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *codecs.History) {
 	if row.History == "" {
 		for _, t := range row.Timeline {

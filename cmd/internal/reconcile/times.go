@@ -8,27 +8,34 @@ import (
 	"deliverystat/internal/counting"
 )
 
-// This file compares when a delivery closed, and since when a live one has its status. The database and the events may
-// both be right and still differ, as when one has the time of a phone and the other that of the commit. So a time is a
-// difference only if a count depends on it.
+// This file compares when a delivery closed, and when the status of a live delivery began. The database and the events
+// may both be right and still differ: one side may have the time of a courier's phone, and the other side the time of
+// the commit. So two times are a difference only if a count depends on which time is used.
 
 // tolerance is by how much two systems may stamp the same closing differently.
 func (c *comparer) tolerance() int64 { return int64(max(time.Minute, c.inFlight) + c.precision) }
 
-// counts reports whether a closing at this time is within the window of closed deliveries.
+// counts reports whether a closing at this time is still in the counts of closed deliveries. Those counts cover the
+// allowed lateness before the newest event time.
 func (c *comparer) counts(closedAt int64) bool {
 	return closedAt+int64(c.settings.Lateness) >= c.eventTime
 }
 
-// exportedClosing returns the time of a closed row. Only closed_at is certainly that of the closing.
+// exportedClosing returns the time of a closed row: closed_at if the row has a value, and otherwise the row's time.
+// Only closed_at is certainly the time of the closing.
 func exportedClosing(r *corrections.Row) int64 { return cmp.Or(r.ClosedAt, r.OccurredAt) }
 
 // undated reports whether a closed row has only the time of its last update.
 func undated(r *corrections.Row) bool { return r.Updated && r.ClosedAt == 0 }
 
-// compareClosing compares the closing times of a delivery that has the same outcome on both sides. Any time of an
-// exported row is an upper bound of the closing time. A time after the table's may be that of a rating, even if it is
-// exported as occurred_at. So such a time replaces only an estimated closing time.
+// compareClosing compares the closing times of a delivery that has the same terminal status on both sides. proved is
+// false if the export can neither confirm nor refute the table's time.
+//
+// A delivery closed no later than any time in the exported row, so an earlier exported time refutes the table's time. A
+// later occurred_at may be the time of an update such as a rating, and replaces only an estimated closing time.
+//
+// Example: an event has closed the delivery at 10:00. A row with 09:30 in any time column differs, and so does a row
+// with closed_at 10:30. A row with only occurred_at 10:30 proves nothing.
 func (c *comparer) compareClosing(d *delivery) (differs, proved bool) {
 	at := exportedClosing(d.export)
 	switch {
@@ -45,8 +52,12 @@ func (c *comparer) compareClosing(d *delivery) (differs, proved bool) {
 	return exact, exact
 }
 
-// closingTime returns the closing time that a correction to the exported outcome has. If the export does not have it,
-// that is the earliest possible one, so that the delivery is in no count of which that is not certain.
+// closingTime returns the closing time for a correction to the exported terminal status. If the export does not tell
+// when the delivery closed, the result is the earliest possible time. The delivery then enters no count of recent
+// closings to which the delivery may not belong.
+//
+// Example: the table's last event is PICKED_UP at 10:00, and the export has DELIVERED with only updated_at 12:00. The
+// closing time is 10:00.
 func (c *comparer) closingTime(d *delivery) int64 {
 	switch e := d.export; {
 	case e.ClosedAt != 0 || !d.present:
@@ -63,8 +74,11 @@ func (c *comparer) closingTime(d *delivery) int64 {
 // near reports whether two systems may have stamped the same change with these times.
 func (c *comparer) near(a, b int64) bool { return max(a-b, b-a) <= c.tolerance() }
 
-// closingChangesCounts reports whether the exported closing time puts a delivery into another count: that of the window
-// of closed deliveries, of a day, or of those on time.
+// closingChangesCounts reports whether the exported closing time would change a count: the recently closed deliveries,
+// the deliveries closed on a day, or the deliveries on time.
+//
+// Example: 10:00 and 10:20 give the same counts, unless the promise is between them, or only 10:20 is still recent.
+// 23:50 and 00:10 always give different counts.
 func (c *comparer) closingChangesCounts(d *delivery) bool {
 	at := exportedClosing(d.export)
 	day := func(t int64) string { return time.Unix(0, t).In(c.zone).Format(time.DateOnly) }
@@ -86,12 +100,13 @@ type sinceVerdict uint8
 
 const (
 	sinceProved   sinceVerdict = iota
-	sinceUnknown               // the row's time is not, or need not be, that of its status
-	sinceHarmless              // it differs a little, and the delivery is stuck by both times or by neither
+	sinceUnknown               // the row's time need not be the start of the status
+	sinceHarmless              // the times differ a little, and the delivery is stuck by both times or by neither
 	sinceDiffers
 )
 
-// isSlight reports whether two times are so many nanoseconds apart as a late phone makes them, and not a wrong zone.
+// isSlight reports whether a difference between two times, in nanoseconds, is small enough to stem from a phone that
+// reported late. A wrong time zone usually shifts times by an hour or more.
 func isSlight(shift int64) bool { return time.Duration(shift).Abs() <= 55*time.Minute }
 
 // compareSince compares the start of a live status that both sides have.
@@ -104,14 +119,15 @@ func (c *comparer) compareSince(d *delivery) sinceVerdict {
 		return sinceProved
 	case c.hasLatestTime(d), counting.Legacy(c.settings.Rules): // older semantics versions could not correct it
 		return sinceUnknown
-	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since): // a larger shift spoils the waiting times, whatever is stuck
+	// A larger shift is always a difference, because the waiting times would be wrong even if nothing is stuck.
+	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since):
 		return sinceHarmless
 	}
 	return sinceDiffers
 }
 
-// hasLatestTime reports whether the row has the time of the delivery's latest event, which may only have repeated its
-// status.
+// hasLatestTime reports whether the exported row has the time of the delivery's latest event. That event may only have
+// repeated the status, so the row's time need not be the start of the status.
 func (c *comparer) hasLatestTime(d *delivery) bool {
 	return c.near(d.export.OccurredAt, d.lastEvent) || c.near(d.export.OccurredAt, d.realAt)
 }
@@ -122,8 +138,8 @@ func (c *comparer) stuck(d *delivery, since int64) bool {
 	return c.limits.StuckAt(d.status, &attributes, max(since, d.schedule[startsAt]), c.asOf) < c.asOf
 }
 
-// sinceToState returns the start of the status that a correction to the exported live status must state, or 0.
-// occurredAt is the time of the correction.
+// sinceToState returns the start time that a correction to the exported live status must state explicitly. The result
+// is 0 if the correction need not state a start. occurredAt is the event time of the correction.
 func (c *comparer) sinceToState(d *delivery, occurredAt int64) int64 {
 	e := d.export
 	switch {

@@ -10,11 +10,14 @@ import (
 	"deliverystat/internal/health/warnings"
 )
 
-// accounts decides what a run settles. It does no I/O.
+// accounts decides which missing events a run has made up for. Two kinds of records in the table's checkpoint rows
+// track such events: the ledger counts rejected events, and incidents describe ranges of offsets, such as skipped
+// records. A run settles a rejected event, or repairs an incident, once the events are counted or ignored. accounts
+// does no I/O.
 type accounts struct {
 	input string
 	rows  []*codecs.Progress       // the checkpoint rows before the run; nil where there is none
-	scope func(source string) bool // "" is the input
+	scope func(source string) bool // whether the run covers a source; "" is the input
 	logs  map[topicPartition]*logAccount
 }
 
@@ -22,17 +25,17 @@ type accounts struct {
 type logAccount struct {
 	read        bool
 	from        int64        // the first offset that is read
-	to          int64        // a source is read to its end
+	to          int64        // the offset after the last one to read; math.MaxInt64 to read to the end
 	deadLetters []deadLetter // ordered by offset after sortDeadLetters
-	failure     []place      // of the events that are still not counted
+	failure     []place      // the places of the events that are still not counted
 }
 
 func (l *logAccount) reads(offset int64) bool { return l.read && l.from <= offset && offset < l.to }
 
-// deadLetter is what a run keeps of a dead letter: which event was rejected, and whether that is settled.
+// deadLetter is what a run keeps of a dead letter: which event was rejected, and whether that event is settled.
 type deadLetter struct {
 	place
-	timestamp   int64 // of its record, in milliseconds; a recreated topic may have another record at the offset
+	timestamp   int64 // of the rejected record, in milliseconds; a recreated topic may reuse the offset
 	reason      codecs.Reason
 	ticket      ledger.Ticket // identifies the rejected event in the ledger
 	outstanding bool          // the ledger still counts the event as missing
@@ -50,7 +53,8 @@ func (a *accounts) log(at topicPartition) *logAccount {
 // topic returns the topic that the ledger and incidents call source.
 func (a *accounts) topic(source string) string { return cmp.Or(source, a.input) }
 
-// addDeadLetter records a dead letter with the text of its ticket. The result is valid until the next call.
+// addDeadLetter records a dead letter. ticket is the text that identifies the rejected event in the ledger. The
+// returned pointer is valid until the next call.
 func (a *accounts) addDeadLetter(at topicPartition, c deadLetter, ticket string) *deadLetter {
 	var valid bool
 	c.ticket, valid = ledger.ParseTicket(ticket)
@@ -74,7 +78,7 @@ func (a *accounts) sortDeadLetters() {
 	}
 }
 
-// between returns those of the elements, which are ordered by offset, that are in [from, to).
+// between returns the elements whose offsets are in [from, to). all must be ordered by offset.
 func between[T interface{ at() int64 }](all []T, from, to int64) []T {
 	all = all[sort.Search(len(all), func(i int) bool { return all[i].at() >= from }):]
 	return all[:sort.Search(len(all), func(i int) bool { return all[i].at() >= to })]
@@ -82,7 +86,8 @@ func between[T interface{ at() int64 }](all []T, from, to int64) []T {
 
 func (p place) at() int64 { return p.offset }
 
-// deadLettersOf returns the dead letters of a record, without those of another record at that offset.
+// deadLettersOf returns the dead letters of a record. The timestamp must match too, because a recreated topic may have
+// another record at the same offset.
 func (l *logAccount) deadLettersOf(offset, timestamp int64) (found []*deadLetter) {
 	all := between(l.deadLetters, offset, offset+1)
 	for i := range all {
@@ -93,7 +98,8 @@ func (l *logAccount) deadLettersOf(offset, timestamp int64) (found []*deadLetter
 	return found
 }
 
-// unread reports whether any dead letter waits for a record that the topic turned out to lack.
+// unread reports whether an unsettled dead letter belongs to an offset that the run has read without finding the
+// record. Compaction or the recreation of the topic has then removed the record.
 func (a *accounts) unread() bool {
 	for _, l := range a.logs {
 		isUnread := func(c deadLetter) bool { return l.reads(c.offset) && !c.reread && !c.settled }
@@ -150,7 +156,7 @@ func (a *accounts) settle() settlement {
 			a.repair(&row.Incidents[i], &s, &s.reports[p])
 		}
 	}
-	s.left.Rejected = max(0, s.left.Rejected) // a settlement outlives the series that it settles
+	s.left.Rejected = max(0, s.left.Rejected) // a settlement can remain after its rejected events have expired
 	return s
 }
 
@@ -163,13 +169,14 @@ func (a *accounts) outstanding(book ledger.Book) (n int64) {
 	return n
 }
 
-// settleSeries calls settle with the settlements for the book of one partition.
+// settleSeries calls settle with each settlement for book, which is the ledger of one input partition. A series is the
+// rejected events of one partition, reason and day.
 func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Series)) {
 	rejectedHere := map[uint64]bool{}
 	for _, series := range book {
 		rejectedHere[series.ID] = series.Count > 0
-		// A series that was read again without a failure is settled whole. That needs no dead letters, which may
-		// have expired.
+		// If all records of a series were read again without a failure, the whole series is settled. That works without
+		// the dead letters, which may have expired.
 		l := a.log(topicPartition{series.Source, series.Partition})
 		readAgain := series.InSource && series.Count > 0 && l.reads(series.First)
 		hasFailure := len(between(l.failure, series.First, series.Last+1)) > 0
@@ -188,7 +195,7 @@ func (a *accounts) settleSeries(book ledger.Book, settle func(series *codecs.Ser
 	}
 }
 
-// replaced reports whether recorded offsets may be those of a former topic.
+// replaced reports whether a topic was recreated or truncated. The recorded offsets may then belong to other records.
 func (a *accounts) replaced(source string, partition int32) bool {
 	return a.incident(codecs.CauseTopicReplaced, source, partition) != nil
 }
@@ -204,7 +211,8 @@ func (a *accounts) incident(cause codecs.Cause, source string, partition int32) 
 	return nil
 }
 
-// repair adds what the run has done about an incident to s and to the report for its partition.
+// repair adds what the run has repaired of an incident to the totals in s, and to the report for the incident's
+// partition.
 func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Report) {
 	if !a.scope(in.Source) {
 		return
@@ -214,13 +222,14 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 	switch warnings.CauseOf(in).Repair {
 	case warnings.RereadOffsets:
 		l.repairSkipped(&r)
-		// Recreating a topic ends the offset resets before it, but not the lost transactions.
+		// After a topic was recreated, the offsets of a lost transaction may belong to the former topic, so nothing
+		// counts as repaired. Offset resets need no such check, because the recreation ends the earlier resets.
 		if in.Cause == codecs.CauseTransactionLost && a.replaced(in.Source, in.Partition) {
 			r.Left, r.FirstLeft = in.Count, in.From
 		}
 		left := min(r.Left, in.Count)
 		s.left.Skipped, s.settled.Skipped = s.left.Skipped+left, s.settled.Skipped+in.Count-left
-	case warnings.RereadMisplaced: // their events are in the ledger too
+	case warnings.RereadMisplaced: // not added to the totals, because the ledger counts these events too
 		l.repairMisplaced(&r, in.Count)
 	default:
 		return
@@ -230,7 +239,7 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 	}
 }
 
-// wholeRepair returns the repair that leaves nothing of an incident.
+// wholeRepair returns a repair that covers all records of an incident.
 func wholeRepair(in *codecs.Incident) codecs.Repair {
 	return codecs.Repair{
 		Cause: in.Cause, Source: in.Source, Partition: in.Partition, From: in.From, To: in.To, FirstLeft: in.To,
@@ -241,8 +250,9 @@ func leave(r *codecs.Repair, offset, n int64) {
 	r.Left, r.FirstLeft = r.Left+n, min(r.FirstLeft, offset)
 }
 
-// repairSkipped leaves the offsets that were not read, and the records that are neither counted nor
-// outstanding in the ledger.
+// repairSkipped adds to r.Left the skipped offsets that are still not repaired. An offset is not repaired if the run
+// has not read the offset. A record that was read but not counted is not repaired either, unless the ledger already
+// tracks the record as a rejected event.
 func (l *logAccount) repairSkipped(r *codecs.Repair) {
 	from := r.To
 	if l.read {
@@ -261,10 +271,11 @@ func (l *logAccount) repairSkipped(r *codecs.Repair) {
 	}
 }
 
-// repairMisplaced leaves the dead letters that are not repaired, or all count records if dead letters are missing.
+// repairMisplaced adds to r.Left the dead letters of an incident that are still not repaired. count is the number of
+// records in the incident. If some dead letters are missing, their records cannot be checked, so all records are left.
 func (l *logAccount) repairMisplaced(r *codecs.Repair, count int64) {
 	var found int64
-	first := r.From == 0 // the incidents of older releases begin there
+	first := r.From == 0 // older releases recorded 0 instead of the first offset
 	deadLetters := between(l.deadLetters, r.From, r.To)
 	for i := range deadLetters {
 		if c := &deadLetters[i]; codecs.Cause(c.reason) == r.Cause {

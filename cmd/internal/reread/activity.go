@@ -15,22 +15,24 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// activity is what a run learns about the traffic of a topic. Its events are no new traffic, but they end the warnings
-// that came from reading them wrongly.
+// activity is what a run learns about the traffic of a topic. Events that are read again do not count as new traffic.
+// But such events end the warnings that a wrong profile has caused. A shift is an offset between event times and record
+// timestamps that suggests a wrong time zone.
 type activity struct {
-	known     codecs.TopicLedger // before the run
+	known     codecs.TopicLedger // what was recorded about the topic before the run
 	newest    int64              // the record timestamp of the last valid event, in milliseconds
-	eventTime int64              // the newest of a source
+	eventTime int64              // the newest event time
 	slots     feed.Slots
 
-	// The events during the shift of known, and those that still have it.
+	// duringShift counts the events from the period of known.Shift. shifted counts how many of these events still have
+	// that shift with the current profile.
 	duringShift, shifted int64
 
-	fields     []feed.Review // of the incidents of known
-	dimensions []string      // that are counted
+	fields     []feed.Review // one for each incident of a missing field in known
+	dimensions []string      // the attributes by which deliveries are counted
 }
 
-// add records a valid event and its shift. Its record has a timestamp in milliseconds.
+// add records a valid event and the event's shift. timestamp is the record timestamp in milliseconds.
 func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 	e := &d.Event
 	a.eventTime = max(a.eventTime, e.OccurredAt)
@@ -50,7 +52,7 @@ func (a *activity) add(d *codecs.Decoded, timestamp int64, shift codecs.Shift) {
 	}
 }
 
-// readActivity reads what count-per-status knows about the topics.
+// readActivity reads what the processor count-per-status has recorded about the topics.
 func (r *run) readActivity(ctx context.Context) error {
 	counted, err := audit.CountsProgress(ctx, r.table.Client, r.table.Topics.CountsTable)
 	for i := 0; counted != nil && i < len(counted.Topics); i++ {
@@ -71,12 +73,13 @@ func (r *run) readActivity(ctx context.Context) error {
 const fieldStays = "field_missing stays recorded for %s of %s until deliverystat reread has ended profile_changed " +
 	"with a changed profile that finds the field in the events which lacked it"
 
-// activities returns what ends events_ignored, event_time_shifted, field_missing and source_gap. It counts as no event.
+// activities returns the reports that end the warnings events_ignored, event_time_shifted, field_missing and
+// source_gap. The reports add nothing to the numbers of events.
 func (r *run) activities() (all []codecs.Activity) {
 	for _, t := range r.report.Topics {
 		a := codecs.Activity{Source: t.known.Source}
 		if last := min(t.newest, t.known.LastIgnored); t.known.Ignored > 0 && last > t.known.LastEvent {
-			a.Last = last // the topic seems to have had only ignored records since an earlier event
+			a.Last = last // the records that were ignored after the last known event include a valid event
 		}
 		replacesOldTimes := r.scope.whole || r.scope.changed()
 		shiftIsGone := 4*t.shifted < t.duringShift && t.shifted < t.known.Shift.Events
@@ -95,7 +98,8 @@ func (r *run) activities() (all []codecs.Activity) {
 			all = append(all, t.slots.Activities(t.Name)...)
 		}
 		for _, review := range t.fields {
-			// With the same profile, the table has all that the events have.
+			// Only a changed profile can repair a missing field. With the same profile, the table already has every
+			// field that the events have.
 			if repair, ok := review.Repair(ledger.Reached); ok && r.scope.changed() {
 				all = append(all, repair)
 			} else if note := fmt.Sprintf(fieldStays, review.Incident.Field, t.Name); feed.Counted(&review.Incident, t.dimensions) && !slices.Contains(r.report.Notes, note) {
@@ -106,8 +110,8 @@ func (r *run) activities() (all []codecs.Activity) {
 	return all
 }
 
-// eventTimes returns checkpoints that advance the newest event time of the sources of a partition, and repeat
-// an offset that it knows.
+// eventTimes returns checkpoint headers that advance the newest event time of each source. known are the source offsets
+// of one input partition. A checkpoint must have an offset, so each header repeats an offset from known.
 func (r *run) eventTimes(known []codecs.SourceOffsets) (all []kafka.Header) {
 	for _, s := range known {
 		for _, t := range r.report.Topics {

@@ -11,18 +11,20 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// bookkeeping is what the processors of the sources had sent along with the skipped records of each partition
-// of the input. Without it, the end of that incident would hide their rejected events and incidents, and
-// their next checkpoint would look like a lost transaction.
+// bookkeeping holds, by input partition, the headers of input records that an offset reset has skipped. In these
+// headers, the processors of the sources had reported rejected events, incidents and checkpoints. The run sends the
+// headers again. Otherwise the repair of the offset reset would hide those rejected events and incidents, and the next
+// checkpoint of a source would look like a lost transaction.
 type bookkeeping map[int32]*skippedHeaders
 
 type skippedHeaders struct {
 	series      ledger.Book
-	checkpoints map[topicPartition]*codecs.Checkpoint // the last one of each source partition
-	incidents   []*codecs.Checkpoint                  // earlier ones that have incidents
+	checkpoints map[topicPartition]*codecs.Checkpoint // the last checkpoint of each source partition
+	incidents   []*codecs.Checkpoint                  // earlier checkpoints that have incidents
 }
 
-// keep records the headers of a skipped record. Their activity is dropped, because a second run would add it again.
+// keep records the headers of a skipped record. The traffic figures in a report are dropped, because a second run would
+// add the figures again.
 func (b bookkeeping) keep(r *kafka.Record) {
 	if b[r.Partition] == nil {
 		b[r.Partition] = &skippedHeaders{checkpoints: map[topicPartition]*codecs.Checkpoint{}}
@@ -46,8 +48,8 @@ func (b bookkeeping) keep(r *kafka.Record) {
 	}
 }
 
-// addRejected adds the rejected events to copies of the checkpoint rows, as the partitions will once they have the
-// headers.
+// addRejected adds the rejected events from the headers to the run's copies of the checkpoint rows. The processors will
+// do the same when the headers arrive.
 func (b bookkeeping) addRejected(rows []*codecs.Progress) {
 	for p, s := range b {
 		for i := 0; rows[p] != nil && i < len(s.series); i++ {
@@ -56,8 +58,9 @@ func (b bookkeeping) addRejected(rows []*codecs.Progress) {
 	}
 }
 
-// headers returns those of the records that bring a partition up to date, one for each. known are its
-// source checkpoints, which must not return to a former topic.
+// headers returns the headers that bring an input partition up to date. Each header needs a record of its own. known
+// are the partition's current source checkpoints. If a source was recreated since the skipped record, the header gets
+// the current topic ID, so that the checkpoint does not return to the former topic.
 func (b bookkeeping) headers(partition int32, known []codecs.SourceOffsets) (all []kafka.Header) {
 	s := b[partition]
 	if s == nil {

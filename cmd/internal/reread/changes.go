@@ -9,12 +9,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// changes says which topics an earlier profile has read. It has the offset, by partition of the input, before which
-// that happened. A change of the table's settings counts as one of the input.
+// changes says which topics were read with an earlier profile. The keys are a topic and a partition of the input. The
+// value is the input offset before which the topic's events stem from an earlier profile. A change of the table's
+// settings counts as a change of the input's profile.
 type changes map[string]map[int32]int64
 
-// changesIn returns the changes that checkpoint rows have recorded, and those that the profile of a dry run would
-// cause.
+// changesIn returns the profile changes that the checkpoint rows have recorded, and the changes that the profile of a
+// dry run would cause.
 func (r *run) changesIn(rows []*codecs.Progress) changes {
 	all := changes{}
 	add := func(source string, partition int32, before int64) {
@@ -38,7 +39,7 @@ func (r *run) changesIn(rows []*codecs.Progress) changes {
 	return all
 }
 
-// profileChanges returns the incidents that ask for a run.
+// profileChanges returns the incidents that only reading all records again can repair.
 func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
 	for _, row := range rows {
 		for i := 0; row != nil && i < len(row.Incidents); i++ {
@@ -52,10 +53,10 @@ func profileChanges(rows []*codecs.Progress) (all []codecs.Incident) {
 
 func (all changes) any() bool { return len(all) > 0 }
 
-// concern reports whether the profile of a topic has changed. The unknown topic "" may be any.
+// concern reports whether the profile of a topic has changed. "" is an unknown topic, which any change may concern.
 func (all changes) concern(topic string) bool { return all[topic] != nil || topic == "" && all.any() }
 
-// affect reports whether an earlier profile of a topic has read the event in a record of the input.
+// affect reports whether the event in the input record r was read from topic with an earlier profile.
 func (all changes) affect(topic string, r *kafka.Record) bool {
 	return r.Offset < all[topic][r.Partition]
 }

@@ -11,17 +11,19 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// collection gathers all that a run reads about each delivery: the row and the ending in the table, and the old and
-// the new reading of each event. The only I/O of a collection is to its temporary file; see [spill].
+// collection gathers all that a run reads about each delivery: the row in the table, the ending (the record of an
+// evicted delivery), and both readings of each event. The old reading is the event that an earlier profile made of a
+// record. The new reading is the event that the current profile makes of the same record. The only I/O of a collection
+// is to a temporary file; see [spill].
 type collection struct {
 	*spill
-	settings *counting.Settings // the new ones
+	settings *counting.Settings // the settings of the new reading
 	codec    replacement.Codec
 	rows     []*codecs.Progress                 // the checkpoint rows up to which the table and the input are read
-	phases   []table.Phases[*counting.Settings] // by partition
-	trial    bool                               // the table does not have the new settings
+	phases   []table.Phases[*counting.Settings] // by partition: the settings of each range of input offsets
+	trial    bool                               // a dry run tries settings that the table lacks
 
-	topics  []string // of origins; entries have their index
+	topics  []string // the topics of all origins; an encoded entry has an index into this list
 	encoded []byte
 	event   []byte
 }
@@ -44,11 +46,11 @@ const (
 type entry struct {
 	kind      entryKind
 	origin    origin
-	timestamp int64  // of its record, in milliseconds
-	earlier   bool   // an old one was counted under earlier settings
-	current   bool   // the processors have read its record with the current profile
-	shift     int64  // the minutes of [ledger.ShiftOfEvent], if it is read now
-	key       []byte // of the record; empty if it is the ID
+	timestamp int64  // of the record, in milliseconds
+	earlier   bool   // an old reading was counted under earlier settings
+	current   bool   // the processors have read the record with the current profile
+	shift     int64  // of a new reading: the minutes of [ledger.ShiftOfEvent]
+	key       []byte // of the record; empty if the key is the delivery ID
 	value     []byte // a row, an ending, a native event or a replacement; empty for a tombstone
 }
 
@@ -72,18 +74,21 @@ func (c *collection) setRows(rows []*codecs.Progress) error {
 	return nil
 }
 
-// dropPhasesBefore forgets the settings that have ended before the first offset that is read of a partition.
+// dropPhasesBefore forgets the settings that applied only before offset, which is the first offset that the run reads
+// of the partition.
 func (c *collection) dropPhasesBefore(partition int32, offset int64) {
 	c.phases[partition] = c.phases[partition].Since(offset - 1)
 }
 
-// phaseOf returns the settings with which a record of the input was read, or the oldest that are known.
+// phaseOf returns the settings with which the processors read a record of the input. If those settings are no longer
+// known, phaseOf returns the oldest known settings. earlier means that the new reading uses later settings.
 func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase[*counting.Settings], earlier bool) {
 	phases := c.phases[r.Partition]
 	return &phases.Since(r.Offset)[0], c.trial || r.Offset < phases.Current().From
 }
 
-// addOld adds a record of the input as it was read at its time, and returns the outcome then. current is as in [entry].
+// addOld adds the old reading of an input record, decoded with the settings of that time, and returns the outcome of
+// that decoding. first is where the event was first read. current is as in [entry].
 func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.Outcome {
 	then, earlier := c.phaseOf(r)
 	e := entry{kind: oldEntry, origin: first, timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
@@ -91,7 +96,7 @@ func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.
 		c.add(unit{r.Partition, replacement.DeliveryID(r.Value)}, &e)
 		return codecs.IsIgnored
 	}
-	e.current = current // a replacement may repeat what any profile has read
+	e.current = current // never set for a replacement, whose events may stem from any profile
 	var d codecs.Decoded
 	in := table.Record(r)
 	then.Decoder.Decode(in, &d)
@@ -137,7 +142,8 @@ func bit(set bool) int64 {
 	return 0
 }
 
-// each calls visit once for each delivery, with its entries in the order in which they were added. It empties c.
+// each calls visit once for each delivery, with the delivery's entries in the order of their addition. Afterwards c is
+// empty.
 func (c *collection) each(visit func(u unit, entries []entry) error) error {
 	return c.spill.each(c.decoding(visit))
 }

@@ -16,7 +16,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// readDeadLetters records each dead letter in the accounts, and publishes those whose records will not be read.
+// readDeadLetters records each dead letter in the accounts. If the run will not read the original record from its
+// topic, the copy in the dead letter is read instead.
 func (r *run) readDeadLetters(ctx context.Context) error {
 	defer r.accounts.sortDeadLetters()
 	return r.eachDeadLetter(ctx, func(record *kafka.Record, l *deadletters.Letter, o origin) error {
@@ -32,7 +33,8 @@ func (r *run) readDeadLetters(ctx context.Context) error {
 	})
 }
 
-// readRemainingDeadLetters publishes the dead letters whose records were removed by compaction, or with a former topic.
+// readRemainingDeadLetters reads the dead letters whose original records the run has expected but not found. Compaction
+// or the recreation of a topic has removed such records.
 func (r *run) readRemainingDeadLetters(ctx context.Context) error {
 	if !r.accounts.unread() {
 		return nil
@@ -71,10 +73,13 @@ func (r *run) eachDeadLetter(ctx context.Context, visit func(*kafka.Record, *dea
 		}
 		coveredAsInput := record.Topic == r.accounts.input && r.covers("")
 		covered := coveredAsInput || source != "" && r.covers(source)
-		if replacement.Is(l.Value) && !r.scope.whole { // only a run that compares all deliveries makes up for it
+		// Only a run over all records makes up for a rejected replacement.
+		if replacement.Is(l.Value) && !r.scope.whole {
 			continue
 		}
-		if covered && l.Reread == "" { // else the original has a dead letter of its own, or needs none
+		// A letter with Reread holds a copy that an earlier run has published. The copy is skipped, because the
+		// original record has its own dead letter, or needs none.
+		if covered && l.Reread == "" {
 			if err := visit(record, l, originOf(record, index)); err != nil {
 				return err
 			}
@@ -96,8 +101,8 @@ func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadl
 	return r.read(ctx, &rereadRecord{Record: record, first: firstOrigin(record), index: c.index, deadLetters: []*deadLetter{c}, letter: true})
 }
 
-// deadLetterSpans returns all offsets of the dead letter topic. A transaction's dead letters may become visible
-// after its other records, so it waits for those that are open.
+// deadLetterSpans returns all offsets of the dead letter topic. The function waits for open transactions, because a
+// transaction's dead letters may become visible later than the transaction's other records.
 func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
 	topic := r.table.Topics.DeadLetters
 	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
@@ -108,9 +113,10 @@ func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
 	return spans, err
 }
 
-// findRejected records the published events that latest-delivery has rejected, for example because the
-// limits advanced while they were waiting. Their dead letters follow the earlier ones. After a rejected replacement,
-// nothing can be settled.
+// findRejected records the events that this run has published and the processor latest-delivery has rejected. For
+// example, an event may have become too old while waiting in the input. earlier are the offsets of the dead letter
+// topic before the run published anything. A rejected replacement is an error, because the run must then settle
+// nothing.
 func (r *run) findRejected(ctx context.Context, earlier []brokers.Span) error {
 	if r.DryRun {
 		return nil

@@ -15,26 +15,30 @@ import (
 )
 
 // The examples in this file are run by decide_internal_test.go. Their times are event times.
+//
+// A reading is the event that a profile makes of a record. The table has counted the old readings, and the current
+// profile gives the new readings. A replacement is a record that retracts a delivery's events at certain times, and
+// adds other events.
 
 // tracedEvent is an event as one profile has read it, with the record that it was read from.
 type tracedEvent struct {
 	codecs.Event
 	entry  *entry
-	origin origin // zero if it is unknown
-	copied bool   // it was read from a former input, and origin is its record in the source that had filled that input
+	origin origin // zero if unknown
+	copied bool   // read from a former input topic; origin is then the record in that input's source
 }
 
 // fromStream reports whether an event comes from the system of record, and is not a correction by an operator.
 func fromStream(e *codecs.Event) bool { return e.Correction == nil || e.Correction.FromStream() }
 
-// delivery is what a run has read about one unit.
+// delivery is what a run has read about one delivery ID in one partition.
 type delivery struct {
 	unit
 	key         []byte
 	row, ending []byte
-	old, fresh  []tracedEvent // the old and the new readings, without those that a replacement has retracted
+	old, fresh  []tracedEvent // the old and the new readings, without retracted events
 	surveyed    []tracedEvent // new readings that only the guards see
-	named       []int64       // the times that earlier replacements retract; the table may have rejected those
+	named       []int64       // the times that earlier replacements retract, even rejected replacements
 }
 
 // delivery decodes the entries of a unit.
@@ -58,7 +62,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 		case e.kind == endingEntry:
 			d.ending = e.value
 		case replacement.Is(e.value):
-			if r, err := c.codec.Decode(e.value); err == nil { // else the processors have rejected it too
+			if r, err := c.codec.Decode(e.value); err == nil { // the processors have rejected an invalid one too
 				d.apply(list, r, e)
 			}
 		default:
@@ -67,7 +71,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 				continue
 			}
 			traced := tracedEvent{event, e, e.origin, e.kind == copyEntry}
-			if e.kind == letterEntry { // its offset may be that of another record by now
+			if e.kind == letterEntry { // the dead letter's offset may belong to another record by now
 				traced.origin = origin{}
 			}
 			*list = append(*list, traced)
@@ -105,8 +109,12 @@ func (d *delivery) apply(list *[]tracedEvent, r *replacement.Record, e *entry) {
 // that may be wrong. An event at another time may have expired from every topic, and could not be added again. So an
 // unchanged profile takes nothing away.
 //
-// An old event whose record was not read again is added as it is, if all is true or the entry is a wantedEntry.
-// Otherwise it is added only if its time is retracted, because another run may be replacing that event.
+// An old event whose record was not read again is added unchanged, if all is true or the entry is a wantedEntry.
+// Otherwise such an event is added only if the event's time is retracted, because another run may be replacing the
+// event.
+//
+// A retraction names a time, and not an event. So an event that no topic retains is retracted only if the event has
+// exactly the time of a retracted event of the same delivery.
 //
 // Example: the old readings are CREATED at 09:00, whose record has expired, and DELIVERED at 10:00, whose record now
 // reads PICKED_UP. The replacement retracts 10:00, and adds PICKED_UP. It also adds CREATED if all is true, or if
@@ -122,8 +130,8 @@ func (d *delivery) record(s *scope, all bool) *replacement.Record {
 		fresh[events[i].Hash] = true
 	}
 	for i := range d.old {
-		// The duplicates of a superseded event in its topic are superseded too, although their records may have
-		// expired.
+		// An old event is superseded if this run has read the event's record again. Duplicates of that event in the
+		// same topic are superseded too, although their records may have expired.
 		if e := &d.old[i]; s.supersedes(e) {
 			superseded[key{e.Hash, e.origin.topic}] = true
 		}
@@ -151,9 +159,10 @@ func (d *delivery) record(s *scope, all bool) *replacement.Record {
 	return withEvents(r, events)
 }
 
-// overtaken takes the entries of a delivery that have reached the input during a run, and returns the events before
-// its last replacement. That replacement was made without those events. It may have retracted one of them because
-// they share a time, or retracted the event that had overwritten one of their attributes. So they are added again.
+// overtaken takes the entries of a delivery that have reached the input during a run, and returns the events before the
+// last replacement. That replacement was made without those events. The replacement may have retracted such an event,
+// because the event has a retracted time. The replacement may also have retracted the event that had overwritten an
+// attribute of such an event. So the caller adds the returned events again.
 //
 // Example: during a run, the input gets PICKED_UP at 10:00, the run's replacement, and DELIVERED at 10:30.
 // Only PICKED_UP is returned.
@@ -165,8 +174,8 @@ func overtaken(entries []entry) []entry {
 	return slices.DeleteFunc(entries, isReplacement)
 }
 
-// withEvents adds the events to r in the order of their times. Of the duplicates in one topic, it takes the one with
-// the highest offset, whose record is retained longest.
+// withEvents adds the events to r in the order of their times. Among duplicates in one topic, the event with the
+// highest offset is added, because Kafka retains that record longest.
 //
 // Example: a topic has PICKED_UP of 10:00 at the offsets 1 and 3, and CREATED of 09:00 at offset 2. r gets CREATED,
 // and then the PICKED_UP of offset 3.
@@ -248,7 +257,7 @@ func (c *collection) stored(d *delivery, s *counting.Settings) (row, ending *cod
 }
 
 // outrankedCorrection returns the correction that has set the state of a delivery, if an event from before the
-// correction's as_of now undoes it. A correction is stamped just after the latest event that the table had.
+// correction's as_of now undoes the correction. A correction is stamped just after the latest event that the table had.
 // If a wrong time zone has made that event too early, the correction is too early as well.
 //
 // Example: PICKED_UP at 10:00 was read as 08:00. At 12:00 an operator closed the delivery, which added CANCELLED just

@@ -11,9 +11,13 @@ import (
 
 func isUndated(e tracedEvent) bool { return e.Correction != nil && e.Correction.Undated }
 
-// placeUndatedDeletes dates each undated delete after the earlier records of its partition. It retracts the delete
-// instead if a later record has undone it. The processor cannot do either, because a replacement lists its events by
-// time and not in the order of the log.
+// placeUndatedDeletes orders the undated deletes among the events. An undated delete, such as a tombstone, has only a
+// record timestamp, so the delete's place in the log decides. Each such delete is dated after the earlier events of the
+// same partition. If a later record shows that the database row exists again, the delete is retracted instead. The
+// processor can do neither, because a replacement lists events by time and not in the order of the log.
+//
+// Example: the log has PICKED_UP at 10:00, and then a tombstone with the timestamp 09:58. The delete is dated just
+// after 10:00. If the log continues with an event at 10:10, the delete is retracted.
 func placeUndatedDeletes(r *replacement.Record, events []tracedEvent) (kept []tracedEvent) {
 	if !slices.ContainsFunc(events, isUndated) {
 		return events
@@ -39,7 +43,8 @@ func placeUndatedDeletes(r *replacement.Record, events []tracedEvent) (kept []tr
 	return kept
 }
 
-// retractCleanups makes the processor judge the cleanups of r again. Release 0.5.0 applies each as an ordinary delete.
+// retractCleanups retracts the time of each cleanup that r adds, so that the processor judges the cleanup again. A
+// cleanup is a delete that applies only to a closed delivery. Release 0.5.0 applies each cleanup as an ordinary delete.
 func retractCleanups(r *replacement.Record) {
 	for i := range r.Add {
 		if e := &r.Add[i]; e.Correction != nil && e.Correction.Requires == codecs.RequiresClosed {

@@ -12,18 +12,19 @@ import (
 
 const maxExamples = 5
 
-// describe adds a delivery to the report if it changes. With a profile on trial, that includes what the restart alone
-// would change.
+// describe adds a delivery to the report if the delivery changes. If a dry run tries a profile that the processors do
+// not have yet, the report includes what restarting the processors with that profile would change.
 func (r *run) describe(d *delivery, x *decision) error {
 	var changes string
 	c, examples := r.collection, r.report.Examples
-	rank, _ := slices.BinarySearch(examples, d.id+": ") // the first ones, so that each run shows the same
+	rank, _ := slices.BinarySearch(examples, d.id+": ") // the lowest IDs, so that each run shows the same examples
 	if c.trial || x.changed && rank < maxExamples {
 		before, ending, err := c.stored(d, x.former)
 		if err != nil {
 			return err
 		}
-		if before == nil && ending != nil && x.former.Lifecycle.Terminal(ending.Winner.Status) { // else it was evicted too early
+		// An ending with a live status was evicted too early, so users have not seen that delivery as counted.
+		if before == nil && ending != nil && x.former.Lifecycle.Terminal(ending.Winner.Status) {
 			before = ending
 		}
 		at := counting.StreamTimeOf(c.rows[d.partition])
@@ -38,7 +39,7 @@ func (r *run) describe(d *delivery, x *decision) error {
 	return nil
 }
 
-// facts returns what users see of a delivery. It is nil for one that is not counted.
+// facts returns what users see of a delivery. The result is nil for a delivery that is absent or removed.
 func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []codecs.Setting {
 	if row == nil {
 		return nil
@@ -49,18 +50,18 @@ func facts(s *counting.Settings, row *codecs.Row, at counting.StreamTime) []code
 	}
 	optional := func(t int64) string { return counting.FormatTime(cmp.Or(t, codecs.None)) }
 	all := []codecs.Setting{{Name: "status", Value: s.Lifecycle.Name(st.Status)}, {Name: "closed_at", Value: counting.FormatTime(st.ClosedAt)}}
-	if !st.Closed { // else it is closed_at
+	if !st.Closed { // for a closed delivery, closed_at says the same
 		all = append(all, codecs.Setting{Name: "since", Value: counting.FormatTime(row.StatusSince())})
 	}
 	for a := range codecs.NumAttributes {
-		if !st.Forgotten || slices.Contains(s.Dimensions, a) { // an ending lacks the others
+		if !st.Forgotten || slices.Contains(s.Dimensions, a) { // of an evicted delivery, only the dimensions remain
 			all = append(all, codecs.Setting{Name: a.String(), Value: cmp.Or(row.Attributes[a].Value, "none")})
 		}
 	}
 	return append(all, codecs.Setting{Name: "promised_by", Value: optional(times.PromisedBy)}, codecs.Setting{Name: "starts_at", Value: optional(times.StartsAt)})
 }
 
-// differences compares two results of facts, apart from those that either lacks.
+// differences describes how two results of facts differ. A fact that only one result has is skipped.
 func differences(before, after []codecs.Setting) string {
 	switch {
 	case before == nil && after == nil:

@@ -13,12 +13,15 @@ import (
 	"deliverystat/processors/kafka"
 )
 
+// doubtHeader returns the header that raises the warning deliveries_in_doubt. A delivery is in doubt if the run cannot
+// ensure that the delivery is counted as if the current profile had always been used.
 func doubtHeader(at time.Time) kafka.Header {
 	return kafka.Header{Key: []byte(replacement.DoubtHeader), Value: replacement.FormatDoubt(at)}
 }
 
-// recordDoubt raises the warning deliveries_in_doubt if the run needs it, and waits until responses have it. Only then
-// may the run end profile_changed, so responses have one of the two wherever the run is killed.
+// recordDoubt raises the warning deliveries_in_doubt if the counts may still be wrong, and waits until API responses
+// show that warning. Only afterwards may the run end the warning profile_changed. So responses show at least one of the
+// two warnings, wherever the run is killed.
 func (r *run) recordDoubt(ctx context.Context) error {
 	partialCorrection := r.scope.changed() && !r.scope.whole
 	r.report.LeftUncorrected = partialCorrection && (r.judgment.lastLeft() > 0 || r.leavesEarlierLifecycle())
@@ -43,8 +46,8 @@ func (r *run) recordDoubt(ctx context.Context) error {
 	return nil
 }
 
-// leavesEarlierLifecycle reports whether the input has records from before a change of the statuses. Such a change
-// concerns the records before --since too.
+// leavesEarlierLifecycle reports whether the input has records from before a change of the lifecycle's statuses. Such a
+// change also affects the records before --since, which the run does not correct.
 func (r *run) leavesEarlierLifecycle() bool {
 	if !r.changes.concern(r.accounts.input) {
 		return false
@@ -59,8 +62,9 @@ func (r *run) leavesEarlierLifecycle() bool {
 	return false
 }
 
-// inDoubt reports whether the counts may still have a delivery otherwise than the new profile would have from the
-// start. A run that does not end profile_changed reports only the doubts whose evidence its replacement erases.
+// inDoubt reports whether a delivery may still be counted differently than if the current profile had always been used.
+// A run that does not end profile_changed leaves most doubts to the later run that does. Such a run reports only the
+// doubts that the later run could not find, because this run's replacement erases the evidence.
 func (r *run) inDoubt(d *delivery, x *decision) bool {
 	if x.after == nil || !r.changes.any() {
 		return false
@@ -79,6 +83,9 @@ func (r *run) inDoubt(d *delivery, x *decision) bool {
 
 // expiredEarly reports whether a stream time in the future has changed how a delivery counts. Stream time never goes
 // back, although the event that has moved it there may be retracted.
+//
+// Example: the allowed lateness is one hour. At 12:00, a wrong time zone has moved stream time to 15:00. A delivery
+// that closed at 11:30 should still be counted, but has already left the counts.
 func (r *run) expiredEarly(d *delivery, x *decision) bool {
 	c, now := r.collection, r.began.UnixNano()
 	at := counting.StreamTimeOf(c.rows[d.partition])
@@ -91,8 +98,8 @@ func (r *run) expiredEarly(d *delivery, x *decision) bool {
 	return closingNow != closing || countedNow != counted
 }
 
-// keepsOldReading reports whether a delivery keeps an event that an earlier profile has read, because its record is
-// lost or invalid.
+// keepsOldReading reports whether a delivery keeps an event as an earlier profile has read the event. That happens if
+// the event's record is lost, or is invalid under the current profile.
 func (r *run) keepsOldReading(d *delivery) bool {
 	fine := make(map[uint64]bool, len(d.old)) // by hash, because a duplicate stands in for a lost record
 	for i := range d.fresh {
@@ -108,8 +115,8 @@ func (r *run) keepsOldReading(d *delivery) bool {
 	return slices.ContainsFunc(d.old, func(e tracedEvent) bool { return !fine[e.Hash] })
 }
 
-// keepsLostReading reports whether a source has an event whose old reading the input has lost. That stays beside the
-// new one.
+// keepsLostReading reports whether the table has counted an event that a source still retains, but the input does not.
+// The run cannot tell how the earlier profile read that event, so the old reading stays in the row beside the new one.
 func (r *run) keepsLostReading(d *delivery, x *decision) bool {
 	if x.before == nil {
 		return false
@@ -152,7 +159,9 @@ func streamEventAt(t int64) func(tracedEvent) bool {
 	return func(e tracedEvent) bool { return e.OccurredAt == t && fromStream(&e.Event) }
 }
 
-// correctionMisleads reports whether a correction or an import keeps a delivery as the earlier profile has read it.
+// correctionMisleads reports whether a correction or an import may preserve a mistake of the earlier profile. A
+// correction is based on the delivery as the table had it then, and reading the records again does not revise the
+// correction.
 func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
 	corrected := slices.ContainsFunc(x.after.Corrections.All(), func(e codecs.CorrectedEvent) bool {
 		return !e.FromStream()
@@ -173,7 +182,7 @@ func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
 		return slices.ContainsFunc(fresh, occursAt(e.OccurredAt))
 	})
 	moved := slices.ContainsFunc(gone, func(e tracedEvent) bool { return !r.scope.ignores(&e) })
-	if len(fresh) == 0 { // if its events have gone to another ID, that lacks the correction
+	if len(fresh) == 0 { // the events may have moved to another delivery ID, which lacks the correction
 		return moved || counted && len(gone) > 0
 	}
 	c := r.collection
@@ -191,7 +200,7 @@ func (r *run) correctionMisleads(d *delivery, x *decision, counted bool) bool {
 	})
 }
 
-// factsOf returns what users would see of a delivery that has only some events.
+// factsOf returns what users would see of a delivery that had only the given events.
 func (c *collection) factsOf(id string, events []tracedEvent, at counting.StreamTime) []codecs.Setting {
 	r := withEvents(&replacement.Record{Replacement: counting.Replacement{DeliveryID: id}}, slices.Clone(events))
 	row, _ := c.settings.Replace(nil, nil, &r.Replacement, at)

@@ -14,12 +14,16 @@ import (
 	"deliverystat/internal/health/ledger"
 )
 
-// The guards keep a profile that was edited for the new events of a producer from spoiling the earlier ones. Each is
-// named after the warning whose check it applies to the new reading.
+// A profile that was edited to fit a producer's new events may misread the earlier events. The guards stop a run with
+// such a profile. Each guard applies the check of one warning to the events as the new profile reads them, and is named
+// after that warning. A record is "worse" if the record fails the check only with the new profile.
 //
-// An ordinary correction can make records look worse too: a filter for test orders ignores records that were counted.
-// Those records are spread among the others. After a change of the producer, they precede the others, and after a
-// typing error they may follow them.
+// A correct edit can make records worse too: a filter for test orders ignores records that were counted. But such
+// records are spread among the records that pass. After a change of the producer, the worse records come first. After a
+// typing error, the worse records may come last.
+//
+// So the guards also refuse a field path that no record has, and an edit that makes all records of more than the last
+// 24 hours worse. The guards can refuse a correct filter if the topic begins with nothing but excluded records.
 const (
 	guardIgnored corrections.Guard = "events-ignored"
 	guardShifted corrections.Guard = "event-time-shifted"
@@ -28,7 +32,7 @@ const (
 
 func guards() []corrections.Guard { return []corrections.Guard{guardIgnored, guardShifted, guardField} }
 
-// misfit is a period of a topic that the earlier profile has read correctly, and the new one does not.
+// misfit is a period of a topic that the earlier profile has read correctly, and the new profile does not.
 type misfit struct {
 	trend
 	topic string
@@ -36,29 +40,33 @@ type misfit struct {
 	field string // with guardField
 }
 
-// prefix returns for how long the worse records have preceded the first record that passes. It is negative if none has.
+// prefix returns the time from the first worse record to the first record that passes. The result is negative if a
+// passing record comes first.
 func (t *trend) prefix() time.Duration {
 	return time.Duration(t.passed.first-t.worse.first) * time.Millisecond
 }
 
-// ends reports whether the worse records give way to those that pass. Producers that are updated one by one cause an
-// overlap.
+// ends reports whether the worse records give way to passing records, as after a change of the producer. ends is also
+// true if no record passes. Producers that are updated one by one cause an overlap, which must be shorter than the
+// prefix.
+//
+// Example: worse records begin at 08:00, and passing records at 12:00. ends is true if the last worse record is from
+// 12:30, and false if that record is from 18:00.
 func (t *trend) ends() bool {
 	overlap := time.Duration(t.worse.last-t.passed.first) * time.Millisecond
 	return t.passed.records == 0 || t.prefix() > max(0, overlap)
 }
 
-// lasts reports whether no record has passed for longer than a quiet night can explain, at the start of the topic or at
-// its end.
+// lasts reports whether the topic begins or ends with only worse records, for longer than a quiet night can explain.
 func (t *trend) lasts() bool { return t.prefix() > ledger.MaxIgnoring || t.trails() }
 
 func (t *trend) trails() bool {
 	return t.passed.records > 0 && time.Duration(t.worse.last-t.passed.last)*time.Millisecond > ledger.MaxIgnoring
 }
 
-// shifts returns the trend of the event times. As for event_time_shifted, most events of an hour decide, because a late
-// event can look shifted by chance. A change may be early in its hour, so the worse records of the hour after a failing
-// one count too.
+// shifts returns the trend of the check for event times in a wrong zone. As for the warning event_time_shifted, an hour
+// fails if most of the hour's events are shifted, because one late event can look shifted by chance. The producer may
+// have changed early in an hour that passes. So the worse records of the hour after a failing hour count too.
 func (t *topicSurvey) shifts() (sum trend) {
 	previousFails := true
 	for _, number := range slices.Sorted(maps.Keys(t.zone)) {
@@ -76,7 +84,7 @@ func (t *topicSurvey) shifts() (sum trend) {
 	return sum
 }
 
-// misfits returns those of a topic, which decoder reads now.
+// misfits returns the misfits of a topic. decoder is the topic's decoder under the new profile.
 func (t *topicSurvey) misfits(topic string, decoder *codecs.Decoder) (all []misfit) {
 	add := func(m misfit, fails bool) {
 		if fails && m.victims >= feed.MinEvents {
@@ -84,7 +92,8 @@ func (t *topicSurvey) misfits(topic string, decoder *codecs.Decoder) (all []misf
 			all = append(all, m)
 		}
 	}
-	// If the earlier profile has read the first remaining event too, the filter was narrowed, and probably on purpose.
+	// If the earlier profile has also counted the first record that passes, the edit has only narrowed the filter. That
+	// is probably deliberate, so worse records at the start of the topic must both end and last to be a misfit.
 	filter, narrowed := t.filter, t.filter.passed.records > 0 && t.firstShared == t.filter.passed.first
 	if narrowed {
 		add(misfit{trend: filter, guard: guardIgnored}, filter.ends() && filter.lasts() || filter.trails())
@@ -109,7 +118,7 @@ func hasPath(decoder *codecs.Decoder, field string) bool {
 	})
 }
 
-// misfits returns those of all topics. A topic without a decoder in sources is the input.
+// misfits returns the misfits of all topics. A topic without a decoder in sources is the input.
 func (s *survey) misfits(sources map[string]*codecs.Decoder, input *codecs.Decoder) (all []misfit) {
 	for _, topic := range slices.Sorted(maps.Keys(s.topics)) {
 		all = append(all, s.topics[topic].misfits(topic, cmp.Or(sources[topic], input))...)
@@ -146,8 +155,8 @@ func (j *judgment) lastUnfit(misfits []misfit) (last int64) {
 	return last
 }
 
-// sinceAfter returns the --since that leaves out the records of the misfits, and no later record that needs the new
-// profile.
+// sinceAfter returns a --since flag that leaves out the records of the misfits, but no later record that needs the new
+// profile. The time is rounded down to a whole second if that includes no record of a misfit.
 func (j *judgment) sinceAfter(misfits []misfit) string {
 	last := j.lastUnfit(misfits)
 	var following period
@@ -173,7 +182,8 @@ func (j *judgment) of(topic string) []misfit {
 	return slices.DeleteFunc(slices.Clone(j.misfits), func(m misfit) bool { return m.topic != topic })
 }
 
-// commands returns the runs that correct all topics and spoil none. The last one ends profile_changed.
+// commands returns the command lines that correct all topics without reading a misfit again. The last command ends the
+// warning profile_changed.
 func (j *judgment) commands() string {
 	var all []string
 	last := j.lastUnfit(j.misfits)
@@ -230,7 +240,7 @@ func (j *judgment) sinceServes() bool {
 	return len(j.misfits) > 0 && j.lastLeft() <= j.lastUnfit(j.misfits)
 }
 
-// remainingRuns returns what ends profile_changed after a run that has not.
+// remainingRuns returns the commands that end the warning profile_changed, for a run that has not ended the warning.
 func (j *judgment) remainingRuns() string {
 	if len(j.misfits) == 0 {
 		return "deliverystat reread, without a topic and without --since"

@@ -10,8 +10,9 @@ import (
 	"deliverystat/processors"
 )
 
-// limits holds, for each partition of the input, the order time up to which the table may have forgotten a
-// delivery, or codecs.None. An event up to then could revive one.
+// limits holds, for each partition of the input, the time up to which the table may have forgotten deliveries, or
+// codecs.None. Publishing an event from up to that time could revive a delivery that has ended. The limits are order
+// times: event times, plus the terminal skew for a terminal status.
 type limits []int64
 
 // limitsOf takes the checkpoint row of each partition, nil where there is none.
@@ -34,8 +35,8 @@ func limitsOf(rows []*codecs.Progress) limits {
 	return all
 }
 
-// firstUseful returns the record timestamp before which no record has an event that is after a limit. It is
-// zero if there is none.
+// firstUseful returns the earliest record timestamp at which a record can hold an event after a limit. The result is
+// zero if some partition has no limit.
 func (all limits) firstUseful(s *processors.Settings) time.Time {
 	if oldest := slices.Min(all); oldest != codecs.None {
 		return time.Unix(0, oldest).Add(-s.MaxFuture - s.TerminalSkew)
@@ -75,9 +76,11 @@ func (all limits) check(since time.Time, s *processors.Settings) error {
 	return nil
 }
 
-// mayBeForgotten reports whether a delivery that the table lacks may have been counted and forgotten, given all its
-// events that the run has found. One that would be counted now is exempt: the input outlasts --abandon-after, so it
-// would have the closing.
+// mayBeForgotten reports whether the table may have counted and then forgotten a delivery that the table lacks. row is
+// merged from all events of the delivery that the run has found.
+//
+// A delivery that would be counted now is not taken as forgotten. The input retains records for longer than
+// --abandon-after, so the run would have found a closing event. Without --abandon-after, that argument does not hold.
 func (c *collection) mayBeForgotten(row *codecs.Row, partition int32, all limits) bool {
 	_, counted := c.counted(row, counting.StreamTimeOf(c.rows[partition]))
 	return c.settings.GreatestOrderTime(row) <= all[partition] && (!counted || c.settings.AbandonAfter == 0)

@@ -9,10 +9,10 @@ import (
 )
 
 // The table knows nothing of a record that the earlier profile has ignored. If retention or compaction has removed such
-// a record, all that remains is an offset which neither the topic nor the input has.
+// a record, the only trace is a gap: an offset for which the topic has no record, and the input has no event.
 
-// maxProbes limits the requests for one partition. Compaction begins with the oldest records, so the first gaps show
-// it.
+// maxProbes limits the requests for one partition. Compaction begins with the oldest records, so the first gaps are
+// enough to reveal compaction.
 const maxProbes = 64
 
 // findIncomplete reports the topics that have lost records which the new profile might count.
@@ -32,8 +32,8 @@ func (r *run) findIncomplete(ctx context.Context) error {
 	return nil
 }
 
-// hasLost reports whether one of the suspect offsets of a topic was removed. The others are transaction markers or
-// aborted records.
+// hasLost reports whether a record at one of the suspect offsets of a topic was removed. A suspect offset that the log
+// still has holds a transaction marker or an aborted record, which is no loss.
 func (r *run) hasLost(ctx context.Context, topic string) (bool, error) {
 	const noRecord = 1 // a checksum that makes Replaced report whatever is at an offset
 	for partition, offsets := range r.suspectOffsets(topic) {
@@ -63,7 +63,9 @@ func (r *run) suspectOffsets(topic string) map[int32][]int64 {
 			stillIgnored = stillIgnored || log.anyWithout(0, isIgnored, wasTaken)
 		}
 	}
-	// The retained records show whether the filter was widened, unless all that were ignored are lost.
+	// Lost records matter only if the new profile accepts more than the earlier profile did. A retained record that was
+	// ignored and now has an event (regained) proves that. If recent records were ignored, but none of them is
+	// retained, the question stays open (untested).
 	untested := r.lastIgnored[topic] > r.survey.horizon && !stillIgnored
 	if !regained && !untested {
 		return nil
@@ -71,7 +73,8 @@ func (r *run) suspectOffsets(topic string) map[int32][]int64 {
 	return gaps
 }
 
-// gaps returns the first and the last offset of the oldest relevant ranges of which nothing is known.
+// gaps returns the first and the last offset of each gap, oldest first. Gaps that are too old to concern a live
+// delivery are left out.
 func (l *readLog) gaps() (offsets []int64) {
 	next := l.firstRelevant()
 	addUpTo := func(end int64) {

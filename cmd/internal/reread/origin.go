@@ -16,7 +16,8 @@ type topicPartition struct {
 	partition int32
 }
 
-// wholeRecord is the index of an event that is alone in its record, and of all events of a record.
+// wholeRecord is the index of an event that is alone in a record. As an index, wholeRecord also stands for all events
+// of a record.
 const wholeRecord = -1
 
 // place is an event within a partition.
@@ -41,8 +42,9 @@ func originOf(r *kafka.Record, index int) origin {
 	return origin{topicPartition{r.Topic, r.Partition}, place{r.Offset, index}}
 }
 
-// firstOrigin returns where the event in a record of the input was first read: in that record, unless it is a copy.
-// It is zero for a replacement that was written there, whose events have their own.
+// firstOrigin returns where the event in a record of the input was first read. If the record was copied from a source,
+// or by an earlier run, the headers name the original. Otherwise the origin is the record itself. The result is zero
+// for a replacement that was written directly to the input, because each event in a replacement has its own origin.
 func firstOrigin(r *kafka.Record) origin {
 	source := table.Header(r, processors.HeaderSourceTopic)
 	if source == nil {

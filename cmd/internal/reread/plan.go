@@ -31,7 +31,8 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 		for p, retained := range ranges {
 			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
 			switch skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition); {
-			case isInput && r.collection != nil: // a later event would look like a difference
+			// The input is read only as far as the table was read, because a later event would look like a difference.
+			case isInput && r.collection != nil:
 				to = r.collection.rows[p].Position
 			case !isInput || r.Topic == topic:
 			case skipped == nil:
@@ -49,7 +50,8 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 	return spans, nil
 }
 
-// planSpan leaves out the older records of a span, and records that the others are read up to an offset.
+// planSpan moves the start of a span past the records that are too old or before --since. planSpan also records in the
+// accounts that the remaining records are read up to the offset to.
 func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error {
 	useful, err := r.offsetAt(ctx, span, r.firstUseful())
 	if err != nil {
@@ -70,12 +72,14 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 	log.read, log.from, log.to = !isInput || r.covers(""), from, to
 	wanted := r.scope.log(topicPartition{span.Topic, span.Partition})
 	wanted.end = span.To
-	if from > span.From { // else the run would have read the deleted records too
+	if from > span.From { // otherwise the run wants the whole partition, including deleted records
 		wanted.from = from
 	}
 	span.From = from
 	switch {
-	case isInput && r.collection != nil: // earlier events are added again if they have the time of a retracted one
+	// A replacement retracts all events at a time. Events from before --since may have such a time, and must be
+	// collected so that the replacement can add them again.
+	case isInput && r.collection != nil:
 		span.From = min(from, useful)
 		r.collection.dropPhasesBefore(span.Partition, span.From)
 	case !isInput && r.surveysEarlier():
@@ -84,14 +88,15 @@ func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error 
 	return nil
 }
 
-// surveysEarlier reports whether the guards need the records before --since, to tell whether the run ends
-// profile_changed.
+// surveysEarlier reports whether the records before --since are read for the guards. The guards need those records to
+// decide whether the run may end the warning profile_changed.
 func (r *run) surveysEarlier() bool {
 	return !r.Since.IsZero() && r.changes.any() && whyOnlyAdd(r.accounts.rows) == ""
 }
 
-// firstUseful returns the record timestamp before which nothing is read, or zero. Older events than the limits can only
-// be part of a replacement, for a delivery that the table still has.
+// firstUseful returns the record timestamp before which nothing is read, or zero to read everything. An event from
+// before r.limits cannot be published alone, because the table may have forgotten the delivery. But a replacement may
+// need such an event for a delivery that the table still has, so a run with replacements reads further back.
 func (r *run) firstUseful() time.Time {
 	s := r.table.Settings
 	first := r.limits.firstUseful(s)
@@ -105,7 +110,8 @@ func (r *run) firstUseful() time.Time {
 	return first
 }
 
-// offsetAt returns the first offset of a span whose record is not before a time, or its end.
+// offsetAt returns the first offset of a span whose record timestamp is not before since. Without such a record, the
+// result is the end of the span.
 func (r *run) offsetAt(ctx context.Context, span *brokers.Span, since time.Time) (int64, error) {
 	if since.UnixMilli() <= 0 || span.From >= span.To {
 		return span.From, nil

@@ -14,14 +14,15 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// A processor that has just restarted names its profiles in its first tally.
+// A processor that has just restarted reports its profiles with its first tally, which is the counts of one partition.
+// compareSources waits this long for that tally.
 const (
 	tallyTimeout  = 3 * time.Second
 	tallyInterval = 100 * time.Millisecond
 )
 
-// compareSources returns the sources of a processor, and whether their hash differs from the command's. It does
-// if that of any owner of a partition does.
+// compareSources returns the sources of a running processor. differ is true if the owner of any partition has another
+// hash of the sources and their profiles than the command has.
 func (r *run) compareSources(ctx context.Context) (sources string, differ bool, err error) {
 	tables := audit.Source{Client: r.table.Client, Topics: r.table.Topics}
 	for deadline := time.Now().Add(tallyTimeout); ; {
@@ -52,7 +53,8 @@ func (r *run) readsDifferently(row *codecs.Progress) bool {
 	return len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
 }
 
-// chooseProfile sets the decoder of the input. That is the table's, unless a dry run tries the command's.
+// chooseProfile sets the decoder of the input. The decoder follows the table's profile, unless a dry run tries out the
+// profile that was given to the command.
 func (r *run) chooseProfile() (err error) {
 	settings := r.table.Settings
 	if _, err = r.table.Profiles.ParseSettings(settings.Values()); err == nil {

@@ -26,7 +26,7 @@ type publisher struct {
 	dryRun bool
 	rows   []*codecs.Progress // the newest that were read; nil where there is none
 	limits limits
-	check  func(rows []*codecs.Progress) error // whether it is still safe to publish
+	check  func(rows []*codecs.Progress) error // returns an error if publishing is no longer safe
 
 	batch  syncproducer.Batch
 	sent   []sourceprogress.Range // End is 1 + the last offset written to each partition
@@ -55,7 +55,7 @@ func (p *publisher) partitionOf(key []byte) int32 {
 	return p.table.Hasher().Partition(key, int32(len(p.sent)))
 }
 
-// add buffers a record, whose latest event time is 0 if it has none.
+// add buffers a record. occurredAt is the latest event time in the record, or 0 for a record without events.
 func (p *publisher) add(m *sarama.ProducerMessage, occurredAt int64) {
 	if p.dryRun {
 		return
@@ -69,8 +69,9 @@ func (p *publisher) add(m *sarama.ProducerMessage, occurredAt int64) {
 	p.batch.Add(m)
 }
 
-// notFuture returns at as the timestamp for m, or a later one if the event would otherwise be rejected as future,
-// although its original record was not.
+// notFuture returns the record timestamp for m, which is normally at. The processor rejects an event that is more than
+// MaxFuture ahead of the record timestamp. The original record has passed that check, so the timestamp is raised as far
+// as the copy needs to pass too.
 func notFuture(s *processors.Settings, m *sarama.ProducerMessage, at time.Time) time.Time {
 	if first := time.Unix(0, m.Metadata.(int64)).Add(time.Millisecond - 1 - s.MaxFuture).Truncate(time.Millisecond); at.Before(first) {
 		return first
@@ -95,7 +96,7 @@ func (p *publisher) flushIfFull(ctx context.Context) error {
 	return p.check(p.rows)
 }
 
-// drain sends the buffered records, and waits until the counts reflect all that were sent.
+// drain sends the buffered records, and waits until the counts reflect all sent records.
 func (p *publisher) drain(ctx context.Context) error {
 	if err := p.flush(ctx); err != nil || p.batch.Sent == 0 {
 		return err

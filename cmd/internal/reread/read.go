@@ -22,7 +22,9 @@ import (
 // schemaTimeout is how long a record waits for the schema registry.
 const schemaTimeout = time.Minute
 
-// readRecord publishes the events of a record that its topic still has.
+// readRecord handles a record that was fetched from a source or the input, as opposed to a copy in a dead letter. The
+// record's old reading is the event that the processors have counted. The new reading is the event that the current
+// profile makes of the record.
 func (r *run) readRecord(ctx context.Context, record *kafka.Record) error {
 	log := r.accounts.log(topicPartition{record.Topic, record.Partition})
 	in := &rereadRecord{
@@ -73,8 +75,8 @@ func (r *run) leaveOut(ctx context.Context, in *rereadRecord, log *logAccount) e
 	return nil
 }
 
-// markRetained records that a topic still has a record. With sources, the offsets of the input say nothing about a
-// producer.
+// markRetained records that a topic still has a record, so that lost records can be found later. If there are sources,
+// the input is not marked, because the input's offsets then say nothing about a producer's records.
 func (r *run) markRetained(in *rereadRecord) {
 	if r.collection == nil || in.Topic == r.accounts.input && len(r.Decoders) > 0 {
 		return
@@ -84,8 +86,8 @@ func (r *run) markRetained(in *rereadRecord) {
 	log.date(in.Offset, in.Timestamp.UnixMilli() >= r.survey.horizon)
 }
 
-// collectOld collects the old reading of a record of the input. It reports whether the record, should it be invalid
-// now, was invalid before too.
+// collectOld collects the old reading of a record of the input. The result is true if the record cannot have become
+// invalid through the new profile: either the record was invalid before, or the settings for the record are unchanged.
 func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 	r.scope.addCheckpoint(in.Record)
 	if in.hasOnlyHeaders() {
@@ -109,12 +111,12 @@ func (r *run) collectOld(in *rereadRecord, covered bool) bool {
 	return outcome == codecs.IsRefused
 }
 
-// rereads reports whether a record of the input is read again. covered means that the run may do so, and missed that
-// the record was rejected or skipped.
+// rereads reports whether a record of the input is read again. covered means that the record is within the topics and
+// offsets of the run. missed means that the processors have rejected or skipped the record.
 func (r *run) rereads(in *rereadRecord, covered, missed bool) bool {
 	isCopy := table.Header(in.Record, processors.HeaderReread) != nil
 	if r.collection == nil {
-		return missed || !isCopy // or each run would double the last one
+		return missed || !isCopy // otherwise each run would publish the copies of earlier runs again
 	}
 	if !covered || in.hasOnlyHeaders() {
 		return false
@@ -133,9 +135,9 @@ type rereadRecord struct {
 	index       int           // of the event, if the record is the dead letter of one among several
 	deadLetters []*deadLetter // the dead letters of the record
 	letter      bool          // the record is taken from its dead letter
-	tolerated   bool          // if it is invalid, it has always been, and its dead letter has expired
-	leftOut     bool          // it is from before --since, so only the guards see its new reading
-	unchanged   bool          // the processors have read it from the input with the current settings
+	tolerated   bool          // if invalid now, the record was always invalid, and has no dead letter left
+	leftOut     bool          // the record is from before --since, so only the guards see the new reading
+	unchanged   bool          // the processors have read the record from the input with the current settings
 	shift       codecs.Shift  // of the event that is being read
 }
 
@@ -154,7 +156,7 @@ func (in *rereadRecord) hasOnlyHeaders() bool {
 
 func (in *rereadRecord) isOriginal() bool { return in.first == originOf(in.Record, wholeRecord) }
 
-// read publishes the events of a record.
+// read decodes a record with the current profile, and collects or publishes the record's events.
 func (r *run) read(ctx context.Context, in *rereadRecord) error {
 	for _, c := range in.deadLetters {
 		c.reread = true
@@ -207,7 +209,7 @@ func (r *run) awaitSchemas(ctx context.Context, record *kafka.Record) error {
 	return nil
 }
 
-// readInput reads a record of the input. It corrects the key and the partition.
+// readInput decodes a record of the input. An event that had a wrong key or partition gets the right key and partition.
 func (r *run) readInput(in *rereadRecord) {
 	record := table.Record(in.Record)
 	record.Zoneless, record.Trace = new(bool), &changeevent.Trace{}
@@ -251,11 +253,12 @@ func (r *run) readEvent(in *rereadRecord, o origin, key []byte, d *codecs.Decode
 	}
 }
 
-// surveyEvent keeps what the guards need to know about the new reading of an event, and no replacement does.
+// surveyEvent keeps the facts about a new reading that only the guards need, such as ignored records and events from
+// before --since. No replacement includes these facts.
 func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v processors.Verdict) {
 	log, offset := r.scope.log(e.origin.topicPartition), e.origin.offset
 	partition, lifecycle := r.partitionOf(e.key), r.table.Settings.Lifecycle
-	e.key = nil // it must not become the key of a replacement
+	e.key = nil // the key must not become the key of a replacement
 	switch {
 	case v.Result == processors.Ignored:
 		if !log.has(offset, isIgnored) {
@@ -277,10 +280,11 @@ func (r *run) surveyEvent(in *rereadRecord, e entry, d *codecs.Decoded, v proces
 	}
 }
 
-// admit records the verdict on an event, and reports whether it is to be counted.
+// admit records the verdict on an event, and reports whether the event is to be counted.
 func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v processors.Verdict) bool {
 	e, t, partition := &d.Event, r.report.topic(o.topic), r.partitionOf(as.key)
-	// Whether the table may have forgotten a delivery is decided later for a replacement, which knows all its events.
+	// An old event must not revive a delivery that the table has forgotten. For a replacement, that check comes later,
+	// when all events of the delivery are known.
 	decidedLater := r.collection != nil && as.kind != wantedEntry
 	if decidedLater && !in.letter {
 		r.scope.add(o, v.Reason == "")
@@ -291,7 +295,7 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 	case v.Reason == "" && (decidedLater || r.table.Settings.OrderTime(e.OccurredAt, e.Status) > r.limits[partition]):
 		t.add(d, in.Timestamp.UnixMilli(), in.shift)
 		return true
-	case in.tolerated, in.wasSettled(o.place): // an edited copy is counted
+	case in.tolerated, in.wasSettled(o.place): // not a new failure: an edited copy may be counted instead
 	case v.Reason != "":
 		t.addInvalid(v.Reason, v.Detail, o, int64(1+d.More))
 		r.accounts.fail(o)
@@ -302,8 +306,8 @@ func (r *run) admit(in *rereadRecord, o origin, as *entry, d *codecs.Decoded, v 
 	return false
 }
 
-// isFuture reports whether an event would move the stream time of a partition into the future. The timestamp of its
-// record does not show that, because it can be in the future too.
+// isFuture reports whether an event would move the stream time of a partition into the future. The check uses the wall
+// clock, because the record timestamp can be in the future too.
 func (r *run) isFuture(e *codecs.Event, partition int32) bool {
 	row := r.rows[partition]
 	return (row == nil || e.OccurredAt > row.Clock) && e.OccurredAt > time.Now().Add(r.table.Settings.MaxFuture).UnixNano()
@@ -322,7 +326,7 @@ func (r *run) publish(o origin, e *entry, event codecs.Event) {
 		if first.index != wholeRecord {
 			add(processors.HeaderSourceIndex, first.index)
 		}
-	} else if event.Correction == nil { // the mark makes a native event readable under any profile, and changes nothing else
+	} else if event.Correction == nil { // the mark only makes a native event readable under any profile
 		event.Correction = &codecs.Correction{Kind: codecs.CorrectionImport, By: "deliverystat", Reason: "reread", AsOf: time.Now()}
 	}
 	add(processors.HeaderReread, o)

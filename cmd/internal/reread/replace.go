@@ -20,11 +20,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// dryRunCatchUp is how long a dry run waits for the processors, which need not be running. Events that they have not
-// processed look like differences.
+// dryRunCatchUp is how long a dry run waits for the processors to catch up. The wait is short, because the processors
+// need not be running. Unprocessed events then look like differences.
 const dryRunCatchUp = 5 * time.Second
 
-// whyOnlyAdd returns why a table with these checkpoint rows cannot take replacements, and the fix, or "".
+// whyOnlyAdd returns why a table with these checkpoint rows cannot take replacements, followed by the fix. The result
+// is "" if the table can. A replacement is a record that retracts and adds events of one delivery. Without
+// replacements, a run can only add events.
 func whyOnlyAdd(rows []*codecs.Progress) string {
 	for _, row := range rows {
 		if len(replacement.RecordedIn(row)) == 0 {
@@ -66,7 +68,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	return cmp.Or(r.checkUnchanged(rows), r.beginComparing(rows))
 }
 
-// beginComparing takes the checkpoint rows at which the table was read.
+// beginComparing prepares the comparison. rows are the checkpoint rows at which the table was read.
 func (r *run) beginComparing(rows []*codecs.Progress) error {
 	var horizon time.Time
 	if r.table.Settings.AbandonAfter > 0 {
@@ -78,8 +80,8 @@ func (r *run) beginComparing(rows []*codecs.Progress) error {
 	return r.collection.setRows(rows)
 }
 
-// applyGuards decides, once all records are collected, whether the run may publish, and whether it ends
-// profile_changed.
+// applyGuards decides whether the run may publish, and whether the run ends the warning profile_changed. All records
+// must have been collected.
 func (r *run) applyGuards() error {
 	if err := r.survey.compare(r.collection, &r.scope, r.Progress); err != nil {
 		return err
@@ -87,7 +89,7 @@ func (r *run) applyGuards() error {
 	r.judgment = judgment{survey: r.survey, misfits: r.survey.misfits(r.Decoders, r.input), earliest: limitsOf(r.collection.rows).earliest()}
 	r.report.Refusal = exit.With(exit.Usage, r.judgment.refusal(r.Overrides))
 	switch {
-	case r.report.Refusal != nil && r.DryRun: // it goes on to show the harm
+	case r.report.Refusal != nil && r.DryRun: // a dry run continues, to show the harm
 	case r.report.Refusal != nil:
 		return r.report.Refusal
 	case r.scope.whole, r.scope.allSources && r.judgment.sinceServes():
@@ -112,8 +114,8 @@ func (r *run) checkUnchanged(rows []*codecs.Progress) error {
 	return nil
 }
 
-// replaceAll publishes the replacements of the deliveries whose rows differ from their new reading, and waits until
-// they are processed.
+// replaceAll publishes a replacement for each delivery whose row differs from what the current profile gives, and waits
+// until the replacements are processed.
 func (r *run) replaceAll(ctx context.Context) error {
 	if err := r.applyGuards(); err != nil {
 		return err
@@ -165,7 +167,8 @@ func (r *run) compareAll(ctx context.Context) error {
 		var headers []kafka.Header
 		if r.inDoubt(d, &x) {
 			r.report.InDoubt, r.report.FirstInDoubt = r.report.InDoubt+1, min(d.id, cmp.Or(r.report.FirstInDoubt, d.id))
-			// The replacement may erase the evidence, and the run may be killed before it records its doubts.
+			// The replacement itself carries the warning that the delivery may still be wrong. The replacement may
+			// erase the evidence for that warning, and the run may be killed before recordDoubt.
 			headers = append(headers, doubtHeader(r.began))
 		}
 		if err := r.describe(d, &x); err != nil || !x.changed {
@@ -178,11 +181,14 @@ func (r *run) compareAll(ctx context.Context) error {
 	})
 }
 
-// send publishes a replacement. It lacks the header of reread, so that a processor which rejects it counts that.
+// send publishes a replacement. The record has no processors.HeaderReread, so that a processor which rejects the
+// replacement counts the rejection.
 func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record, headers ...kafka.Header) error {
 	headers = append(headers, r.profileHeader)
 	var occurredAt int64
-	if n := len(record.Add); n > 0 { // a later event is not beyond stream time, and needs no later timestamp
+	// The record timestamp must be late enough for the last event. An event more than MaxFuture ahead of now is not
+	// beyond stream time, or the event would have been refused, and needs no later timestamp.
+	if n := len(record.Add); n > 0 {
 		occurredAt = min(record.Add[n-1].OccurredAt, time.Now().Add(r.table.Settings.MaxFuture).UnixNano())
 	}
 	for _, value := range r.collection.codec.Encode(record) {
@@ -193,8 +199,10 @@ func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record,
 	return r.flushIfFull(ctx)
 }
 
-// restoreOvertaken takes the records of the input between the table's position and the last replacement, and adds the
-// events again that a replacement has overtaken. If the run is killed before, the next one finds them missing.
+// restoreOvertaken adds again the live events that reached the input after the table was read, but before their
+// delivery's replacement. The replacement was made without those events, and may have retracted them. records are the
+// input's records from the table's position to the last replacement. If the run is killed before this step, the next
+// run finds the events missing.
 func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Record, error]) error {
 	c := r.collection
 	for record, err := range records {
@@ -213,7 +221,7 @@ func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Rec
 	})
 }
 
-// noteRemainingWarning says so if responses still ask for a run.
+// noteRemainingWarning adds a note to the report if API responses still show the warning profile_changed.
 func (r *run) noteRemainingWarning(ctx context.Context) error {
 	if r.DryRun {
 		return nil
@@ -227,7 +235,8 @@ func (r *run) noteRemainingWarning(ctx context.Context) error {
 	return nil
 }
 
-// readTable adds the rows and the endings to the collection, and returns the checkpoint rows that they belong to.
+// readTable adds the table's rows and endings (the records of evicted deliveries) to the collection. The result has the
+// checkpoint row up to which each partition was read.
 func (r *run) readTable(ctx context.Context, c *collection) ([]*codecs.Progress, error) {
 	rows := make([]*codecs.Progress, len(r.sent))
 	for p := range int32(len(rows)) {

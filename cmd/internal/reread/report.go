@@ -18,19 +18,19 @@ type Report struct {
 	Input         string
 	Topics        []*Topic
 	Settled, Left Balance
-	Earliest      time.Time // events from then on were not left out; zero if none can have been
+	Earliest      time.Time // no event since this time was too old to publish; zero if there is no limit
 	Notes         []string
 
 	Corrected    int64    // deliveries
-	Examples     []string // of those
-	InDoubt      int64    // counted deliveries that may still differ from what the profile would have given from the start
+	Examples     []string // descriptions of some corrected deliveries
+	InDoubt      int64    // deliveries that may differ from what the profile would have given from the start
 	FirstInDoubt string
-	Incomplete   []string // topics that have lost records which the earlier profile may have ignored, and the new one would count
+	Incomplete   []string // topics that have lost records which only the new profile might count
 	Oversized    []string // IDs with too many records to compare; then nothing is settled
 	OnlyAdded    string   // why the run could not replace, and the fix; "" if it could
 
-	LeftUncorrected bool  // records before --since need the new profile, among those that need the earlier one
-	DoubtUnrecorded bool  // a processor cannot record that deliveries are in doubt, so profile_changed is not ended
+	LeftUncorrected bool  // some records before --since need the new profile, and were not corrected
+	DoubtUnrecorded bool  // a processor cannot record that deliveries are in doubt, so profile_changed stays
 	Refusal         error // of the guards; only a dry run goes on after it
 }
 
@@ -44,7 +44,7 @@ type Topic struct {
 	Published, Ignored int64
 	Invalid            []Invalid
 	TooOld             int64
-	RejectedOnArrival  int64 // of the published ones
+	RejectedOnArrival  int64 // published events that the processors have rejected
 
 	Older     int64 // offsets that were not read, because all their events are too old
 	Truncated int64 // dead letters that do not hold their whole record
@@ -56,7 +56,7 @@ type Topic struct {
 type Invalid struct {
 	Reason codecs.Reason
 	Count  int64
-	First  string // where the first one is, and what is wrong with it
+	First  string // where the first such event is, and what is wrong with that event
 }
 
 func (r *Report) topic(name string) *Topic {
@@ -124,7 +124,8 @@ func (r *Report) Write(w io.Writer) error {
 	return nil
 }
 
-// doubts returns why the counts may still be wrong, followed by the fix, or nothing.
+// doubts returns the reasons why the counts may still be wrong, followed by the fix. The result is nil without a
+// reason.
 func (r *Report) doubts() (notes []string) {
 	if r.InDoubt > 0 {
 		notes = append(notes, fmt.Sprintf("%s may still be counted wrongly (%q), because of corrections, events that could not be read again, or a stream time in the future",

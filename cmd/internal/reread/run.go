@@ -49,22 +49,22 @@ type run struct {
 	readers       map[string]*processors.SourceReader // of the sources that are read
 	input         *codecs.Decoder
 	profileHashes replacement.Readings // identify the current profile of each topic that is read
-	profileHeader kafka.Header         // has them
+	profileHeader kafka.Header         // carries profileHashes
 	began         time.Time
 	trial         bool        // a dry run with another lifecycle or mapping than the table's
 	collection    *collection // nil if the run only adds events
-	survey        *survey     // likewise
+	survey        *survey     // nil if the run only adds events
 	judgment      judgment
 	changes       changes
-	lastIgnored   map[string]int64 // by topic: the timestamp of the last record that the processors have ignored, in milliseconds
+	lastIgnored   map[string]int64 // by topic: timestamp in milliseconds of the last record that the processors ignored
 	scope         scope
 	accounts      accounts
 	bookkeeping   bookkeeping
 	report        *Report
 }
 
-// Run publishes the events, and settles those that were missing. If it refuses to begin, its error has the code
-// exit.Usage.
+// Run reads the records again, publishes the resulting events, and clears the warnings about events that are no longer
+// missing. If Run refuses to begin, the error has the code exit.Usage.
 func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, error) {
 	if input := table.Topics.Events; o.Topic != "" && o.Topic != input && o.Decoders[o.Topic] == nil {
 		return nil, exit.With(exit.Usage, fmt.Errorf("%s is neither in --sources nor the input, %s: pass the same --sources as to serve", o.Topic, input))
@@ -139,7 +139,7 @@ func newRun(table *corrections.Table, o Options, partitions int) *run {
 	return r
 }
 
-// addReaders prepares the sources that the run reads, once its profile is chosen.
+// addReaders prepares the sources that the run reads. chooseProfile must be called first.
 func (r *run) addReaders() {
 	settings, decoders := r.table.Settings, map[string]*codecs.Decoder{}
 	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
@@ -156,7 +156,7 @@ func (r *run) addReaders() {
 	r.profileHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.profileHashes.String())}
 }
 
-// covers reports whether the run repairs a source, or the input if that is "".
+// covers reports whether the run repairs a source. The source "" is the input.
 func (r *run) covers(source string) bool {
 	if source == "" {
 		return r.Topic == "" || r.Topic == r.accounts.input
@@ -164,7 +164,8 @@ func (r *run) covers(source string) bool {
 	return r.readers[source] != nil
 }
 
-// prepare waits until the checkpoint rows know all that is missing, reads them, and checks that the run is safe.
+// prepare waits until the processors have consumed the existing records, so that the checkpoint rows list all rejected
+// and skipped records. prepare then reads those rows, and checks that the run is safe.
 func (r *run) prepare(ctx context.Context) error {
 	if !r.DryRun {
 		if err := r.table.CheckWritable(); err != nil {
@@ -187,10 +188,10 @@ func (r *run) prepare(ctx context.Context) error {
 	profilesDiffer := whyOnlyAdd(r.rows) == "" && slices.ContainsFunc(r.rows, r.readsDifferently)
 	// A trial is a dry run with another profile than the table's. chooseProfile has already reported that difference.
 	if !r.trial && (differ || profilesDiffer) {
-		// The table would have one reading of the old events, and another of the new ones.
+		// The run would count the old events with one profile, and the processors would count new events with another.
 		refusal := fmt.Errorf("the --sources or their profiles differ from those of the running processors (sources: %s): "+
 			"restart all processors with the new profile first, and run reread with the same settings", cmp.Or(sources, "none"))
-		if !r.DryRun { // else it is a way to try a profile
+		if !r.DryRun { // a dry run may try out a profile
 			return exit.With(exit.Usage, refusal)
 		}
 		r.report.Notes = append(r.report.Notes, "without --dry-run, this would be refused: "+refusal.Error())
@@ -215,9 +216,9 @@ func (r *run) catchUp(ctx context.Context) error {
 	return r.table.AwaitProcessed(ctx, ranges)
 }
 
-// records yields those of the spans. Events that are published at once need the order of their timestamps, to advance
-// stream time as they would have. For a collection, it reads one span at a time, because each takes the memory of a
-// fetch.
+// records yields the records of the spans. A run without a collection publishes each event at once. Such a run needs
+// the records in timestamp order, so that stream time advances as for the original events. A run with a collection
+// reads one span at a time, because each open span takes the memory of a fetch.
 func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafka.Record, error] {
 	if r.collection == nil {
 		return brokers.Merge(ctx, r.table.Client, spans)
@@ -234,7 +235,7 @@ func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafk
 	}
 }
 
-// publishAll reads and publishes, and waits until all is processed.
+// publishAll reads the dead letters and the spans, publishes the results, and waits until the results are processed.
 func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	if err := r.readDeadLetters(ctx); err != nil {
 		return err
@@ -265,8 +266,8 @@ func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	return r.drain(ctx)
 }
 
-// reportKey returns a key of a partition, so that a record without a value does not look like the work of
-// another partitioner.
+// reportKey returns a key that hashes to the partition. With any other key, a record that has only headers would look
+// like the work of a producer with another partitioner.
 func (r *run) reportKey(partition int32) []byte {
 	for n := 0; ; n++ {
 		if key := fmt.Appendf(nil, "%s/%d", processors.HeaderReread, n); r.partitionOf(key) == partition {
@@ -275,12 +276,13 @@ func (r *run) reportKey(partition int32) []byte {
 	}
 }
 
-// addHeader buffers a record without a value, which tells the processor of a partition something.
+// addHeader buffers a record without a value. The header h is a message to the processor of the partition.
 func (r *run) addHeader(partition int32, h kafka.Header) {
 	r.add(&sarama.ProducerMessage{Partition: partition, Key: sarama.ByteEncoder(r.reportKey(partition)), Headers: []kafka.Header{h}}, 0)
 }
 
-// settle sends the reports, and waits until responses reflect them.
+// settle tells the processors which rejected events and incidents the run has made up for, and waits until API
+// responses reflect that.
 func (r *run) settle(ctx context.Context) error {
 	r.bookkeeping.addRejected(r.accounts.rows)
 	s := r.accounts.settle()
@@ -297,7 +299,9 @@ func (r *run) settle(ctx context.Context) error {
 			headers = append(r.bookkeeping.headers(int32(p), row.Sources), r.eventTimes(row.Sources)...)
 		}
 		if report := &s.reports[p]; len(report.Series)+len(report.Repairs)+len(report.Activity) > 0 {
-			if r.collection != nil && len(report.Repairs) > 0 { // if the profile has changed again just now, this keeps the warning
+			// The header names the run's profiles. If a profile has changed again just now, the processor sees the
+			// mismatch, and keeps the warning profile_changed.
+			if r.collection != nil && len(report.Repairs) > 0 {
 				headers = append(headers, r.profileHeader)
 			}
 			headers = append(headers, reportHeader(report))

@@ -10,12 +10,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// scope is what a run has read again.
+// scope is what a run has read again. An old reading is the event that the table has counted for a record. A new
+// reading is what the current profile makes of the same record.
 type scope struct {
 	logs       map[topicPartition]*readLog
 	allSources bool              // no source is left out
 	whole      bool              // all records of all sources are read
-	repaired   []codecs.Incident // the changes of a profile that were recorded before the run, if the run ends them
+	repaired   []codecs.Incident // the profile changes from before the run, if the run repairs them
 }
 
 // changed reports whether the run ends the warning profile_changed.
@@ -24,11 +25,12 @@ func (s *scope) changed() bool { return len(s.repaired) > 0 }
 // readLog is what a run knows about the records of one partition.
 type readLog struct {
 	marks
-	invalid    map[place]bool // events within the records that have a new reading
+	invalid    map[place]bool // the invalid events in records that have several events
 	replacedAt int64          // when the topic was last found recreated or truncated, in milliseconds
 
 	from, end int64 // the offsets that the run wants, whether or not the topic has them
-	// The first known offset since the horizon of the survey, and 1 + the last one before it.
+	// firstRecent is the first known offset since the horizon, and afterOld is 1 + the last known offset before the
+	// horizon. The horizon is --abandon-after before the run. Older records have no effect on the live counts.
 	firstRecent, afterOld int64
 }
 
@@ -39,7 +41,7 @@ func (s *scope) log(at topicPartition) *readLog {
 	return s.logs[at]
 }
 
-// date records whether the record at an offset is from after the horizon of the survey.
+// date records whether the record at an offset is recent, which means not older than the horizon.
 func (l *readLog) date(offset int64, recent bool) {
 	if recent {
 		l.firstRecent = min(l.firstRecent, offset)
@@ -71,7 +73,7 @@ func (s *scope) addCheckpoint(r *kafka.Record) {
 	}
 }
 
-// origin returns the origin of an old reading. It returns zero if the topic has been recreated or truncated since,
+// origin returns the origin of an old reading. The result is zero if the topic has been recreated or truncated since,
 // because the offset may then belong to another record.
 func (s *scope) origin(old *tracedEvent) origin {
 	if l := s.logs[old.origin.topicPartition]; l != nil && old.entry.timestamp < l.replacedAt {
@@ -80,7 +82,7 @@ func (s *scope) origin(old *tracedEvent) origin {
 	return old.origin
 }
 
-// supersedes reports whether this run has made a new reading of the record of an old reading.
+// supersedes reports whether this run has a new reading for the record from which old was read.
 func (s *scope) supersedes(old *tracedEvent) bool {
 	o := s.origin(old)
 	l := s.logs[o.topicPartition]

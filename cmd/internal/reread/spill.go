@@ -15,7 +15,8 @@ import (
 const (
 	spillBuckets = 1024
 	chunkBytes   = 32 << 10
-	// A delivery is compared in memory, where this many of its values take about 150 MB.
+	// maxValues limits the values of one delivery. A delivery is compared in memory, where this many values take about
+	// 150 MB.
 	maxValues = 100_000
 )
 
@@ -33,13 +34,13 @@ type spill struct {
 	file       *os.File // nil until a bucket is full
 	size       int64
 	compressed []byte
-	oversized  []string // the IDs that each has left out
-	err        error    // the first; values are dropped after it
+	oversized  []string // the IDs that the last scan skipped for having more than maxValues values
+	err        error    // the first write error; later values are dropped
 }
 
 type bucket struct {
 	chunks []chunk // in the file, in order
-	buffer []byte  // what follows them
+	buffer []byte  // the values that follow the chunks
 }
 
 type chunk struct {
@@ -66,7 +67,9 @@ func (s *spill) write(b *bucket) (err error) {
 		if s.file, err = os.CreateTemp("", "deliverystat-reread-"); err != nil {
 			return spillError(err)
 		}
-		_ = os.Remove(s.file.Name()) // so that a killed run leaves nothing; close tries again where open files cannot be removed
+		// The open file is removed now, so that a killed run leaves nothing behind. On systems that cannot remove open
+		// files, close tries again.
+		_ = os.Remove(s.file.Name())
 	}
 	s.compressed = s2.Encode(s.compressed[:cap(s.compressed)], b.buffer)
 	if _, err := s.file.Write(s.compressed); err != nil {
@@ -80,8 +83,8 @@ func spillError(err error) error {
 	return fmt.Errorf("using a temporary file: %w; set TMPDIR to a writable directory with about 200 MB free per million events", err)
 }
 
-// each calls visit once for each unit, with its values in the order in which they were added. It leaves out
-// the units with more than maxValues, and empties s.
+// each calls visit once for each unit, with the unit's values in the order of their addition. Units with more than
+// maxValues values are skipped. Afterwards s is empty.
 func (s *spill) each(visit func(u unit, values [][]byte) error) error {
 	err := s.scan(visit)
 	s.buckets = [spillBuckets]bucket{}

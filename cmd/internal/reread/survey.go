@@ -13,33 +13,35 @@ import (
 	"deliverystat/internal/health/ledger"
 )
 
-// survey compares the old and the new reading of each record before anything is published. The guards judge its result.
-// Its times are record timestamps in milliseconds. It does no I/O but that of its spill.
+// survey compares the old and the new reading of each record before anything is published. The old reading is the event
+// that the table has counted. The new reading is what the current profile makes of the record. The guards judge the
+// result. All times are record timestamps in milliseconds. The only I/O is to the temporary file of ignored.
 type survey struct {
 	topics  map[string]*topicSurvey
 	ignored *spill // the offsets and timestamps of the records that are ignored now, which belong to no delivery
 	since   int64  // of --since, or 0
-	horizon int64  // an earlier record has no effect on the live counts, and the input may have lost its old reading
+	horizon int64  // earlier records affect no live count, and the input may have lost their old readings
 }
 
 // topicSurvey is the result for one topic.
 type topicSurvey struct {
 	filter      trend            // worse records were counted, and are ignored now
-	firstShared int64            // the first event that an earlier profile has read too
-	zone        map[int64]*trend // by hour; worse records have got a shift
+	firstShared int64            // when the first record was written that both profiles count
+	zone        map[int64]*trend // by hour; worse records have event times that the new profile shifts by a zone
 	fields      map[string]*trend
 
 	improved  period // records that the new profile corrects
 	differing period // records with any difference
 
-	// The last record before --since of each of these two kinds, or 0.
+	// The timestamps of the last improved record and the last differing record before --since, or 0.
 	lastImprovedLeft, lastDifferingLeft int64
 }
 
-// trend says when records fail a check only with the new profile, and when they pass it.
+// trend says when records are worse, and when records pass a check. A record is worse if the record fails the check
+// only with the new profile.
 type trend struct {
 	worse, passed period
-	victims       int64 // the worse records; for a field, the deliveries that lose it altogether
+	victims       int64 // the number of worse records; for a field, of deliveries that lose the field altogether
 }
 
 // period is when some records were written.
@@ -143,7 +145,7 @@ func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []codecs.A
 			old = &e.Event
 		}
 		t.compareTimes(old, &e)
-		if e.entry.kind == futureEntry { // it keeps its old reading
+		if e.entry.kind == futureEntry { // an event that is rejected as future keeps the old reading
 			continue
 		}
 		log := read.log(e.origin.topicPartition)
@@ -156,7 +158,10 @@ func (s *survey) compareDelivery(d *delivery, read *scope, dimensions []codecs.A
 		case e.entry.current, hashes[e.Hash]:
 		case old != nil:
 			s.addDifference(t, at, improves(old, &e, dimensions))
-		case at >= s.horizon: // if the processors have counted it, it had another ID, or a replacement has kept only its duplicate
+		// This delivery has no old reading of the record. The new reading is an improvement if the processors have
+		// ignored or rejected the record. Otherwise the event was counted under another ID, or a replacement has kept
+		// only a duplicate of the event.
+		case at >= s.horizon:
 			s.addDifference(t, at, !log.has(e.origin.offset, wasTaken) || log.has(e.origin.offset, wasRejected))
 		}
 	}
@@ -175,12 +180,13 @@ func (e *tracedEvent) isSurveyed() bool {
 
 // compareTimes applies the check of event_time_shifted to an event. old is nil if the table does not have the event.
 func (t *topicSurvey) compareTimes(old *codecs.Event, e *tracedEvent) {
-	if old != nil && old.OccurredAt == e.OccurredAt { // no zone has changed it
+	if old != nil && old.OccurredAt == e.OccurredAt { // the new profile has not changed the time
 		return
 	}
 	at := e.entry.timestamp
 	hour := trendOf(t.zone, at/time.Hour.Milliseconds())
-	// A shift that the old reading had too may be the age of a backlog.
+	// A shift is a distance between event time and record timestamp that looks like a zone offset. The record is worse
+	// only if the new profile has caused the shift. A shift that the old reading had too may be the age of a backlog.
 	if old != nil && e.entry.shift != 0 && shiftBetween(old, &e.Event) == e.entry.shift {
 		hour.worse.add(at)
 	} else {
@@ -208,7 +214,8 @@ func (t *topicSurvey) compareFields(old *codecs.Event, e *tracedEvent, dimension
 	return lost
 }
 
-// improves reports whether the new reading of an event has something to correct, as opposed to only losing something.
+// improves reports whether the new reading of an event corrects something: a status, a dimension, a missing field or a
+// shifted time. A new reading that only loses a field is no improvement.
 func improves(old *codecs.Event, e *tracedEvent, dimensions []codecs.Attribute) bool {
 	otherValue := slices.ContainsFunc(dimensions, func(a codecs.Attribute) bool {
 		return e.Attributes[a] != "" && e.Attributes[a] != old.Attributes[a]
