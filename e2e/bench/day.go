@@ -19,7 +19,7 @@ const (
 	// daySettle passes at each rate before its costs are measured. It outlasts the commits that need not wait after a pause.
 	daySettle = 4 * time.Second
 	// idleSettle does the same without events. It outlasts the commits that move each group past the last transaction markers.
-	idleSettle = 20 * time.Second
+	idleSettle = 32 * time.Second
 
 	// The pauses between probes do not divide a second, so that the probes meet a periodic commit at all its phases.
 	dayProbes, dayProbePause   = 80, 130 * time.Millisecond
@@ -45,8 +45,12 @@ type ordinaryDay struct {
 // ordinaryDays lets each system in turn run at each rate, and then without events.
 func (s *stage) ordinaryDays(ctx context.Context, o options, r *results) error {
 	systems, err := r.available(ctx, o.daySystems)
-	if err != nil {
+	if err != nil || len(systems) == 0 {
 		return err
+	}
+	// The broker's JIT compiler would otherwise be most of its CPU time in the first runs.
+	if _, err := s.steady(ctx, systems[0], o.rates[0], 3*o.probes); err != nil {
+		return fmt.Errorf("warming up the broker: %w", err)
 	}
 	rates := append([]int{0}, o.dayRates...)
 	slices.Reverse(rates) // background work that the warm-up has left then disturbs the lowest rates least
