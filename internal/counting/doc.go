@@ -17,4 +17,7 @@
 //	legacy*.go      the merge and the row state of semantics versions 1 to 3, which are frozen
 //	rowview.go      a row as readers see it
 //	settings*.go    the settings on which all of that depends, and what a change of them means
+//
+// The examples in the comments have the built-in statuses, and their times are event times. examples_test.go runs them.
+// A row's Winner is its latest event by the order of order.go.
 package counting

@@ -13,6 +13,8 @@ import (
 // count can still depend on. An ending is read as a row again, so the same rules merge an event before and after
 // the eviction.
 //
+// The examples in this file have an allowed lateness of one hour.
+//
 // Example: a delivery is DELIVERED at 10:00, and its row is evicted when stream time passes 11:00. Then a delayed
 // PICKED_UP at 09:30 arrives. Without the ending, that event would be counted as a new live delivery.
 
@@ -159,8 +161,8 @@ func (s *Settings) Absorbs(ending, merged *codecs.Row) bool {
 // AffectsUntil returns the order time up to which every event must look up this ending. A later event needs the
 // ending only if the event is terminal or follows a final status.
 //
-// Example: for DELIVERED at 10:00, the result is 11:00. After a settlement that repeats DELIVERED at 15:00, the
-// result is 15:00 and not 16:00, because the closing has not moved. Otherwise each settlement would make all new
+// Example: for DELIVERED at 10:00, the result is 11:00. After a repeat of DELIVERED at 15:00, the
+// result is 15:00 and not 16:00, because the closing has not moved. Otherwise each repeat would make all new
 // deliveries of the next hour look up an ending.
 func (s *Settings) AffectsUntil(ending *codecs.Row) int64 {
 	h := &history{settings: s}

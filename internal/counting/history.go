@@ -14,6 +14,8 @@ import (
 // Any other row of semantics version 4 lists its events in codecs.Row.History, and is derived from that
 // list anew after each event. That is slower, but no order of arrival needs a rule of its own.
 //
+// The examples in this file have an allowed lateness of one hour.
+//
 // Example: CREATED at 09:00 and ASSIGNED at 12:00 are one delivery. A late CANCELLED at 10:00 ends that delivery,
 // so ASSIGNED starts a second one. A late CREATED at 10:30 then reopens the first, which joins the two again.
 

@@ -19,11 +19,12 @@ func (r ReuseRule) ReusableAfter(closedAt int64) int64 { return AddDuration(clos
 // The event must be later than the closing by more than the allowed lateness. Two kinds of events start no
 // delivery even then, because they can follow a closing for weeks:
 //
-//   - An event that repeats the outcome, such as a settlement.
-//   - After a final outcome, an event with any status but the first, such as a scan.
+//   - An event that repeats the terminal status of the closing, such as DELIVERED again when the payment is settled.
+//   - After a terminal status that the profile declares final, an event with any status but the first, such as a scan.
 //
-// Example: after DELIVERED at 10:00, ASSIGNED at 10:30 reopens the same delivery, and ASSIGNED at 11:30 starts a
-// new one. DELIVERED at 11:30 starts none. If DELIVERED is final, only CREATED starts one at 11:30.
+// Example, with an allowed lateness of one hour: after DELIVERED at 10:00, ASSIGNED at 10:30 reopens the same delivery,
+// and ASSIGNED at 11:30 starts a new one. DELIVERED at 11:30 starts none. If DELIVERED is final, only CREATED starts
+// one at 11:30.
 func (r ReuseRule) StartsDelivery(outcome codecs.Status, closedAt int64, status codecs.Status, occurredAt int64) bool {
 	if status == outcome || occurredAt <= r.ReusableAfter(closedAt) {
 		return false

@@ -18,8 +18,7 @@ import (
 //
 // A history keeps an event that yields, because a late event can change the decision.
 //
-// The examples in this package use the built-in statuses and an allowed lateness of one hour, unless they say
-// otherwise. Their times are event times. examples_test.go runs them.
+// The examples in this file have an allowed lateness of one hour.
 
 const (
 	// maxYielding is how many events that may yield a history keeps. Each move of a database row between the

@@ -87,21 +87,21 @@ func (c *comparer) known(at int64) bool { return c.retained(at) || c.reaches(at)
 
 // state returns the state of a delivery in the table. Forgotten is true if the delivery has neither a row nor an
 // ending.
-func (c *comparer) state(h *tableRow) processors.RowState {
-	if !h.present {
+func (c *comparer) state(stored *tableRow) processors.RowState {
+	if !stored.present {
 		return processors.RowState{Forgotten: true}
 	}
-	if h.removed || !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(h.status) {
-		return processors.RowState{Status: h.status, Closed: true, ClosedAt: h.closedAt, Removed: h.removed}
+	if stored.removed || !counting.Legacy(c.settings.Rules) && c.settings.Lifecycle.Terminal(stored.status) {
+		return processors.RowState{Status: stored.status, Closed: true, ClosedAt: stored.closedAt, Removed: stored.removed}
 	}
-	row := codecs.Row{Winner: h.key(), Timeline: []codecs.StatusTimes{{Status: h.status, First: h.newest, Last: h.newest}}}
-	if start := h.schedule[startsAt]; start != 0 {
-		row.Schedule = codecs.Schedule{{StartsAt: start, OccurredAt: h.occurredAt, Status: h.status}}
+	row := codecs.Row{Winner: stored.key(), Timeline: []codecs.StatusTimes{{Status: stored.status, First: stored.newest, Last: stored.newest}}}
+	if start := stored.schedule[startsAt]; start != 0 {
+		row.Schedule = codecs.Schedule{{StartsAt: start, OccurredAt: stored.occurredAt, Status: stored.status}}
 	}
-	if h.closedAt != 0 && !c.settings.Lifecycle.Terminal(h.status) {
-		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: h.closedAt}
+	if stored.closedAt != 0 && !c.settings.Lifecycle.Terminal(stored.status) {
+		row.Summarized = codecs.Closing{Status: c.settings.Lifecycle.Abandoned(), ClosedAt: stored.closedAt}
 	}
-	return c.settings.RowState(&row, c.times[h.partition])
+	return c.settings.RowState(&row, c.times[stored.partition])
 }
 
 // difference compares both sides of a delivery. Unlike compare, difference does not ask whether the table has changed

@@ -12,7 +12,7 @@ import (
 )
 
 // findDeadLetters names a dead letter (a rejected record) as the cause of a difference, if the rejected record may be
-// the event that the table lacks.
+// the event that the table lacks. Of several such records, the one that is read last is named.
 func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 	if len(report.Differences) == 0 {
 		return nil
@@ -29,9 +29,10 @@ func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 		if !found {
 			continue
 		}
-		d, h := &report.Differences[i], r.ledger.lookup(id)
-		// Record timestamps are in milliseconds.
-		if h.present && letter.Source.Time.Add(time.Millisecond).UnixNano() < h.occurredAt {
+		d, stored := &report.Differences[i], r.ledger.lookup(id)
+		// A record that was written before the table's latest event cannot be a later event that the table lacks.
+		// Record timestamps are rounded down to milliseconds.
+		if stored.present && letter.Source.Time.Add(time.Millisecond).UnixNano() < stored.occurredAt {
 			continue
 		}
 		if d.Cause == causeMissedEvent || d.Cause == causeNeverSeen || d.Cause == causeDeadLetter {
@@ -42,8 +43,9 @@ func (r *run) findDeadLetters(ctx context.Context, report *Report) error {
 	return nil
 }
 
-// deliveryOf returns the delivery ID of a dead letter. The decoders that may have rejected the record are tried first,
-// because the record key is a delivery ID in some sources and not in others.
+// deliveryOf returns the delivery ID of a dead letter. The record key is a delivery ID in some sources and not in
+// others, so the decoder of the record's own source is tried first. That decoder either rejects the record for the same
+// reason again, or reads an event that a later check, such as that for lateness, has rejected.
 func (r *run) deliveryOf(letter *deadletters.Letter) string {
 	record := letter.Record()
 	record.Timestamp = letter.Source.Time.UnixNano()

@@ -60,16 +60,16 @@ func (c *comparer) checkZone() *corrections.Refusal {
 	var rows, closings shifts
 	var schedules [len(scheduleTimes{})]shifts
 	for i := range c.exported {
-		h, e := &c.tableRow[i], &c.exported[i]
-		datedByEvent := h.present && !h.ended && h.correctedAsOf == 0
-		if datedByEvent && h.status == e.Status {
-			rows.add(e.OccurredAt - h.occurredAt)
+		stored, e := &c.tableRow[i], &c.exported[i]
+		datedByEvent := stored.present && !stored.ended && stored.correctedAsOf == 0
+		if datedByEvent && stored.status == e.Status {
+			rows.add(e.OccurredAt - stored.occurredAt)
 			if e.ClosedAt != 0 {
-				closings.add(e.ClosedAt - h.closedAt)
+				closings.add(e.ClosedAt - stored.closedAt)
 			}
 			for j, exported := range scheduleOf(e) {
-				if exported != 0 && h.schedule[j] != 0 {
-					schedules[j].add(exported - h.schedule[j])
+				if exported != 0 && stored.schedule[j] != 0 {
+					schedules[j].add(exported - stored.schedule[j])
 				}
 			}
 		}

@@ -155,13 +155,13 @@ func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
 	if !exported {
 		return
 	}
-	switch h := &l.tableRow[i]; {
-	case !h.present || h.ended:
+	switch stored := &l.tableRow[i]; {
+	case !stored.present || stored.ended:
 		l.set(i, partition, ending)
-		h.ended = ending != nil
+		stored.ended = ending != nil
 	// The row consists only of corrections, so the ending has the last real event.
-	case ending != nil && h.correctedAsOf != 0 && h.realStatus == codecs.Unknown:
-		h.realStatus, h.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
+	case ending != nil && stored.correctedAsOf != 0 && stored.realStatus == codecs.Unknown:
+		stored.realStatus, stored.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
 	}
 }
 

@@ -68,15 +68,15 @@ const (
 
 func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableRow {
 	l, w := s.Lifecycle, &row.Winner
-	h := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
+	stored := tableRow{occurredAt: w.OccurredAt, sequence: w.Sequence, sequenced: w.Sequenced(), status: w.Status, partition: partition, present: true}
 	times := row.Schedule.Times()
-	h.schedule, h.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
-	h.since, h.promise = row.StatusSince(), firstPromiseOf(s, row)
+	stored.schedule, stored.lastEvent = scheduleTimes{times.PromisedBy, times.StartsAt}, processors.LastEventAt(row)
+	stored.since, stored.promise = row.StatusSince(), firstPromiseOf(s, row)
 	var previous, first int64 // the last event time of other statuses, and the first of the current status
 	for _, t := range row.Timeline {
-		h.newest = max(h.newest, t.Last)
+		stored.newest = max(stored.newest, t.Last)
 		if t.Status == l.First() {
-			h.opened = t.Last
+			stored.opened = t.Last
 		}
 		if t.Status == w.Status {
 			first = t.First
@@ -84,16 +84,16 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 			previous = max(previous, t.Last)
 		}
 	}
-	h.realStatus, h.realAt, h.realOther = w.Status, w.OccurredAt, previous
+	stored.realStatus, stored.realAt, stored.realOther = w.Status, w.OccurredAt, previous
 	switch {
 	case l.Terminal(w.Status):
-		h.closedAt = s.ClosedAt(row)
-		h.realAt = h.closedAt
+		stored.closedAt = s.ClosedAt(row)
+		stored.realAt = stored.closedAt
 	case row.Summarized.Status == l.Abandoned():
-		h.closedAt = row.Summarized.ClosedAt
+		stored.closedAt = row.Summarized.ClosedAt
 	}
 	if w.Status == codecs.Unknown {
-		h.rawStatus = checksum(row.RawStatus)
+		stored.rawStatus = checksum(row.RawStatus)
 	}
 	var history codecs.History
 	if l.ReadHistory(row.History, &history) == nil {
@@ -101,51 +101,51 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 			later := c.OccurredAt >= w.OccurredAt
 			laterBySequence := s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()
 			if c.FromStream() && (later || laterBySequence) {
-				h.deleted = h.deleted || later
-				h.removedAt, h.removedSequence = max(h.removedAt, c.OccurredAt), max(h.removedSequence, c.Sequence)
+				stored.deleted = stored.deleted || later
+				stored.removedAt, stored.removedSequence = max(stored.removedAt, c.OccurredAt), max(stored.removedSequence, c.Sequence)
 			}
 			if c.DeletedRow != "" && c.Kind == codecs.CorrectionDelete && counting.IsAt(l, &c, w) {
-				h.origin = byDelete
+				stored.origin = byDelete
 			}
 		}
 	}
-	if h.origin == byDelete && l.Final(w.Status) {
-		h.undo = undoDeletes(l, &history, w.OccurredAt)
+	if stored.origin == byDelete && l.Final(w.Status) {
+		stored.undo = undoDeletes(l, &history, w.OccurredAt)
 	}
 	if row.Corrections == "" {
-		return h
+		return stored
 	}
-	h.removed = s.RowState(row, processors.NewStreamTime()).Removed
-	if h.removed {
-		h.removedAt, h.removedSequence = max(h.removedAt, w.OccurredAt), max(h.removedSequence, w.Sequence)
+	stored.removed = s.RowState(row, processors.NewStreamTime()).Removed
+	if stored.removed {
+		stored.removedAt, stored.removedSequence = max(stored.removedAt, w.OccurredAt), max(stored.removedSequence, w.Sequence)
 	}
-	h.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool {
-		return c.Since.Equal(time.Unix(0, h.since))
+	stored.statedSince = slices.ContainsFunc(row.Corrections.All(), func(c codecs.CorrectedEvent) bool {
+		return c.Since.Equal(time.Unix(0, stored.since))
 	})
-	h.findRealEvent(l, row, &history)
+	stored.findRealEvent(l, row, &history)
 	// A row lists only the latest of several repeats as a correction, so the earlier repeats look like real events.
-	h.realAt = min(h.realAt, h.lastEvent)
+	stored.realAt = min(stored.realAt, stored.lastEvent)
 	// A correction hides the delivery's differences from exports that are older than the correction's as-of time. So an
 	// as-of time in the future is ignored, or the differences would be hidden until then.
 	c := row.Correction()
 	if c == nil || time.Until(c.AsOf) >= time.Minute {
-		return h
+		return stored
 	}
-	h.removedByHand = h.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, defaultReason)
+	stored.removedByHand = stored.removed && !c.FromStream() && !strings.HasPrefix(c.Reason, defaultReason)
 	// A correction that does not know the closing time closes the delivery at the time of the preceding event.
-	undated := l.Terminal(w.Status) && h.closedAt <= previous+1
-	h.correctedAsOf = c.AsOf.UnixNano()
+	undated := l.Terminal(w.Status) && stored.closedAt <= previous+1
+	stored.correctedAsOf = c.AsOf.UnixNano()
 	switch {
 	case c.Kind == codecs.CorrectionClose:
-		h.origin = byHand
+		stored.origin = byHand
 	case undated && c.ClosedAt.IsZero():
-		h.origin = byMissing
+		stored.origin = byMissing
 	case undated:
-		h.origin = byUndatedExport
-	case first == w.OccurredAt || h.realStatus != w.Status:
-		h.origin = byExport
+		stored.origin = byUndatedExport
+	case first == w.OccurredAt || stored.realStatus != w.Status:
+		stored.origin = byExport
 	}
-	return h
+	return stored
 }
 
 // undoDeletes returns an event that cancels each delete since a time, oldest first, or nil if there are no deletes.
@@ -174,7 +174,7 @@ func undoDeletes(l *codecs.Lifecycle, history *codecs.History, since int64) *[]c
 
 // findRealEvent sets realStatus, realAt and realOther from the events of row that are not corrections. A delete from a
 // change stream counts as a real event.
-func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *codecs.History) {
+func (stored *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *codecs.History) {
 	if row.History == "" {
 		for _, t := range row.Timeline {
 			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
@@ -187,19 +187,19 @@ func (h *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, history *
 		})
 	})
 	slices.SortStableFunc(events, func(a, b codecs.OrderKey) int { return cmp.Compare(a.OccurredAt, b.OccurredAt) })
-	h.realStatus, h.realAt, h.realOther = codecs.Unknown, row.OpenedAt(), 0
+	stored.realStatus, stored.realAt, stored.realOther = codecs.Unknown, row.OpenedAt(), 0
 	for i, e := range events {
-		if i == 0 || e.Status != h.realStatus || !l.Terminal(e.Status) {
-			h.realStatus, h.realAt = e.Status, e.OccurredAt
+		if i == 0 || e.Status != stored.realStatus || !l.Terminal(e.Status) {
+			stored.realStatus, stored.realAt = e.Status, e.OccurredAt
 		}
-		if e.Status != h.status {
-			h.realOther = e.OccurredAt
+		if e.Status != stored.status {
+			stored.realOther = e.OccurredAt
 		}
 	}
 }
 
 func checksum(status string) uint32 { return crc32.ChecksumIEEE([]byte(strings.ToLower(status))) }
 
-func (h *tableRow) key() codecs.OrderKey {
-	return codecs.OrderKey{OccurredAt: h.occurredAt, Status: h.status, Sequence: h.sequence, ZeroSequence: h.sequenced && h.sequence == 0}
+func (stored *tableRow) key() codecs.OrderKey {
+	return codecs.OrderKey{OccurredAt: stored.occurredAt, Status: stored.status, Sequence: stored.sequence, ZeroSequence: stored.sequenced && stored.sequence == 0}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 // decode decodes the examined records with a profile, and calls each for every result. It stops after the record for
-// which each returns false. As in a source topic, record keys are ignored unless the profile names them.
+// which each returns false. As with --sources, record keys are ignored unless the profile names them.
 func (s *Sample) decode(p *codecs.Profile, each func(*samples.Record, *codecs.Decoded) bool) {
 	d, err := p.NewDecoder(codecs.FormatAuto)
 	if err != nil {
@@ -83,8 +83,8 @@ func (s *Sample) replay(text string, ordered bool) (deliveries int, comments str
 			}
 			last[e.DeliveryID] = e.Status
 			// The last event does not always decide the status. The order of events within one record means nothing,
-			// and a delete from a change stream may lose against another event. In both cases, expect the counted
-			// status.
+			// and a delete from a change stream has no effect on a delivery that has closed or has a later event.
+			// In both cases, expect the counted status.
 			if one == previous || e.Correction.FromStream() {
 				last[e.DeliveryID] = counted.Status(e.DeliveryID)
 			}
@@ -133,7 +133,7 @@ func (s *Sample) noteUnread(record *samples.Record, rows []row) {
 }
 
 // whyUnread returns an error with the decoder's reason for rejecting the first unread record, if most records other
-// than tombstones gave no row. Otherwise it returns nil.
+// than tombstones gave no row. Otherwise it returns nil. Callers use it to explain why no profile can be proposed.
 func (s *Sample) whyUnread() error {
 	if 2*s.unread <= s.records-s.tombstones {
 		return nil
@@ -153,9 +153,9 @@ func (s *Sample) whyUnread() error {
 // whether that profile maps a vendor's format.
 //
 // Normally a profile must fit every record. A vendor's profile may miss one record for every five events, because it
-// follows the vendor's documentation. Every profile gets that tolerance if alone is true, which means that no ID or no
-// status could be inferred from the sample.
-func (s *Sample) builtin(alone bool) (name string, vendor bool) {
+// follows the vendor's documentation. Every profile gets that tolerance if no ID or no status could be inferred from
+// the sample.
+func (s *Sample) builtin(nothingInferred bool) (name string, vendor bool) {
 	names := codecs.BuiltinProfiles()
 	for _, name := range names {
 		if slices.Contains(names, name+"-v2") {
@@ -171,7 +171,7 @@ func (s *Sample) builtin(alone bool) (name string, vendor bool) {
 			}
 			return other < 100+events // give up on a profile that does not fit
 		})
-		missesAreTolerated := other*5 <= events && (alone || p.Maps())
+		missesAreTolerated := other*5 <= events && (nothingInferred || p.Maps())
 		if events > 0 && (other == 0 || missesAreTolerated) {
 			return name, p.Maps()
 		}
