@@ -69,7 +69,10 @@ func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, quer
 	if len(errs) > 0 {
 		return nil, q, invalid(errs...)
 	}
-	a.refresh(r, &q)
+	if q.maxStaleness >= 0 {
+		a.refresh(r, &q)
+		snapshot = a.completeCounts()
+	}
 	return snapshot, q, a.rowsProblem(&q)
 }
 

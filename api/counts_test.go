@@ -220,6 +220,21 @@ func TestMaxStalenessIsJudgedAfterARefresh(t *testing.T) {
 	}
 }
 
+// A refresh may wait for an event, and then proves only the counts and rows that have the event.
+func TestAResponseIsReadAfterTheRefresh(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{"/v1/counts", "/v1/counts/CREATED", "/v1/deliveries", "/v1/deliveries/D-1"} {
+		w := newWorld(t)
+		w.options.Refresh = func(context.Context, time.Duration) {
+			newer := snapshot()
+			newer.Position = at(1042, 998, 18)
+			w.counts.set(newer)
+			w.deliveries.set(at(-1, -1, 18))
+		}
+		require.Contains(t, string(get(t, w.api(t), path+"?max_staleness=300ms").body), `2:18"`, path)
+	}
+}
+
 func TestReadsFailBeforeRecovery(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

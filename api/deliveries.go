@@ -28,11 +28,11 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError 
 		return invalid(errs...)
 	}
 	a.refresh(r, &q)
-	if ready && q.hasPosition {
+	if ready && (q.hasPosition || q.maxStaleness >= 0) {
 		if problem := a.awaitRows(r, &q); problem != nil {
 			return problem
 		}
-		// The first read may be older than the position.
+		// The first read may be older than the position, or than the refresh.
 		d, at, found, ready = a.options.Deliveries.Get(id)
 	}
 	if !ready {

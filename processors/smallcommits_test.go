@@ -34,6 +34,7 @@ func TestAnEventOfASourceWaitsForNoSmallCommitOfALaterStage(t *testing.T) {
 	runtime := func(smallCommitInterval time.Duration) exactlyonce.Config {
 		return exactlyonce.Config{
 			Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Instance: "a", StateDir: t.TempDir(),
+			StallAfter:          time.Hour, // a restart of the processor would end the wait
 			SmallCommitInterval: smallCommitInterval, Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
 		}
 	}

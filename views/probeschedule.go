@@ -100,21 +100,22 @@ func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 }
 
 // Refresh prepares the replica for a request that accepts a staleness of at most maxStaleness. If the probes of idle topics are too
-// rare for that, Refresh makes the replica probe at its usual interval for a minute. The first such request waits for the probes
-// that it has caused, for at most that interval.
+// rare for that, Refresh makes the replica probe at its usual interval for a minute.
+//
+// Shortly after an idle time, the staleness may still count from an idle probe. If that would fail the request, Refresh
+// waits for newer probes, until two idle intervals after the idle time. Read the views after the call.
 func (r *Replica) Refresh(ctx context.Context, maxStaleness time.Duration) {
 	s := r.Freshness.schedule
 	// The staleness is up to one idle interval, and after an event a few probes more.
 	if s.idleInterval <= s.interval || maxStaleness >= 3*s.idleInterval {
 		return
 	}
-	ctx, cancel := context.WithDeadline(ctx, s.activate(activeAfterRequest).Add(s.interval))
+	ctx, cancel := context.WithDeadline(ctx, s.activate(activeAfterRequest).Add(2*s.idleInterval))
 	defer cancel()
-	if ctx.Err() != nil {
-		return
-	}
+	// The staleness grows until the response is written. No schedule keeps it below the interval.
+	enough := max(maxStaleness-maxStaleness/10, s.interval)
 	pollUntil(ctx, time.Millisecond, func() bool {
 		counts := r.Counts.Snapshot()
-		return counts == nil || r.Sources.Of(counts.Position).Staleness <= s.interval
+		return counts == nil || r.Sources.Of(counts.Position).Staleness <= enough
 	})
 }

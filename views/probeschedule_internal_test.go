@@ -135,7 +135,7 @@ func TestASmallMaxStalenessIsMetOnIdleTopics(t *testing.T) {
 	})
 }
 
-func TestARequestWaitsOnlyBrieflyForAFailingProbe(t *testing.T) {
+func TestOnlyTheFirstRequestsWaitForAFailingProbe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startIdle(t)
 		r.after(0, 10, func() { r.err = context.DeadlineExceeded })
@@ -144,7 +144,35 @@ func TestARequestWaitsOnlyBrieflyForAFailingProbe(t *testing.T) {
 		r.replica.Refresh(t.Context(), 300*time.Millisecond)
 		r.replica.Refresh(t.Context(), 300*time.Millisecond)
 
-		require.Equal(t, 200*time.Millisecond, time.Since(began))
-		require.Equal(t, 1100*time.Millisecond, r.after(0, 10, func() {}).Staleness)
+		require.Equal(t, 2*time.Second, time.Since(began))
+		require.Equal(t, 2900*time.Millisecond, r.after(0, 10, func() {}).Staleness)
+	})
+}
+
+func TestARequestThatIsFreshEnoughDoesNotWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		began := time.Now()
+		r.replica.Refresh(t.Context(), 2*time.Second)
+		require.Zero(t, time.Since(began))
+	})
+}
+
+// Five probes a second would have proved a staleness of 600 ms at that moment.
+func TestARequestWaitsForTheFirstEventAfterAnIdleTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		f := r.after(400*time.Millisecond, 10, func() { r.ends = []int64{4, 7} })
+		require.Equal(t, 1300*time.Millisecond, f.Staleness)
+		time.AfterFunc(50*time.Millisecond, func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.committed, r.stable, r.high = []int64{4, 7}, 11, 11
+			r.count(11)
+		})
+
+		r.replica.Refresh(t.Context(), time.Second)
+
+		require.Less(t, r.after(0, 11, func() {}).Staleness, time.Second)
 	})
 }

@@ -14,8 +14,10 @@ import (
 )
 
 const (
-	// dayWarmUp is a backlog that gives each system some state, and lets a JVM compile its hot code.
+	// dayWarmUp is a backlog that gives each system some state, and lets a JVM compile its code for records.
 	dayWarmUp = 30_000
+	// A steady load follows, so that a JVM also compiles its code for polls and commits.
+	dayWarmUpRate, dayWarmUpLasts = 1000, 15 * time.Second
 	// daySettle passes at each rate before its costs are measured. It outlasts the commits that need not wait after a pause.
 	daySettle = 4 * time.Second
 	// idleSettle does the same without events. It outlasts the commits that move each group past the last transaction markers.
@@ -123,6 +125,9 @@ func (d *dayRun) start(ctx context.Context) error {
 		if err := through.prepareProbes(); err != nil {
 			return err
 		}
+	}
+	if err := d.sendFor(ctx, dayWarmUpRate, dayWarmUpLasts); err != nil {
+		return err
 	}
 	return d.awaitExact(ctx)
 }

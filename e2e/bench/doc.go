@@ -48,12 +48,12 @@
 //   - viewers: a probe requests plain counts at a fixed rate, while 700 keep-alive clients in another
 //     process request either plain counts or an aggregate query without a pause. Any response but
 //     200 within 15 s is a failure. This part and the previous one have their own input (population.go).
-//   - day: a system counts a small backlog of company JSON, and then reads it at 100, 10 and 0 events per second, with
+//   - day: a system counts a small backlog of company JSON and 15 s at 1,000 events per second, and then reads it at 100, 10 and 0 events per second, with
 //     current event times. deliverystat has a source, --notify and otherwise default settings. At each rate, CPU time,
 //     requests and the growth of the log segments are measured in one window, in which nothing queries the system. Requests are
 //     the TCP segments with data that ss reports for the connections to the brokers. Then probes are timed as in the part
 //     latency, while the rate stays the same; at 0 events per second, they are over a second apart. The broker's CPU time
-//     includes the benchmark's own producer and consumer.
+//     includes the benchmark's own producer and consumer. A JVM that has run for hours may need less CPU time than here.
 //   - commits: a replica with --commit-interval=50ms reads three weeks of backdated events, and then single events, each after the
 //     previous one is counted. The growth of its topics, and of Kafka's offset and transaction logs, is divided by their number.
 //   - recovery: a system is killed with kill -9, more events are produced, and it is timed from

@@ -127,7 +127,7 @@ func parse(args []string) (o options, err error) {
 	count(&o.viewerProbes, "viewer-probes", 1000, "viewers: requests of the probe in each run, 200 per second")
 	daySystems := flags.String("day-systems", "notifying,kafka-streams-company,kafka-streams-company-slower", "day: who takes part")
 	list(&o.dayRates, "day-rates", []int{10, 100}, "day: events per second, beside none")
-	flags.DurationVar(&o.dayWindow, "day-window", 15*time.Second, "day: how long the costs are measured at each rate")
+	flags.DurationVar(&o.dayWindow, "day-window", 20*time.Second, "day: how long the costs are measured at each rate")
 	count(&o.killEvents, "kill-events", 300_000, "recovery: events that a system is killed in the middle of")
 	count(&o.kills, "kills", 1, "recovery: kills of each kind")
 	list(&o.rows, "rows", []int{100_000, 1_000_000, 10_000_000}, "starts: rows of the tables")

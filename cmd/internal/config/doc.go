@@ -7,7 +7,7 @@
 //	kafka:
 //	  brokers: [kafka-0:9092, kafka-1:9092]
 //	  tls: {ca-file: /etc/kafka/ca.pem}
-//	commit-interval: 50ms
+//	stuck-after: 45m
 //
 // A client.properties file ([ClientFile]) ranks below these, and above the defaults.
 //
