@@ -15,6 +15,8 @@ const (
 	activeAfterChange = 2 * time.Second
 	// activeAfterRequest is longer than the pauses of a client that polls with a small max_staleness.
 	activeAfterRequest = time.Minute
+	// refreshPoll is about the time of a probe. Hundreds of requests may poll at once, for up to a second.
+	refreshPoll = 5 * time.Millisecond
 )
 
 // probeSchedule decides when the input and the sources are probed: at each interval while anything changes, and
@@ -27,7 +29,6 @@ type probeSchedule struct {
 
 	mu          sync.Mutex
 	seen        []codecs.Position
-	activeSince time.Time
 	activeUntil time.Time
 	activated   chan struct{} // closed and replaced when the schedule becomes active
 }
@@ -80,17 +81,15 @@ func samePosition(a, b codecs.Position) bool {
 	return a.TopicID == b.TopicID && slices.Equal(a.Next, b.Next)
 }
 
-// activate keeps the schedule active for at least d, and returns since when it has been active.
-func (s *probeSchedule) activate(d time.Duration) (since time.Time) {
+// activate keeps the schedule active for at least d.
+func (s *probeSchedule) activate(d time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.extend(time.Now(), d)
-	return s.activeSince
 }
 
 func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 	if !now.Before(s.activeUntil) {
-		s.activeSince = now
 		close(s.activated)
 		s.activated = make(chan struct{})
 	}
@@ -99,23 +98,29 @@ func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 	}
 }
 
-// Refresh prepares the replica for a request that accepts a staleness of at most maxStaleness. If the probes of idle topics are too
-// rare for that, Refresh makes the replica probe at its usual interval for a minute.
+// Refresh prepares the replica for a request that accepts a staleness of at most maxStaleness. Read the views after the call.
 //
-// Shortly after an idle time, the staleness may still count from an idle probe. If that would fail the request, Refresh
-// waits for newer probes, until two idle intervals after the idle time. Read the views after the call.
+// At low traffic, probes and commits may be an idle interval apart, so a healthy replica can be too stale for the request.
+// Refresh then makes the replica probe at its usual interval for a minute, and waits for the next probe or commit. Refresh
+// does not wait if low traffic cannot explain the staleness.
 func (r *Replica) Refresh(ctx context.Context, maxStaleness time.Duration) {
 	s := r.Freshness.schedule
-	// The staleness is up to one idle interval, and after an event a few probes more.
-	if s.idleInterval <= s.interval || maxStaleness >= 3*s.idleInterval {
+	// An event waits for up to one idle interval, and its proof takes a few probes more.
+	healthy := 3 * s.idleInterval
+	if s.idleInterval <= s.interval || maxStaleness >= healthy {
 		return
 	}
-	ctx, cancel := context.WithDeadline(ctx, s.activate(activeAfterRequest).Add(2*s.idleInterval))
+	s.activate(activeAfterRequest)
+	ctx, cancel := context.WithTimeout(ctx, 2*s.idleInterval)
 	defer cancel()
 	// The staleness grows until the response is written. No schedule keeps it below the interval.
 	enough := max(maxStaleness-maxStaleness/10, s.interval)
-	pollUntil(ctx, time.Millisecond, func() bool {
+	pollUntil(ctx, refreshPoll, func() bool {
 		counts := r.Counts.Snapshot()
-		return counts == nil || r.Sources.Of(counts.Position).Staleness <= enough
+		if counts == nil {
+			return true
+		}
+		staleness := r.Sources.Of(counts.Position).Staleness
+		return staleness <= enough || staleness >= healthy
 	})
 }

@@ -121,8 +121,8 @@ func TestASmallMaxStalenessIsMetOnIdleTopics(t *testing.T) {
 		require.InDelta(t, 1, r.probesPerSecond(), 0.01, "these probes suffice")
 
 		took, staleness := request(300 * time.Millisecond)
-		require.LessOrEqual(t, took, 3*time.Millisecond, "one probe")
-		require.LessOrEqual(t, staleness, 3*time.Millisecond)
+		require.LessOrEqual(t, took, 5*time.Millisecond, "one probe")
+		require.LessOrEqual(t, staleness, 5*time.Millisecond)
 		for range 20 {
 			<-time.After(7130 * time.Millisecond)
 			took, staleness = request(300 * time.Millisecond)
@@ -143,9 +143,10 @@ func TestOnlyTheFirstRequestsWaitForAFailingProbe(t *testing.T) {
 
 		r.replica.Refresh(t.Context(), 300*time.Millisecond)
 		r.replica.Refresh(t.Context(), 300*time.Millisecond)
+		r.replica.Refresh(t.Context(), 300*time.Millisecond)
 
-		require.Equal(t, 2*time.Second, time.Since(began))
-		require.Equal(t, 2900*time.Millisecond, r.after(0, 10, func() {}).Staleness)
+		require.Equal(t, 2100*time.Millisecond, time.Since(began))
+		require.Equal(t, 3*time.Second, r.after(0, 10, func() {}).Staleness)
 	})
 }
 
@@ -155,6 +156,32 @@ func TestARequestThatIsFreshEnoughDoesNotWait(t *testing.T) {
 		began := time.Now()
 		r.replica.Refresh(t.Context(), 2*time.Second)
 		require.Zero(t, time.Since(began))
+	})
+}
+
+func TestARequestWaitsForTheNextCommitAtASteadyLowRate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		send := func(n int64) { r.ends = []int64{4, 6 + n} }
+		commit := func(n int64) {
+			r.committed, r.stable, r.high = []int64{4, 6 + n}, 10+n, 10+n
+			r.count(10 + n)
+		}
+		for n := range int64(10) {
+			r.after(900*time.Millisecond, 10, func() { send(n + 1) })
+			r.after(100*time.Millisecond, 10, func() { commit(n + 1) })
+		}
+		f := r.after(800*time.Millisecond, 20, func() { send(11) })
+		require.Greater(t, f.Staleness, 500*time.Millisecond)
+		time.AfterFunc(100*time.Millisecond, func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			commit(11)
+		})
+
+		r.replica.Refresh(t.Context(), 500*time.Millisecond)
+
+		require.Less(t, r.after(0, 21, func() {}).Staleness, 500*time.Millisecond)
 	})
 }
 

@@ -98,7 +98,7 @@ func TestAnImportCanBeRepeatedAfterTheFirstDay(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
 	require.Contains(t, got.Stdout, "6 rows\n  4 published and counted\n  0 late")
-	require.Contains(t, got.Stdout, "\n  2 of deliveries that ended before the reach of the endings, not published")
+	require.Contains(t, got.Stdout, "\n  2 of deliveries that ended longer ago than the table remembers, not published")
 	require.Contains(t, got.Stdout, "\n2 deliveries: 1 live, 1 closed, 0 abandoned\n")
 	require.Equal(t, clitest.Outcome{Stdout: strings.Replace(got.Stdout, "published and counted", "would be published", 1)}, predicted)
 	s.AwaitCounts(t, map[string]int{"CREATED": 1, "PICKED_UP": 1})

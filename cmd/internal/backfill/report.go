@@ -62,7 +62,7 @@ func (r *Report) Write(w io.Writer) error {
 	fmt.Fprintf(&b, "%d rows\n  %d %s\n  %d late, not published\n  %d duplicated or superseded long ago, not needed\n  %d ignored by the profile\n  %d invalid, skipped\n",
 		r.Rows, r.Published, published, len(r.late), r.Redundant, r.Ignored, r.Invalid)
 	if r.BeyondReach > 0 {
-		fmt.Fprintf(&b, "  %d of deliveries that ended before the reach of the endings, not published: they would change no count\n", r.BeyondReach)
+		fmt.Fprintf(&b, "  %d of deliveries that ended longer ago than the table remembers, not published: they would change no count\n", r.BeyondReach)
 	}
 	if r.Removed > 0 {
 		fmt.Fprintf(&b, "  %d marked as removed, not published\n", r.Removed)

@@ -78,7 +78,7 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 	}
 	times, notFound := t.StreamTimes(), "was evicted after it ended"
 	if t.Settings.HasEndings() {
-		notFound = "ended before the reach of the endings"
+		notFound = "ended so long ago that the table has forgotten it"
 	}
 	var records []*corrections.Record
 	var report strings.Builder

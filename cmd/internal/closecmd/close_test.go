@@ -217,7 +217,7 @@ func TestClosingDuringAnOutageKeepsTheBacklogExact(t *testing.T) {
 	require.Empty(t, s.DeadLetters(t))
 	got := clitest.Invoke(t, "close", s.Broker, "other", "nobody", "--status=CANCELLED", "--reason=x")
 	require.Equal(t, 1, got.Code)
-	require.Equal(t, "other: not changed; it is already closed as DELIVERED\nnobody: not found; it was never seen, or ended before the reach of the endings\n", got.Stdout)
+	require.Equal(t, "other: not changed; it is already closed as DELIVERED\nnobody: not found; it was never seen, or ended so long ago that the table has forgotten it\n", got.Stdout)
 	require.Equal(t, clitest.Outcome{Stdout: "other: already DELIVERED\n"}, clitest.Invoke(t, "close", s.Broker, "other", "--status=DELIVERED", "--reason=x"))
 }
 
@@ -238,7 +238,7 @@ func TestCloseByCommand(t *testing.T) {
 	got = clitest.Invoke(t, append(closing, "b,c", "done", "nobody")...)
 	require.Equal(t, 1, got.Code)
 	require.Equal(t, "b,c: already CANCELLED\ndone: not changed; it is already closed as DELIVERED\n"+
-		"nobody: not found; it was never seen, or ended before the reach of the endings\n", got.Stdout)
+		"nobody: not found; it was never seen, or ended so long ago that the table has forgotten it\n", got.Stdout)
 	got = clitest.Invoke(t, "close", "d", s.Broker, "--status=ABANDONED", "--reason=x")
 	require.Equal(t, 2, got.Code)
 	require.Contains(t, got.Stderr, "DELIVERED, CANCELLED, RETURNED, FAILED")

@@ -26,7 +26,7 @@ func TestRemoveByCommand(t *testing.T) {
 	s.AwaitCounts(t, map[string]int{"CREATED": 1})
 	got := clitest.Invoke(t, append(remove, "live", "nobody")...)
 	require.Equal(t, 1, got.Code)
-	require.Equal(t, "live: already removed\nnobody: not found; it was never seen, or ended before the reach of the endings\n", got.Stdout)
+	require.Equal(t, "live: already removed\nnobody: not found; it was never seen, or ended so long ago that the table has forgotten it\n", got.Stdout)
 	require.Equal(t, "live: not changed; it was removed\n", clitest.Invoke(t, "close", "live", "--status=FAILED", "--reason=lost", s.Broker).Stdout)
 	require.Contains(t, clitest.Invoke(t, "explain", "done", s.Broker).Stdout, "row: removed by night desk (test orders)\n")
 	code, _ := clitest.Get(t, "http://"+s.HTTP+"/v1/deliveries/done")
