@@ -62,9 +62,9 @@ var contestants = []contestant{
 	against("pathway-ordinary", "Pathway 0.33, company JSON, six days", peers.Nested(peers.Pathway)).reading(ordinaryShape),
 	against("kafka-streams-ordinary", "Kafka Streams 4.4, `exactly_once_v2`, company JSON, six days", peers.Nested(peers.KafkaStreams)).reading(ordinaryShape),
 	against("kafka-streams-company", "Kafka Streams 4.4, `exactly_once_v2`", peers.Nested(peers.KafkaStreams)).reading(companyShape),
-	// An event waits for three commits there, so this interval gives about the latency that deliverystat has at 10 events/s.
-	against("kafka-streams-company-slower", "the same, `commit.interval.ms=300`",
-		peers.With("commit.interval.ms=300", peers.Nested(peers.KafkaStreams))).reading(companyShape),
+	// An event waits for several commits there, so this interval gives about the p95 latency that deliverystat has at 10 events/s.
+	against("kafka-streams-company-slower", "Kafka Streams, `commit.interval.ms=250`",
+		peers.With("commit.interval.ms=250", peers.Nested(peers.KafkaStreams))).reading(companyShape),
 	against("pathway", "Pathway 0.33 (in memory; neither durable nor exactly-once)", peers.Pathway),
 	against("kafka-streams", "Kafka Streams 4.4, `exactly_once_v2`", peers.KafkaStreams),
 	against("flink", "Flink SQL 2.3", peers.FlinkSQL(false)),
