@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // StartWithLogin starts one node that requires TLS and SCRAM-SHA-512 at the IP address and port in login.
@@ -53,16 +54,17 @@ type listener struct{ name, address, protocol string }
 // loginSettings returns the lines of server.properties for a single node with the plaintext listener, a listener for TLS
 // and SCRAM at the address login, and other listeners. The caller enables the SASL mechanisms.
 func (c *Cluster) loginSettings(login, keystore string, others ...listener) []string {
-	clients := "PLAINTEXT://" + c.nodes[0].address() + ",LOGIN://" + login
-	protocols := "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOGIN:SASL_SSL"
+	addresses := []string{"PLAINTEXT://" + c.nodes[0].address(), "LOGIN://" + login}
+	protocols := []string{"PLAINTEXT:PLAINTEXT", "CONTROLLER:PLAINTEXT", "LOGIN:SASL_SSL"}
 	for _, l := range others {
-		clients += "," + l.name + "://" + l.address
-		protocols += "," + l.name + ":" + l.protocol
+		addresses = append(addresses, l.name+"://"+l.address)
+		protocols = append(protocols, l.name+":"+l.protocol)
 	}
+	clients := strings.Join(addresses, ",")
 	return []string{
 		fmt.Sprintf("listeners=%s,CONTROLLER://127.0.0.1:%d", clients, c.nodes[0].controllerPort),
 		"advertised.listeners=" + clients,
-		"listener.security.protocol.map=" + protocols,
+		"listener.security.protocol.map=" + strings.Join(protocols, ","),
 		"ssl.keystore.type=PEM",
 		"ssl.keystore.location=" + keystore,
 		"listener.name.login.scram-sha-512.sasl.jaas.config=" + scramLogin,

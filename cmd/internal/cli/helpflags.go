@@ -10,10 +10,18 @@ import (
 // mainFlagsTag is the tag of a command that lists the flags with which its --help begins, separated by spaces.
 const mainFlagsTag = "mainflags"
 
-// connectionGroups has the groups of connection flags, each with the names that stand for the whole group.
-var connectionGroups = map[string][]string{
-	"Kafka connection": {"--kafka-brokers", "--kafka-*"},
-	"Schema registry":  {"--schema-registry-*"},
+// connectionNames returns the names that stand for the whole group of a connection flag, and nil for another flag.
+func connectionNames(f *kong.Flag) []string {
+	if f.Group == nil {
+		return nil
+	}
+	switch f.Group.Title {
+	case "Kafka connection":
+		return []string{"--kafka-brokers", "--kafka-*"}
+	case "Schema registry":
+		return []string{"--schema-registry-*"}
+	}
+	return nil
 }
 
 type flagGroup struct {
@@ -76,9 +84,7 @@ func sharedNote(node, serve *kong.Node, shared []*kong.Flag) string {
 	}
 }
 
-func isConnectionFlag(f *kong.Flag) bool {
-	return f.Group != nil && connectionGroups[f.Group.Title] != nil
-}
+func isConnectionFlag(f *kong.Flag) bool { return connectionNames(f) != nil }
 
 // hasSharedFlag reports whether a command has a flag of another command. Only flags in a group are shared: a flag
 // without a group has its own meaning, even if the name is the same.
@@ -94,7 +100,7 @@ func flagNames(flags []*kong.Flag) string {
 			names = append(names, "--"+f.Name)
 			continue
 		}
-		patterns := connectionGroups[f.Group.Title]
+		patterns := connectionNames(f)
 		if !slices.Contains(names, patterns[0]) {
 			names = append(names, patterns...)
 		}

@@ -13,12 +13,14 @@ const (
 )
 
 // page lays out the text of --help.
-type page struct{ strings.Builder }
+type page struct{ text strings.Builder }
+
+func (p *page) String() string { return p.text.String() }
 
 // entry is a command, an argument or a flag, with its description.
 type entry struct{ name, text string }
 
-func (p *page) line(text string) { p.WriteString(text + "\n") }
+func (p *page) line(text string) { p.text.WriteString(text + "\n") }
 
 func (p *page) paragraph(text string) {
 	if text != "" {
