@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -41,16 +42,19 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 	t.Parallel()
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	started, day := time.Now(), ""
-	_, stop := clitest.Background(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
+	_, log, stop := clitest.Logged(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
 	clitest.Eventually(t, "a delivery with the number of the manual", func() (string, bool) {
+		var code int
+		var body string
 		// The ID has the day on which the delivery was created, and midnight may have passed since the start.
 		for _, created := range []time.Time{started, time.Now()} {
 			day = created.UTC().Format("20060102")
-			if code, _ := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries/D-"+day+"-000042"); code == http.StatusOK {
+			code, body = clitest.Get(t, "http://"+httpAddress+"/v1/deliveries/D-"+day+"-000042")
+			if code == http.StatusOK {
 				return day, true
 			}
 		}
-		return "no such delivery on " + day, false
+		return fmt.Sprintf("on %s: %d %s\n%s", day, code, body, log), false
 	})
 	clitest.Eventually(t, "lists", func() (string, bool) { // they come last
 		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/deliveries?limit=1")
