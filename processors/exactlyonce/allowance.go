@@ -11,6 +11,9 @@ const (
 	smallCommitBurst = 10
 	// manyWrites is more rows and records than an epoch with fewer than busyEvents events causes.
 	manyWrites = 8 * busyEvents
+	// highRate is an average number of events per commit that waiting for busyEvents cannot cause. At such a rate a small
+	// epoch is only a pause between two batches of a producer, and waiting would save little.
+	highRate = 2 * busyEvents
 )
 
 // allowance counts the small commits that are allowed without a wait. It gains one at each multiple of
@@ -54,8 +57,11 @@ func mayWait(events int, waitedUpstream bool) bool {
 	return events > 0 && events < busyEvents && !waitedUpstream
 }
 
-// runningEpochMayWait is [mayWait] for the running epochs of all partitions.
-func (s *session) runningEpochMayWait() bool {
+// runningEpochMayWait is [mayWait] for the running epochs of all partitions, unless recent commits show a high rate.
+func (s *session) runningEpochMayWait(averageEvents float64) bool {
+	if averageEvents >= highRate {
+		return false
+	}
 	events, waitedUpstream := 0, false
 	for _, op := range s.owned() {
 		op.mu.Lock()

@@ -139,6 +139,21 @@ func TestTenEventsAfterAPauseDoNotWait(t *testing.T) {
 	})
 }
 
+func TestAnEventBetweenLargeBatchesDoesNotWait(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := startPaced(t, time.Second)
+		for round := range 30 {
+			p.send("", 50*time.Microsecond, 25*time.Millisecond)
+			<-time.After(30 * time.Millisecond)
+
+			_, longestWait := p.send("", 50*time.Millisecond, 50*time.Millisecond)
+
+			require.Empty(t, p.waiting, "round %d", round)
+			require.LessOrEqual(t, longestWait, 25*time.Millisecond, "round %d", round)
+		}
+	})
+}
+
 // The next stage then needs one commit for the records of all replicas.
 func TestReplicasMakeTheirSmallCommitsAtTheSameMoments(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

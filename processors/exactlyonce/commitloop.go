@@ -31,7 +31,7 @@ func (s *session) commitLoop(commit func(transaction) error) {
 				next.Reset(interval)
 				continue
 			}
-			if wait := small.wait(time.Now()); wait > 0 && s.runningEpochMayWait() {
+			if wait := small.wait(time.Now()); wait > 0 && s.runningEpochMayWait(events) {
 				pending = s.pending // each further record may end the wait
 				next.Reset(wait)
 				continue
