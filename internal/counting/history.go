@@ -125,17 +125,6 @@ func (s *Settings) mergeHistory(row *codecs.Row, e *codecs.Event, at StreamTime,
 	return merged
 }
 
-// sameStoredRow reports whether two rows agree in all that [history.row] derives.
-func sameStoredRow(a, b *codecs.Row) bool {
-	if a.History != b.History || a.Winner != b.Winner {
-		return false
-	}
-	if a.ThinnedUntil != b.ThinnedUntil || a.PartialUntil != b.PartialUntil {
-		return false
-	}
-	return sameDelivery(a, b) && sameKeys(a, b) && slices.Equal(a.Schedule, b.Schedule)
-}
-
 // interruptedBy reports whether e is a new event between two events that share another status. An example is
 // PICKED_UP at 09:30 between ASSIGNED at 09:00 and ASSIGNED at 10:00. The stay after e then starts at the next
 // repeat, so its start is uncertain if repeats have been dropped.
@@ -155,39 +144,6 @@ func (h *history) byEventTime() []codecs.OrderKey {
 
 func compareEventTimes(a, b codecs.OrderKey) int {
 	return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
-}
-
-// SameSummary reports whether two rows with the same closing have the same summary. Legacy tables emit one for
-// every change.
-func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
-	if Legacy(s.Rules) || !sameDelivery(a, b) {
-		return false
-	}
-	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {
-		return false
-	}
-	return slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
-}
-
-// sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
-func sameDelivery(a, b *codecs.Row) bool {
-	if !sameTimeAndStatus(&a.Winner, &b.Winner) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
-		return false
-	}
-	// The hash of the latest event tells whether that event is one of the corrections.
-	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash)
-	sameValue := func(x, y codecs.AttributeValue) bool { return x.Value == y.Value }
-	return sameCorrections && slices.EqualFunc(a.Attributes[:], b.Attributes[:], sameValue)
-}
-
-// sameKeys reports whether each attribute comes from the same event in both rows.
-func sameKeys(a, b *codecs.Row) bool {
-	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool {
-		if x.Key == nil || y.Key == nil {
-			return x.Key == y.Key
-		}
-		return *x.Key == *y.Key
-	})
 }
 
 func (h *history) reset() {
@@ -265,10 +221,6 @@ func (h *history) addEvent(e *codecs.Event) {
 	if scheduled, some := scheduledBy(e); some {
 		h.schedule = append(h.schedule, scheduled)
 	}
-}
-
-func sameTimeAndStatus(a, b *codecs.OrderKey) bool {
-	return a.OccurredAt == b.OccurredAt && a.Status == b.Status
 }
 
 // removeEvents removes some events with all that they carried.

@@ -22,7 +22,7 @@
 //   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the
 //     closing time, the promise and the start. promises.go counts the sample with each candidate for the promise.
 //
-// The field names and status names in words.go only suggest a decision. write.go writes each decision with its evidence
-// or with a question, and replay.go counts the sample with the resulting profile. doubts.go asks about paths, and
-// given.go keeps the paths of the given profile.
+// The field names and status names in words.go only suggest a decision. write.go, writetimes.go and writestatuses.go
+// write each decision with its evidence or with a question, and replay.go counts the sample with the resulting profile.
+// doubts.go asks about paths, and given.go keeps the paths of the given profile.
 package proposal

@@ -1,0 +1,55 @@
+package counting
+
+import (
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// sameStoredRow reports whether two rows agree in all that [history.row] derives.
+func sameStoredRow(a, b *codecs.Row) bool {
+	if a.History != b.History || a.Winner != b.Winner {
+		return false
+	}
+	if a.ThinnedUntil != b.ThinnedUntil || a.PartialUntil != b.PartialUntil {
+		return false
+	}
+	return sameDelivery(a, b) && sameKeys(a, b) && slices.Equal(a.Schedule, b.Schedule)
+}
+
+// SameSummary reports whether two rows with the same closing have the same summary. Legacy tables emit one for
+// every change.
+func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
+	if Legacy(s.Rules) || !sameDelivery(a, b) {
+		return false
+	}
+	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {
+		return false
+	}
+	return slices.Equal(s.Lifecycle.Stays(nil, a, closing), s.Lifecycle.Stays(nil, b, closing))
+}
+
+// sameDelivery reports whether two rows have the same latest event, timeline, attributes and corrections.
+func sameDelivery(a, b *codecs.Row) bool {
+	if !sameTimeAndStatus(&a.Winner, &b.Winner) || a.RawStatus != b.RawStatus || !slices.Equal(a.Timeline, b.Timeline) {
+		return false
+	}
+	// The hash of the latest event tells whether that event is one of the corrections.
+	sameCorrections := a.Corrections == b.Corrections && (a.Corrections == "" || a.Winner.Hash == b.Winner.Hash)
+	sameValue := func(x, y codecs.AttributeValue) bool { return x.Value == y.Value }
+	return sameCorrections && slices.EqualFunc(a.Attributes[:], b.Attributes[:], sameValue)
+}
+
+// sameKeys reports whether each attribute comes from the same event in both rows.
+func sameKeys(a, b *codecs.Row) bool {
+	return slices.EqualFunc(a.Attributes[:], b.Attributes[:], func(x, y codecs.AttributeValue) bool {
+		if x.Key == nil || y.Key == nil {
+			return x.Key == y.Key
+		}
+		return *x.Key == *y.Key
+	})
+}
+
+func sameTimeAndStatus(a, b *codecs.OrderKey) bool {
+	return a.OccurredAt == b.OccurredAt && a.Status == b.Status
+}
