@@ -69,8 +69,7 @@ func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, quer
 	if len(errs) > 0 {
 		return nil, q, invalid(errs...)
 	}
-	if q.maxStaleness >= 0 {
-		a.refresh(r, &q)
+	if a.refresh(r, &q) {
 		snapshot = a.completeCounts()
 	}
 	return snapshot, q, a.rowsProblem(&q)
@@ -147,11 +146,13 @@ func notReached(q query) *problemError {
 	return problemPositionNotReached.with(fmt.Sprintf("position %s was not reached within %s", q.position, q.wait))
 }
 
-// refresh lets a replica whose topics are idle fetch their end offsets, if q needs newer ones.
-func (a *API) refresh(r *http.Request, q *query) {
-	if q.maxStaleness >= 0 && a.options.Refresh != nil {
-		a.options.Refresh(r.Context(), q.maxStaleness)
+// refresh lets the replica catch up with the max_staleness of q. If it returns true, earlier reads may be too old for q.
+func (a *API) refresh(r *http.Request, q *query) (readAgain bool) {
+	if q.maxStaleness < 0 || a.options.Refresh == nil {
+		return false
 	}
+	a.options.Refresh(r.Context(), q.maxStaleness)
+	return true
 }
 
 // staleProblem sets the staleness header. It returns nil unless f exceeds max_staleness.

@@ -37,7 +37,8 @@ type Options struct {
 	Freshness  Freshness
 	History    History // nil: no history
 	Sources    Sources // nil: freshness covers the input only
-	// Refresh is called with the max_staleness of a request, before Freshness and Sources; it may wait for newer end offsets. nil: never.
+	// Refresh is called with the max_staleness of a request, before the views are read. It may wait for newer end offsets
+	// or for the next commit. nil: never.
 	Refresh func(ctx context.Context, maxStaleness time.Duration)
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)

@@ -15,7 +15,7 @@ const (
 	activeAfterChange = 2 * time.Second
 	// activeAfterRequest is longer than the pauses of a client that polls with a small max_staleness.
 	activeAfterRequest = time.Minute
-	// refreshPoll is about the time of a probe. Hundreds of requests may poll at once, for up to a second.
+	// refreshPoll is about the time of a probe. Hundreds of requests may poll at once, for up to two seconds.
 	refreshPoll = 5 * time.Millisecond
 )
 
@@ -29,6 +29,7 @@ type probeSchedule struct {
 
 	mu          sync.Mutex
 	seen        []codecs.Position
+	activeSince time.Time
 	activeUntil time.Time
 	activated   chan struct{} // closed and replaced when the schedule becomes active
 }
@@ -81,15 +82,17 @@ func samePosition(a, b codecs.Position) bool {
 	return a.TopicID == b.TopicID && slices.Equal(a.Next, b.Next)
 }
 
-// activate keeps the schedule active for at least d.
-func (s *probeSchedule) activate(d time.Duration) {
+// activate keeps the schedule active for at least d, and returns when the last idle time ended.
+func (s *probeSchedule) activate(d time.Duration) (since time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.extend(time.Now(), d)
+	return s.activeSince
 }
 
 func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 	if !now.Before(s.activeUntil) {
+		s.activeSince = now
 		close(s.activated)
 		s.activated = make(chan struct{})
 	}
@@ -100,18 +103,19 @@ func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 
 // Refresh prepares the replica for a request that accepts a staleness of at most maxStaleness. Read the views after the call.
 //
-// At low traffic, probes and commits may be an idle interval apart, so a healthy replica can be too stale for the request.
-// Refresh then makes the replica probe at its usual interval for a minute, and waits for the next probe or commit. Refresh
-// does not wait if low traffic cannot explain the staleness.
+// At low traffic, probes are an idle interval apart, and an event may wait for a small commit. So a healthy replica can be too
+// stale for the request. Refresh then makes the replica probe at its usual interval for a minute, and waits for the next
+// probe or commit. Refresh does not wait if low traffic cannot explain the staleness.
 func (r *Replica) Refresh(ctx context.Context, maxStaleness time.Duration) {
 	s := r.Freshness.schedule
-	// An event waits for up to one idle interval, and its proof takes a few probes more.
-	healthy := 3 * s.idleInterval
-	if s.idleInterval <= s.interval || maxStaleness >= healthy {
+	// Each wait takes up to one interval, and the proof of an event takes a few probes more.
+	healthy := 3 * max(s.idleInterval, r.smallCommitInterval)
+	if healthy <= 3*s.interval || maxStaleness >= healthy {
 		return
 	}
-	s.activate(activeAfterRequest)
-	ctx, cancel := context.WithTimeout(ctx, 2*s.idleInterval)
+	// One idle interval after the schedule became active, only a small commit can still explain the staleness.
+	idleEnded := s.activate(activeAfterRequest)
+	ctx, cancel := context.WithTimeout(ctx, max(time.Until(idleEnded.Add(s.idleInterval)), 2*r.smallCommitInterval))
 	defer cancel()
 	// The staleness grows until the response is written. No schedule keeps it below the interval.
 	enough := max(maxStaleness-maxStaleness/10, s.interval)

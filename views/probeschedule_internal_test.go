@@ -14,7 +14,7 @@ import (
 	"deliverystat/codecs"
 )
 
-// idleReplica watches a sourceWorld with an IdleInterval of a second.
+// idleReplica watches a sourceWorld with an IdleInterval and a SmallCommitInterval of a second.
 type idleReplica struct {
 	*sourceWorld
 	replica *Replica
@@ -38,7 +38,7 @@ func (l countedLog) Probe(ctx context.Context) (*Probe, error) {
 func startIdle(t *testing.T) *idleReplica {
 	t.Helper()
 	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
-	r := &idleReplica{sourceWorld: w, replica: &Replica{Counts: &Counts{}}}
+	r := &idleReplica{sourceWorld: w, replica: &Replica{Counts: &Counts{}, smallCommitInterval: time.Second}}
 	r.count(10)
 	r.replica.Freshness = NewFreshness(FreshnessConfig{
 		Log: countedLog{worldInput{w}, &r.probes}, Logger: slog.New(slog.DiscardHandler), Positions: r.replica.positions, IdleInterval: time.Second,
@@ -147,6 +147,23 @@ func TestOnlyTheFirstRequestsWaitForAFailingProbe(t *testing.T) {
 
 		require.Equal(t, 2100*time.Millisecond, time.Since(began))
 		require.Equal(t, 3*time.Second, r.after(0, 10, func() {}).Staleness)
+	})
+}
+
+// That is the case with --commit-interval.
+func TestWithoutSmallCommitsARequestWaitsOnlyAfterAnIdleTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		r.replica.smallCommitInterval = 0
+		r.replica.Refresh(t.Context(), 300*time.Millisecond)
+		require.LessOrEqual(t, r.after(0, 10, func() {}).Staleness, 300*time.Millisecond)
+
+		f := r.after(1500*time.Millisecond, 10, func() { r.ends = []int64{4, 7} })
+		require.Greater(t, f.Staleness, time.Second, "the event is not counted")
+		began := time.Now()
+		r.replica.Refresh(t.Context(), 300*time.Millisecond)
+
+		require.Zero(t, time.Since(began))
 	})
 }
 

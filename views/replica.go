@@ -28,6 +28,8 @@ type Config struct {
 
 	// IdleInterval is as in [FreshnessConfig], for the input and the sources.
 	IdleInterval time.Duration
+	// SmallCommitInterval is that of the processors, for which [Replica.Refresh] may wait.
+	SmallCommitInterval time.Duration
 	// Serving makes a [CountsAlone] probe the input as often as a [Replica] does, so that responses have the same staleness.
 	Serving bool
 	// OmitGroups is as in [CountsFold].
@@ -41,7 +43,8 @@ type Replica struct {
 	Freshness  *Freshness  // relative to the input
 	Sources    *Sources    // relative to the input and the sources
 
-	ready atomic.Bool
+	smallCommitInterval time.Duration
+	ready               atomic.Bool
 }
 
 // New returns the views of the tables on Kafka. They stay empty until Run is called.
@@ -67,6 +70,7 @@ func New(cfg Config) (*Replica, error) {
 		IdleInterval: cfg.IdleInterval,
 	})
 	r.Sources = newSources(&cfg, r.Freshness, counts.Snapshot)
+	r.smallCommitInterval = cfg.SmallCommitInterval
 	return r, nil
 }
 
@@ -169,7 +173,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Replica{Counts: cfg.newCounts(table)}
+	r := &Replica{Counts: cfg.newCounts(table), smallCommitInterval: cfg.SmallCommitInterval}
 	probes := FreshnessConfig{Log: NewKafkaLog(cfg.Client, cfg.Topics.Events), Logger: cfg.Logger, Positions: r.positions}
 	probes.IdleInterval = cfg.IdleInterval
 	switch {

@@ -181,6 +181,7 @@ func (s *Service) newViews() (*views.Replica, error) {
 		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter, Serving: s.o.Has(config.RoleCounts), OmitGroups: true,
 		IdleInterval: s.o.QuietInterval(),
 	}
+	_, cfg.SmallCommitInterval = s.o.CommitIntervals()
 	if s.o.Has(config.RoleAPI) {
 		return views.New(cfg)
 	}
