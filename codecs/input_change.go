@@ -197,7 +197,9 @@ func (f *fields) openRow(c *change) opened {
 		return opened{is: eventList}
 	}
 	var columns envelope
-	columns.scanColumns(f.index, object, f.semantics)
+	if !f.index.LacksMatch(object, isPayloadColumn) { // only an outbox row needs the second pass
+		columns.scanColumns(f.index, object, f.semantics)
+	}
 	switch {
 	case !columns.isOutboxRow(&row):
 		row.useUpdatedAt(c, object)

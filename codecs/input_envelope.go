@@ -56,6 +56,15 @@ func (e *envelope) scanColumns(x *jsonvalue.Index, object gjson.Result, semantic
 	})
 }
 
+// isPayloadColumn reports whether [envelope.scanColumns] may take the column for the payload. The first byte rules out most names.
+func isPayloadColumn(name string) bool {
+	if name == "" {
+		return false
+	}
+	mayBegin := name[0] == 'p' || name[0] == 'P' || isNameSeparator(name[0])
+	return mayBegin && plainName(name) == "payload"
+}
+
 // named returns the field for a member name, or nil.
 func (e *envelope) named(key string) *jsonvalue.Value {
 	switch key {

@@ -43,6 +43,7 @@ func FuzzIndexedDecoding(f *testing.F) {
 		`[` + nestedEvent + `,null]`, `{"all":[{"data":{"id":1}},{"data":"{\"id\":2,\"ok\":true}"}],"kind":"x"}`,
 		`{"shipment":{"id":"a","id":"b"},"shipment":{"id":"c","state":` + quoteJSON(`{"code":"CREATED","changedAt":1796000400}`) + `}}`,
 		`{"type":"changed","data":{"i\u0064":7,"state":10,"at":"2026-11-30 10:00:00","orders":[5,"x",99]}}`,
+		change("c", "null", `{"aggregateid":"D-1","_Pay-Load":{"status":"CREATED","occurred_at":1796000400}}`),
 		`{"table":"t","type":"delete","ts":1773482400,"data":{"id":1,"ok":true,"r":"a\ud83d"}}`,
 	} {
 		f.Add(`{"a":"x"}`, []byte(value))

@@ -217,6 +217,8 @@ func (f *fields) named(key string) *jsonvalue.Value {
 	return f.schedule.named(key)
 }
 
+func isNameSeparator(c byte) bool { return c == '_' || c == '-' || c == ' ' }
+
 // plainName returns the snake_case name of a known field or column in any case and with any
 // separators, or "".
 func plainName(name string) string {
@@ -225,7 +227,7 @@ func plainName(name string) string {
 	for i := range len(name) {
 		c := name[i]
 		switch {
-		case c == '_' || c == '-' || c == ' ':
+		case isNameSeparator(c):
 			continue
 		case n == len(buf):
 			return ""

@@ -23,6 +23,9 @@ const maxDigits = 40
 
 // ParseDecimal parses a JSON number: 4, 4.0, 4e0, 1.798106400123E12.
 func ParseDecimal(s string) (d Decimal, ok bool) {
+	if isPositiveInteger(s) { // as nearly every Unix time is
+		return Decimal{Whole: s}, true
+	}
 	if !IsNumber(s) {
 		return d, false
 	}
@@ -72,8 +75,18 @@ func (d Decimal) digits() (string, bool) {
 	return d.Whole, true
 }
 
+func isPositiveInteger(s string) bool { return s != "" && s[0] != '0' && SkipDigits(s, 0) == len(s) }
+
 // ParseInteger parses a decimal integer that fits in 64 bits.
 func ParseInteger(s string) (int64, bool) {
+	const cannotOverflow = 18 // digits
+	if len(s) <= cannotOverflow && isPositiveInteger(s) {
+		var n int64
+		for i := range len(s) {
+			n = 10*n + int64(s[i]-'0')
+		}
+		return n, true
+	}
 	n, err := strconv.ParseInt(s, 10, 64)
 	return n, err == nil
 }
