@@ -175,6 +175,10 @@ func (d *dayRun) costs(ctx context.Context, rate int, window time.Duration) (cos
 	if err != nil {
 		return cost, err
 	}
+	compiledBefore, err := d.compiling()
+	if err != nil {
+		return cost, err
+	}
 	done, err := d.startMeasuring(d.sut.usage)
 	if err != nil {
 		return cost, err
@@ -186,12 +190,17 @@ func (d *dayRun) costs(ctx context.Context, rate int, window time.Duration) (cos
 	if err != nil {
 		return cost, err
 	}
+	compiled, err := d.compiling()
+	if err != nil {
+		return cost, err
+	}
 	after, err := d.traffic(ctx)
 	if err != nil {
 		return cost, err
 	}
 	seconds := m.Wall.Seconds()
-	cost.cpu, cost.brokerCPU = m.CPU.Seconds()/seconds, m.BrokerCPU.Seconds()/seconds
+	cost.cpu = (m.CPU - compiled.system + compiledBefore.system).Seconds() / seconds
+	cost.brokerCPU = (m.BrokerCPU - compiled.brokers + compiledBefore.brokers).Seconds() / seconds
 	cost.requests = float64(after.requestsSince(before)) / seconds
 	for topic, size := range after.logs {
 		// The topics of earlier runs shrink, because they are being deleted.
@@ -208,6 +217,21 @@ func (d *dayRun) costs(ctx context.Context, rate int, window time.Duration) (cos
 	return cost, err
 }
 
+// compilerCPU is the CPU time of JIT compilers. It is not part of an ordinary day, because a JVM that has run for hours hardly compiles.
+type compilerCPU struct{ system, brokers time.Duration }
+
+func (d *dayRun) compiling() (used compilerCPU, err error) {
+	for id := 1; id <= d.brokers; id++ {
+		broker, err := d.cluster.Process(id).CompilerCPU()
+		if err != nil {
+			return used, err
+		}
+		used.brokers += broker
+	}
+	used.system, err = d.sut.process().CompilerCPU()
+	return used, err
+}
+
 func (d *dayRun) traffic(ctx context.Context) (t traffic, err error) {
 	if t.logs, err = d.logSizes(); err != nil {
 		return t, err
@@ -221,7 +245,7 @@ func (r *results) writeDays(b *strings.Builder) {
 		return
 	}
 	const megabytesPerHour = 3600.0 / 1e6
-	fmt.Fprintf(b, "\n## An ordinary day\n\nOne replica reads company JSON at a steady rate, in windows of %s. CPU is in %% of a core. "+
+	fmt.Fprintf(b, "\n## An ordinary day\n\nOne replica reads company JSON at a steady rate, in windows of %s. CPU is in %% of a core, without JIT compilers. "+
 		"The logs are all topics except the source, internal ones included, before replication and compaction. "+
 		"At 0 events/s, the latency is that of a lone event:\n\n", r.options.dayWindow)
 	b.WriteString("| events/s | | CPU | broker's CPU | RSS MiB | requests/s | logs, MB/h | the source, MB/h | latency p50, ms | p95 |\n")

@@ -53,7 +53,8 @@
 //     requests and the growth of the log segments are measured in one window, in which nothing queries the system. Requests are
 //     the TCP segments with data that ss reports for the connections to the brokers. Then probes are timed as in the part
 //     latency, while the rate stays the same; at 0 events per second, they are over a second apart. The broker's CPU time
-//     includes the benchmark's own producer and consumer. A JVM that has run for hours may need less CPU time than here.
+//     includes the benchmark's own producer and consumer. The time of JIT compiler threads is subtracted, but a JVM that has
+//     run for hours may still need less CPU time than here.
 //   - commits: a replica with --commit-interval=50ms reads three weeks of backdated events, and then single events, each after the
 //     previous one is counted. The growth of its topics, and of Kafka's offset and transaction logs, is divided by their number.
 //   - recovery: a system is killed with kill -9, more events are produced, and it is timed from

@@ -30,13 +30,8 @@ func (p *Process) Usage() (u Usage, err error) {
 	if err != nil {
 		return u, err
 	}
-	// The second field is the command in parentheses and may hold blanks.
-	for _, field := range strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])[11:15] { // utime, stime, cutime, cstime
-		n, err := strconv.Atoi(field)
-		if err != nil {
-			return u, err
-		}
-		u.CPU += time.Duration(n) * clockTick
+	if u.CPU, err = cpuTime(stat, 4); err != nil {
+		return u, err
 	}
 	peak, err := p.line("status", "VmHWM:")
 	if err != nil {
@@ -45,6 +40,40 @@ func (p *Process) Usage() (u Usage, err error) {
 	u.PeakRSS = peak << 10
 	u.Written, err = p.line("io", "write_bytes:")
 	return u, err
+}
+
+// cpuTime adds up the first n of the fields utime, stime, cutime and cstime of a stat file.
+func cpuTime(stat string, n int) (sum time.Duration, err error) {
+	// The second field is the command in parentheses and may hold blanks.
+	for _, field := range strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])[11 : 11+n] {
+		ticks, err := strconv.Atoi(field)
+		if err != nil {
+			return 0, err
+		}
+		sum += time.Duration(ticks) * clockTick
+	}
+	return sum, nil
+}
+
+// CompilerCPU returns the CPU time of the JIT compiler threads of a running JVM. It is 0 for any other program.
+func (p *Process) CompilerCPU() (sum time.Duration, err error) {
+	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", p.PID()))
+	if err != nil {
+		return 0, fmt.Errorf("listing the threads of process %d: %w", p.PID(), err)
+	}
+	for _, thread := range threads {
+		stat, err := p.proc("task/" + thread.Name() + "/stat")
+		// The thread may have ended. Linux cuts the names "C1 CompilerThread0" and "C2 CompilerThread0" after 15 bytes.
+		if err != nil || !strings.Contains(stat, " CompilerThre)") {
+			continue
+		}
+		used, err := cpuTime(stat, 2)
+		if err != nil {
+			return 0, fmt.Errorf("reading a thread of process %d: %w", p.PID(), err)
+		}
+		sum += used
+	}
+	return sum, nil
 }
 
 // RSS returns the current resident set size of a running process, in bytes.

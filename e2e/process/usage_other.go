@@ -19,5 +19,8 @@ func (p *Process) Usage() (Usage, error) {
 	return Usage{}, errors.New("reading the usage of a process: only known on linux")
 }
 
+// CompilerCPU is known on Linux only.
+func (p *Process) CompilerCPU() (time.Duration, error) { return 0, errors.ErrUnsupported }
+
 // RSS is known on Linux only.
 func (p *Process) RSS() (int64, error) { return 0, errors.ErrUnsupported }
