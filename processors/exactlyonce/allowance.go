@@ -2,8 +2,8 @@ package exactlyonce
 
 import "time"
 
-// A transaction has a fixed cost of about six requests and 1 kB of log, in this stage and in each later one. At ten
-// events per second, a commit for each event costs several times as much as the events. So [Config.SmallCommitInterval]
+// A transaction has a fixed cost of about six requests and several log records, in this stage and in each later one.
+// At ten events per second, a commit for each event costs several times as much as the events. So [Config.SmallCommitInterval]
 // limits how often an epoch with few events is committed.
 
 const (
