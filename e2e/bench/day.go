@@ -50,7 +50,7 @@ func (s *stage) ordinaryDays(ctx context.Context, o options, r *results) error {
 	if err != nil || len(systems) == 0 {
 		return err
 	}
-	// The broker's JIT compiler would otherwise be most of its CPU time in the first runs.
+	// The broker would otherwise run code that is not compiled yet in the first runs.
 	if _, err := s.steady(ctx, systems[0], o.rates[0], 3*o.probes); err != nil {
 		return fmt.Errorf("warming up the broker: %w", err)
 	}

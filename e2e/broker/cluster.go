@@ -164,7 +164,7 @@ func (c *Cluster) LogFile(id int) string { return filepath.Join(c.nodes[id-1].di
 // data. It does not wait until the node serves: see WaitReady.
 func (c *Cluster) StartNode(id int) error {
 	n := c.nodes[id-1]
-	argv := append([]string{"java", "-Xms256m", "-Xmx1g", "-XX:+UseG1GC"}, c.jvm...)
+	argv := append([]string{"java", "-Xms256m", "-Xmx1g", "-XX:+UseG1GC", process.KeepCompilerThreads}, c.jvm...)
 	argv = append(argv, "-Dlog4j2.configurationFile="+filepath.Join(n.conf(), "log4j2.properties"),
 		"-Djava.io.tmpdir="+n.dir, // a killed JVM leaves its unpacked libraries there
 		"-cp", c.jars, "kafka.Kafka", n.config())

@@ -20,6 +20,7 @@ import (
 
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/maven"
+	"deliverystat/e2e/process"
 )
 
 //go:embed flinksql kafkastreams pathway
@@ -74,7 +75,7 @@ func (p Peer) Command(j Job) []string {
 func KafkaStreams(ctx context.Context, cache string) (Peer, error) {
 	classes, err := build(ctx, cache, "kafkastreams")
 	return Peer{
-		program: []string{"java", "-Xmx1g", "-cp", classes, "KafkaStreamsPeer"},
+		program: []string{"java", "-Xmx1g", process.KeepCompilerThreads, "-cp", classes, "KafkaStreamsPeer"},
 		settings: []string{
 			"processing.guarantee=exactly_once_v2", "group.instance.id=one", fmt.Sprintf("num.stream.threads=%d", runtime.NumCPU()),
 		},
@@ -102,7 +103,7 @@ func With(setting string, build func(ctx context.Context, cache string) (Peer, e
 func FlinkSQL(miniBatch bool) func(ctx context.Context, cache string) (Peer, error) {
 	return func(ctx context.Context, cache string) (Peer, error) {
 		classes, err := build(ctx, cache, "flinksql")
-		p := Peer{program: []string{"java", "-Xmx2g"}}
+		p := Peer{program: []string{"java", "-Xmx2g", process.KeepCompilerThreads}}
 		// Packages that Flink accesses by reflection.
 		for _, name := range []string{"lang", "lang.reflect", "net", "io", "nio", "text", "time", "util", "util.concurrent"} {
 			p.program = append(p.program, "--add-opens=java.base/java."+name+"=ALL-UNNAMED")

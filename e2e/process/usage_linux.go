@@ -56,6 +56,7 @@ func cpuTime(stat string, n int) (sum time.Duration, err error) {
 }
 
 // CompilerCPU returns the CPU time of the JIT compiler threads of a running JVM. It is 0 for any other program.
+// The JVM needs the flag [KeepCompilerThreads].
 func (p *Process) CompilerCPU() (sum time.Duration, err error) {
 	threads, err := os.ReadDir(fmt.Sprintf("/proc/%d/task", p.PID()))
 	if err != nil {
