@@ -108,12 +108,12 @@ func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 // probe or commit. Refresh does not wait if low traffic cannot explain the staleness.
 func (r *Replica) Refresh(ctx context.Context, maxStaleness time.Duration) {
 	s := r.Freshness.schedule
-	// Each wait takes up to one interval, and the proof of an event takes a few probes more.
-	healthy := 3 * max(s.idleInterval, r.smallCommitInterval)
-	if healthy <= 3*s.interval || maxStaleness >= healthy {
+	// An event waits for up to one idle interval, and its proof takes a few probes more.
+	healthy := 3 * s.idleInterval
+	if s.idleInterval <= s.interval || maxStaleness >= healthy {
 		return
 	}
-	// One idle interval after the schedule became active, only a small commit can still explain the staleness.
+	// Without small commits, the first event after an idle time is normally counted within one idle interval.
 	idleEnded := s.activate(activeAfterRequest)
 	ctx, cancel := context.WithTimeout(ctx, max(time.Until(idleEnded.Add(s.idleInterval)), 2*r.smallCommitInterval))
 	defer cancel()

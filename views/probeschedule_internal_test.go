@@ -136,18 +136,21 @@ func TestASmallMaxStalenessIsMetOnIdleTopics(t *testing.T) {
 }
 
 func TestOnlyTheFirstRequestsWaitForAFailingProbe(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r := startIdle(t)
-		r.after(0, 10, func() { r.err = context.DeadlineExceeded })
-		began := time.Now()
+	for smallCommitInterval, waited := range map[time.Duration]time.Duration{time.Second: 2100 * time.Millisecond, 0: time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			r := startIdle(t)
+			r.replica.smallCommitInterval = smallCommitInterval
+			r.after(0, 10, func() { r.err = context.DeadlineExceeded })
+			began := time.Now()
 
-		r.replica.Refresh(t.Context(), 300*time.Millisecond)
-		r.replica.Refresh(t.Context(), 300*time.Millisecond)
-		r.replica.Refresh(t.Context(), 300*time.Millisecond)
+			r.replica.Refresh(t.Context(), 300*time.Millisecond)
+			r.replica.Refresh(t.Context(), 300*time.Millisecond)
+			r.replica.Refresh(t.Context(), 300*time.Millisecond)
 
-		require.Equal(t, 2100*time.Millisecond, time.Since(began))
-		require.Equal(t, 3*time.Second, r.after(0, 10, func() {}).Staleness)
-	})
+			require.Equal(t, waited, time.Since(began))
+			require.Equal(t, 900*time.Millisecond+waited, r.after(0, 10, func() {}).Staleness)
+		})
+	}
 }
 
 // That is the case with --commit-interval.

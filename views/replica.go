@@ -28,7 +28,7 @@ type Config struct {
 
 	// IdleInterval is as in [FreshnessConfig], for the input and the sources.
 	IdleInterval time.Duration
-	// SmallCommitInterval is that of the processors, for which [Replica.Refresh] may wait.
+	// SmallCommitInterval should be that of the processors, and at most IdleInterval. [Replica.Refresh] waits for such commits.
 	SmallCommitInterval time.Duration
 	// Serving makes a [CountsAlone] probe the input as often as a [Replica] does, so that responses have the same staleness.
 	Serving bool

@@ -1,8 +1,8 @@
 package jsonvalue
 
 import (
-	"encoding/json"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,11 +16,17 @@ func FuzzIntegersAreReadAsByTheStandardLibrary(f *testing.F) {
 		want, err := strconv.ParseInt(text, 10, 64)
 		got, ok := ParseInteger(text)
 		require.Equal(t, err == nil, ok)
-		if !ok {
+		if ok {
+			require.Equal(t, want, got)
+		}
+		if strings.HasPrefix(text, "-") {
 			return
 		}
-		require.Equal(t, want, got)
-		_, ok = ParseDecimal(text)
-		require.Equal(t, json.Valid([]byte(text)), ok)
+		// A negative number takes the general path.
+		negative, isNumber := ParseDecimal("-" + text)
+		positive, ok := ParseDecimal(text)
+		require.Equal(t, isNumber, ok)
+		negative.Negative = false
+		require.Equal(t, negative, positive)
 	})
 }
