@@ -69,11 +69,19 @@ func press(t *testing.T, page *browser.Page, keys string) {
 	require.NoError(t, page.Type(keys))
 }
 
+// inNextFrame is a script that returns the middle of an element as the browser paints it. Between two frames, the board may not
+// have scrolled yet to make up for a new line above the list. It scrolls in a ResizeObserver, and a newer observer runs after it.
+const inNextFrame = `new Promise((resolve) => new ResizeObserver((_, observer) => {
+	observer.disconnect();
+	const b = document.querySelector(%q).getBoundingClientRect();
+	resolve([b.x + b.width / 2, b.y + b.height / 2]);
+}).observe(document.body))`
+
 // middleOf returns the position of an element in the viewport.
 func middleOf(t *testing.T, page *browser.Page, selector string) (x, y float64) {
 	t.Helper()
 	waitValue(t, page, fmt.Sprintf(`document.querySelector(%q)?.checkVisibility()`, selector), "true")
-	at, err := browser.Eval[[]float64](page, fmt.Sprintf(`((b) => [b.x + b.width / 2, b.y + b.height / 2])(document.querySelector(%q).getBoundingClientRect())`, selector))
+	at, err := browser.Eval[[]float64](page, fmt.Sprintf(inNextFrame, selector))
 	require.NoError(t, err)
 	return at[0], at[1]
 }
