@@ -42,7 +42,8 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 	t.Parallel()
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)
 	started, day := time.Now(), ""
-	_, log, stop := clitest.Logged(t, "demo", "--rate=2000", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
+	// The manual has a request with max_staleness, so the demo must keep up with the rate, also with the race detector.
+	_, log, stop := clitest.Logged(t, "demo", "--rate=50", "--audit-interval=1s", "--http-address="+httpAddress, "--admin-address="+admin)
 	clitest.Eventually(t, "a delivery with the number of the manual", func() (string, bool) {
 		var code int
 		var body string

@@ -24,7 +24,13 @@ func TestTheDemoLooksLikeAnEveningThatContinuesItsHistory(t *testing.T) {
 		return response
 	}
 	const counts = "counts?promises=true&stuck=true&durations=true"
-	now := get(counts, func(r gjson.Result) bool { return r.Get("as_of.event_time").Time().After(began) })
+	get(counts, func(r gjson.Result) bool { return r.Get("as_of.event_time").Time().After(began) })
+	// The past is now in the topic, but only one partition needs to have counted it.
+	produced := time.Now()
+	now := get(counts, func(r gjson.Result) bool {
+		staleness := r.Get("as_of.staleness_seconds")
+		return staleness.Type == gjson.Number && staleness.Float() < time.Since(produced).Seconds()
+	})
 
 	require.False(t, now.Get("warnings").Exists(), now.Raw)
 	require.InDelta(t, 600, now.Get("live").Float(), 100)
