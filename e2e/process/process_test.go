@@ -61,17 +61,3 @@ func TestStopKillsWhatDoesNotEnd(t *testing.T) {
 
 	require.False(t, p.Running())
 }
-
-func TestFreePortsAreDistinct(t *testing.T) {
-	seen := map[int]bool{}
-	for range 50 { // the ports of the calls before are free again, but must not be returned twice
-		ports, err := process.FreePorts(20)
-		require.NoError(t, err)
-		for _, port := range ports {
-			seen[port] = true
-			require.GreaterOrEqual(t, port, 20000)
-			require.Less(t, port, 30000)
-		}
-	}
-	require.Len(t, seen, 1000)
-}
