@@ -60,7 +60,12 @@ func Logged(t *testing.T, args ...string) (out, log *Buffer, stop func() Outcome
 		cancel()
 		return Outcome{<-done, stdout.String(), stderr.String()}
 	})
-	t.Cleanup(func() { stop() })
+	t.Cleanup(func() {
+		// A command that has ended early otherwise shows only as a timeout of the test.
+		if got := stop(); t.Failed() {
+			t.Logf("deliverystat %s: exit code %d\n%s", strings.Join(args, " "), got.Code, got.Stderr)
+		}
+	})
 	return &stdout, &stderr, stop
 }
 
