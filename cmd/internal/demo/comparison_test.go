@@ -37,5 +37,5 @@ func TestTheDemoAgreesWithItsDatabase(t *testing.T) {
 	require.WithinRange(t, response.AsOf.ComparedAt, began, time.Now())
 	require.Zero(t, response.AsOf.Comparison.Differences)
 	require.False(t, response.AsOf.Comparison.Overdue)
-	require.Zero(t, stop().Code)
+	require.Empty(t, stop().Stderr)
 }
