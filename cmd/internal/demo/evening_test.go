@@ -15,8 +15,10 @@ func TestTheDemoLooksLikeAnEveningThatContinuesItsHistory(t *testing.T) {
 	testtier.Slow(t)
 	address, began := clitest.FreeAddress(t), time.Now()
 	clitest.Background(t, "demo", "--http-address="+address, "--admin-address="+clitest.FreeAddress(t))
+	var requested time.Time
 	get := func(path string, ready func(gjson.Result) bool) (response gjson.Result) {
 		clitest.Eventually(t, path, func() (string, bool) {
+			requested = time.Now()
 			code, body := clitest.Get(t, "http://"+address+"/v1/"+path)
 			response = gjson.Parse(body)
 			return body, code == 200 && ready(response)
@@ -29,7 +31,7 @@ func TestTheDemoLooksLikeAnEveningThatContinuesItsHistory(t *testing.T) {
 	produced := time.Now()
 	now := get(counts, func(r gjson.Result) bool {
 		staleness := r.Get("as_of.staleness_seconds")
-		return staleness.Type == gjson.Number && staleness.Float() < time.Since(produced).Seconds()
+		return staleness.Type == gjson.Number && staleness.Float() < requested.Sub(produced).Seconds()
 	})
 
 	require.False(t, now.Get("warnings").Exists(), now.Raw)
