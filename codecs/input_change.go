@@ -197,7 +197,7 @@ func (f *fields) openRow(c *change) opened {
 		return opened{is: eventList}
 	}
 	var columns envelope
-	if !f.index.LacksMatch(object, isPayloadColumn) { // only an outbox row needs the second pass
+	if f.index.MayHave(object, isPayloadColumn) { // only an outbox row needs the second pass
 		columns.scanColumns(f.index, object, f.semantics)
 	}
 	switch {

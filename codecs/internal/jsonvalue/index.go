@@ -205,18 +205,18 @@ func (x *Index) Lacks(object gjson.Result, names ...string) bool {
 	return true
 }
 
-// LacksMatch reports whether object is indexed and has no member whose name matches. It does not read the values.
-func (x *Index) LacksMatch(object gjson.Result, matches func(name string) bool) bool {
+// MayHave reports whether a member's name matches, without reading the values. It is true for an object that is not indexed.
+func (x *Index) MayHave(object gjson.Result, matches func(name string) bool) bool {
 	o := x.find(object)
 	if o == nil {
-		return false
+		return true
 	}
 	for i := o.first; i < o.end; i++ {
 		if m := &x.members[i]; m.owner == o.self && matches(o.text[m.key:m.keyEnd]) {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 func (x *Index) find(v gjson.Result) *object {
