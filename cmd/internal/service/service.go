@@ -174,14 +174,18 @@ func (s *Service) readers() (err error) {
 	return nil
 }
 
-// newViews returns the views that the roles need. Processors need the counts for the history and for rollouts.
-func (s *Service) newViews() (*views.Replica, error) {
-	cfg := views.Config{
+func (s *Service) viewsConfig() views.Config {
+	_, small := s.o.CommitIntervals()
+	return views.Config{
 		Client: s.o.Client, Topics: s.topics, Settings: s.settings, Stores: s.stores, Logger: s.log, Dir: s.o.StateDir,
 		Sources: s.o.Names(), StaleAfter: s.o.StaleAfter, Serving: s.o.Has(config.RoleCounts), OmitGroups: true,
-		IdleInterval: s.o.QuietInterval(),
+		IdleInterval: s.o.QuietInterval(), SmallCommitInterval: small,
 	}
-	_, cfg.SmallCommitInterval = s.o.CommitIntervals()
+}
+
+// newViews returns the views that the roles need. Processors need the counts for the history and for rollouts.
+func (s *Service) newViews() (*views.Replica, error) {
+	cfg := s.viewsConfig()
 	if s.o.Has(config.RoleAPI) {
 		return views.New(cfg)
 	}

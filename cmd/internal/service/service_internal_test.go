@@ -3,6 +3,7 @@ package service
 import (
 	"net"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -24,4 +25,13 @@ func TestTheAPIIsUnprotectedOnlyWithoutTokensSignInAndLoopback(t *testing.T) {
 
 		require.Equal(t, test.want, s.unprotected(test.address), name)
 	}
+}
+
+func TestRequestsWaitForSmallCommitsOnlyWithoutAnExplicitCommitInterval(t *testing.T) {
+	var s Service
+	s.o.StaleAfter, s.o.MaxStaleness = time.Minute, time.Hour
+	require.Equal(t, time.Second, s.viewsConfig().SmallCommitInterval)
+
+	s.o.CommitInterval = 50 * time.Millisecond
+	require.Zero(t, s.viewsConfig().SmallCommitInterval)
 }
