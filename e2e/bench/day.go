@@ -199,8 +199,7 @@ func (d *dayRun) costs(ctx context.Context, rate int, window time.Duration) (cos
 		return cost, err
 	}
 	seconds := m.Wall.Seconds()
-	cost.cpu = (m.CPU - compiled.system + compiledBefore.system).Seconds() / seconds
-	cost.brokerCPU = (m.BrokerCPU - compiled.brokers + compiledBefore.brokers).Seconds() / seconds
+	cost.cpu, cost.brokerCPU = sharesOfACore(m, compiledBefore, compiled)
 	cost.requests = float64(after.requestsSince(before)) / seconds
 	for topic, size := range after.logs {
 		// The topics of earlier runs shrink, because they are being deleted.
@@ -219,6 +218,13 @@ func (d *dayRun) costs(ctx context.Context, rate int, window time.Duration) (cos
 
 // compilerCPU is the CPU time of JIT compilers. It is not part of an ordinary day, because a JVM that has run for hours hardly compiles.
 type compilerCPU struct{ system, brokers time.Duration }
+
+// sharesOfACore returns the CPU use in a window, without what the compilers have used between its start and its end.
+func sharesOfACore(window measurement, start, end compilerCPU) (system, brokers float64) {
+	system = (window.CPU - (end.system - start.system)).Seconds() / window.Wall.Seconds()
+	brokers = (window.BrokerCPU - (end.brokers - start.brokers)).Seconds() / window.Wall.Seconds()
+	return system, brokers
+}
 
 func (d *dayRun) compiling() (used compilerCPU, err error) {
 	for id := 1; id <= d.brokers; id++ {

@@ -52,8 +52,8 @@ func runEndings(ctx context.Context, args []string) (err error) {
 	b.profiles, b.profileSeconds, b.baseline = *profiles, 3, replica.Binary(*other)
 	defer func() {
 		err = errors.Join(err, b.uninstall())
-		fmt.Printf("\n%d endings, %d deliveries a day, %s, revision %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
-			b.endings, b.perDay, cpuModel(), revision(), time.Since(b.began).Round(time.Second), &b.report)
+		fmt.Printf("\n%d endings, %d deliveries a day, %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
+			b.endings, b.perDay, cpuModel(), time.Since(b.began).Round(time.Second), &b.report)
 	}()
 	for _, step := range []func(context.Context) error{b.firstBacklogs, b.fill, b.emptyDisk, b.size, b.restarts, b.backlogs, b.failovers} {
 		if err := step(ctx); err != nil {

@@ -37,8 +37,6 @@ func javaVersion() string {
 	return version
 }
 
-func revision() string { return output("git", "describe", "--always", "--dirty") }
-
 func output(argv ...string) string {
 	b, err := exec.Command(argv[0], argv[1:]...).CombinedOutput() //nolint:noctx // ends at once
 	if err != nil {

@@ -62,9 +62,9 @@ func runNotify(ctx context.Context, args []string) (err error) {
 				err = errors.Join(err, r.Kill())
 			}
 		}
-		fmt.Printf("\n%d live deliveries, %d open notifications, %s, revision %s, load average %s before and %s after, in %v:\n\n"+
+		fmt.Printf("\n%d live deliveries, %d open notifications, %s, load average %s before and %s after, in %v:\n\n"+
 			"| | without `--notify` | with it | difference, in pairs |\n|---|---|---|---|\n%s",
-			b.in.live, b.in.open, cpuModel(), revision(), loadBefore, load(), time.Since(began).Round(time.Second), &b.report)
+			b.in.live, b.in.open, cpuModel(), loadBefore, load(), time.Since(began).Round(time.Second), &b.report)
 	}()
 	if err := b.install(ctx); err != nil {
 		return err
