@@ -118,7 +118,7 @@ func parse(args []string) (o options, err error) {
 	list(&o.rates, "rates", []int{5000}, "latency: events per second")
 	count(&o.probes, "probes", 500, "latency: probes of each run, 50 per second")
 	count(&o.backlog, "backlog", 5_000_000, "backlog: events of the longer backlog of the same deliveries")
-	list(&o.rereadEvents, "reread-events", []int{1_000_000, 10_000_000}, "reread: events of the sources")
+	list(&o.rereadEvents, "reread-events", []int{1_000_000, 5_000_000}, "reread: events of the sources")
 	count(&o.live, "live", 200_000, "dimensions: live deliveries")
 	list(&o.stores, "stores", []int{50_000, 200_000}, fmt.Sprintf("dimensions: numbers of stores that are compared with %d regions", regions))
 	flags.DurationVar(&o.trickle, "trickle", 2*scrapeInterval, "dimensions: how long the replicas are measured")
