@@ -95,8 +95,7 @@ func TestOnlyTheChangelogNamesRevisionsOfReleases(t *testing.T) {
 		number, revision := release.number, release.revision
 		require.Contains(t, pages["CHANGELOG.md"], "\n## "+number+"\n")
 		for path, page := range pages {
-			// The benchmark report names the revision that it measured, which may be a release.
-			if path != "CHANGELOG.md" && path != "BENCHMARKS.md" && strings.Contains(page, revision) {
+			if path != "CHANGELOG.md" && strings.Contains(page, revision) {
 				t.Errorf("%s names revision %s instead of release %s", path, revision, number)
 			}
 		}
