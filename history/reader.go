@@ -42,7 +42,7 @@ func (r *Reader) Run(ctx context.Context) error {
 		Apply: func(records []*kafka.Record, next int64) int64 {
 			for _, record := range records {
 				if ctx.Err() != nil { // one fetch can hold weeks, whose compression would delay the shutdown
-					break
+					return next
 				}
 				if err := r.History.Add(record.Timestamp, record.Value); err != nil {
 					r.Logger.Warn("skipping invalid history record", "topic", r.Topic, "offset", record.Offset, "err", err)
