@@ -30,26 +30,26 @@ func FreePorts(n int) ([]int, error) {
 		if len(ports) == n {
 			return ports, nil
 		}
-		if port := firstPort + rand.IntN(lastPort-firstPort); claim(port) && !listening(port) {
+		port := firstPort + rand.IntN(lastPort-firstPort)
+		if err := claim(port); err == nil {
 			ports = append(ports, port)
+		} else if !errors.Is(err, syscall.EADDRINUSE) {
+			return nil, fmt.Errorf("finding free ports: %w", err)
 		}
 	}
 	return nil, errors.New("finding free ports: all of the tried ones are taken")
 }
 
-func claim(port int) bool {
+// claim reserves a port before it probes the port, because a probe blocks a server that is just starting there.
+func claim(port int) error {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port - claimOffset})
 	if err != nil {
-		return false
+		return err
 	}
 	claims.Store(port, socket)
-	return true
-}
-
-func listening(port int) bool {
-	// A child process holds a copy of each descriptor between fork and exec, so a closed listener could still block the port.
-	syscall.ForkLock.RLock()
-	defer syscall.ForkLock.RUnlock()
-	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port)) //nolint:noctx // returns at once
-	return err != nil || l.Close() != nil
+	probe, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+	if err != nil {
+		return err
+	}
+	return probe.Close()
 }

@@ -21,14 +21,14 @@ func TestCompilerCPUIsThatOfThreadsWithTheNameOfACompiler(t *testing.T) {
 		t.Cleanup(func() { require.NoError(t, p.Kill()) })
 		require.Eventually(t, func() bool {
 			used, err := p.Usage()
-			return err == nil && used.CPU >= 50*time.Millisecond
+			return err == nil && used.CPU >= 100*time.Millisecond
 		}, time.Minute, time.Millisecond)
 		return p
 	}
 
 	compiled, err := busy("C2 CompilerThread0").CompilerCPU()
 	require.NoError(t, err)
-	require.GreaterOrEqual(t, compiled, 50*time.Millisecond)
+	require.GreaterOrEqual(t, compiled, 50*time.Millisecond) // Linux rounds the times of a thread separately
 
 	compiled, err = busy("GC Thread#0").CompilerCPU()
 	require.NoError(t, err)

@@ -37,5 +37,7 @@ func TestTheDemoAgreesWithItsDatabase(t *testing.T) {
 	require.WithinRange(t, response.AsOf.ComparedAt, began, time.Now())
 	require.Zero(t, response.AsOf.Comparison.Differences)
 	require.False(t, response.AsOf.Comparison.Overdue)
-	require.Empty(t, stop().Stderr)
+	got := stop()
+	require.Zero(t, got.Code)
+	require.Empty(t, got.Stderr)
 }
