@@ -10,7 +10,7 @@
 // change status several times and end in several ways; a quarter are still live at the end. As in real input, far
 // more deliveries are live than an epoch or a cache holds events. Some events are duplicated or out of order.
 //
-// The headline run is a deployment's ordinary day: nested company JSON of about 1 KB over six days of event time, in a
+// The headline run is an ordinary deployment's backlog: nested company JSON of about 1 KB over six days of event time, in a
 // source that is keyed by order. IDs are UUIDs, every event has a promise, and the region is a dimension. An old
 // tombstone at the start of the input makes the installation older than a day, so it evicts about half of the
 // deliveries and writes their endings, which is checked. Its counts must equal those of the reference model, with the
