@@ -12,6 +12,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+	"deliverystat/processors/tablestore"
 )
 
 // idleReplica watches a sourceWorld with an IdleInterval and a SmallCommitInterval of a second.
@@ -37,8 +40,15 @@ func (l countedLog) Probe(ctx context.Context) (*Probe, error) {
 // startIdle returns when 10 records were counted a minute and 900 ms ago.
 func startIdle(t *testing.T) *idleReplica {
 	t.Helper()
+	return startIdleFrom(t, &Replica{smallCommitInterval: time.Second})
+}
+
+// startIdleFrom is like startIdle. It keeps the settings of a replica, and replaces its connections to Kafka.
+func startIdleFrom(t *testing.T, replica *Replica) *idleReplica {
+	t.Helper()
+	replica.Counts, replica.Deliveries = &Counts{}, nil
 	w := &sourceWorld{ends: []int64{4, 6}, committed: []int64{4, 6}, stable: 10, high: 10}
-	r := &idleReplica{sourceWorld: w, replica: &Replica{Counts: &Counts{}, smallCommitInterval: time.Second}}
+	r := &idleReplica{sourceWorld: w, replica: replica}
 	r.count(10)
 	r.replica.Freshness = NewFreshness(FreshnessConfig{
 		Log: countedLog{worldInput{w}, &r.probes}, Logger: slog.New(slog.DiscardHandler), Positions: r.replica.positions, IdleInterval: time.Second,
@@ -137,20 +147,39 @@ func TestASmallMaxStalenessIsMetOnIdleTopics(t *testing.T) {
 
 func TestOnlyTheFirstRequestsWaitForAFailingProbe(t *testing.T) {
 	for smallCommitInterval, waited := range map[time.Duration]time.Duration{time.Second: 2100 * time.Millisecond, 0: time.Second} {
-		synctest.Test(t, func(t *testing.T) {
-			r := startIdle(t)
-			r.replica.smallCommitInterval = smallCommitInterval
-			r.after(0, 10, func() { r.err = context.DeadlineExceeded })
-			began := time.Now()
+		for constructor, replica := range constructedReplicas(t, smallCommitInterval) {
+			synctest.Test(t, func(t *testing.T) {
+				r := startIdleFrom(t, replica)
+				r.after(0, 10, func() { r.err = context.DeadlineExceeded })
+				began := time.Now()
 
-			r.replica.Refresh(t.Context(), 300*time.Millisecond)
-			r.replica.Refresh(t.Context(), 300*time.Millisecond)
-			r.replica.Refresh(t.Context(), 300*time.Millisecond)
+				r.replica.Refresh(t.Context(), 300*time.Millisecond)
+				r.replica.Refresh(t.Context(), 300*time.Millisecond)
+				r.replica.Refresh(t.Context(), 300*time.Millisecond)
 
-			require.Equal(t, waited, time.Since(began))
-			require.Equal(t, 900*time.Millisecond+waited, r.after(0, 10, func() {}).Staleness)
-		})
+				require.Equal(t, waited, time.Since(began), constructor)
+				require.Equal(t, 900*time.Millisecond+waited, r.after(0, 10, func() {}).Staleness, constructor)
+			})
+		}
 	}
+}
+
+// constructedReplicas returns a replica of each constructor that takes a Config, by name. None has connected.
+func constructedReplicas(t *testing.T, smallCommitInterval time.Duration) map[string]*Replica {
+	t.Helper()
+	logger := slog.New(slog.DiscardHandler)
+	stores := tablestore.NewStores(t.TempDir(), time.Minute, logger)
+	t.Cleanup(func() { require.NoError(t, stores.Close()) })
+	cfg := Config{
+		Client: kafka.ClientConfig{Brokers: []string{"127.0.0.1:1"}}, Topics: processors.NewTopics("", "input"),
+		Settings: processors.DefaultSettings(), Stores: stores, Logger: logger,
+		SmallCommitInterval: smallCommitInterval,
+	}
+	whole, err := New(cfg)
+	require.NoError(t, err)
+	alone, err := NewCountsAlone(cfg)
+	require.NoError(t, err)
+	return map[string]*Replica{"New": whole, "NewCountsAlone": (*Replica)(alone)}
 }
 
 // That is the case with --commit-interval.
