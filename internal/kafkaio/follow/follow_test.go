@@ -93,3 +93,35 @@ func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
 	produce("c")
 	await("c")
 }
+
+// Apply may skip the rest of a fetch at shutdown, so the consumer must not be told that it has every record.
+func TestAConsumerThatIsStoppedInApplyHasNotCaughtUp(t *testing.T) {
+	const name = "followed"
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.DefaultProduceTopic(name))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	require.NoError(t, client.ProduceSync(t.Context(), kgo.StringRecord("a")).FirstErr())
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	var applied, caughtUp bool
+	topic := follow.Topic{
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Name: name,
+		Resume: func(string) int64 { return 0 },
+		Apply: func(_ []*kafka.Record, next int64) int64 {
+			applied = true
+			cancel()
+			return next
+		},
+		CaughtUp: func(sarama.Client) { caughtUp = true },
+		Failed:   func(error) time.Duration { return time.Millisecond },
+	}
+
+	topic.Run(ctx)
+
+	require.True(t, applied)
+	require.False(t, caughtUp)
+}
