@@ -154,7 +154,7 @@ func (n *notifying) awaitWriter(what string, ok func(clock time.Time) bool) (wri
 	return writer
 }
 
-// awaitClock waits until the log has all records of a round that was judged at a time or later.
+// awaitClock waits until the log has all records of a round that was judged at a time or later. Backdated records may follow.
 func (n *notifying) awaitClock(at time.Time) (writer *replica.Replica) {
 	n.t.Helper()
 	writer = n.awaitWriter("the clock is at "+at.String(), func(clock time.Time) bool { return !clock.Before(at) })
@@ -170,9 +170,11 @@ func (n *notifying) awaitClock(at time.Time) (writer *replica.Replica) {
 	return writer
 }
 
-// awaitRound waits for a round that is judged at the present or later. It needs traffic, or a feed that is not awaited.
+// awaitRound waits until the log has all records that are due at present. It needs traffic, or a feed that is not awaited.
 func (n *notifying) awaitRound() {
 	n.t.Helper()
+	n.awaitClock(time.Now())
+	// A backdated condition is raised only once the table has all that Kafka had in the round that first saw the condition.
 	n.awaitClock(time.Now())
 }
 
