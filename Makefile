@@ -89,7 +89,7 @@ test-race: ## The tests of the concurrent packages, with the race detector
 
 .PHONY: test-race-sequential
 test-race-sequential: ## The tests of cmd and of the mostly sequential packages, with the race detector
-	go test -race -short -shuffle=on -p 3 -timeout 60m -tags slow $(SEQUENTIAL)
+	go test -race -short -shuffle=on -timeout 60m -tags slow $(SEQUENTIAL)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
