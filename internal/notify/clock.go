@@ -32,6 +32,16 @@ func (s *State) advance(f *Facts) {
 	}
 }
 
+// NextClock estimates where the clock will stand once the newest observation counts, if the table stays as stale as it is.
+// It returns the zero time if the clock stands still.
+func (s *State) NextClock() time.Time {
+	if len(s.observed) == 0 || s.readUntil.IsZero() {
+		return time.Time{}
+	}
+	staleness := s.now.Sub(s.readUntil)
+	return s.observed[len(s.observed)-1].completeUntil.Add(-s.delay - staleness)
+}
+
 // later returns the later time in UTC. That drops the monotonic reading, which a stored time lacks.
 func later(a, b time.Time) time.Time {
 	if a.UTC().After(b) {

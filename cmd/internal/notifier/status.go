@@ -40,8 +40,10 @@ const notableLag = 5 * time.Minute
 func (w *Writer) completed(state *notify.State, r *Replica) {
 	open, before := state.Open(), w.status.Load()
 	s := &status{judged: cmp.Or(state.Clock(), before.judged), open: open[:], pause: state.Paused()}
+	recent := func(clock time.Time) bool { return r.Now.Sub(clock) <= w.cfg.Delay+notableLag }
 	switch {
-	case s.pause.Cause != "", r.Now.Sub(s.judged) <= w.cfg.Delay+notableLag:
+	case s.pause.Cause != "", recent(s.judged):
+	case recent(state.NextClock()): // the cause has ended, and the clock follows by itself
 	case r.Awaited.Cause != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
 		s.pause = r.Awaited
 	default:

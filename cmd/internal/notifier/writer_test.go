@@ -108,6 +108,7 @@ type replica struct {
 	registry     *prometheus.Registry
 	owner        atomic.Bool
 	behind       atomic.Bool // it has not read the input up to now
+	silent       atomic.Bool // the source orders stopped five hours ago, and is awaited
 	rulesVersion atomic.Int64
 	observed     atomic.Int64
 	frozen       sync.Mutex // held by a test to stop the writer between two rounds
@@ -143,8 +144,12 @@ func (r *replica) observe() (*notifier.Replica, error) {
 	if r.behind.Load() {
 		read = now.Add(-time.Hour)
 	}
-	return &notifier.Replica{InputReadUntil: read, Facts: notify.Facts{
-		Now: now, ReadUntil: read, CompleteUntil: read, Table: rows, RulesVersion: r.rulesVersion.Load(),
+	complete, awaited := read, notify.Pause{}
+	if r.silent.Load() {
+		complete, awaited = now.Add(-5*time.Hour), notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
+	}
+	return &notifier.Replica{InputReadUntil: read, Awaited: awaited, Facts: notify.Facts{
+		Now: now, ReadUntil: read, CompleteUntil: complete, Table: rows, RulesVersion: r.rulesVersion.Load(),
 		Limits: &codecs.Limits{Status: map[codecs.Status]time.Duration{0: time.Minute}},
 	}}, nil
 }
@@ -261,6 +266,25 @@ func TestNotificationsAreOffUntilTheirTopicsAreUsable(t *testing.T) {
 	require.NoError(t, err)
 	c.expect("D-1 raised")
 	r.awaitProblem(t, "")
+}
+
+// After an acknowledgment, the clock needs --notify-delay to follow. Meanwhile, the processors are not to blame.
+func TestABacklogIsTheCauseOfAPauseOnlyIfTheProcessorsAreBehind(t *testing.T) {
+	c := newCluster(t).withTopics()
+	r := c.replica("one")
+	r.silent.Store(true)
+	r.owner.Store(true)
+	r.awaitProblem(t, notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}.String())
+
+	r.silent.Store(false)
+	r.awaitRounds(t)
+	require.Empty(t, r.Problem())
+	require.NotContains(t, r.metrics(t), "deliverystat_notifications_paused backlog")
+
+	r.behind.Store(true)
+	r.awaitRounds(t)
+	require.Contains(t, r.Problem(), "check the lag of the processors")
+	require.Equal(t, 1, r.metrics(t)["deliverystat_notifications_paused backlog"])
 }
 
 func TestTheOpenNotificationsSurviveATakeover(t *testing.T) {
