@@ -175,6 +175,7 @@ func (n *notifying) awaitRound() {
 	n.t.Helper()
 	n.awaitClock(time.Now())
 	// A backdated condition is raised only once the table has all that Kafka had in the round that first saw the condition.
+	// So a second round has to pass.
 	n.awaitClock(time.Now())
 }
 

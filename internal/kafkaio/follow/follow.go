@@ -28,8 +28,8 @@ type Topic struct {
 	Resume func(topicID string) int64
 	// Apply receives the records before next and returns the offset to continue at: next or greater.
 	Apply func(records []*kafka.Record, next int64) int64
-	// CaughtUp is called after each fetch that found nothing new. It is not called once the context
-	// has ended, so Apply may skip records from then on.
+	// CaughtUp is called after each fetch that found nothing new. It is not called after an Apply
+	// during which the context has ended, so that Apply may skip the remaining records.
 	CaughtUp func(sarama.Client)
 	// Failed receives the error that ended a connection and returns the delay before the next one.
 	Failed func(error) time.Duration
