@@ -887,7 +887,7 @@ tests:
               summary: Notifications of shop/unwritten are behind
               description: No replica writes them, so consumers do not learn of newly stuck or overdue deliveries.
               runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
-  - name: 'DeliverystatNotificationsBehind names the cause of a pause, and is quiet during an interruption that ends by itself'
+  - name: 'DeliverystatNotificationsBehind names the cause of a pause, and is quiet during a pause that ends by itself'
     interval: 1m
     input_series:
       - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="edited",instance="a"}', values: '60x40'}
@@ -897,6 +897,9 @@ tests:
       - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="first-night",instance="a"}', values: '60x40'}
       - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="first-night",instance="a"}', values: '60+60x40'}
       - {series: 'deliverystat_notifications_paused{namespace="shop",job="first-night",instance="a",cause="source_interrupted"}', values: '0x4 1x35'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="acknowledged",instance="a"}', values: '7200x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="acknowledged",instance="a"}', values: '25200+60x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="acknowledged",instance="a",cause="catching_up"}', values: '1x40'}
     alert_rule_test:
       - alertname: DeliverystatNotificationsBehind
         eval_time: 32m

@@ -32,8 +32,8 @@ func (s *State) advance(f *Facts) {
 	}
 }
 
-// NextClock estimates where the clock will stand once the newest observation counts, if the table stays as stale as it is.
-// It returns the zero time if the clock stands still.
+// NextClock estimates where the clock would be now if no observation had to wait for the delay.
+// It returns the zero time if no observation is pending, or if the staleness is unknown.
 func (s *State) NextClock() time.Time {
 	if len(s.observed) == 0 || s.readUntil.IsZero() {
 		return time.Time{}

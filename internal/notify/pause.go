@@ -16,12 +16,13 @@ const (
 	SourceBehind      Cause = "source_behind"      // a source that is usually busy now has stopped, or is sending a backlog
 	SourceInterrupted Cause = "source_interrupted" // a source was busy and has stopped, which its past neither explains nor rules out
 	Backlog           Cause = "backlog"            // the processors or the views are behind
+	CatchingUp        Cause = "catching_up"        // another cause has ended, and a producer's backlog gets the delay to arrive
 	Failure           Cause = "failure"            // the writer cannot run rounds
 )
 
 // Causes returns all causes.
 func Causes() []Cause {
-	return []Cause{ProfileChanged, NewSource, SourceBehind, SourceInterrupted, Backlog, Failure}
+	return []Cause{ProfileChanged, NewSource, SourceBehind, SourceInterrupted, Backlog, CatchingUp, Failure}
 }
 
 // MaxCorrection is how long nothing is raised from rows that are about to be corrected. After that, notifications that are
@@ -47,6 +48,8 @@ func (p Pause) String() string {
 		return fmt.Sprintf("notifications wait for topic %s, whose events are older than usual: check its producer; %s%[1]s", p.Topic, acknowledge)
 	case SourceInterrupted:
 		return fmt.Sprintf("notifications wait for up to four hours for topic %s, which was busy and has stopped: check its producer; %s%[1]s", p.Topic, acknowledge)
+	case CatchingUp:
+		return "notifications resume within --notify-delay, in case a producer still sends a backlog: no action is needed"
 	case Backlog, Failure:
 	}
 	if p.Topic == "" {

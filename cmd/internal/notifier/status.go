@@ -43,7 +43,8 @@ func (w *Writer) completed(state *notify.State, r *Replica) {
 	recent := func(clock time.Time) bool { return r.Now.Sub(clock) <= w.cfg.Delay+notableLag }
 	switch {
 	case s.pause.Cause != "", recent(s.judged):
-	case recent(state.NextClock()): // the cause has ended, and the clock follows by itself
+	case recent(state.NextClock()):
+		s.pause.Cause = notify.CatchingUp
 	case r.Awaited.Cause != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
 		s.pause = r.Awaited
 	default:

@@ -108,11 +108,12 @@ type replica struct {
 	registry     *prometheus.Registry
 	owner        atomic.Bool
 	behind       atomic.Bool // it has not read the input up to now
-	silent       atomic.Bool // the source orders stopped five hours ago, and is awaited
 	rulesVersion atomic.Int64
 	observed     atomic.Int64
 	frozen       sync.Mutex // held by a test to stop the writer between two rounds
 	stuck        sync.Map   // by delivery ID
+
+	alter atomic.Pointer[func(*notifier.Replica)] // changes each observation; may be nil
 }
 
 func (c *cluster) replica(name string, stuck ...string) *replica {
@@ -144,14 +145,14 @@ func (r *replica) observe() (*notifier.Replica, error) {
 	if r.behind.Load() {
 		read = now.Add(-time.Hour)
 	}
-	complete, awaited := read, notify.Pause{}
-	if r.silent.Load() {
-		complete, awaited = now.Add(-5*time.Hour), notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
-	}
-	return &notifier.Replica{InputReadUntil: read, Awaited: awaited, Facts: notify.Facts{
-		Now: now, ReadUntil: read, CompleteUntil: complete, Table: rows, RulesVersion: r.rulesVersion.Load(),
+	observed := &notifier.Replica{InputReadUntil: read, Facts: notify.Facts{
+		Now: now, ReadUntil: read, CompleteUntil: read, Table: rows, RulesVersion: r.rulesVersion.Load(),
 		Limits: &codecs.Limits{Status: map[codecs.Status]time.Duration{0: time.Minute}},
-	}}, nil
+	}}
+	if alter := r.alter.Load(); alter != nil {
+		(*alter)(observed)
+	}
+	return observed, nil
 }
 
 // awaitRounds returns when a whole round has begun and ended since the call.
@@ -268,23 +269,37 @@ func TestNotificationsAreOffUntilTheirTopicsAreUsable(t *testing.T) {
 	r.awaitProblem(t, "")
 }
 
-// After an acknowledgment, the clock needs --notify-delay to follow. Meanwhile, the processors are not to blame.
-func TestABacklogIsTheCauseOfAPauseOnlyIfTheProcessorsAreBehind(t *testing.T) {
-	c := newCluster(t).withTopics()
-	r := c.replica("one")
-	r.silent.Store(true)
-	r.owner.Store(true)
-	r.awaitProblem(t, notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}.String())
+// The clock needs --notify-delay to catch up after a silence, so it stays five hours behind throughout.
+func TestThePauseAfterASilenceNamesItsCause(t *testing.T) {
+	r := newCluster(t).withTopics().replica("one")
+	requireCause := func(cause string, alter func(*notifier.Replica)) {
+		t.Helper()
+		r.alter.Store(&alter)
+		r.owner.Store(true)
+		r.awaitRounds(t)
+		got := r.metrics(t)
+		require.Equal(t, 1, got["deliverystat_notifications_paused "+cause], "%v", got)
+		require.GreaterOrEqual(t, got["deliverystat_notification_lag_seconds"], 5*3600)
+	}
+	staleBy := func(staleness time.Duration) func(*notifier.Replica) {
+		return func(o *notifier.Replica) {
+			o.ReadSources = []string{"orders"}
+			o.ReadUntil, o.CompleteUntil = o.Now.Add(-staleness), o.Now.Add(-staleness)
+		}
+	}
 
-	r.silent.Store(false)
-	r.awaitRounds(t)
-	require.Empty(t, r.Problem())
-	require.NotContains(t, r.metrics(t), "deliverystat_notifications_paused backlog")
+	requireCause("source_behind", func(o *notifier.Replica) {
+		o.CompleteUntil, o.Awaited = o.Now.Add(-5*time.Hour), notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
+	})
+	requireCause("catching_up", staleBy(0))
+	require.Equal(t, "notifications resume within --notify-delay, in case a producer still sends a backlog: no action is needed", r.Problem())
 
-	r.behind.Store(true)
-	r.awaitRounds(t)
-	require.Contains(t, r.Problem(), "check the lag of the processors")
-	require.Equal(t, 1, r.metrics(t)["deliverystat_notifications_paused backlog"])
+	// The clock is behind by twice the staleness, and five minutes make a pause.
+	requireCause("catching_up", staleBy(2*time.Minute))
+	requireCause("backlog", staleBy(3*time.Minute))
+
+	requireCause("catching_up", staleBy(0))
+	requireCause("backlog", func(o *notifier.Replica) { o.UnreadSources = []string{"orders"} })
 }
 
 func TestTheOpenNotificationsSurviveATakeover(t *testing.T) {
