@@ -23,7 +23,7 @@ CONCURRENT := ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./
 	$(addprefix ./cmd/internal/,config/oauth corrections notifier service simulate) \
 	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
 
-# Packages whose tests are mostly sequential, and cmd, which takes ten minutes with the race detector.
+# Packages whose tests are mostly sequential, and cmd, which is too slow for CI with the race detector.
 SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/... ./desk/... ./internal/... ./processors/... ./e2e/bench))
 
 # Packages below e2e that need a real Kafka.
