@@ -127,6 +127,10 @@ func (r *run) keepsLostReading(d *delivery, x *decision) bool {
 		if i < 0 || slices.ContainsFunc(d.old, streamEventAt(t)) {
 			return false
 		}
+		// d.old also lacks the events that a rejected replacement retracts. This run retracts them again, so they do not stay.
+		if x.Retracts(t) {
+			return false
+		}
 		e := &d.fresh[i]
 		return e.origin.topic != input && (r.changes.concern(e.origin.topic) || r.changes.concern(input))
 	})

@@ -31,43 +31,54 @@ import (
 // The counted deliveries must be exact, or a warning must stay. In either case, what Kafka has lost must keep its old reading.
 // No producer changes, so no guard may refuse a run.
 func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T) {
-	testtier.Check(t, func(rt *rapid.T) {
-		w := newWorld(t, rt, rapid.Uint64().Draw(rt, "seed"))
-		w.arrive(len(w.pending) * 7 / 10)
-		w.expire()
-		for range 1 + w.IntN(3) {
-			w.change()
-			w.arrive(w.IntN(20))
-			switch w.IntN(5) {
-			case 0: // the user changes it again first
-			case 1:
-				w.finish(w.begin(), killed)
-			case 2:
-				w.finish(w.begin(), rejected)
-			case 3:
-				first, second := w.begin(), w.begin()
-				w.finish(first, completed)
-				w.finish(second, completed)
-			default:
-				w.finish(w.begin(), completed)
-			}
-		}
+	testtier.Check(t, func(rt *rapid.T) { checkChanges(t, rt, rapid.Uint64().Draw(rt, "seed")) })
+}
 
-		position := len(w.input)
-		w.finish(w.begin(), completed)
+// With this seed, release 0.4.0 rejects a replacement for another time zone, and then the zone is changed back.
+// The row still has the times that the replacement retracts, although the input has lost nothing.
+func TestARejectedReplacementLeavesNoDoubt(t *testing.T) {
+	once := rapid.MakeFuzz(func(rt *rapid.T) { checkChanges(t, rt, 0x1c011) })
+	once(t, nil)
+}
 
-		w.requireFresh()
-		w.requireExactOrWarned()
-		for _, m := range w.begin().batch.Pending {
-			id := fmt.Sprintf("%s", m.Key)
-			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
-			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
-				w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
-			}
+// checkChanges changes the settings up to three times, with runs that may fail, and checks the table after a complete run.
+func checkChanges(t *testing.T, rt *rapid.T, seed uint64) {
+	t.Helper()
+	w := newWorld(t, rt, seed)
+	w.arrive(len(w.pending) * 7 / 10)
+	w.expire()
+	for range 1 + w.IntN(3) {
+		w.change()
+		w.arrive(w.IntN(20))
+		switch w.IntN(5) {
+		case 0: // the user changes it again first
+		case 1:
+			w.finish(w.begin(), killed)
+		case 2:
+			w.finish(w.begin(), rejected)
+		case 3:
+			first, second := w.begin(), w.begin()
+			w.finish(first, completed)
+			w.finish(second, completed)
+		default:
+			w.finish(w.begin(), completed)
 		}
-		w.arrive(len(w.pending))
-		w.requireFresh()
-	})
+	}
+
+	position := len(w.input)
+	w.finish(w.begin(), completed)
+
+	w.requireFresh()
+	w.requireExactOrWarned()
+	for _, m := range w.begin().batch.Pending {
+		id := fmt.Sprintf("%s", m.Key)
+		// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
+		if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
+			w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
+		}
+	}
+	w.arrive(len(w.pending))
+	w.requireFresh()
 }
 
 // choices are the settings that a user may get wrong.
