@@ -51,7 +51,7 @@ func TestAttentionFindsTheMostRecentlyStuckAmongMany(t *testing.T) {
 		}
 
 		order := []codecs.ListOrder{attention.ByUrgency, attention.ByPriority}[seed%2]
-		q := &codecs.LiveQuery{Promise: attention.Any, Order: order, Stuck: limits, Now: now, Limit: 1 + int(seed)}
+		q := &codecs.LiveQuery{Promise: attention.Any, Order: order, Stuck: limits, Now: now, Limit: 1 + int(seed%12)}
 		for more := true; more; more = q.After != nil {
 			page, ready := indexed(m.deliveries).List(t.Context(), q)
 			require.True(t, ready)
