@@ -32,9 +32,9 @@ func (s *State) advance(f *Facts) {
 	}
 }
 
-// NextClock estimates where the clock would be now if no observation had to wait for the delay.
+// EstimatedClock returns where the clock would be now if no observation had to wait for the delay.
 // It returns the zero time if no observation is pending, or if the staleness is unknown.
-func (s *State) NextClock() time.Time {
+func (s *State) EstimatedClock() time.Time {
 	if len(s.observed) == 0 || s.readUntil.IsZero() {
 		return time.Time{}
 	}

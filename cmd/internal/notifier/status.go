@@ -43,7 +43,7 @@ func (w *Writer) completed(state *notify.State, r *Replica) {
 	recent := func(clock time.Time) bool { return r.Now.Sub(clock) <= w.cfg.Delay+notableLag }
 	switch {
 	case s.pause.Cause != "", recent(s.judged):
-	case recent(state.NextClock()):
+	case recent(state.EstimatedClock()):
 		s.pause.Cause = notify.CatchingUp
 	case r.Awaited.Cause != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
 		s.pause = r.Awaited
