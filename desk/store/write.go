@@ -140,10 +140,7 @@ func (t *Topic) checkCleanupPolicy(client sarama.Client) error {
 var errConcurrentWrite = errors.New("the topic was modified concurrently")
 
 // write writes records that were decided on state.
-func (c *change) write(ctx context.Context, producer *syncproducer.Producer, state *desk.State, records []desk.Record) (*desk.State, error) {
-	if err := producer.BeginTxn(); err != nil {
-		return nil, fmt.Errorf("beginning a transaction: %w", err)
-	}
+func (c *change) write(ctx context.Context, producer *syncproducer.Transactional, state *desk.State, records []desk.Record) (*desk.State, error) {
 	messages := make([]*sarama.ProducerMessage, len(records))
 	for i, r := range records {
 		messages[i] = &sarama.ProducerMessage{Topic: c.topic.Name, Key: sarama.StringEncoder(r.Key)}
@@ -151,13 +148,12 @@ func (c *change) write(ctx context.Context, producer *syncproducer.Producer, sta
 			messages[i].Value = sarama.ByteEncoder(r.Value)
 		}
 	}
-	if _, err := producer.Send(messages); err != nil {
-		return nil, errors.Join(fmt.Errorf("writing to %s: %w", c.topic.Name, err), producer.AbortTxn())
+	if err := producer.Write(ctx, messages); err != nil {
+		return nil, errors.Join(fmt.Errorf("writing to %s: %w", c.topic.Name, err), producer.Abort(ctx))
 	}
-	first, last := messages[0].Offset, messages[0].Offset
+	first, last := messages[0].Offset, messages[len(messages)-1].Offset
 	for i, m := range messages {
 		records[i].Offset = m.Offset
-		first, last = min(first, m.Offset), max(last, m.Offset)
 	}
 	// A broker that has just become the leader may not have known the end yet.
 	between, found, err := c.topic.read(ctx, producer.Client, state, first)
@@ -165,13 +161,13 @@ func (c *change) write(ctx context.Context, producer *syncproducer.Producer, sta
 		err = errConcurrentWrite
 	}
 	if err != nil {
-		return nil, errors.Join(err, producer.AbortTxn())
+		return nil, errors.Join(err, producer.Abort(ctx))
 	}
 	if !c.phase.CompareAndSwap(deciding, committing) { // the caller has timed out
-		return nil, errors.Join(ctx.Err(), producer.AbortTxn())
+		return nil, errors.Join(ctx.Err(), producer.Abort(ctx))
 	}
 	c.written = records
-	if err := producer.CommitTxn(); err != nil {
+	if err := producer.Commit(ctx); err != nil {
 		return nil, fmt.Errorf("committing to %s: %w", c.topic.Name, err)
 	}
 	return between.Apply(records, last+1)

@@ -21,7 +21,7 @@ import (
 
 // topicLog writes the notifications and the open ones in transactions.
 type topicLog struct {
-	*syncproducer.Producer
+	*syncproducer.Transactional
 
 	topics processors.Topics
 
@@ -40,7 +40,7 @@ func fence(ctx context.Context, client kafka.ClientConfig, topics processors.Top
 	if err != nil {
 		return nil, err
 	}
-	return &topicLog{Producer: producer, topics: topics}, nil
+	return &topicLog{Transactional: producer, topics: topics}, nil
 }
 
 // check returns an error if the topics are unusable, which would otherwise show only when the first notification is due, or at a failover.
@@ -83,7 +83,7 @@ func (l *topicLog) caughtUp(ctx context.Context, r *Replica, fenced time.Time) (
 // restore reads the open notifications. It first commits a record of its own and reads up to that, because a broker
 // that has just become the leader may report an earlier end.
 func (l *topicLog) restore(ctx context.Context, instance string, state *notify.State) error {
-	end, err := l.commit(&notify.Batch{Open: []notify.Record{{Key: "writer", Value: instance}}})
+	end, err := l.commit(ctx, &notify.Batch{Open: []notify.Record{{Key: "writer", Value: instance}}})
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (l *topicLog) restore(ctx context.Context, instance string, state *notify.S
 }
 
 // commit writes a batch, and returns the offset of its last record in the topic of open notifications.
-func (l *topicLog) commit(batch *notify.Batch) (offset int64, err error) {
+func (l *topicLog) commit(ctx context.Context, batch *notify.Batch) (offset int64, err error) {
 	var messages []*sarama.ProducerMessage
 	add := func(topic, key string, value any) {
 		m := &sarama.ProducerMessage{Topic: topic, Key: sarama.StringEncoder(key)}
@@ -122,18 +122,11 @@ func (l *topicLog) commit(batch *notify.Batch) (offset int64, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("encoding notifications: %w", err)
 	}
-	if err := l.BeginTxn(); err != nil {
-		return 0, fmt.Errorf("beginning a transaction: %w", err)
-	}
-	// A fenced writer finds that out with one record. Sarama v1.61.1 has a data race if several fail at the same time.
-	if _, err = l.Send(messages[:1]); err == nil {
-		_, err = l.Send(messages[1:])
-	}
-	if err != nil {
-		_ = l.AbortTxn() // or else the next writer aborts it
+	if err := l.Write(ctx, messages); err != nil {
+		_ = l.Abort(ctx) // or else the next writer aborts it
 		return 0, fmt.Errorf("writing to %s and %s: %w", l.topics.Notifications, l.topics.OpenNotifications, err)
 	}
-	if err := l.CommitTxn(); err != nil {
+	if err := l.Commit(ctx); err != nil {
 		return 0, fmt.Errorf("committing a transaction: %w", err)
 	}
 	return messages[len(messages)-1].Offset, nil

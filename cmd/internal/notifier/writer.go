@@ -123,7 +123,7 @@ func (w *Writer) write(ctx context.Context, worked func()) error {
 			w.paused(errBehind)
 			continue
 		}
-		switch err := state.Round(ctx, &r.Facts, func(b *notify.Batch) error { return w.commit(log, b) }); {
+		switch err := state.Round(ctx, &r.Facts, func(b *notify.Batch) error { return w.commit(ctx, log, b) }); {
 		case errors.Is(err, notify.ErrNotReady):
 			w.paused(err)
 		case err != nil:
@@ -153,8 +153,8 @@ func (w *Writer) observations(ctx context.Context) iter.Seq[*Replica] {
 
 func (w *Writer) paused(why error) { w.report("notifications are paused: "+why.Error(), time.Time{}) }
 
-func (w *Writer) commit(log *topicLog, batch *notify.Batch) error {
-	if _, err := log.commit(batch); err != nil {
+func (w *Writer) commit(ctx context.Context, log *topicLog, batch *notify.Batch) error {
+	if _, err := log.commit(ctx, batch); err != nil {
 		return err
 	}
 	for i := range batch.Notifications {

@@ -17,15 +17,21 @@ import (
 const transactionTimeout = 10 * time.Second
 
 // Fence opens a producer with a transactional ID that all writers of a topic share. That fences the previous writer: it aborts
-// that writer's open transaction, or waits for its commit to complete. The producer gives up soon after ctx is done.
-func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID string, partitioner sarama.PartitionerConstructor) (*Producer, error) {
+// that writer's open transaction, or waits for its commit to complete. The connections close soon after ctx is done.
+func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID string, partitioner sarama.PartitionerConstructor) (*Transactional, error) {
 	s := FailFast(ctx, c).Sarama()
-	s.Producer.Retry.BackoffFunc = until(ctx, kafka.Backoff(10*time.Millisecond, 200*time.Millisecond))
-	s.Producer.Transaction.Timeout = transactionTimeout
-	s.Producer.Transaction.Retry.Max = 50
-	s.Producer.Transaction.Retry.BackoffFunc = until(ctx, kafka.Backoff(5*time.Millisecond, 200*time.Millisecond))
+	s.Producer.Partitioner = partitioner
 	kafka.CloseAfter(ctx, s)
-	return Open(c.Brokers, s, Options{Topic: topic, Retries: 10, Idempotent: true, TransactionalID: transactionalID, Partitioner: partitioner})
+	client, err := kafka.Connect(c.Brokers, s, topic)
+	if err != nil {
+		return nil, err
+	}
+	p := &Transactional{Client: client, transactionalID: transactionalID, producerID: -1, epoch: -1}
+	if err := p.nextEpoch(ctx); err != nil {
+		p.Close()
+		return nil, fmt.Errorf("opening producer %s: %w", transactionalID, err)
+	}
+	return p, nil
 }
 
 // ErrNotCompacted means that retention would delete the state that a writer keeps in a topic.
@@ -52,14 +58,4 @@ func FailFast(ctx context.Context, c kafka.ClientConfig) kafka.ClientConfig {
 		}
 	}
 	return c.Until(ctx)
-}
-
-// until returns a backoff that stops delaying retries when ctx is done.
-func until(ctx context.Context, wait func(retries, maxRetries int) time.Duration) func(retries, maxRetries int) time.Duration {
-	return func(retries, maxRetries int) time.Duration {
-		if ctx.Err() != nil {
-			return time.Millisecond
-		}
-		return wait(retries, maxRetries)
-	}
 }

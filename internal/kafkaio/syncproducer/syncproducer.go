@@ -19,8 +19,6 @@ type Options struct {
 	Retries     int
 	// Idempotent keeps retries from duplicating or reordering records.
 	Idempotent bool
-	// TransactionalID, if set, makes Open fence its previous producer. It requires Idempotent.
-	TransactionalID string
 	// Limits of a request and of a record; 0 keeps those of the configuration.
 	MaxRequestRecords, MaxRecordBytes int
 }
@@ -39,27 +37,19 @@ func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error
 	c.Producer.Flush.MaxMessages = cmp.Or(o.MaxRequestRecords, c.Producer.Flush.MaxMessages)
 	c.Producer.MaxMessageBytes = cmp.Or(o.MaxRecordBytes, c.Producer.MaxMessageBytes)
 	if o.Idempotent {
-		c.Producer.Idempotent, c.Producer.Transaction.ID, c.Net.MaxOpenRequests = true, o.TransactionalID, 1
+		c.Producer.Idempotent, c.Net.MaxOpenRequests = true, 1
 	}
-	p, step := &Producer{}, "connecting producer"
+	p = &Producer{}
 	if o.Topic == "" {
 		if p.Client, err = sarama.NewClient(brokers, c); err != nil {
-			return nil, fmt.Errorf("%s: %w", step, err)
+			return nil, fmt.Errorf("connecting producer: %w", err)
 		}
 	} else if p.Client, err = kafka.Connect(brokers, c, o.Topic); err != nil {
 		return nil, err
 	}
-	if o.TransactionalID != "" {
-		// Sarama's producer would retry this lookup even if it is not authorized.
-		_, err = p.Client.TransactionCoordinator(o.TransactionalID)
-		step = "opening producer " + o.TransactionalID
-	}
-	if err == nil {
-		p.SyncProducer, err = sarama.NewSyncProducerFromClient(p.Client)
-	}
-	if err != nil {
+	if p.SyncProducer, err = sarama.NewSyncProducerFromClient(p.Client); err != nil {
 		_ = p.Client.Close() // nothing was sent
-		return nil, fmt.Errorf("%s: %w", step, err)
+		return nil, fmt.Errorf("connecting producer: %w", err)
 	}
 	return p, nil
 }

@@ -41,9 +41,8 @@ func message(size int) *sarama.ProducerMessage {
 func TestOptionsReachTheBroker(t *testing.T) {
 	t.Parallel()
 	for name, o := range map[string]syncproducer.Options{
-		"plain":         {Topic: topic},
-		"idempotent":    {Idempotent: true, MaxRequestRecords: 7},
-		"transactional": {Topic: topic, Idempotent: true, TransactionalID: "writer"},
+		"plain":      {Topic: topic},
+		"idempotent": {Idempotent: true, MaxRequestRecords: 7},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -54,18 +53,12 @@ func TestOptionsReachTheBroker(t *testing.T) {
 				return nil, nil, false
 			})
 			p := open(t, cluster, o)
-			if o.TransactionalID != "" {
-				require.NoError(t, p.BeginTxn())
-			}
 			acknowledged, err := p.Send([]*sarama.ProducerMessage{message(1)})
 			require.NoError(t, err)
 			require.Equal(t, 1, acknowledged)
 
 			request := <-requests
 			require.EqualValues(t, sarama.WaitForAll, request.Acks)
-			if require.Equal(t, o.TransactionalID != "", request.TransactionID != nil); request.TransactionID != nil {
-				require.Equal(t, o.TransactionalID, *request.TransactionID)
-			}
 			partition := request.Topics[0].Partitions[0]
 			require.EqualValues(t, 2, partition.Partition)
 			var batch kmsg.RecordBatch
@@ -85,15 +78,4 @@ func TestSendCountsAcknowledgmentsAndReturnsTheFirstError(t *testing.T) {
 	acknowledged, err := p.Send([]*sarama.ProducerMessage{message(1), misplaced, message(2000), message(1)})
 	require.Equal(t, sarama.ErrInvalidPartition, err)
 	require.Equal(t, 2, acknowledged)
-}
-
-func TestOpenFencesThePreviousProducer(t *testing.T) {
-	t.Parallel()
-	cluster, o := newCluster(t), syncproducer.Options{Topic: topic, Idempotent: true, TransactionalID: "writer"}
-	previous := open(t, cluster, o)
-	require.NoError(t, previous.BeginTxn())
-	_, err := previous.Send([]*sarama.ProducerMessage{message(1)})
-	require.NoError(t, err)
-	open(t, cluster, o)
-	require.Error(t, previous.CommitTxn())
 }
