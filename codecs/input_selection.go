@@ -61,10 +61,12 @@ func (m *mapping) valuePaths() (found []jsonpath.Path) {
 
 // DecodeSelected is [Decoder.DecodeAll] for a value that has only the members of [Decoder.Selection].
 // It returns false if the record stands for several events: they repeat the value, so it is needed whole.
-// So is that of a delete, whose columns are compared with its key.
+// So is that of a delete, whose columns are compared with its key, and that of a rejected record,
+// whose advice can depend on any member.
 func (d *Decoder) DecodeSelected(r *Record, out *Decoded) bool {
 	_, several := d.decode(r, out)
-	return several == nil && !out.Event.Correction.FromStream() && out.Cause == "" && (r.Trace == nil || !r.Trace.Deletes)
+	deletes := out.Event.Correction.FromStream() || r.Trace != nil && r.Trace.Deletes
+	return several == nil && !deletes && out.Cause == "" && out.Outcome != IsRefused
 }
 
 // Members returns the selection of each member that is needed of an object with these names, or nil if the

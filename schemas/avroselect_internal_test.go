@@ -42,6 +42,7 @@ func selectionValues() []string {
 		`{"after":{"delivery_id":"D-1","status":"CREATED","UPDATED_AT":` + anyTime + `},"op":"c"}`,
 		`{"after":{"id":"E-1","aggregateid":"D-1","timestamp":1798120800000,"payload":"{\"status\":\"CREATED\"}"},"op":"c",` + pgSource + `}`,
 		`{"id":"D-1","state":"CREATED","changed":` + anyTime + `,"__deleted":"true","__op":"d","__source_lsn":9,"__source_ts_ms":1798120801000}`,
+		`{"pk":4,"__deleted":"true","__op":"d","__source_ts_ms":1798120801000}`, // without pk, it looks like a delete of MongoDB
 		`{"before":{"pk":4,"id":"D-1","state":"CREATED","kind":"","changed":0},"op":"d",` + pgSource + `}`,
 		`{"id":"D-1","state":"CREATED","changed":1798120800000,"__deleted":"false","__op":"u"}`,
 		`{"after":null,"updateDescription":{"updatedFields":"{\"id\":\"D-1\",\"state\":\"FAILED\"}"},"op":"u",` + pgSource + `}`,
