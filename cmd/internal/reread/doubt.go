@@ -127,7 +127,7 @@ func (r *run) keepsLostReading(d *delivery, x *decision) bool {
 		if i < 0 || slices.ContainsFunc(d.old, streamEventAt(t)) {
 			return false
 		}
-		// d.old also lacks the events that a rejected replacement retracts. This run retracts them again, so they do not stay.
+		// No old reading stays at a time that this run retracts. d.old lacks such a time after a rejected replacement.
 		if x.Retracts(t) {
 			return false
 		}

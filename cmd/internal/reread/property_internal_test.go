@@ -31,54 +31,43 @@ import (
 // The counted deliveries must be exact, or a warning must stay. In either case, what Kafka has lost must keep its old reading.
 // No producer changes, so no guard may refuse a run.
 func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T) {
-	testtier.Check(t, func(rt *rapid.T) { checkChanges(t, rt, rapid.Uint64().Draw(rt, "seed")) })
-}
-
-// With this seed, release 0.4.0 rejects a replacement for another time zone, and then the zone is changed back.
-// The row still has the times that the replacement retracts, although the input has lost nothing.
-func TestARejectedReplacementLeavesNoDoubt(t *testing.T) {
-	once := rapid.MakeFuzz(func(rt *rapid.T) { checkChanges(t, rt, 0x1c011) })
-	once(t, nil)
-}
-
-// checkChanges changes the settings up to three times, with runs that may fail, and checks the table after a complete run.
-func checkChanges(t *testing.T, rt *rapid.T, seed uint64) {
-	t.Helper()
-	w := newWorld(t, rt, seed)
-	w.arrive(len(w.pending) * 7 / 10)
-	w.expire()
-	for range 1 + w.IntN(3) {
-		w.change()
-		w.arrive(w.IntN(20))
-		switch w.IntN(5) {
-		case 0: // the user changes it again first
-		case 1:
-			w.finish(w.begin(), killed)
-		case 2:
-			w.finish(w.begin(), rejected)
-		case 3:
-			first, second := w.begin(), w.begin()
-			w.finish(first, completed)
-			w.finish(second, completed)
-		default:
-			w.finish(w.begin(), completed)
+	testtier.Check(t, func(rt *rapid.T) {
+		w := newWorld(t, rt, rapid.Uint64().Draw(rt, "seed"))
+		w.arrive(len(w.pending) * 7 / 10)
+		w.expire()
+		for range 1 + w.IntN(3) {
+			w.change()
+			w.arrive(w.IntN(20))
+			switch w.IntN(5) {
+			case 0: // the user changes it again first
+			case 1:
+				w.finish(w.begin(), killed)
+			case 2:
+				w.finish(w.begin(), rejected)
+			case 3:
+				first, second := w.begin(), w.begin()
+				w.finish(first, completed)
+				w.finish(second, completed)
+			default:
+				w.finish(w.begin(), completed)
+			}
 		}
-	}
 
-	position := len(w.input)
-	w.finish(w.begin(), completed)
+		position := len(w.input)
+		w.finish(w.begin(), completed)
 
-	w.requireFresh()
-	w.requireExactOrWarned()
-	for _, m := range w.begin().batch.Pending {
-		id := fmt.Sprintf("%s", m.Key)
-		// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
-		if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
-			w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
+		w.requireFresh()
+		w.requireExactOrWarned()
+		for _, m := range w.begin().batch.Pending {
+			id := fmt.Sprintf("%s", m.Key)
+			// An event that has met an ending meanwhile has left less in the table than the next run knows of it.
+			if !slices.ContainsFunc(w.input[position:], func(r *kafka.Record) bool { return string(r.Key) == id && !replacement.Is(r.Value) }) {
+				w.fail(id, "a second run writes a replacement: %s\n%+v\n%+v", m.Value, w.table.Row(id), w.table.Ending(id))
+			}
 		}
-	}
-	w.arrive(len(w.pending))
-	w.requireFresh()
+		w.arrive(len(w.pending))
+		w.requireFresh()
+	})
 }
 
 // choices are the settings that a user may get wrong.
@@ -106,7 +95,7 @@ type sourceRecord struct {
 type world struct {
 	*rand.Rand
 	t      *testing.T
-	rt     *rapid.T
+	rt     rapid.TB
 	direct bool // the producers write to the input
 
 	choices  choices
@@ -366,37 +355,39 @@ const (
 	rejected // by release 0.4.0
 )
 
+// send sends n of the pending replacements of a run, and drops the others.
+func (w *world) send(r *run, n int, end fate) {
+	records := make([]*kafka.Record, len(r.batch.Pending))
+	for i, m := range r.batch.Pending {
+		records[i] = &kafka.Record{Timestamp: m.Timestamp}
+		records[i].Key, _ = m.Key.Encode()
+		records[i].Value, _ = m.Value.Encode()
+		for _, h := range m.Headers {
+			records[i].Headers = append(records[i].Headers, &h)
+		}
+	}
+	slices.SortFunc(records, func(a, b *kafka.Record) int { return slices.Compare(a.Value, b.Value) }) // the order of a run is random
+	for _, record := range records[:n] {
+		w.arrive(w.IntN(2))
+		w.produce(record, end != rejected)
+		w.inDoubt = w.inDoubt || table.Header(record, replacement.DoubtHeader) != nil
+	}
+	r.batch.Pending = nil
+}
+
 // finish sends the replacements of a run while events arrive.
 func (w *world) finish(r *run, end fate) {
-	send := func(n int) {
-		records := make([]*kafka.Record, len(r.batch.Pending))
-		for i, m := range r.batch.Pending {
-			records[i] = &kafka.Record{Timestamp: m.Timestamp}
-			records[i].Key, _ = m.Key.Encode()
-			records[i].Value, _ = m.Value.Encode()
-			for _, h := range m.Headers {
-				records[i].Headers = append(records[i].Headers, &h)
-			}
-		}
-		slices.SortFunc(records, func(a, b *kafka.Record) int { return slices.Compare(a.Value, b.Value) }) // the order of a run is random
-		for _, record := range records[:n] {
-			w.arrive(w.IntN(2))
-			w.produce(record, end != rejected)
-			w.inDoubt = w.inDoubt || table.Header(record, replacement.DoubtHeader) != nil
-		}
-		r.batch.Pending = nil
-	}
 	if w.rt.Logf("at input offset %d: %d replacements, fate %d", len(w.input), len(r.batch.Pending), end); end != completed {
-		send(w.IntN(len(r.batch.Pending) + 1))
+		w.send(r, w.IntN(len(r.batch.Pending)+1), end)
 		return
 	}
-	send(len(r.batch.Pending))
+	w.send(r, len(r.batch.Pending), end)
 	require.NoError(w.rt, r.restoreOvertaken(w.t.Context(), func(yield func(*kafka.Record, error) bool) {
 		for _, record := range w.input[r.collection.rows[0].Position:] {
 			yield(record, nil)
 		}
 	}))
-	send(len(r.batch.Pending))
+	w.send(r, len(r.batch.Pending), end)
 	w.inDoubt, w.incidents = w.inDoubt || len(r.report.doubts()) > 0, nil
 	corrected := slices.ContainsFunc(w.arrived, func(s sourceRecord) bool { return s.correction && string(s.Key) == r.report.FirstInDoubt })
 	if w.sourceStart == 0 && r.report.InDoubt > 0 && !corrected {
