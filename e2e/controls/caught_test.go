@@ -18,7 +18,7 @@ func TestEachBrokenRuleIsCaught(t *testing.T) {
 	for _, c := range controls {
 		t.Run(c.name, func(t *testing.T) {
 			binary, folder := filepath.Join(t.TempDir(), "broken.test"), c.testedIn(t)
-			requireBuilt(t, c.edits, "test", "-c", "-tags", "e2e,slow", "-o", binary, "./"+folder)
+			requireBuilt(t, c.edits, "test", "-c", "-vet=off", "-tags", "e2e,slow", "-o", binary, "./"+folder)
 			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", c.pattern())
 			test.Dir = filepath.Join("../..", folder)
 			c.requireCaught(t, test)

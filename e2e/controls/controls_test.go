@@ -325,13 +325,15 @@ func TestControlsFollowTheSource(t *testing.T) {
 	requireBuilt(t, all, "build", "./processors/...", "./"+writer)
 }
 
-// requireBuilt runs a go command that compiles the source with edits.
+// requireBuilt runs a go command that compiles the source with edits. Each mutation needs its own build, so the build
+// omits debug information, and the compiler collects garbage less often.
 func requireBuilt(t *testing.T, edits []edit, command string, args ...string) {
 	t.Helper()
 	root, err := filepath.Abs("../..")
 	require.NoError(t, err)
-	build := exec.CommandContext(t.Context(), "go", append([]string{command, "-overlay", overlay(t, root, edits)}, args...)...)
+	build := exec.CommandContext(t.Context(), "go", append([]string{command, "-ldflags=-w", "-overlay", overlay(t, root, edits)}, args...)...)
 	build.Dir = root
+	build.Env = append(build.Environ(), "GOGC=400")
 	out, err := build.CombinedOutput()
 	require.NoError(t, err, "%s", out)
 }
