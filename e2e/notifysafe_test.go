@@ -87,6 +87,11 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 	n.mustRun([]string{"reconcile", n.export(between(database, died+3*time.Hour, 0))}, "--as-of=now", "--apply", "--in-flight=0s", "--partial")
 	n.expect()
 	n.awaitRecords(notifications.Cleared, 25)
+
+	_, printed, found := strings.Cut(gap.Detail, "after reconcile, or if no events are missing, run deliverystat ")
+	require.True(t, found, gap.Detail)
+	require.Equal(t, "acknowledged the gap of topic "+n.name+" that began at "+n.ago(died)+"\n", n.run(strings.Fields(printed)).Stdout)
+	require.Contains(t, n.run(strings.Fields(printed)).Stdout, "no unacknowledged warning of type source_gap")
 }
 
 // The producer renames its status field, and 40 deliveries end in rejected events. Two others are really stuck.

@@ -477,6 +477,29 @@ func TestOneCurrentEventDoesNotEndAnOutage(t *testing.T) {
 	}
 }
 
+func TestAGapThatIsAcknowledgedAfterItsRepairDoesNotWarnAgain(t *testing.T) {
+	const stop, resumed = 3 * day, 3*day + 3*hour
+	p := newDeployment(t, 0, 1, currentRules)
+	p.count(within(trips(0, stop), 0, stop)...)
+	require.Equal(t, []string{"source_gap 10"}, warningsAt(p.count(wire("new", "CREATED", resumed)), resumed))
+	var corrections, lateDeliveries []fakeRecord
+	for at := float64(stop - 3000); at < stop; at += 300 {
+		corrections = append(corrections, wire(fmt.Sprint("t", at), "DELIVERED", at+3000).arriving(resumed+60))
+		lateDeliveries = append(lateDeliveries, wire(fmt.Sprint("late", at), "CREATED", at-5*hour).arriving(resumed+120))
+	}
+	repaired := &warnings.Facts{Counts: p.count(corrections...), Now: clockAt(resumed + 60)}
+	require.Empty(t, warnings.Of(repaired))
+
+	acknowledged := warnings.IncidentsOf(repaired, warnings.SourceGap)
+
+	require.Len(t, acknowledged, 1)
+	require.Equal(t, acknowledged, warnings.Incidents(repaired), "so that acknowledging another warning keeps this acknowledgment")
+	c := p.count(lateDeliveries...)
+	require.Equal(t, []string{"source_gap 10"}, warningsAt(c, resumed+120), "without the acknowledgment")
+	isAcknowledged := func(in *codecs.Incident) bool { return slices.Contains(acknowledged, *in) }
+	require.Empty(t, warnings.Of(&warnings.Facts{Counts: c, Now: clockAt(resumed + 120), Acknowledged: isAcknowledged}))
+}
+
 func TestAGapEndsWhenItsDeliveriesAreAbandoned(t *testing.T) {
 	const stop, resumed = 3 * day, 3*day + 3*hour
 	p := newDeployment(t, 0, 1, currentRules)

@@ -133,8 +133,14 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	}
 	lines := incidentLines(facts, chosen, state)
 	for _, in := range interrupted {
-		if slices.ContainsFunc(chosen, func(c codecs.Incident) bool { return c.Cause == warnings.SourceSilent && c.Source == in.Source }) {
+		if c.Type == warnings.SourceSilent && slices.ContainsFunc(chosen, func(c codecs.Incident) bool { return c.Source == in.Source }) {
 			lines = append(lines, "acknowledged the interruption of topic "+cmp.Or(in.Source, c.Topics().Events))
+		}
+	}
+	if c.Type == warnings.SourceGap {
+		for _, in := range chosen { // a repaired gap has no warning to print
+			began := time.UnixMilli(in.At).UTC().Format(time.RFC3339)
+			lines = append(lines, "acknowledged the gap of topic "+cmp.Or(in.Source, c.Topics().Events)+" that began at "+began)
 		}
 	}
 	printLines(p, lines)

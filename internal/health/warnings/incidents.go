@@ -17,7 +17,8 @@ import (
 // Incidents returns everything in f that an operator can acknowledge.
 func Incidents(f *Facts) []codecs.Incident { return IncidentsOf(f, IncidentTypes()...) }
 
-// IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence.
+// IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence,
+// and a gap counts also below the threshold of its warning.
 func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 	all := slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
 	for in, w := range ofState(f) {
@@ -27,6 +28,9 @@ func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 	}
 	if slices.Contains(types, SourceSilent) {
 		all = append(all, f.Cache.feeds(f).presentStops(f)...)
+	}
+	if slices.Contains(types, SourceGap) {
+		all = append(all, f.Cache.feeds(f).gapsBelowThreshold...)
 	}
 	return all
 }

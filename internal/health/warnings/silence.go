@@ -33,6 +33,10 @@ type stoppedFeeds struct {
 	stopped     []*codecs.TopicLedger // interrupted or silent
 	interrupted []*codecs.TopicLedger
 	unread      []*codecs.TopicLedger // they seem to have stopped, but have not been read far enough to tell
+
+	// gapsBelowThreshold have too few waiting deliveries for a warning. That number can rise again, because it is
+	// estimated, and because a late source adds deliveries with old events.
+	gapsBelowThreshold []codecs.Incident
 }
 
 // found is a warning, and the incident that an operator acknowledges.
@@ -106,8 +110,13 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 		disproved = f.Comparison.CleanAt
 	}
 	for _, gap := range gapsOf(f, t, disproved) {
+		if !gap.Silent || gap.Began >= t.Feed.Current { // the latter means that the silence has not ended
+			continue
+		}
+		incident := codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began}
 		waiting, clearShare := gap.Waiting(f.Counts.LastEvents)
-		if !gap.Silent || !clearShare || gap.Began >= t.Feed.Current { // the last means that the silence has not ended
+		if !clearShare {
+			s.gapsBelowThreshold = append(s.gapsBelowThreshold, incident)
 			continue
 		}
 		if f.readUntil(t).Before(gap.To) { // the partition that is ahead in a backlog has pauses that the others will fill
@@ -116,7 +125,7 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 		}
 		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
 		s.found = append(s.found, found{
-			codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began},
+			incident,
 			Described(w, map[string]string{"from": gap.From.UTC().Format(time.RFC3339), "to": gap.To.UTC().Format(time.RFC3339)}),
 		})
 	}
