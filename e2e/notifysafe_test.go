@@ -88,7 +88,7 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 	n.expect()
 	n.awaitRecords(notifications.Cleared, 25)
 
-	_, printed, found := strings.Cut(gap.Detail, "after reconcile, or if no events are missing, run deliverystat ")
+	_, printed, found := strings.Cut(gap.Detail, "once the counts are repaired, or if no events are missing, run deliverystat ")
 	require.True(t, found, gap.Detail)
 	require.Equal(t, "acknowledged the gap of topic "+n.name+" that began at "+n.ago(died)+"\n", n.run(strings.Fields(printed)).Stdout)
 	require.Contains(t, n.run(strings.Fields(printed)).Stdout, "no unacknowledged warning of type source_gap")

@@ -494,6 +494,9 @@ func TestAGapThatIsAcknowledgedAfterItsRepairDoesNotWarnAgain(t *testing.T) {
 
 	require.Len(t, acknowledged, 1)
 	require.Equal(t, acknowledged, warnings.Incidents(repaired), "so that acknowledging another warning keeps this acknowledgment")
+	behind := &warnings.Facts{Counts: repaired.Counts, Now: repaired.Now, ReadUntil: func(string) time.Time { return clockAt(stop) }}
+	require.Empty(t, warnings.IncidentsOf(behind, warnings.SourceGap), "a gap cannot be acknowledged before it is judged")
+	require.Equal(t, acknowledged, warnings.Incidents(behind), "but it keeps its acknowledgment")
 	c := p.count(lateDeliveries...)
 	require.Equal(t, []string{"source_gap 10"}, warningsAt(c, resumed+120), "without the acknowledgment")
 	isAcknowledged := func(in *codecs.Incident) bool { return slices.Contains(acknowledged, *in) }

@@ -171,7 +171,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"check its connector or producer, and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, run ${acknowledge}"},
 	{Type: SourceGap, Expiry: WithSilence, Reach: RowsBefore, Text: "${topic} was silent from ${from} to ${to} and has sent no backlog, and about ${count} live deliveries have had no event since, " +
 		"so live, stuck and overdue counts may be too high, and closed ones too low: have the producer send the missing events, " +
-		"or run deliverystat reconcile FILE --as-of=now --apply with a current export; after reconcile, or if no events are missing, run ${acknowledge}"},
+		"or run deliverystat reconcile FILE --as-of=now --apply with a current and complete export; once the counts are repaired, or if no events are missing, run ${acknowledge}"},
 	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
 		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
 		"or, if none of them is a delivery event, run ${acknowledge}"},

@@ -14,8 +14,11 @@ import (
 	"deliverystat/internal/health/feed"
 )
 
-// Incidents returns everything in f that an operator can acknowledge.
-func Incidents(f *Facts) []codecs.Incident { return IncidentsOf(f, IncidentTypes()...) }
+// Incidents returns everything in f that an acknowledgment may cover. That includes the gaps that cannot be judged yet,
+// whose silences may have been acknowledged.
+func Incidents(f *Facts) []codecs.Incident {
+	return append(IncidentsOf(f, IncidentTypes()...), f.Cache.feeds(f).unreadGaps...)
+}
 
 // IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence,
 // and a gap counts also below the threshold of its warning.

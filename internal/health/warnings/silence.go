@@ -37,6 +37,8 @@ type stoppedFeeds struct {
 	// gapsBelowThreshold have too few waiting deliveries for a warning. That number can rise again, because it is
 	// estimated, and because a late source adds deliveries with old events.
 	gapsBelowThreshold []codecs.Incident
+	// unreadGaps cannot be judged until their topics have been read further.
+	unreadGaps []codecs.Incident
 }
 
 // found is a warning, and the incident that an operator acknowledges.
@@ -115,13 +117,16 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 		}
 		incident := codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began}
 		waiting, clearShare := gap.Waiting(f.Counts.LastEvents)
+		if f.readUntil(t).Before(gap.To) { // the partition that is ahead in a backlog has pauses that the others will fill
+			s.unreadGaps = append(s.unreadGaps, incident)
+			if clearShare && !slices.Contains(s.unread, t) {
+				s.unread = append(s.unread, t)
+			}
+			continue
+		}
 		if !clearShare {
 			s.gapsBelowThreshold = append(s.gapsBelowThreshold, incident)
 			continue
-		}
-		if f.readUntil(t).Before(gap.To) { // the partition that is ahead in a backlog has pauses that the others will fill
-			s.unread = append(s.unread, t)
-			return
 		}
 		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
 		s.found = append(s.found, found{
