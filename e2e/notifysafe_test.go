@@ -82,6 +82,8 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 	listed := n.run([]string{"warnings", "list"}).Stdout
 	require.Contains(t, listed, gap.Detail)
 	require.Contains(t, listed, "gap: topic "+n.name+" stopped at "+n.ago(died))
+	mistyped := n.run([]string{"warnings", "acknowledge", sourceGap, "mistyped"}).Stdout
+	require.Contains(t, mistyped, "warning source_gap (active): "+gap.Detail)
 
 	require.Contains(t, gap.Detail, "deliverystat reconcile FILE --as-of=now --apply")
 	n.mustRun([]string{"reconcile", n.export(between(database, died+3*time.Hour, 0))}, "--as-of=now", "--apply", "--in-flight=0s", "--partial")

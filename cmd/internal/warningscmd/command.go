@@ -130,6 +130,8 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	}
 	if len(chosen) == 0 {
 		p.Printf("no unacknowledged warning of type %s\n", strings.TrimSuffix(c.Type+" about "+c.Topic, " about "))
+		// The name of the topic may be mistyped.
+		printLines(p, incidentLines(facts, warnings.IncidentsOf(facts, c.Type), state))
 	}
 	lines := incidentLines(facts, chosen, state)
 	for _, in := range interrupted {

@@ -47,7 +47,8 @@ func GapLines(facts *warnings.Facts, input string) (lines []string) {
 	for _, topic := range slices.Sorted(maps.Keys(newest)) {
 		gap := newest[topic]
 		lines = append(lines, fmt.Sprintf("gap: topic %s stopped at %s and has sent no backlog, so notifications about earlier deliveries are not safe: "+
-			"if events are lost, run deliverystat reconcile FILE --as-of=now --apply with a current export", cmp.Or(topic, input), gap.From.UTC().Format(time.RFC3339)))
+			"if events are lost, run deliverystat reconcile FILE --as-of=now --apply with a current export; "+
+			"a later run with --record=once that confirms all times and promises ends the gap", cmp.Or(topic, input), gap.From.UTC().Format(time.RFC3339)))
 	}
 	return lines
 }
