@@ -309,7 +309,7 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	row.Corrections = codecs.CorrectionsOf(shown).Latest().Since(row.OpenedAt())
+	row.Corrections = codecs.CorrectionsOf(h.withoutOvertaken(shown, &row.Winner)).Latest().Since(row.OpenedAt())
 	row.Since = h.since(events, row)
 
 	h.keepCandidates()

@@ -134,6 +134,21 @@ func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
 	return found
 }
 
+// withoutOvertaken removes the other corrections of the winner's status, if the winner is a correction that its report
+// has moved. A row keeps one correction of each status, and would choose that one by its event time.
+//
+// Example: a row is deleted at 10:00 and inserted again. Then its ID changes, with the event time 09:30. The removal
+// of the former ID wins, so the row must keep the removal instead of the delete.
+func (h *history) withoutOvertaken(shown []codecs.CorrectedEvent, winner *codecs.OrderKey) []codecs.CorrectedEvent {
+	p := h.placementOf(winner)
+	if p == nil || p.correction == nil || p.time == winner.OccurredAt {
+		return shown
+	}
+	return slices.DeleteFunc(shown, func(c codecs.CorrectedEvent) bool {
+		return c.Status == p.correction.Status && c.Hash != p.correction.Hash
+	})
+}
+
 // placedAt returns the event time by which e is compared.
 func (h *history) placedAt(e *codecs.OrderKey) int64 {
 	if p := h.placementOf(e); p != nil {

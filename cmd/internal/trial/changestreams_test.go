@@ -256,6 +256,31 @@ func TestOverlappingTransactionsNeedNoProfile(t *testing.T) {
 	}
 }
 
+// The change of the ID has an earlier updated_at than the delete with which the row has moved to another partition.
+func TestAChangedIDRemovesTheFormerIDOfAMovedRow(t *testing.T) {
+	at := func(minute int) time.Time { return time.Date(2026, 5, 4, 8, minute, 0, 0, time.UTC) }
+	row := func(id string, minute int) object {
+		return object{"id": id, "state": "ASSIGNED", "changed": at(minute)}
+	}
+	var records []codecs.Record
+	for _, c := range []change{
+		{nil, row("P1", 10), at(10), 1},
+		{row("P1", 10), nil, at(20), 2},
+		{nil, row("P1", 15), at(20), 3},
+		{row("P1", 15), row("P2", 5), at(30), 4},
+	} {
+		value, err := json.Marshal(tools()["AWS DMS with its defaults"].write(c)[0])
+		require.NoError(t, err)
+		records = append(records, codecs.Record{Value: value, Timestamp: c.at.UnixNano()})
+	}
+	events := republished(t, "event: {delivery_id: id, status: state, occurred_at: changed, zone: UTC, deleted: remove}", records)
+	random := rand.New(rand.NewPCG(1, 0))
+	for i := range 200 {
+		require.Equal(t, "live: ASSIGNED 1; closed: none", countsOf(events), "order %d", i)
+		random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
+	}
+}
+
 // Without the previous row, a delete has only the key, and the insert may be as old as it likes.
 func TestAMovedRowIsNotCancelled(t *testing.T) {
 	const source = `"source":{"ts_ms":1777881600000,"lsn":`
