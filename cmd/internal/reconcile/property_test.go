@@ -194,7 +194,11 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 		require.Nil(t, c.checkAge(true))
 		report := c.report(codecs.Position{})
 		for id, e := range x.truth {
-			named := slices.ContainsFunc(report.Differences, func(d Difference) bool { return d.ID == id })
+			// If the last event is lost, both sides can have the same status with different starts, which is a difference too.
+			lastIsLost := newest[id] != e
+			named := slices.ContainsFunc(report.Differences, func(d Difference) bool {
+				return d.ID == id && (d.kind != otherSince || !lastIsLost)
+			})
 			if want := w.liveName(e.Status); settled(id) && (want != "" || w.liveStatus(id) != "") {
 				require.Equal(t, want != w.liveStatus(id), named, "%s is %q in the export and %q in the table", id, want, w.liveStatus(id))
 			}

@@ -30,8 +30,12 @@ func TestRereadEndsTheWarningOfUnreadableClosingTimes(t *testing.T) {
 		})
 	}
 	requirePromises("[0,40]")
-	warning := s.awaitState(0, 0, "field_missing/unreadable").Get("warnings.0")
-	require.Equal(t, `["closed_at",40]`, warning.Get("[field,count]").Raw)
+	var warning gjson.Result
+	// The promises come from the first stage, and the warning from the second.
+	clitest.Eventually(t, "the warning counts all closing times", func() (string, bool) {
+		warning = s.awaitState(0, 0, "field_missing/unreadable").Get("warnings.0")
+		return warning.Raw, warning.Get("[field,count]").Raw == `["closed_at",40]`
+	})
 	require.Contains(t, warning.Get("detail").String(), "may count as late: it has no time zone")
 
 	s.restart(func() { s.setProfile(paths + ", zone: UTC}") })
