@@ -360,7 +360,7 @@ func refutableUntil(c *codecs.CorrectedEvent) int64 {
 }
 
 // kept returns the corrections that a history must store: the corrections that the row shows, and the latest
-// maxYielding corrections that may yield, or that the late report of a change stream may move.
+// maxYielding corrections that may yield.
 func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 	if len(h.corrections) == 0 {
 		return ""
@@ -369,8 +369,7 @@ func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
 	var kept []codecs.CorrectedEvent
 	visible, yielding := shown.All(), 0
 	for _, c := range slices.Backward(h.corrections) {
-		mayChange := refutableUntil(&c) != codecs.None || c.FromStream()
-		if mayChange && yielding < maxYielding {
+		if refutableUntil(&c) != codecs.None && yielding < maxYielding {
 			yielding, kept = yielding+1, append(kept, c)
 		} else if slices.ContainsFunc(visible, func(v codecs.CorrectedEvent) bool { return v.Hash == c.Hash }) {
 			kept = append(kept, c)
