@@ -157,7 +157,7 @@ func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
 		f = newField(at, len(s.fields))
 		s.fields, s.byPath[f.path] = append(s.fields, f), f
 	}
-	*to = append(*to, value{f, text, kind})
+	*to = append(*to, value{field: f, text: text, kind: kind})
 }
 
 // noteNull remembers a null field whose name suggests a soft delete, such as deleted_at. Such a column may be null in

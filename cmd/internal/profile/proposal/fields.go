@@ -14,6 +14,8 @@ type value struct {
 	field *field
 	text  string // the content of a string, otherwise the raw JSON
 	kind  gjson.Type
+
+	origin *field // the field that had the value before [Sample.widen], or nil
 }
 
 // field is a path in the events, with statistics of its values.

@@ -59,6 +59,9 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 			return f.drops(one) && one.text(status) == "" && len(one.values) > 0
 		})
 		s.drop(f.drops)
+		if len(s.removals) == 0 { // the rows of removals are dropped too, but the profile needs their paths
+			s.unwiden()
+		}
 		r, filters = s.findRoles(), append(filters, *f)
 	}
 	apply(s.otherTables)
@@ -237,7 +240,7 @@ func (s *Sample) otherStatuses(r *roles) *filter {
 
 // withoutID returns a filter that ignores the records without a delivery ID, or nil.
 func (s *Sample) withoutID(r *roles) *filter {
-	if r.delivery.n == len(s.rows) || r.delivery.also != nil {
+	if r.delivery.n == len(s.rows) || len(r.delivery.also) > 0 {
 		return nil
 	}
 	return &filter{field: r.delivery.field, except: true, unsure: true, listed: []string{""}, why: "Is it right to ignore the records without a delivery ID? If not, remove this filter, and list their path in delivery_id."}

@@ -91,7 +91,7 @@ func (r *roles) fallBack(s *Sample) {
 		}
 		// The chosen status becomes the fallback only if it has no status for a success, and the finer field has one.
 		keepsChosen := coarse == r.status.field && (hasSuccess(coarse) || !hasSuccess(fine))
-		if keepsChosen || coarse.also != nil {
+		if keepsChosen || len(coarse.also) > 0 {
 			continue
 		}
 		// In most records without the fine status, the coarse status must have changed. Otherwise those records are

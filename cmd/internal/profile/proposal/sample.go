@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -16,7 +17,7 @@ const (
 	maxRecords = 1_000_000
 	maxRows    = 10_000   // later records are kept only for a new value of a field with few values
 	maxKept    = 32 << 20 // the same limit in bytes: the kept records, plus valueSize for each value
-	valueSize  = 32
+	valueSize  = 40
 	maxFields  = 1_000
 	maxValues  = 5_000 // distinct values of one field
 	fewValues  = 60    // the most distinct values that a status or a category may have
@@ -37,6 +38,7 @@ type Sample struct {
 	decoders    map[string]*codecs.Decoder // the cache of probe, by time settings and form
 	nulls       []*field                   // fields such as deleted_at that were null in some record
 	seenNull    map[string]bool            // by path
+	widened     map[*field]*field          // the field into which widen has merged a field
 	given       given
 
 	unread      int // records that have a value, and no event
@@ -59,7 +61,7 @@ func (s *Sample) Add(record *samples.Record) {
 	s.records++
 	if s.byPath == nil {
 		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
-		s.seenNull = map[string]bool{}
+		s.seenNull, s.widened = map[string]bool{}, map[*field]*field{}
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
 	}
 	rows := s.rowsOf(record)
@@ -132,8 +134,41 @@ func (s *Sample) widen(f *field, fits func(*field) bool) {
 		if slices.ContainsFunc(s.rows, hasBoth) {
 			continue
 		}
+		for i := range s.rows {
+			if v, ok := s.rows[i].at(other); ok {
+				v.origin = cmp.Or(v.origin, other)
+			}
+		}
+		s.widened[other] = f
 		s.merge(f, other)
 	}
+}
+
+// unwiden separates two fields that widen has merged, if one of them is no longer in any row. An example is the status
+// of payments, after a filter for the table of deliveries. The other field must then be judged by its own name and place.
+func (s *Sample) unwiden() {
+	held := map[*field][]*value{}
+	for i := range s.rows {
+		for n := range s.rows[i].values {
+			v := &s.rows[i].values[n]
+			own := cmp.Or(v.origin, v.field)
+			held[own] = append(held[own], v)
+		}
+	}
+	for other, f := range s.widened {
+		if len(held[f]) > 0 && len(held[other]) > 0 {
+			continue
+		}
+		for _, v := range held[other] {
+			v.field, v.origin = other, nil
+		}
+		f.also = slices.DeleteFunc(f.also, func(path string) bool { return path == other.path })
+		s.fields = append(s.fields, other)
+		delete(s.widened, other)
+	}
+	slices.SortFunc(s.fields, func(a, b *field) int { return a.index - b.index })
+	s.fields = slices.Compact(s.fields)
+	s.recount()
 }
 
 // merge moves the value of other to f in each row that lacks f, and records the path of other as an alternative path of
@@ -156,7 +191,7 @@ func (s *Sample) derive(of func(*row) string) *field {
 	s.byPath[strconv.Itoa(f.index)+"$"] = f // no real path ends in "$"
 	for i := range s.rows {
 		if r := &s.rows[i]; of(r) != "" {
-			r.values = append(r.values, value{f, of(r), gjson.String})
+			r.values = append(r.values, value{field: f, text: of(r), kind: gjson.String})
 			f.add(&r.values[len(r.values)-1])
 		}
 	}

@@ -274,6 +274,20 @@ func TestProposalsForRandomShapes(t *testing.T) {
 	t.Logf("%d of %d proposals were wrong, and asked about it", asked, all)
 }
 
+// The payments have a field named status, which fits better than the field in a delivery's list.
+func TestIgnoredRecordsAddNoPaths(t *testing.T) {
+	s := shape{Names: statusNames[7], Envelope: "maxwell", ID: "header", Status: "field", History: "shuffled", Noise: "other table"}
+	for seed := range uint64(10) {
+		r := rand.New(rand.NewPCG(seed, 36))
+		steps := simulate(r, 24)
+		records, ids := s.render(r, steps)
+		profile := proposeForRecords(t, records, "")
+		require.Contains(t, profile, "\n  events: checkpoints\n")
+		require.Contains(t, profile, "\n  status: status\n")
+		require.Empty(t, s.mistakes(t, profile, steps, records, ids), profile)
+	}
+}
+
 func proposeForRecords(t *testing.T, records []samples.Record, given string) string {
 	t.Helper()
 	sample := sampleOf(t, "", given)
