@@ -97,6 +97,22 @@ func (w *world) liveStatus(id string) string {
 	return ""
 }
 
+// timesOfLastStatus returns the times of a delivery's published events since its status last changed. The status starts
+// at the first of those times, or at a later one if the delivery was abandoned in between.
+func (w *world) timesOfLastStatus(id string) (times []int64) {
+	var status codecs.Status
+	for _, e := range w.published {
+		if e.DeliveryID != id {
+			continue
+		}
+		if e.Status != status {
+			status, times = e.Status, nil
+		}
+		times = append(times, e.OccurredAt)
+	}
+	return times
+}
+
 func (w *world) liveName(status codecs.Status) string {
 	if w.settings.Lifecycle.Terminal(status) {
 		return ""
@@ -194,13 +210,19 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 		require.Nil(t, c.checkAge(true))
 		report := c.report(codecs.Position{})
 		for id, e := range x.truth {
-			// If the last event is lost, both sides can have the same status with different starts, which is a difference too.
-			lastIsLost := newest[id] != e
-			named := slices.ContainsFunc(report.Differences, func(d Difference) bool {
-				return d.ID == id && (d.kind != otherSince || !lastIsLost)
-			})
+			named := slices.ContainsFunc(report.Differences, func(d Difference) bool { return d.ID == id && d.kind != otherSince })
 			if want := w.liveName(e.Status); settled(id) && (want != "" || w.liveStatus(id) != "") {
 				require.Equal(t, want != w.liveStatus(id), named, "%s is %q in the export and %q in the table", id, want, w.liveStatus(id))
+			}
+		}
+		// If the exported event is lost, both sides can have the same status with different starts.
+		for _, d := range report.Differences {
+			if d.kind == otherSince && settled(d.ID) {
+				require.NotEqual(t, newest[d.ID], x.truth[d.ID], "the table has the exported event")
+				require.Equal(t, w.liveName(x.truth[d.ID].Status), w.liveStatus(d.ID))
+				require.InDelta(t, x.truth[d.ID].OccurredAt, d.exportTime, float64(time.Second))
+				require.Contains(t, w.timesOfLastStatus(d.ID), d.tableTime)
+				require.Greater(t, d.exportTime, newest[d.ID].OccurredAt)
 			}
 		}
 		for _, c := range report.Counts {
