@@ -42,16 +42,11 @@ func TestEachSilenceIsCaught(t *testing.T) {
 // testedIn returns the folder of the package that has the test of c.
 func (c *control) testedIn(t *testing.T) string {
 	t.Helper()
-	file := c.edits[0].file
-	if file == awaited {
-		return "internal/health/feed"
-	}
-	folder := filepath.Dir(file)
 	test, _, _ := strings.Cut(c.caughtBy, "/")
-	if strings.HasPrefix(file, rules) && !hasTest(t, folder, test) {
-		return counts
-	}
-	return folder
+	folders := []string{filepath.Dir(c.edits[0].file), counts, "internal/health/feed", "cmd/internal/trial"}
+	i := slices.IndexFunc(folders, func(folder string) bool { return hasTest(t, folder, test) })
+	require.NotEqual(t, -1, i, "none of %v has %s", folders, test)
+	return folders[i]
 }
 
 // hasTest reports whether a package declares a test.

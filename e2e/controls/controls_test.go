@@ -19,8 +19,7 @@ type control struct {
 	name  string
 	edits []edit
 	// caughtBy is the cheapest test that must fail, and says is what it must say.
-	// It is in the package of the first edit; a test of a rule that needs the callbacks is in processors,
-	// and those of the awaited sources are in feed, which simulates them.
+	// The test is in the package of the first edit, or in one that [control.testedIn] lists.
 	caughtBy, says string
 }
 
@@ -64,6 +63,11 @@ var controls = []control{
 		"a change is ordered by its own time",
 		[]edit{{rules + "reports.go", "\tif len(h.reports) == 0 {\n", "\tif true {\n"}},
 		"TestTheLogOrTheReportOrdersAndTheTruestTimeDates", "Not equal",
+	},
+	{
+		"a row keeps an earlier delete instead of the removal that wins",
+		[]edit{{rules + "history.go", "h.withoutOvertaken(shown, &row.Winner)", "shown"}},
+		"TestAChangedIDRemovesTheFormerIDOfAMovedRow", "live: ASSIGNED 2",
 	},
 	{
 		"a tombstone wins over the insert that follows it",

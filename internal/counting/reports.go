@@ -135,7 +135,8 @@ func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
 }
 
 // withoutOvertaken removes the other corrections of the winner's status, if the winner is a correction that its report
-// has moved. A row keeps one correction of each status, and would choose that one by its event time.
+// has moved. A row keeps one correction of each status, and would choose that one by its event time. Only the winner
+// may displace a correction: one that is placed later can be without effect, as after a soft delete.
 //
 // Example: a row is deleted at 10:00 and inserted again. Then its ID changes, with the event time 09:30. The removal
 // of the former ID wins, so the row must keep the removal instead of the delete.
