@@ -49,3 +49,21 @@ func TestTheRemovalOfAReusedIDHoldsAfterAFinalStatus(t *testing.T) {
 		})
 	}
 }
+
+// The second removal sets the status only until the last scan arrives. Then the first removal does, by its final status.
+func TestARemovalWithAFinalStatusHoldsInAnyOrder(t *testing.T) {
+	for _, order := range permutations([]fakeRecord{
+		removal("DELIVERED", 1),
+		removal("RETURNING", 2),
+		wire("a", "RETURNING", 3),
+	}) {
+		s := rememberingSettings()
+		s.Lifecycle = processorstest.Lifecycles()[1] // DELIVERED is final
+
+		f := run(t, s, order...)
+
+		require.Empty(t, f.reasons())
+		require.Empty(t, f.statuses())
+		require.Empty(t, f.outcomesOfA())
+	}
+}

@@ -234,14 +234,19 @@ func (h *history) hasEnded(events []codecs.OrderKey) bool {
 // Example: with a terminal skew of 10 minutes, DELIVERED at 10:00 is ordered at 10:10. A removal at 10:05 is the
 // latest event all the same.
 func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
-	if len(h.corrections) > 0 {
-		last := slices.MaxFunc(events, h.compareUnskewed)
-		if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
-			last.Hash = c.Hash
-			return last
-		}
+	latest := slices.MaxFunc(events, h.compareRanked)
+	if len(h.corrections) == 0 {
+		return latest
 	}
-	return slices.MaxFunc(events, h.compareRanked)
+	last := slices.MaxFunc(events, h.compareUnskewed)
+	if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
+		latest = last
+	}
+	// A row recognizes its correction by the hash, which an event loses in storage while another event is the latest.
+	if c := h.correctionOf(&latest); c != nil {
+		latest.Hash = c.Hash
+	}
+	return latest
 }
 
 // changedBefore reports whether a real event or a delete has changed the status before a repeat, and after the last
