@@ -170,3 +170,16 @@ func TestASampleOfValuesAloneSuggestsAnExportWithKeys(t *testing.T) {
 	text, err := sample.Profile("a file")
 	require.Contains(t, fmt.Sprint(text, err), "kcat -J")
 }
+
+// Only the ignored pings show that the two other paths hold the same statuses.
+func TestIgnoredRecordsCanLinkThePathsOfAStatus(t *testing.T) {
+	const event = `{"delivery_id":"D-#D","occurred_at":"#T",`
+	template := "#0" + event + `"type":"dispatch","delivery":{"status":"#S"}}` + "\n" +
+		"#1" + event + `"type":"progress","shipment":{"state":"#S"}}` + "\n" +
+		"#2" + event + `"type":"progress","shipment":{"state":"#S"}}` + "\n" +
+		`{"delivery_id":"D-#D","occurred_at":"#U","type":"location_updated","status":"#S"}`
+
+	text := proposeForFile(t, story(template, "CREATED", "PICKED_UP", "DELIVERED"))
+
+	require.Contains(t, text, "live: CREATED 1, PICKED_UP 1; closed: DELIVERED 2")
+}

@@ -155,8 +155,13 @@ func (s *Sample) unwiden() {
 			held[own] = append(held[own], v)
 		}
 	}
+	remaining := map[*field]int{}
+	for own := range held {
+		remaining[cmp.Or(s.widened[own], own)]++
+	}
 	for other, f := range s.widened {
-		if len(held[f]) > 0 && len(held[other]) > 0 {
+		// Several remaining fields stay merged, because the evidence for that may have been in the dropped rows.
+		if len(held[other]) > 0 && remaining[f] > 1 {
 			continue
 		}
 		for _, v := range held[other] {
