@@ -67,3 +67,14 @@ func TestARemovalWithAFinalStatusHoldsInAnyOrder(t *testing.T) {
 		require.Empty(t, f.outcomesOfA())
 	}
 }
+
+func TestAnEventThatWinsATieIsNotTakenForTheRemoval(t *testing.T) {
+	sequenced := wire("a", "DELIVERED", 1)
+	sequenced.value = append([]byte(`{"sequence":5,`), sequenced.value[1:]...)
+	s := rememberingSettings()
+	s.Lifecycle = processorstest.Lifecycles()[1] // DELIVERED is final
+
+	f := run(t, s, removal("DELIVERED", 1), sequenced, removal("RETURNING", 2), wire("a", "RETURNING", 3))
+
+	require.Equal(t, map[string]string{"a": "DELIVERED"}, f.statuses())
+}

@@ -240,10 +240,12 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	}
 	last := slices.MaxFunc(events, h.compareUnskewed)
 	if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
-		latest = last
+		last.Hash = c.Hash
+		return last
 	}
 	// A row recognizes its correction by the hash, which an event loses in storage while another event is the latest.
-	if c := h.correctionOf(&latest); c != nil {
+	// If only the event has a sequence, it is another event, which has won the tie with the correction.
+	if c := h.correctionOf(&latest); c != nil && (c.Sequenced || !latest.Sequenced()) {
 		latest.Hash = c.Hash
 	}
 	return latest
