@@ -70,7 +70,7 @@ func (o *Flags) WithTable(ctx context.Context, p *command.Process, name string, 
 		if name == "import" { // it keeps only the table's rows of its own deliveries
 			rows = "the file, or import the file in parts"
 		}
-		return exit.With(exit.Usage, fmt.Errorf("%w: raise it to about 500 MB per million rows of %s", err, rows))
+		return exit.With(exit.Usage, fmt.Errorf("%w: raise it to about 1 GB per million rows of %s", err, rows))
 	}
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")

@@ -233,7 +233,7 @@ comparison:
   egress: []
   # -- Annotations of the job's own ServiceAccount. Defaults to `serviceAccount.annotations`. With MSK IAM, its role needs Kafka too.
   serviceAccountAnnotations: {}
-  # -- Resources of the client, and then of `reconcile`, which needs about 500 MB per million rows of the export or of the table.
+  # -- Resources of the client, and then of `reconcile`, which needs about 1 GB per million rows of the export or of the table.
   resources:
     requests: {cpu: 250m, memory: 1Gi}
     limits: {memory: 2Gi}
