@@ -11,6 +11,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
+	"deliverystat/processors/processorstest"
 )
 
 // corrected returns the record with a mark. closedAt is a second, or negative if the mark has none.
@@ -81,6 +82,35 @@ func TestRemoval(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The second removal sets the status only until the last scan arrives. Then the first removal does, by its final status.
+func TestARemovalWithAFinalStatusHoldsInAnyOrder(t *testing.T) {
+	for _, order := range permutations([]fakeRecord{
+		removal("DELIVERED", 1),
+		removal("RETURNING", 2),
+		wire("a", "RETURNING", 3),
+	}) {
+		s := rememberingSettings()
+		s.Lifecycle = processorstest.Lifecycles()[1] // DELIVERED is final
+
+		f := run(t, s, order...)
+
+		require.Empty(t, f.reasons())
+		require.Empty(t, f.statuses())
+		require.Empty(t, f.outcomesOfA())
+	}
+}
+
+func TestAnEventThatWinsATieIsNotTakenForTheRemoval(t *testing.T) {
+	sequenced := wire("a", "DELIVERED", 1)
+	sequenced.value = append([]byte(`{"sequence":5,`), sequenced.value[1:]...)
+	s := rememberingSettings()
+	s.Lifecycle = processorstest.Lifecycles()[1] // DELIVERED is final
+
+	f := run(t, s, removal("DELIVERED", 1), sequenced, removal("RETURNING", 2), wire("a", "RETURNING", 3))
+
+	require.Equal(t, map[string]string{"a": "DELIVERED"}, f.statuses())
 }
 
 func TestARemovalOnlyRepeatsTheStatusBeforeSemanticsVersion4(t *testing.T) {
