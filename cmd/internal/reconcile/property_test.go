@@ -216,13 +216,22 @@ func TestCorrectionsRestoreTheExportAndLoseToNewerEvents(t *testing.T) {
 			}
 		}
 		// If the exported event is lost, both sides can have the same status with different starts.
+		var otherStarts []string
 		for _, d := range report.Differences {
 			if d.kind == otherSince && settled(d.ID) {
+				otherStarts = append(otherStarts, d.ID)
 				require.NotEqual(t, newest[d.ID], x.truth[d.ID], "the table has the exported event")
 				require.Equal(t, w.liveName(x.truth[d.ID].Status), w.liveStatus(d.ID))
 				require.InDelta(t, x.truth[d.ID].OccurredAt, d.exportTime, float64(time.Second))
 				require.Contains(t, w.timesOfLastStatus(d.ID), d.tableTime)
 				require.Greater(t, d.exportTime, newest[d.ID].OccurredAt)
+			}
+		}
+		for id, e := range x.truth {
+			sameStatus := w.liveStatus(id) != "" && w.liveStatus(id) == w.liveName(e.Status)
+			farApart := e.OccurredAt-newest[id].OccurredAt > int64(55*time.Minute)
+			if settled(id) && sameStatus && farApart && w.settings.Rules >= codecs.Rules4 {
+				require.Contains(t, otherStarts, id)
 			}
 		}
 		for _, c := range report.Counts {
