@@ -30,7 +30,7 @@ func TestNotificationsStartOnceTheirTopicsExist(t *testing.T) {
 	n.sent(orders("P", 1, 4*time.Hour, 0, ""))
 	n.start()
 
-	n.requireView(view{"stuck=true", "[live,stuck_total,as_of.stale]"}, "[1,1,false]")
+	awaitValue(t, n.replica, "/v1/counts?stuck=true", "[live,stuck_total,as_of.stale]", "[1,1,false]")
 	n.expect()
 	detail := awaitNotifyCheck(t, n.replica, topic)
 	printed := regexp.MustCompile(`deliverystat (topics create(?: --\S+)*)`).FindStringSubmatch(detail)
