@@ -79,7 +79,7 @@ func (d *database) startCompaction() {
 	})
 }
 
-// stopCompaction makes a running compaction fail, and waits for that. Closing LevelDB would end it
+// stopCompaction makes a running compaction fail at its next write, and waits for that. Closing LevelDB would end it
 // too, but with a data race on a channel of CompactRange.
 func (d *database) stopCompaction() {
 	d.files.closing.Store(true)

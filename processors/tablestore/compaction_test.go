@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/syndtr/goleveldb/leveldb/storage"
 )
 
 func TestCompactionWaitsForTheEndOfARestore(t *testing.T) {
@@ -78,6 +80,43 @@ func TestTheOldVersionsOfABacklogAreCompactedOnceItIsOver(t *testing.T) {
 		require.Zero(t, tablesAfter(1), "%s: the next row stays in memory", name)
 		require.Equal(t, map[string]string{"a": "\x00"}, contents(t, s))
 	}
+}
+
+// readCounter counts the files that LevelDB opens for reading. A compaction opens tables, and a flush does not.
+type readCounter struct {
+	storage.Storage
+	opened atomic.Int64
+}
+
+func (c *readCounter) Open(file storage.FileDesc) (storage.Reader, error) {
+	c.opened.Add(1)
+	return c.Storage.Open(file)
+}
+
+func TestClosingLeavesADueCompactionToTheNextStart(t *testing.T) {
+	s, offset := newTestStore(t), int64(0)
+	require.NoError(t, s.start(always))
+	set := func(status string) {
+		offset++
+		s.apply([]Change{{"a", []byte(status)}}, storeMetadata{TopicID: "id", Offset: offset})
+	}
+	for range usualTables {
+		set("CREATED")
+		require.NoError(t, s.flush())
+	}
+	reads := &readCounter{Storage: s.disk.files.Storage}
+	s.disk.files.Storage = reads
+	set("ASSIGNED")
+
+	require.NoError(t, s.close())
+
+	require.Zero(t, reads.opened.Load())
+	require.NoError(t, s.start(always))
+	require.Equal(t, map[string]string{"a": "ASSIGNED"}, contents(t, s))
+	set("PICKED_UP")
+	require.NoError(t, s.flush())
+	s.disk.compactions.Wait()
+	require.Zero(t, s.disk.level0Tables())
 }
 
 // A batch that is larger than a table becomes several, of which only one has the compaction key.

@@ -104,7 +104,7 @@ func (s *Store) open(topicID string, o openHooks) (storeMetadata, error) {
 	case s.disk == nil:
 		err = s.openDisk(o.reset)
 	case s.disk.files.readOnly:
-		_ = s.flushLocked() // fails, but recounts the pending bytes without replaced rows
+		_ = s.flushLocked(false) // fails, but recounts the pending bytes without replaced rows
 		if !IsUnusable(err) {
 			err = nil
 		}
@@ -113,7 +113,7 @@ func (s *Store) open(topicID string, o openHooks) (storeMetadata, error) {
 			err = s.openDisk(o.reset)
 		}
 	case err != nil && !IsUnusable(err):
-		if err = s.flushLocked(); !IsUnusable(err) {
+		if err = s.flushLocked(false); !IsUnusable(err) {
 			err = nil // an unwritable disk blocks no reader: the missing rows are in memory
 		}
 	}
@@ -387,10 +387,12 @@ func (s *Store) metadata() storeMetadata {
 func (s *Store) flush() error {
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
-	return s.flushLocked()
+	return s.flushLocked(false)
 }
 
-func (s *Store) flushLocked() error {
+// flushLocked writes the pending rows. With closing, it starts no compaction. Closing would abort that compaction, but
+// only at its first write, which can follow a long scan of deleted rows. s.flushMu must be held.
+func (s *Store) flushLocked(closing bool) error {
 	s.mu.Lock()
 	s.due = false
 	if s.disk == nil || s.meta.Offset < 0 || len(s.pending) == 0 && s.meta == s.onDisk && !s.readsAreSlow() {
@@ -400,7 +402,7 @@ func (s *Store) flushLocked() error {
 		s.mu.Unlock()
 		return nil
 	}
-	pending, meta, disk, postpone := s.pending, s.meta, s.disk, s.postponesCompaction()
+	pending, meta, disk, postpone := s.pending, s.meta, s.disk, closing || s.postponesCompaction()
 	s.flushing, s.flushBytes = pending, s.bytes
 	s.pending, s.bytes, s.appliedRows = make(map[string][]byte, len(pending)/2), 0, 0
 	s.flushed = time.Now()
@@ -432,7 +434,7 @@ func (s *Store) close() error {
 	s.flushes.Wait()
 	s.flushMu.Lock()
 	defer s.flushMu.Unlock()
-	err := s.flushLocked()
+	err := s.flushLocked(true)
 	disk := s.detachDisk()
 	if disk == nil {
 		return nil
