@@ -213,7 +213,12 @@ func (d *deployment) showLog(r *replica.Replica) {
 // state that probe saw.
 func eventually(t *testing.T, what string, probe func() (state string, ok bool)) {
 	t.Helper()
-	deadline := time.NewTimer(patience)
+	eventuallyWithin(t, patience, what, probe)
+}
+
+func eventuallyWithin(t *testing.T, limit time.Duration, what string, probe func() (state string, ok bool)) {
+	t.Helper()
+	deadline := time.NewTimer(limit)
 	defer deadline.Stop()
 	pause := time.NewTicker(20 * time.Millisecond)
 	defer pause.Stop()
@@ -225,9 +230,20 @@ func eventually(t *testing.T, what string, probe func() (state string, ok bool))
 		select {
 		case <-pause.C:
 		case <-deadline.C:
-			t.Fatalf("%s: not within %s; last seen: %s", what, patience, state)
+			t.Fatalf("%s: not within %s; last seen: %s", what, limit, state)
 		}
 	}
+}
+
+// awaitNotStale is for a replica whose counts are already exact. The proof of their age needs one more
+// request to Kafka, so a response that stays stale for long is a false warning.
+func awaitNotStale(t *testing.T, r *replica.Replica) {
+	t.Helper()
+	eventuallyWithin(t, 15*time.Second, "the counts are not stale", func() (string, bool) {
+		counts, err := r.Counts(t.Context(), "")
+		require.NoError(t, err)
+		return counts.AsOf.Position, !counts.AsOf.Stale
+	})
 }
 
 // waitReady waits until /readyz of each replica says so.

@@ -49,7 +49,7 @@ func TestAnEmptyInputServesZeros(t *testing.T) {
 		"UNKNOWN": 0, "CREATED": 0, "ASSIGNED": 0, "PICKUP_REQUESTED": 0, "PICKED_UP": 0, "DELIVERING": 0, "RETURNING": 0,
 	}, counts.Counts)
 	require.Zero(t, counts.Live)
-	awaitValue(t, r, "/v1/counts", "[live,as_of.stale]", "[0,false]")
+	awaitNotStale(t, r)
 	m, err := r.Metrics(t.Context())
 	require.NoError(t, err)
 	require.Contains(t, m, `deliverystat_deliveries{status="CREATED"}`)

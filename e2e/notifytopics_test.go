@@ -30,7 +30,8 @@ func TestNotificationsStartOnceTheirTopicsExist(t *testing.T) {
 	n.sent(orders("P", 1, 4*time.Hour, 0, ""))
 	n.start()
 
-	awaitValue(t, n.replica, "/v1/counts?stuck=true", "[live,stuck_total,as_of.stale]", "[1,1,false]")
+	n.requireView(view{"stuck=true", "[live,stuck_total]"}, "[1,1]")
+	awaitNotStale(t, n.replica)
 	n.expect()
 	detail := awaitNotifyCheck(t, n.replica, topic)
 	printed := regexp.MustCompile(`deliverystat (topics create(?: --\S+)*)`).FindStringSubmatch(detail)

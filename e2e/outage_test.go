@@ -112,7 +112,7 @@ func TestABrokerOutageHealsByItself(t *testing.T) {
 	truth := simulation.wait(t)
 	require.Positive(t, truth.Live)
 	d.requireExact(truth, r)
-	awaitValue(t, r, "/v1/counts", "as_of.stale", "false")
+	awaitNotStale(t, r)
 	after, err := r.Counts(t.Context(), "")
 	require.NoError(t, err)
 	then, err := before.AsOf.Positions(partitions)
