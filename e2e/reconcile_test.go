@@ -253,7 +253,7 @@ func TestTheAdviceOnMemoryHelps(t *testing.T) {
 	refused := within("40MiB", "reconcile", export, "--partial")
 	require.Equal(t, 2, refused.ExitCode)
 	require.Contains(t, refused.Stderr, "(GOMEMLIMIT) is too low: raise it to about 1 GB per million rows of the table")
-	raised := within(strconv.Itoa(rows*500), "reconcile", export, "--partial")
+	raised := within(strconv.Itoa(rows*1000), "reconcile", export, "--partial")
 	require.Zero(t, raised.ExitCode, raised.Stderr)
 
 	require.Contains(t, within("40MiB", "import", history).Stderr, "import the file in parts")
