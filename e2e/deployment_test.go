@@ -242,7 +242,7 @@ func awaitNotStale(t *testing.T, r *replica.Replica) {
 	eventuallyWithin(t, 15*time.Second, "the counts are not stale", func() (string, bool) {
 		counts, err := r.Counts(t.Context(), "")
 		require.NoError(t, err)
-		return counts.AsOf.Position, !counts.AsOf.Stale
+		return fmt.Sprintf("%+v", counts.AsOf), !counts.AsOf.Stale
 	})
 }
 
