@@ -253,8 +253,11 @@ func TestTheAdviceOnMemoryHelps(t *testing.T) {
 	refused := within("40MiB", "reconcile", export, "--partial")
 	require.Equal(t, 2, refused.ExitCode)
 	require.Contains(t, refused.Stderr, "(GOMEMLIMIT) is too low: raise it to about 1 GB per million rows of the table")
-	raised := within(strconv.Itoa(rows*1000), "reconcile", export, "--partial")
-	require.Zero(t, raised.ExitCode, raised.Stderr)
+	// The advice also covers a full export. With an export of one row, half of that memory must suffice.
+	for _, bytesPerRow := range []int{1000, 500} {
+		raised := within(strconv.Itoa(rows*bytesPerRow), "reconcile", export, "--partial")
+		require.Zero(t, raised.ExitCode, "%d bytes a row: %s", bytesPerRow, raised.Stderr)
+	}
 
 	require.Contains(t, within("40MiB", "import", history).Stderr, "import the file in parts")
 	part := within("40MiB", "import", export)
