@@ -44,7 +44,9 @@ func newRepository(t *testing.T) repository {
 
 func (r repository) write(name, content string) {
 	r.t.Helper()
-	require.NoError(r.t, os.WriteFile(filepath.Join(r.dir, name), []byte(content), 0o600))
+	path := filepath.Join(r.dir, name)
+	require.NoError(r.t, os.MkdirAll(filepath.Dir(path), 0o750))
+	require.NoError(r.t, os.WriteFile(path, []byte(content), 0o600))
 }
 
 func (r repository) read(name string) string {
