@@ -12,9 +12,6 @@ import (
 	local "deliverystat/e2e/process"
 )
 
-// patience bounds a hang; nothing is measured. With the race detector on two busy cores, a demo takes minutes to start.
-const patience = 5 * time.Minute
-
 // FreeAddress returns an address on which nobody listens.
 func FreeAddress(t *testing.T) string {
 	t.Helper()
