@@ -151,7 +151,7 @@ func TestClaimsAreBounded(t *testing.T) {
 	}
 	long = applied(t, long, records)
 	_, err = long.Take(&desk.Taking{ID: "new", By: "kim", Note: note}, now, m.lookup)
-	require.ErrorContains(t, err, "the notes exceed")
+	require.ErrorContains(t, err, "the notes exceed 8388608 bytes")
 }
 
 func TestALaggingReplicaKeepsTheStatusOfAClaim(t *testing.T) {

@@ -1,6 +1,7 @@
 package desk
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -10,6 +11,9 @@ const (
 	maxClaims     = 10_000
 	maxClaimBytes = 8 << 20
 )
+
+// claimBounds replaces maxClaims and maxClaimBytes, unless it is zero. Tests set it to reach a bound quickly.
+type claimBounds struct{ records, bytes int }
 
 // cleanupBatch is how many records one change checks, and how many it deletes at most.
 const cleanupBatch = 200
@@ -36,16 +40,18 @@ func (s *State) makeRoom(id string, record Record, now time.Time, lookup Standin
 
 // checkBounds returns an error if writing record and deleting the removed ones would grow the state beyond a bound.
 func (s *State) checkBounds(id string, record Record, removed []string) error {
+	bounds := cmp.Or(s.claimBounds, claimBounds{records: maxClaims, bytes: maxClaimBytes})
 	replaced, again := s.Taken[id]
-	if !again && len(s.Taken)-len(removed) >= maxClaims {
-		return reject("id", "%d deliveries are already claimed, and the maximum is %d: release unused claims", len(s.Taken), maxClaims)
+	if !again && len(s.Taken)-len(removed) >= bounds.records {
+		return reject("id", "%d deliveries are already claimed, and the maximum is %d: release unused claims",
+			len(s.Taken), bounds.records)
 	}
 	growth := len(record.Key) + len(record.Value) - replaced.size
 	for _, other := range removed {
 		growth -= s.Taken[other].size
 	}
-	if growth > 0 && s.bytes+growth > maxClaimBytes {
-		return reject("note", "the notes exceed %d bytes in total: release unused claims", maxClaimBytes)
+	if growth > 0 && s.bytes+growth > bounds.bytes {
+		return reject("note", "the notes exceed %d bytes in total: release unused claims", bounds.bytes)
 	}
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/desk"
-	"deliverystat/internal/testtier"
 )
 
 // notesOf returns the claims in the record of a delivery, the latest first.
@@ -83,16 +82,15 @@ func TestAReleasedClaimIsStoredAsAnExpiredOne(t *testing.T) {
 
 // No delivery closes, so only the bounds remove notes.
 func TestTheOldestNotesGiveWayAtTheBounds(t *testing.T) {
-	testtier.Slow(t)
 	t.Parallel()
-	const maxRecords, maxBytes = 10_000, 8 << 20
+	const maxRecords, maxBytes = 300, 400 << 10 // at each bound, one change checks only a sample of the records
 	allLive := func(string) desk.Standing { return live("CREATED", 0, 5) }
 	for name, test := range map[string]struct {
 		note   string
 		before int // records, somewhat below the bound
 	}{
-		"the number of records": {"called", 9_900},
-		"their size":            {strings.Repeat("배", 500), 4_900},
+		"the number of records": {"called", 290},
+		"their size":            {strings.Repeat("배", 500), 230},
 	} {
 		sizes := map[string]int{} // of the compacted topic, by key
 		// take returns the records of a snooze that has ended. Only the oldest claim is no snooze.
@@ -116,8 +114,8 @@ func TestTheOldestNotesGiveWayAtTheBounds(t *testing.T) {
 		for i := range test.before {
 			records = append(records, take(&desk.State{}, i)...)
 		}
-		s := applied(t, &desk.State{}, records)
-		for i := range 500 {
+		s := applied(t, desk.WithClaimBounds(maxRecords, maxBytes), records)
+		for i := range 50 {
 			s = applied(t, s, take(s, test.before+i))
 			bytes := 0
 			for _, size := range sizes {
@@ -127,6 +125,6 @@ func TestTheOldestNotesGiveWayAtTheBounds(t *testing.T) {
 			require.LessOrEqual(t, bytes, maxBytes, name)
 		}
 		kept := func(id string) bool { return notesOf(s, id) != nil }
-		require.Equal(t, []bool{true, false, true}, []bool{kept("0"), kept("1"), kept("1000")}, name)
+		require.Equal(t, []bool{true, false, true}, []bool{kept("0"), kept("1"), kept("50")}, name)
 	}
 }

@@ -36,6 +36,7 @@ type State struct {
 
 	silence, atRisk     Limits
 	bytes               int // of the records in Taken
+	claimBounds         claimBounds
 	acknowledged        []Acknowledgment
 	acknowledgedVersion int64 // the offset after the acknowledgments record
 	comparison          *comparison.Record
