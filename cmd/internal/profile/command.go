@@ -25,6 +25,7 @@ type Command struct {
 type checkCommand struct {
 	TopicSample
 
+	Last          int    `help:"Number of records to read from --topic; at least one of each partition." default:"10000"`
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
 	Sample        string `help:"JSON or CSV file of events to decode; - for standard input." placeholder:"FILE"`
 	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
@@ -36,7 +37,7 @@ func (c *checkCommand) Check(problems *config.Problems) {
 		problems.AddLine("profile check: specify either --sample or --topic")
 		return
 	}
-	c.check(problems)
+	c.check(c.Last, problems)
 }
 
 // Run implements command.Command.
@@ -55,7 +56,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	check := &sampleCheck{out: bufio.NewWriter(p.Stdout), profile: profile}
 	switch {
 	case c.Topic != "":
-		records, schemas, err := c.read(ctx, p, "check")
+		records, schemas, err := c.read(ctx, p)
 		if err != nil {
 			return err
 		}

@@ -6,21 +6,18 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
-	"deliverystat/codecs"
-	"deliverystat/internal/table"
-	"deliverystat/processors"
 )
 
 type proposeCommand struct {
 	TopicSample
 
+	Last    int    `help:"Number of records to read from --topic; at least one of each partition." default:"1000000"`
 	Sample  string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
 	Profile string `help:"Keep the paths of this profile, such as an edited proposal, and derive the rest again." placeholder:"FILE" argsonly:""`
 }
@@ -31,80 +28,80 @@ func (c *proposeCommand) Check(problems *config.Problems) {
 		problems.AddLine("profile propose: specify either a file of events, or --topic with --kafka-brokers")
 		return
 	}
-	c.check(problems)
+	c.check(c.Last, problems)
 }
 
 // Run implements command.Command.
 func (c *proposeCommand) Run(ctx context.Context, p *command.Process) error {
-	var sample proposal.Sample
-	if err := c.keepProfile(&sample); err != nil {
+	given, err := c.readGiven()
+	if err != nil {
 		return exit.With(exit.Usage, fmt.Errorf("--profile: %w", err))
 	}
-	from, read := c.Sample, c.readFile
+	progress := p.Progress()
+	source := c.file(ctx, p)
 	if c.Topic != "" {
-		from, read = "topic "+c.Topic, c.readTopic
-	} else if from == "-" {
-		from = "standard input"
+		topic, err := c.open(ctx, p, "propose")
+		if err != nil {
+			return err
+		}
+		topic.Last = c.Last
+		topic.Progress = func(read, total int64) { progress.Show("Reading %s: %d%%", c.Topic, 100*read/max(1, total)) }
+		source = topic.Source(ctx)
 	}
-	if err := read(ctx, p, &sample); err != nil {
-		return err
-	}
-	if sample.Records() == 0 {
-		return fmt.Errorf("%s has no records", from)
-	}
-	text, err := sample.Profile(strings.ToValidUTF8(strings.ReplaceAll(from, "\n", " "), "?"))
+	proposed, err := proposal.Propose(source, given)
+	progress.Clear()
 	if err != nil {
 		return err
 	}
-	if _, err := io.WriteString(p.Stdout, text); err != nil {
+	if _, err := io.WriteString(p.Stdout, proposed.YAML); err != nil {
 		return fmt.Errorf("printing profile: %w", err)
 	}
 	return nil
 }
 
-func (c *proposeCommand) keepProfile(sample *proposal.Sample) error {
+func (c *proposeCommand) readGiven() (proposal.Given, error) {
 	if c.Profile == "" {
-		return nil
+		return nil, nil
 	}
 	text, err := os.ReadFile(c.Profile)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return sample.Keep(text)
+	return proposal.ParseGiven(text)
 }
 
-func (c *proposeCommand) readFile(_ context.Context, p *command.Process, to *proposal.Sample) error {
-	file, err := samples.OpenEvents(c.Sample, p.Stdin, func(r *samples.Reader) { r.NamesAsWritten, r.KeepLists = true, true })
+func (c *proposeCommand) file(ctx context.Context, p *command.Process) *proposal.Source {
+	source := &proposal.Source{Name: c.Sample}
+	if c.Sample == "-" {
+		source.Name = "standard input"
+	} else if info, err := os.Stat(c.Sample); err == nil { // readFile reports an error
+		source.Repeatable = info.Mode().IsRegular()
+	}
+	source.Read = func(add proposal.AddFunc) (err error) {
+		source.Truncated, err = c.readFile(ctx, p.Stdin, add)
+		return err
+	}
+	return source
+}
+
+func (c *proposeCommand) readFile(ctx context.Context, in io.Reader, add proposal.AddFunc) (truncated bool, _ error) {
+	file, err := samples.OpenEvents(c.Sample, in, func(r *samples.Reader) { r.NamesAsWritten, r.KeepLists = true, true })
 	if err != nil {
-		return exit.With(exit.Usage, err)
+		return false, exit.With(exit.Usage, err)
 	}
 	defer func() { _ = file.Close() }() // only read from
-	for !to.Full() {
+	for range proposal.MaxRecords {
 		var record samples.Record
 		switch err := file.Read(&record); {
 		case errors.Is(err, io.EOF):
-			return nil
+			return false, nil
 		case err != nil:
-			return err
+			return false, err
+		case ctx.Err() != nil:
+			return false, ctx.Err()
 		case !record.TooLong:
-			to.Add(&record)
+			add(&record, 0)
 		}
 	}
-	return nil
-}
-
-func (c *proposeCommand) readTopic(ctx context.Context, p *command.Process, to *proposal.Sample) error {
-	records, schemas, err := c.read(ctx, p, "propose")
-	for _, m := range records {
-		r := &samples.Record{Place: samples.PlaceInTopic(m.Partition, m.Offset), Key: m.Key, Value: m.Value, Time: m.Timestamp.UnixNano(), Topic: m.Topic}
-		r.Headers = table.Record(m).Headers()
-		var opened codecs.Record
-		if reason, detail := processors.OpenRecord(schemas, m, &opened); reason == "" {
-			r.Key, r.Value = []byte(opened.Key), opened.Value
-		} else {
-			r.Fault = detail // the value is not JSON, so the proposal skips it
-		}
-		to.Add(r)
-	}
-	return err
+	return true, nil
 }

@@ -2,7 +2,6 @@ package profile
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/profile/topicsample"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/schemas"
@@ -22,53 +22,61 @@ type TopicSample struct {
 	config.SchemaRegistry
 
 	Topic string `help:"Read the latest records of this topic instead of a file." placeholder:"NAME"`
-	Last  int    `help:"Number of records to read from --topic; at least one of each partition." default:"10000"`
 }
 
-func (c *TopicSample) check(problems *config.Problems) {
+func (c *TopicSample) check(last int, problems *config.Problems) {
 	if c.Topic != "" {
 		c.Kafka.Check(problems)
 		c.SchemaRegistry.Check(problems)
 	}
-	if c.Last < 1 {
-		problems.Add("last", "want 1 or more, got %d", c.Last)
+	if last < 1 {
+		problems.Add("last", "want 1 or more, got %d", last)
 	}
 }
 
-// topicTimeout bounds the reading of a topic.
+// topicTimeout bounds the connecting, and the reading of a topic by profile check.
 const topicTimeout = time.Minute
 
-// read returns the latest records of the topic, and the schemas that deserialize them, which are nil
-// without a registry.
-func (c *TopicSample) read(ctx context.Context, p *command.Process, command string) ([]*kafka.Record, processors.Schemas, error) {
+// open connects to Kafka, and to the schema registry if there is one.
+func (c *TopicSample) open(ctx context.Context, p *command.Process, command string) (*topicsample.Topic, error) {
 	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
 	defer cancel()
 	cluster, err := p.Connect(ctx, command, &c.Kafka, kafka.Murmur2)
 	if err != nil {
+		return nil, err
+	}
+	topic := &topicsample.Topic{Client: cluster.Client, Name: c.Topic, Registry: strings.Join(c.SchemaRegistryURL, ",")}
+	if len(c.SchemaRegistryURL) == 0 {
+		return topic, nil
+	}
+	client, err := c.SchemaClient(p.Logger)
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	topic.Schemas = schemas.New(schemas.Options{Client: client, Name: topic.Registry, Logger: p.Logger})
+	return topic, nil
+}
+
+// read returns the latest records of the topic, and the schemas that deserialize them, which are nil
+// without a registry.
+func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.Record, processors.Schemas, error) {
+	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
+	defer cancel()
+	topic, err := c.open(ctx, p, "check")
+	if err != nil {
 		return nil, nil, err
 	}
-	partitions, err := brokers.Last(ctx, cluster.Client, c.Topic, int64(c.Last))
+	partitions, err := brokers.Last(ctx, topic.Client, c.Topic, int64(c.Last))
 	if err != nil {
 		return nil, nil, err
 	}
 	records := interleave(partitions)
-	if len(c.SchemaRegistryURL) == 0 {
-		return records, nil, nil
-	}
-	client, err := c.SchemaClient(p.Logger)
-	if err != nil {
-		return nil, nil, exit.With(exit.Usage, err)
-	}
-	urls := strings.Join(c.SchemaRegistryURL, ",")
-	registry := schemas.New(schemas.Options{Client: client, Name: urls, Logger: p.Logger})
 	for _, r := range records {
-		for wait := registry.Missing(r); wait != nil; wait = registry.Missing(r) {
-			if wait(ctx); ctx.Err() != nil {
-				return nil, nil, fmt.Errorf("the schema registry at %s did not return the schemas of %s", urls, c.Topic)
-			}
+		if err := topic.AwaitSchemas(ctx, r); err != nil {
+			return nil, nil, err
 		}
 	}
-	return records, registry, nil
+	return records, topic.Schemas, nil
 }
 
 // interleave merges partitions by record timestamp, and keeps the order within each.

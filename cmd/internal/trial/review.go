@@ -27,6 +27,8 @@ type moment struct {
 	status codecs.Status
 }
 
+func byTime(a, b moment) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status)) }
+
 // NewReview returns a review without events.
 func NewReview(settings *processors.Settings) *Review {
 	return &Review{New(settings), map[string][]moment{}}
@@ -50,7 +52,7 @@ func (t *Review) longSteps() string {
 	silences := map[codecs.Status][]time.Duration{}
 	for id, row := range t.counted {
 		events, start := t.moments[id], row.Schedule.Times().StartsAt
-		slices.SortFunc(events, func(a, b moment) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.status, b.status)) })
+		slices.SortFunc(events, byTime)
 		longest := map[codecs.Status]time.Duration{}
 		for i, next := range events[1:] {
 			if e := events[i]; !l.Terminal(e.status) {

@@ -129,6 +129,21 @@ func (t *Trial) Closed() (n int) {
 	return n
 }
 
+// Dimensions returns the names of the dimensions in which the deliveries have several values.
+func (t *Trial) Dimensions() (names []string) {
+	for _, dimension := range []codecs.Attribute{codecs.Region, codecs.Service, codecs.StoreID} {
+		values := map[string]bool{}
+		for _, row := range t.counted {
+			values[row.Attributes[dimension].Value] = true
+		}
+		delete(values, "")
+		if len(values) > 1 {
+			names = append(names, dimension.String())
+		}
+	}
+	return names
+}
+
 // Status returns the current status of a delivery, or UNKNOWN if it has had no event.
 func (t *Trial) Status(id string) codecs.Status {
 	if t.rows[id] == nil {

@@ -246,8 +246,11 @@ func (s *Sample) dropInvented(r *roles) (found invention) {
 		return found
 	}
 	lastValues, lastSent := map[string]map[*field]string{}, map[string]int64{}
-	for i := 0; i < len(s.rows) && !s.rows[i].afterGap; i++ {
+	for i := range s.rows {
 		one := &s.rows[i]
+		if one.afterGap {
+			continue
+		}
 		id := one.text(r.delivery.field)
 		id += one.key                                 // several rows may have one ID
 		if id == one.key || one.sent < lastSent[id] { // a connector may send old versions again

@@ -99,6 +99,9 @@ func (w *writer) doubtID(repeats bool) {
 		w.askPath(keyID, "Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
 	case !repeats && r.delivery.name != "_delivery_id_":
 		w.askPath(keyID, "Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
+	case w.sample.origin.byOtherID:
+		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
+			"Does %s identify the delivery? If not, set the path of the delivery's ID.", w.path(r.delivery.path))
 	}
 }
 

@@ -33,7 +33,7 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 	}
 	if r.found() && r.namesSeveral(s) {
 		// The sample has only one element of each list so far. Collect it again, with a row for each element.
-		all := &Sample{given: s.given, each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
+		all := &Sample{given: s.given, origin: s.origin, each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
 		for i := range s.examined {
 			all.Add(&s.examined[i])
 		}

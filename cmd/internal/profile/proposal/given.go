@@ -22,48 +22,47 @@ const (
 // rerun ends each question whose answer changes other decisions.
 const rerun = "Then run profile propose again, with --profile and this file."
 
-// given holds the section event of the given profile, by key. The given profile is the file that the user passes with
+// Given holds the section event of the given profile, by key. The given profile is the file that the user passes with
 // --profile, usually an earlier proposal with corrected paths. The new proposal keeps those paths.
-type given map[string]yaml.Node
+type Given map[string]yaml.Node
 
-// Keep makes the proposal keep the paths in the section event of a profile, which may be incomplete.
-func (s *Sample) Keep(profile []byte) error {
-	var sections struct{ Event given }
+// ParseGiven reads the section event of a profile, which may be incomplete.
+func ParseGiven(profile []byte) (Given, error) {
+	var sections struct{ Event Given }
 	if err := yaml.Unmarshal(profile, &sections); err != nil {
-		return errors.New(oneLine(err.Error()))
+		return nil, errors.New(oneLine(err.Error()))
 	}
 	if len(strings.TrimSpace(string(profile))) == 0 {
-		return errors.New("the profile is empty; write the new proposal to another file")
+		return nil, errors.New("the profile is empty; write the new proposal to another file")
 	}
-	s.given = sections.Event
-	settings := timeFormat{zone: s.given["zone"].Value, dates: s.given["dates"].Value}
+	settings := timeFormat{zone: sections.Event["zone"].Value, dates: sections.Event["dates"].Value}
 	_, err := settings.decoder("p")
 	if invalid, ok := errors.AsType[*codecs.ProfileError](err); ok {
-		return errors.New(invalid.Faults[0].Text)
+		return nil, errors.New(invalid.Faults[0].Text)
 	}
-	return err
+	return sections.Event, err
 }
 
 // paths returns the paths of fields in the value of a key. $commit and $record name no field.
-func (g given) paths(key string) []string {
+func (g Given) paths(key string) []string {
 	return slices.DeleteFunc(scalarsIn(new(g[key])), func(path string) bool {
 		return path == "$commit" || path == "$record"
 	})
 }
 
-func (g given) has(key string) bool { return len(g.paths(key)) > 0 }
+func (g Given) has(key string) bool { return len(g.paths(key)) > 0 }
 
 // hasParts reports whether the value of a key joins several fields.
-func (g given) hasParts(key string) bool { return g[key].Kind == yaml.MappingNode }
+func (g Given) hasParts(key string) bool { return g[key].Kind == yaml.MappingNode }
 
 // text returns the value of a key on one line.
-func (g given) text(key string) string { return flow(new(g[key])) }
+func (g Given) text(key string) string { return flow(new(g[key])) }
 
 // settings returns t with the zone and the order of dates of the given profile in place of the inferred settings. The
 // given zone applies only to times that need a zone. If the sample has proved an offset, only a zone name such as
 // Europe/Berlin replaces that offset, because only a name covers daylight saving time. The given order of dates applies
 // only if the sample fits both orders.
-func (g given) settings(t timeFormat) timeFormat {
+func (g Given) settings(t timeFormat) timeFormat {
 	zone := g["zone"].Value
 	givenIsBetter := !t.proven || strings.Contains(zone, "/")
 	if zone != "" && t.zone != "" && givenIsBetter {
@@ -151,7 +150,7 @@ func (w *writer) keep(key string, derive func()) {
 	s, before, format := w.sample, w.String(), w.format
 	w.written = append(w.written, key)
 	derive()
-	var derived given
+	var derived Given
 	_ = yaml.Unmarshal([]byte(w.String()[len(before):]), &derived) // Sample.replay reports invalid YAML
 	if !s.given.has(key) || derived.text(key) == s.given.text(key) {
 		return

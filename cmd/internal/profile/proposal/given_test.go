@@ -6,7 +6,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
 )
 
@@ -68,7 +67,7 @@ func TestTheCauseOfUnreadableValuesIsNamed(t *testing.T) {
 		"\x00\x00\x00\x00\x2a\x02\x0eCREATED":                 "value is Avro or Protobuf with schema registry ID 42",
 		"\x03\x05" + strings.Repeat("\x01", 16) + "x\x9c\x01": "AWS Glue Schema Registry wire format",
 	} {
-		var sample proposal.Sample
+		var sample recordList
 		sample.Add(&samples.Record{Key: []byte("1"), Value: []byte(value)})
 		_, err := sample.Profile("a sample")
 		require.ErrorContains(t, err, "1 of 1 records cannot be read")

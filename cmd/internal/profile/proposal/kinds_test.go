@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/profile/proposal"
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/internal/testtier"
 )
@@ -30,9 +29,9 @@ func story(template string, statuses ...string) string {
 }
 
 // sampleOf reads a file. The proposal keeps the paths of the given profile, unless that is "".
-func sampleOf(t *testing.T, file, given string) *proposal.Sample {
+func sampleOf(t *testing.T, file, given string) *recordList {
 	t.Helper()
-	var sample proposal.Sample
+	var sample recordList
 	if given != "" {
 		require.NoError(t, sample.Keep([]byte(given)))
 	}
@@ -137,7 +136,7 @@ func TestARareStatusIsFoundInALongFile(t *testing.T) {
 		fmt.Fprintf(&file, event, d/2, []string{"new", "on_the_way"}[d%2])
 	}
 	text := proposeForFile(t, file.String()+fmt.Sprintf(event, 1, "lost"))
-	require.Contains(t, text, "# Only 10001 records were examined")
+	require.Contains(t, text, "% of all deliveries")
 	require.Contains(t, text, "{name: LOST, terminal: true}")
 }
 
@@ -147,7 +146,7 @@ func TestLocalTimesAreComparedWithRecordTimestamps(t *testing.T) {
 		"04": {"0 rejected", `zone: "-05:00"`},
 		"18": {"0 rejected", `zone: "+09:00"`, "# The record timestamps prove this offset."},
 	} {
-		var sample proposal.Sample
+		var sample recordList
 		for i := range 9 {
 			sample.Add(&samples.Record{
 				Time:  time.Date(2026, 3, 14, 9, i, 2, 0, time.UTC).UnixNano(),
@@ -163,7 +162,7 @@ func TestLocalTimesAreComparedWithRecordTimestamps(t *testing.T) {
 }
 
 func TestASampleOfValuesAloneSuggestsAnExportWithKeys(t *testing.T) {
-	var sample proposal.Sample
+	var sample recordList
 	for i := range 40 {
 		sample.Add(&samples.Record{Value: fmt.Appendf(nil, `{"at":"2026-03-14T09:%02d:00Z","region":%q}`, i, []string{"east", "west", "north"}[i%3])})
 	}

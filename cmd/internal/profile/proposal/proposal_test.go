@@ -40,7 +40,7 @@ func history(template string, live, ends []string) []string {
 
 func propose(t *testing.T, events []string) string {
 	t.Helper()
-	var sample proposal.Sample
+	var sample recordList
 	for i, event := range events {
 		sample.Add(&samples.Record{Place: samples.Place(i + 1), Value: []byte(event)})
 	}
@@ -200,7 +200,7 @@ func TestCapturedRecords(t *testing.T) {
 	testtier.Slow(t)
 	for _, fixture := range codecstest.Fixtures() {
 		t.Run(fixture.Name, func(t *testing.T) {
-			var sample proposal.Sample
+			var sample recordList
 			values := 0
 			for _, r := range fixture.Records {
 				if r.Value != nil {
@@ -290,7 +290,7 @@ func TestTimesOfSteps(t *testing.T) {
 }
 
 func TestSamplesWithoutEvents(t *testing.T) {
-	var sample proposal.Sample
+	var sample recordList
 	sample.Add(&samples.Record{Value: []byte(`{"temperature":21.5,"sensor":"a"}`)})
 	_, err := sample.Profile("a sample")
 	require.ErrorIs(t, err, proposal.ErrNoEvents)
@@ -306,7 +306,7 @@ func FuzzProfile(f *testing.F) {
 	f.Add([]byte(`{"id":1,"status":"new","a":""}`), []byte(`{"id":1,"status":"done","a":true}`))
 	f.Add([]byte(`{"id":1,"a":""}`), []byte(`{"id":1,"a":"new\tly"}`))
 	f.Fuzz(func(t *testing.T, one, other []byte) {
-		var sample proposal.Sample
+		var sample recordList
 		for _, value := range [][]byte{one, other, one} {
 			sample.Add(&samples.Record{Value: value})
 		}

@@ -43,7 +43,7 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	more.settings(w.format.with(t))
 	p, err := codecs.ParseProfile([]byte(w.profile(more.String())))
 	if err != nil {
-		return func(func(trial.Delivery) bool) {} // Sample.replay reports the error
+		return func(func(trial.Delivery) bool) {} // writer.finish reports the error
 	}
 	counted := trial.New(trial.SettingsOf(p))
 	w.sample.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
@@ -55,14 +55,16 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 	return counted.Deliveries
 }
 
-// replay counts the sample with the profile in text. It returns the number of deliveries, and YAML comments with the
-// counts and with a question for each sign that the counts are wrong. If ordered is true, each delivery is expected to
-// end in the status of its last record, and replay asks if more than a fifth of the deliveries do not.
-func (s *Sample) replay(text string, ordered bool) (deliveries int, comments string) {
-	p, err := codecs.ParseProfile([]byte(text))
-	if err != nil {
-		return 0, "# ? " + oneLine(err.Error()) + "\n"
-	}
+// replayed is the result of counting a sample with a profile.
+type replayed struct {
+	deliveries int
+	comments   string // YAML comments with the counts, and a question for each sign that the counts are wrong
+	settings   Settings
+}
+
+// replay counts the sample with a profile. If ordered is true, each delivery is expected to end in the status of its
+// last record, and replay asks if more than a fifth of the deliveries do not.
+func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 	settings := trial.SettingsOf(p)
 	counted, events, ignored := trial.NewReview(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
@@ -108,11 +110,11 @@ func (s *Sample) replay(text string, ordered bool) (deliveries int, comments str
 	if ordered && 5*n > len(last) {
 		questions = append(questions, fmt.Sprint(n, " deliveries do not have the status of their last record. Is occurred_at the time of the status, and delivery_id that of one delivery?"))
 	}
-	comments = fmt.Sprintf("# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
+	comments := fmt.Sprintf("# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
 	for _, question := range slices.DeleteFunc(questions, func(text string) bool { return text == "" }) {
 		comments += "# ? " + oneLine(strings.TrimSpace(question)) + "\n"
 	}
-	return len(last), comments
+	return replayed{len(last), comments, Settings{counted.Thresholds(s.origin.now), counted.Dimensions()}}
 }
 
 // noteUnread counts a record that gave no row. A record with a key and no value is a tombstone. A record with a value

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/tidwall/gjson"
 
@@ -14,7 +15,6 @@ import (
 // Limits of a sample. Further fields and values are ignored: an object with IDs as keys has unboundedly many
 // fields.
 const (
-	maxRecords = 1_000_000
 	maxRows    = 10_000   // later records are kept only for a new value of a field with few values
 	maxKept    = 32 << 20 // the same limit in bytes: the kept records, plus valueSize for each value
 	valueSize  = 40
@@ -39,7 +39,8 @@ type Sample struct {
 	nulls       []*field                   // fields such as deleted_at that were null in some record
 	seenNull    map[string]bool            // by path
 	widened     map[*field]*field          // the field into which widen has merged a field
-	given       given
+	given       Given
+	origin      origin
 
 	unread      int // records that have a value, and no event
 	firstUnread samples.Record
@@ -52,12 +53,26 @@ type Sample struct {
 	nth, size int    // the element that is being collected, and the length of that list
 }
 
+// origin says how a sample was taken from its source.
+type origin struct {
+	name      string
+	records   int       // how many were read
+	share     float64   // the sampled fraction of the deliveries; 0 if the sample was not taken by ID
+	byOtherID bool      // the sample was taken by another field than the proposed ID
+	truncated bool      // see [Source]
+	now       time.Time // see [Source]
+}
+
 // list shows the order of a list in the records. notFirst counts the records in which the first element was older than
 // the newest element, and notLast does the same for the last element. timed counts the records of either kind.
 type list struct{ timed, notFirst, notLast int }
 
 // Add adds a record to the sample.
-func (s *Sample) Add(record *samples.Record) {
+func (s *Sample) Add(record *samples.Record) { s.add(record, false) }
+
+// add adds a record. afterGap says that earlier records of its delivery may be missing. The records of a [sampler]
+// exceed the limits only if they hold lists of events.
+func (s *Sample) add(record *samples.Record, afterGap bool) {
 	s.records++
 	if s.byPath == nil {
 		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
@@ -78,7 +93,7 @@ func (s *Sample) Add(record *samples.Record) {
 		return
 	}
 	for i := range rows {
-		rows[i].afterGap = len(s.examined) < s.records-1
+		rows[i].afterGap = afterGap || len(s.examined) < s.records-1
 		rows[i].count()
 		s.kept += valueSize * len(rows[i].values)
 	}
@@ -100,12 +115,6 @@ func (s *Sample) rowsOf(record *samples.Record) (rows []row) {
 	}
 	return rows
 }
-
-// Records returns how many records were added.
-func (s *Sample) Records() int { return s.records }
-
-// Full reports whether further records should not be read.
-func (s *Sample) Full() bool { return s.records >= maxRecords }
 
 // drop removes rows, and counts the values of the others again.
 func (s *Sample) drop(dropped func(*row) bool) {

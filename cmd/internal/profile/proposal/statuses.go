@@ -203,7 +203,7 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 			if last != nil {
 				steps = append(steps, at-entered)
 				follows[[2]*status{last, one}]++
-			} else if s.rows[i].blind && 2*i > len(s.rows) && i < maxRows { // see unexplained
+			} else if s.rows[i].blind && 2*i > len(s.rows) && !s.rows[i].afterGap { // see unexplained
 				one.unexplained++
 			}
 			last, entered = one, at

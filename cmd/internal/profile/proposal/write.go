@@ -15,11 +15,11 @@ import (
 // ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.
 var ErrNoEvents = errors.New("no field looks like the status of a delivery")
 
-// Profile returns a profile for the sample as YAML. from is the name of the sample, for the heading. Comments in the
-// YAML give the evidence for each choice. A comment that starts with "?" asks the user about an uncertain choice.
-func (s *Sample) Profile(from string) (string, error) {
+// propose returns a profile for the sample. Comments in the YAML give the evidence for each choice. A comment that
+// starts with "?" asks the user about an uncertain choice.
+func (s *Sample) propose() (*Proposal, error) {
 	if err := s.checkGiven(); err != nil {
-		return "", cmp.Or(s.whyUnread(), err)
+		return nil, cmp.Or(s.whyUnread(), err)
 	}
 	r, filters := s.narrow()
 	w := writer{sample: s, roles: r, filters: filters}
@@ -47,9 +47,9 @@ func (s *Sample) Profile(from string) (string, error) {
 		w.writeRest(w.dimensionLabels, w.evidence)
 		w.otherTimes()
 	case r.status.field == nil:
-		return "", cmp.Or(s.whyUnread(), fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint()))
+		return nil, cmp.Or(s.whyUnread(), fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint()))
 	case r.delivery.field == nil:
-		return "", fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
+		return nil, fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
 		w.event()
 		w.writeRest(w.dimensionLabels, w.statuses)
@@ -57,23 +57,58 @@ func (s *Sample) Profile(from string) (string, error) {
 	}
 	w.keepRest()
 	w.otherSettings()
-	profile := w.profile("")
-	deliveries, text := s.replay(profile, r.kind != historyTable || r.updates == 0)
-	head := fmt.Sprintf("# Proposed for %s: %d records, %d deliveries.\n", from, s.records, deliveries)
-	if len(s.examined) < s.records {
-		head += fmt.Sprintf("# Only %d records were examined: the first ones, and later ones with new values.\n", len(s.examined))
+	return w.finish(), nil
+}
+
+// finish counts the sample with the written profile, and puts the results before the profile.
+func (w *writer) finish() *Proposal {
+	s, r := w.sample, w.roles
+	text := w.profile("")
+	profile, err := codecs.ParseProfile([]byte(text))
+	p := &Proposal{Profile: profile, InDoubt: err != nil || len(w.first) > 0, idPaths: w.base}
+	if r.found() {
+		p.idPaths = w.join(r.idPart, r.delivery.field) + fmt.Sprint(slices.Sorted(slices.Values(r.delivery.paths())))
 	}
-	if s.Full() {
-		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
+	var counted replayed
+	if err != nil {
+		counted.comments = "# ? " + oneLine(err.Error()) + "\n"
+	} else {
+		counted = s.replay(profile, r.kind != historyTable || r.updates == 0)
 	}
-	text = w.withFirstQuestions(text + profile)
+	if !p.InDoubt {
+		p.Settings = counted.settings
+	}
+	text = w.withFirstQuestions(counted.comments + p.comments() + text)
+	head := s.heading(counted.deliveries)
 	if len(w.first) > 0 {
 		head += "# The delivery ID or the status is in doubt, and all else depends on them. Answer the comments with \"?\" first, and run\n" +
 			"# profile propose again with --profile, even if the paths are right. It keeps the paths, derives the rest again, and asks the other questions.\n"
 	} else if strings.Contains(text, "# ? ") {
 		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
 	}
-	return head + text, nil
+	p.YAML = head + text
+	p.summarize()
+	return p
+}
+
+// heading returns the comments that say which records were read and examined.
+func (s *Sample) heading(deliveries int) string {
+	o := s.origin
+	head := fmt.Sprintf("# Proposed for %s: %d records", oneLine(strings.ToValidUTF8(o.name, "?")), o.records)
+	switch {
+	case len(s.examined) >= o.records:
+		head += fmt.Sprintf(", %d deliveries.\n", deliveries)
+	case o.share > 0:
+		head += fmt.Sprintf(".\n# The sample has %d deliveries with their %d records: about %.3g%% of all deliveries.\n",
+			deliveries, len(s.examined), 100*o.share)
+	default:
+		head += fmt.Sprintf(".\n# Only %d records of %d deliveries were examined: consecutive records, "+
+			"and others with rare values.\n", len(s.examined), deliveries)
+	}
+	if o.truncated {
+		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
+	}
+	return head
 }
 
 // names lists the fields of the sample.

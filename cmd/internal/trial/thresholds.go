@@ -1,0 +1,187 @@
+package trial
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+const (
+	// minWaits is the number of waits from which a status gets a threshold of its own.
+	minWaits = 20
+	// neighbors is the number of consecutive waits whose median shows a pause of the whole business.
+	neighbors = 15
+	// longWait is the usual wait from which deliveries may stay live during days off.
+	longWait = 4 * time.Hour
+	// longWeekend is the longest silence at the end of a topic that may consist of days off.
+	longWeekend = 4 * day
+	// fullWeek is the period that includes a weekend, with the working days before and after it.
+	fullWeek = 9 * day
+)
+
+// Thresholds are the stuck thresholds that suit a sample.
+type Thresholds struct {
+	StuckAfter string   // the value of --stuck-after, with every live status; "" if the sample shows too little
+	TooShort   bool     // StuckAfter is empty, or may be too low
+	Notes      []string // sentences about what the sample cannot tell
+}
+
+// wait is the stay of one delivery in a live status, in Unix nanoseconds. to is 0 while the stay lasts.
+type wait struct{ from, to int64 }
+
+// Thresholds derives a threshold for each live status from the time that deliveries have spent in it. now is the time
+// until which the events are complete, or zero if that is unknown.
+func (t *Review) Thresholds(now time.Time) Thresholds {
+	waits := t.waits()
+	if !slices.ContainsFunc(waits, func(all []wait) bool { return len(finished(all)) >= minWaits }) {
+		return Thresholds{TooShort: true, Notes: []string{fmt.Sprintf(
+			"The sample is too short to propose stuck-after: no status was left by %d deliveries.", minWaits)}}
+	}
+	end := slices.Max(t.clocks[:])
+	usual, longest := usualWaits(waits, end)
+	// On a Sunday, parcels have waited since the last event on Friday. Meals that wait as long are stuck.
+	if silence := now.Sub(time.Unix(0, end)); longest >= longWait && silence > 0 && silence <= longWeekend {
+		end = now.UnixNano()
+		usual, longest = usualWaits(waits, end)
+	}
+	l := t.settings.Lifecycle
+	var pairs, rare []string
+	for i, all := range waits {
+		status := codecs.Status(i)
+		if l.Terminal(status) {
+			continue
+		}
+		if len(all) < minWaits { // a status that the flag does not list would never be stuck
+			usual[i] = max(longest, percentile(finished(all), 50)*3/2)
+			if len(all) > 0 {
+				rare = append(rare, l.Name(status))
+			}
+		}
+		pairs = append(pairs, l.Name(status)+"="+roundUp(usual[i]+usual[i]/4))
+	}
+	found := Thresholds{StuckAfter: strings.Join(pairs, ",")}
+	found.explain(time.Duration(end-beginning(waits)), longest, rare)
+	return found
+}
+
+// explain adds the notes for a sample that covers a period, in which the slowest status usually takes up to longest.
+func (t *Thresholds) explain(period, longest time.Duration, rare []string) {
+	if period < 2*longest {
+		t.TooShort = true
+		t.Notes = append(t.Notes, "The sample is too short to show the longest waits, so stuck-after may be too low. "+
+			"It covers less than "+roundUp(period)+".")
+	}
+	if len(rare) > 0 {
+		t.Notes = append(t.Notes, "The sample has too few deliveries in "+strings.Join(rare, ", ")+
+			" to tell, so stuck-after allows at least as long there as in the slowest status.")
+	}
+	switch {
+	case longest < longWait:
+	case period < fullWeek:
+		t.Notes = append(t.Notes, "The sample may lack a whole weekend. If deliveries rest on days off, "+
+			"set the working days, on the board or with rules set working-days.")
+	default:
+		t.Notes = append(t.Notes, "stuck-after includes the time that deliveries rest on weekends. "+
+			"If you set working days, subtract the days off from the thresholds that include them.")
+	}
+}
+
+// waits returns the waits by status, in the order in which they began. As for the stuck counts, a repeated status
+// continues a wait, and no wait begins before starts_at.
+func (t *Review) waits() [][]wait {
+	l := t.settings.Lifecycle
+	waits := make([][]wait, l.Len())
+	for id, row := range t.counted {
+		changes := slices.SortedFunc(slices.Values(t.moments[id]), byTime)
+		changes = slices.CompactFunc(changes, func(a, b moment) bool { return a.status == b.status })
+		for i, change := range changes {
+			if l.Terminal(change.status) {
+				break // a later scan is no usual wait
+			}
+			w := wait{from: max(change.at, row.Schedule.Times().StartsAt)}
+			if i+1 < len(changes) {
+				w.to = changes[i+1].at
+			}
+			if w.from <= cmp.Or(w.to, slices.Max(t.clocks[:])) {
+				waits[change.status] = append(waits[change.status], w)
+			}
+		}
+	}
+	for _, all := range waits {
+		slices.SortFunc(all, func(a, b wait) int { return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(a.to, b.to)) })
+	}
+	return waits
+}
+
+// beginning returns when the sample begins, regardless of a few late events.
+func beginning(waits [][]wait) int64 {
+	var times []int64
+	for _, w := range slices.Concat(waits...) {
+		times = append(times, w.from)
+	}
+	return percentile(times, 1)
+}
+
+// usualWaits returns the time within which nearly all deliveries leave each status that has enough waits, and the
+// longest of these times.
+func usualWaits(waits [][]wait, end int64) (usual []time.Duration, longest time.Duration) {
+	usual = make([]time.Duration, len(waits))
+	for status, all := range waits {
+		if len(all) < minWaits {
+			continue
+		}
+		// The sample has stuck deliveries too. With the margin and the rounding, the second limit keeps the
+		// threshold below three times the 95th percentile.
+		lengths := finished(all)
+		single := min(percentile(lengths, 99), percentile(lengths, 95)*3/2)
+		usual[status] = max(single, sharedWait(all, end))
+	}
+	return usual, slices.Max(usual)
+}
+
+// sharedWait returns how long deliveries wait together, as over a weekend. Such waits are few, but on a Sunday they
+// are those of all live deliveries. Unfinished waits count until end. A delivery whose last event was lost has no
+// effect, because its neighbors have moved on.
+func sharedWait(all []wait, end int64) time.Duration {
+	var medians []time.Duration
+	lengths := make([]time.Duration, neighbors)
+	for ; len(all) >= neighbors; all = all[1:] {
+		for i, w := range all[:neighbors] {
+			lengths[i] = time.Duration(cmp.Or(w.to, end) - w.from)
+		}
+		medians = append(medians, percentile(lengths, 50))
+	}
+	return percentile(medians, 98)
+}
+
+func finished(all []wait) (lengths []time.Duration) {
+	for _, w := range all {
+		if w.to != 0 {
+			lengths = append(lengths, time.Duration(w.to-w.from))
+		}
+	}
+	return lengths
+}
+
+// percentile sorts all. It returns 0 if all is empty.
+func percentile[T ~int64](all []T, percent int) T {
+	if len(all) == 0 {
+		return 0
+	}
+	slices.Sort(all)
+	return all[(len(all)*percent-1)/100]
+}
+
+// roundUp returns the next duration that a person would choose. Above a minute, it adds at most half.
+func roundUp(d time.Duration) string {
+	for text := range strings.FieldsSeq("1m 90s 2m 3m 4m 5m 7m 10m 15m 20m 30m 45m 1h 90m 2h 3h 4h 6h 8h 12h 18h 24h 36h") {
+		if step, _ := time.ParseDuration(text); d <= step { // the texts are valid
+			return text
+		}
+	}
+	return fmt.Sprintf("%dd", days(d))
+}
