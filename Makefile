@@ -37,7 +37,7 @@ WAITING := -p 3 -parallel 4
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= 63e04dbb
+PREVIOUS ?= 302ac640
 
 # The last release that stores no endings.
 WITHOUT_ENDINGS := 3375c1c
@@ -49,7 +49,7 @@ COMPARED := bin/5e38299 bin/63e04dbb
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e upgrade upgrade-5e38299 upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e upgrade upgrade-63e04dbb upgrade-5e38299 upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
@@ -125,8 +125,9 @@ bench-releases: bin/0.4.0 bin/0.5.0 ## Compare a backlog with 0.4.0 and 0.5.0, a
 # Benchmarks need a release as it was published, with its own profile.
 REVISION_0.4.0 := 5e38299
 REVISION_0.5.0 := 63e04dbb
+REVISION_0.6.0 := 302ac640
 
-bin/0.4.0 bin/0.5.0:
+bin/0.4.0 bin/0.5.0 bin/0.6.0:
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(REVISION_$(@F)) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -trimpath -pgo cmd/deliverystat/release.pgo -o $(abspath $@) ./cmd/deliverystat

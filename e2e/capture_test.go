@@ -38,6 +38,8 @@ type installation struct {
 	Serve      []string `json:"serve"` // of serve only
 	// Sources are topics that are republished, with their numbers of partitions.
 	Sources map[string]int32 `json:"sources"`
+	// Profile is the text of the profile, unless that is built in.
+	Profile string `json:"profile,omitempty"`
 
 	Paths []string `json:"paths"`      // below /v1/
 	IDs   []string `json:"deliveries"` // that are asked for and explained
@@ -144,11 +146,18 @@ func TestCapture(t *testing.T) {
 
 			start: day,
 		},
+		{
+			Prefix: "market-", Partitions: 2, Profile: reportingProfile,
+			Paths: []string{"counts", "deliveries?limit=500", "deliveries?owner=park"},
+			IDs:   []string{"reported", "deleted", "restored", "handed-over"},
+
+			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour), // reconcile reads the wall clock
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
-	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify} {
+	for i, work := range []func(*deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify, reportAndCompare} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)
 		d.createTopics("--partitions=" + strconv.Itoa(int(in.Partitions)))
@@ -225,7 +234,11 @@ func (in *installation) logs(d *deployment) map[string][][]logged {
 // deployment is the installation on cluster. dir has the folders of its replicas.
 func (in *installation) deployment(t *testing.T, cluster *broker.Cluster, dir string) *deployment {
 	t.Helper()
-	return &deployment{t: t, cluster: cluster, client: connect(t, cluster), dir: dir, prefix: in.Prefix, flags: in.Flags}
+	d := &deployment{t: t, cluster: cluster, client: connect(t, cluster), dir: dir, prefix: in.Prefix, flags: in.Flags}
+	if in.Profile != "" {
+		d.flags = append(slices.Clone(in.Flags), "--profile="+d.writeFile(in.Prefix+"profile.yaml", in.Profile))
+	}
+	return d
 }
 
 func (in *installation) replica() string { return in.Prefix + "one" }

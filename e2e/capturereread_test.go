@@ -124,7 +124,7 @@ func (in *installation) requireNotifications(d *deployment, want ...[]string) {
 		got = nil
 		for i := range log.All {
 			n := &log.All[i]
-			byWallClock := n.State == notifications.Raised && !n.Safe && time.Since(n.JudgedAt) < time.Hour
+			byWallClock := n.State == notifications.Raised && !n.Safe && n.JudgedAt.After(day.AddDate(0, 0, 7)) // after all events
 			if slices.Contains(all, notificationLine(n)) || !byWallClock {
 				got = append(got, notificationLine(n))
 			}

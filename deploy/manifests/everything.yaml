@@ -8,9 +8,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -44,9 +44,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   podSelector:
     matchLabels:
@@ -90,9 +90,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -111,9 +111,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -133,9 +133,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
   annotations:
     eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books
 automountServiceAccountToken: false
@@ -149,9 +149,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/serviceaccount.yaml
@@ -162,9 +162,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/comparison.yaml
@@ -176,9 +176,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 data:
   export.sh: |
     #!/bin/sh
@@ -212,9 +212,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -260,9 +260,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 data:
   acme.yaml: |
     name: acme
@@ -279,9 +279,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     grafana_dashboard: "1"
 data:
   deliverystat.json: |
@@ -4378,9 +4378,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -4399,9 +4399,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -4421,9 +4421,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   replicas: 2
   strategy: {rollingUpdate: {maxSurge: 1, maxUnavailable: 0}}
@@ -4437,9 +4437,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.6.0-dev"
+        app.kubernetes.io/version: "0.7.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.6.0-dev
+        helm.sh/chart: deliverystat-0.7.0-dev
         app.kubernetes.io/component: api
         deliverystat/api: "true"
         team: delivery
@@ -4583,9 +4583,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   replicas: 3
   serviceName: deliverystat-pods
@@ -4602,9 +4602,9 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.6.0-dev"
+        app.kubernetes.io/version: "0.7.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.6.0-dev
+        helm.sh/chart: deliverystat-0.7.0-dev
         app.kubernetes.io/component: processors
         team: delivery
       annotations:
@@ -4755,9 +4755,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   schedule: "30 0 * * *"
   timeZone: Etc/UTC # as its days are
@@ -4874,9 +4874,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
 spec:
   schedule: "20 0-23/1 * * *"
   timeZone: Etc/UTC # which has no daylight saving time, so all intervals are equal
@@ -5045,9 +5045,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5075,9 +5075,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5106,9 +5106,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5137,9 +5137,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5166,9 +5166,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5197,9 +5197,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5226,9 +5226,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5255,9 +5255,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5286,9 +5286,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5316,9 +5316,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5345,9 +5345,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
   annotations:
     # Strimzi deletes a topic with its resource, and each tool honors only its own annotation when it prunes.
@@ -5376,9 +5376,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     strimzi.io/cluster: main
 spec:
   authentication: {type: scram-sha-512}
@@ -5440,9 +5440,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     release: prometheus
 spec:
   groups:
@@ -5991,9 +5991,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.6.0-dev"
+    app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.6.0-dev
+    helm.sh/chart: deliverystat-0.7.0-dev
     release: prometheus
 spec:
   jobLabel: app.kubernetes.io/instance # two releases in one namespace stay apart

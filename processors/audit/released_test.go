@@ -40,8 +40,9 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 		var logs []map[string][][]logged
 		read(t, filepath.Join(release, "logs.json"), &logs)
 		var installations []struct {
-			Prefix string
-			Stored struct {
+			Prefix  string
+			Profile string
+			Stored  struct {
 				HTTP struct {
 					Counts struct {
 						Counts, Closed map[string]int64
@@ -53,6 +54,12 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 		read(t, filepath.Join(release, "answers.json"), &installations)
 		for i, in := range installations {
 			t.Run(filepath.Base(release)+"/"+in.Prefix, func(t *testing.T) {
+				profiles := profiles
+				if in.Profile != "" {
+					own, err := codecs.ParseProfile([]byte(in.Profile))
+					require.NoError(t, err)
+					profiles = audit.Profiles{own}
+				}
 				table := audit.NewCountsTable()
 				for _, r := range logs[i]["count-per-status-table"][0] {
 					require.NoError(t, table.Apply(r.Key, r.Value))
