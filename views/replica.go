@@ -34,6 +34,8 @@ type Config struct {
 	Serving bool
 	// OmitGroups is as in [CountsFold].
 	OmitGroups bool
+	// SourceAge, if it is not nil, replaces the age relative to each source. It is for a source that is a copy of another topic.
+	SourceAge func(codecs.SourceFreshness) codecs.Age
 }
 
 // Replica is the views of one process.

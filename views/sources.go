@@ -17,6 +17,7 @@ type Sources struct {
 	configured []string
 	open       func(topic string) sourceLog // nil: no source is watched
 	stallAfter time.Duration
+	age        func(codecs.SourceFreshness) codecs.Age // see Config.SourceAge
 
 	watched       sync.Map // of *sourceWatch, by topic
 	removedProbes sync.Map // of *removedSource, by topic; nil before the first probe
@@ -28,6 +29,7 @@ func newSources(cfg *Config, input *Freshness, counts func() *codecs.Counts) *So
 	s := &Sources{input: input, counts: counts}
 	if cfg != nil {
 		s.configured, s.stallAfter = cfg.Sources, max(cfg.StaleAfter, minStall)
+		s.age = cfg.SourceAge
 		s.open = func(topic string) sourceLog { return newKafkaSource(cfg, topic) }
 	}
 	return s
@@ -130,6 +132,9 @@ func (s *Sources) Of(p codecs.Position) codecs.Freshness {
 	lagKnown, unproved := f.Lag >= 0, int64(0)
 	for _, topic := range s.topics() {
 		source, waiting := s.snapshot(topic).of(input.pastGaps(p), s.skipped(topic), now)
+		if s.age != nil {
+			source.Age = s.age(source)
+		}
 		f.Sources = append(f.Sources, source)
 		if source.State == codecs.SourceUnauthorized {
 			continue

@@ -118,6 +118,7 @@ export const english = {
   warning_events_refused_one: "An event{from} was rejected. A delivery may be missing or out of date",
   warning_events_misplaced: "Some events{from} were rejected. Deliveries may be missing or out of date",
   warning_events_skipped: "Some events{from} were skipped. Deliveries may be missing or out of date",
+  warning_events_skipped_demo_limit: "The demo counts only the events since {time}. Older deliveries are missing",
   warning_events_lost: "Some events{from} may be lost. Deliveries may be missing or out of date",
   warning_field_missing: "“{field}” is missing in events{from}. Filters and the overview may be too low",
   warning_field_missing_promised_by: "Promised times{from} are missing. Overdue and at risk may be too low",

@@ -117,6 +117,7 @@ export const korean = {
   warning_events_refused_one: "{from}이벤트 1건이 거부되었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
   warning_events_misplaced: "{from}일부 이벤트가 거부되었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
   warning_events_skipped: "{from}일부 이벤트를 건너뛰었습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
+  warning_events_skipped_demo_limit: "데모는 {time} 이후의 이벤트만 집계합니다. 그 이전의 배달은 빠져 있습니다",
   warning_events_lost: "{from}일부 이벤트가 유실되었을 수 있습니다. 배달이 빠졌거나 이전 상태일 수 있습니다",
   warning_field_missing: "{from}이벤트에 “{field}” 값이 없습니다. 필터와 현황 비교의 숫자가 실제보다 적을 수 있습니다",
   warning_field_missing_promised_by: "{from}이벤트에 약속 시각이 없습니다. 지연과 지연 위험이 실제보다 적을 수 있습니다",

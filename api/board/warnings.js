@@ -42,6 +42,7 @@ export function meaning({ type, source, reason = "", field = "", count, event_ti
   const values = {
     from: source ? w.text("fromSource", { source }) : "",
     age: newest && w.age((now - Date.parse(newest)) / 1000),
+    time: newest && w.minute(Date.parse(newest), now),
     field: w.has(field) ? w.text(field) : field,
     n: w.number(count),
   };

@@ -30,7 +30,7 @@ type Grammar struct {
 	HelpAll helpAllFlag `help:"Show the help with all flags and their environment variables." argsonly:""`
 	config.Common
 
-	Demo        demo.Command           `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',set='notify=true',help='Run the service with an in-memory broker, on simulated deliveries or your own events.',group='Service commands',mainflags='events profile http-address',example='demo',example='demo --events=events.jsonl --profile=korean'"`
+	Demo        demo.Command           `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',set='notify=true',help='Run the service with an in-memory broker, on simulated deliveries or on your own topic or file.',group='Service commands',mainflags='kafka-brokers topic events profile http-address',example='demo',example='demo --kafka-brokers=localhost:9092 --topic=my-events',example='demo --events=events.jsonl --profile=korean'"`
 	Serve       serve.Command          `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',mainflags='kafka-brokers topic-prefix sources profile dimensions time-zone abandon-after api-token-file instance-id state-dir',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
 	Simulate    simulate.Command       `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      topicscmd.Command      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`

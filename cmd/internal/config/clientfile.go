@@ -50,6 +50,9 @@ type clientFile struct {
 
 const registryFlags = "schema-registry-"
 
+// TopicReader is a command that connects to a cluster only to read a topic, which then takes the place of --sources.
+type TopicReader interface{ ReadsTopic() bool }
+
 // applyClientFile fills the selected command from its client file.
 func (p *parse) applyClientFile(parsed *Parsed) {
 	ctx := parsed.Context
@@ -61,7 +64,8 @@ func (p *parse) applyClientFile(parsed *Parsed) {
 	if c, ok := command.(interface{ attachToKafka(*clientFile) string }); ok {
 		f.path = c.attachToKafka(f)
 	}
-	if f.path == "" {
+	reader, isTopicReader := command.(TopicReader)
+	if f.path == "" || (isTopicReader && !reader.ReadsTopic()) {
 		return
 	}
 	settings, err := f.open()
@@ -80,7 +84,9 @@ func (p *parse) applyClientFile(parsed *Parsed) {
 		parsed.PropertyWarnings = append(parsed.PropertyWarnings, "--kafka-tls-enable=false overrides security.protocol and the ssl properties")
 	}
 	f.override(given)
-	if sources, has := parsed.Effective()["sources"]; has && sources == "" || !f.namesRegistry(given) {
+	sources, takesSources := parsed.Effective()["sources"]
+	lacksSources := takesSources && sources == "" && !isTopicReader
+	if lacksSources || !f.namesRegistry(given) {
 		f.drop(registryFlags + "*")
 		clear(settings.Inherited)
 	}

@@ -22,7 +22,7 @@ type Naming struct {
 
 // Check implements [Checker].
 func (n *Naming) Check(problems *Problems) {
-	if !topicName(n.TopicPrefix + "x") {
+	if !IsTopicName(n.TopicPrefix + "x") {
 		problems.Add("topic-prefix", "want letters, digits, dots, hyphens and underscores, got %q", n.TopicPrefix)
 	}
 	topics := n.Topics()
@@ -32,7 +32,7 @@ func (n *Naming) Check(problems *Problems) {
 	} {
 		switch {
 		case named.topic == "":
-		case !topicName(named.topic):
+		case !IsTopicName(named.topic):
 			problems.Add(named.flag, "want letters, digits, dots, hyphens and underscores, got %q", named.topic)
 		case named.flag != "events-topic" && slices.Contains(all[slices.Index(all, named.topic)+1:], named.topic):
 			problems.Add(named.flag, "%s is already used as another topic of this deployment", named.topic)
@@ -40,7 +40,8 @@ func (n *Naming) Check(problems *Problems) {
 	}
 }
 
-func topicName(s string) bool {
+// IsTopicName reports whether Kafka accepts s as the name of a topic.
+func IsTopicName(s string) bool {
 	const allowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-"
 	return s != "" && len(s) <= 249 && s != "." && s != ".." && strings.Trim(s, allowed) == ""
 }

@@ -47,7 +47,7 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 	names := s.Names()
 	for i, name := range names {
 		switch {
-		case !topicName(name):
+		case !IsTopicName(name):
 			problems.Add("sources", "want TOPIC or TOPIC=PROFILE, got topic %q", name)
 		case slices.Contains(topics.Outputs(), name):
 			problems.Add("sources", "%s is written by this deployment: its rejected records would loop forever", name)

@@ -2,6 +2,7 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"deliverystat/cmd/internal/command"
@@ -13,11 +14,19 @@ import (
 	"deliverystat/codecs"
 )
 
+// The limits of a file or a topic. The demo keeps all records in memory.
+const (
+	maxRecords = 1_000_000
+	maxBytes   = 500_000_000
+)
+
 // Command is deliverystat demo.
 type Command struct {
+	config.Kafka
 	config.Serve
 	config.Listen
 
+	Topic  string  `help:"Count and follow this topic of --kafka-brokers instead of simulating events. The cluster is only read. Without --profile, a proposed profile is used." placeholder:"NAME" argsonly:""`
 	Events string  `help:"Read events from this JSON or CSV file instead of simulating events; - for standard input." placeholder:"FILE"`
 	Rate   float64 `help:"Events per second; 0 means about 2 when simulating, and unlimited for a file. A higher rate makes the simulated deliveries faster." default:"0"`
 	Seed   int64   `help:"Random seed of the simulation." default:"1"`
@@ -29,14 +38,17 @@ func (c *Command) Check(problems *config.Problems) {
 	if len(c.Dimensions) == 0 {
 		c.Dimensions = []string{codecs.Region.String(), codecs.Service.String()} // so that there is something to group by
 	}
-	if c.Events != "" {
+	switch {
+	case c.ReadsTopic():
+		c.checkTopic(problems)
+	case c.Events != "":
 		c.Sources = nil // the file takes their place; the variable may be set for a real deployment
-	}
-	c.Serve.Check(problems)
-	c.Listen.Check(problems)
-	if c.Events == "" {
+		c.Serve.Check(problems)
+	default:
+		c.Serve.Check(problems)
 		c.CheckSimulated(problems)
 	}
+	c.Listen.Check(problems)
 	if !c.Has(config.RoleAPI) || !c.Has(config.RoleProcessors) {
 		problems.Add("roles", "the demo requires the roles processors and api")
 	}
@@ -49,9 +61,24 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	for _, warning := range c.ProfileWarnings() {
 		p.Logger.Warn("a profile setting has no effect", "finding", warning)
 	}
-	if c.Events != "" {
-		c.ReadSamples()
+	switch {
+	case c.ReadsTopic():
+		err := c.runOnTopic(ctx, p)
+		if errors.Is(err, context.Canceled) || errors.Is(err, context.Cause(ctx)) {
+			return nil // Ctrl-C is the usual end of the demo
+		}
+		return c.explainTopic(err)
+	case p.Parsed.IsArgument("kafka-brokers") || p.Parsed.IsArgument("kafka-config-file"):
+		// The user would take simulated counts for those of the cluster.
+		return exit.With(exit.Usage, errors.New("--topic: required to read from a cluster: name your topic of events"))
+	case c.Events != "":
+		return c.runOnFile(ctx, p)
+	default:
+		return Run(ctx, c.options(p))
 	}
+}
+
+func (c *Command) options(p *command.Process) Options {
 	options := Options{
 		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed),
 		Out: p.Stdout, Effective: p.Parsed.Effective(), Build: version.Read().Build, Logger: p.Logger,
@@ -59,9 +86,12 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if p.Common.LogLevel == "info" { // the demo logs only warnings, unless debug logging is enabled
 		options.Logger = command.NewLogger(p.Stderr, &config.Common{LogFormat: p.Common.LogFormat, LogLevel: "warn"})
 	}
-	if c.Events == "" {
-		return Run(ctx, options)
-	}
+	return options
+}
+
+func (c *Command) runOnFile(ctx context.Context, p *command.Process) error {
+	c.ReadSamples()
+	options := c.options(p)
 	stdin := p.Stdin
 	if c.Events == "-" {
 		stdin = terminal.Interruptible(ctx, stdin)
@@ -72,7 +102,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	}
 	defer func() { _ = events.Close() }() // only read from
 	events.Limit = &samples.Capacity{
-		Records: 1_000_000, Bytes: 500_000_000,
+		Records: maxRecords, Bytes: maxBytes,
 		Advice: "the demo keeps all events in memory; pass a part of the file, or check all of it with profile check --sample",
 	}
 	options.Events = events

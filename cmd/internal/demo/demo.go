@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/demo/mirror"
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/cmd/internal/service"
 	"deliverystat/cmd/internal/trial"
@@ -32,6 +33,7 @@ type Options struct {
 	Rate      float64         // events a second; 0 for those of a real evening, or to read Events as fast as possible
 	Seed      uint64          // of the simulated market
 	Events    *samples.Reader // events to produce instead of the simulated market; nil for none
+	Topic     *Topic          // to count instead of the simulated market; nil for none
 	Out       io.Writer       // receives the URLs, and the results of Events
 	Effective map[string]string
 	Build     service.Build
@@ -59,31 +61,56 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := createTopics(cluster, &o.Serve); err != nil {
 		return err
 	}
-	var market *market
-	if o.Events == nil {
-		if market, err = o.openMarket(ctx, client); err != nil {
-			return err
-		}
+	events, err := o.openProducer(ctx, cluster)
+	if err != nil {
+		return err
 	}
 	o.AllowUnsafe = true // one broker, in memory
 	s, err := service.New(ctx, service.Options{
 		Serve: o.Serve, Instance: config.Instance{InstanceID: instance, StateDir: dir}, Listen: o.Listen,
-		Client: client, Effective: o.Effective, OpenToAll: true, FromFile: o.Events != nil, Build: o.Build, Logger: o.Logger,
+		Client: client, Effective: o.Effective, OpenToAll: true, FromFile: o.Events != nil, Copy: events.copied,
+		Build: o.Build, Logger: o.Logger,
 	})
 	if err != nil {
 		return err
 	}
-	return o.run(ctx, s, cluster, market)
+	return o.run(ctx, s, cluster, events)
+}
+
+// producer supplies the events of the demo.
+type producer struct {
+	run    func(context.Context, *service.Service) error
+	copied service.Copy // nil unless the events are those of a topic
+}
+
+func (o *Options) openProducer(ctx context.Context, cluster *brokers.Cluster) (producer, error) {
+	switch {
+	case o.Topic != nil:
+		copied, err := mirror.New(mirror.Config{
+			Topic: o.Topic.Name, From: o.Topic.Cluster, To: cluster, Limit: o.Topic.Limit, Logger: o.Logger,
+		})
+		run := func(ctx context.Context, s *service.Service) error { return o.follow(ctx, s, copied) }
+		return producer{run: run, copied: copied}, err
+	case o.Events != nil:
+		run := func(ctx context.Context, s *service.Service) error { return o.produceLines(ctx, s, cluster) }
+		return producer{run: run}, nil
+	default:
+		market, err := o.openMarket(ctx, cluster.Config)
+		run := func(ctx context.Context, s *service.Service) error {
+			return market.produceLive(ctx, o, s, cluster.Config)
+		}
+		return producer{run: run}, err
+	}
 }
 
 // run runs the service and produces events. The producer ends first, so that the service stops with no
 // events in flight.
-func (o *Options) run(ctx context.Context, s *service.Service, cluster *brokers.Cluster, market *market) error {
+func (o *Options) run(ctx context.Context, s *service.Service, cluster *brokers.Cluster, events producer) error {
 	group, ctx := errgroup.WithContext(ctx)
 	serving, stopServing := context.WithCancel(context.WithoutCancel(ctx))
 	group.Go(func() error {
 		defer stopServing()
-		if err := o.produce(ctx, s, cluster, market); err != nil && ctx.Err() == nil {
+		if err := o.produce(ctx, s, cluster, events); err != nil && ctx.Err() == nil {
 			return err
 		}
 		<-ctx.Done()
@@ -93,17 +120,14 @@ func (o *Options) run(ctx context.Context, s *service.Service, cluster *brokers.
 	return group.Wait()
 }
 
-func (o *Options) produce(ctx context.Context, s *service.Service, cluster *brokers.Cluster, market *market) error {
+func (o *Options) produce(ctx context.Context, s *service.Service, cluster *brokers.Cluster, events producer) error {
 	if err := await(ctx, s.Ready); err != nil {
 		return err
 	}
 	if err := o.welcome(s, cluster.Config.Brokers[0]); err != nil {
 		return err
 	}
-	if market == nil {
-		return o.produceLines(ctx, s, cluster)
-	}
-	return market.produceLive(ctx, o, s, cluster.Config)
+	return events.run(ctx, s)
 }
 
 // baseURL returns the URL of the API.
@@ -117,13 +141,17 @@ func (o *Options) baseURL(s *service.Service) string {
 // welcome prints the addresses of the demo.
 func (o *Options) welcome(s *service.Service, broker string) error {
 	baseURL, past := o.baseURL(s), ""
-	if o.Events == nil {
+	commands := fmt.Sprintf("  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as explain and verify\n", broker)
+	switch {
+	case o.Topic != nil:
+		commands = "" // the variable would divert the user's next commands from the real cluster
+	case o.Events == nil:
 		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # includes %d days of simulated history\n", baseURL, week/(24*time.Hour))
 	}
 	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C stops it and deletes its data\n"+
-		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s"+
-		"  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as explain and verify\n  metrics  http://%s/metrics\n",
-		baseURL, baseURL, baseURL, past, broker, s.AdminAddress())
+		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s%s"+
+		"  metrics  http://%s/metrics\n",
+		baseURL, baseURL, baseURL, past, commands, s.AdminAddress())
 	if err != nil {
 		return fmt.Errorf("printing addresses: %w", err)
 	}

@@ -186,6 +186,9 @@ func (s *Service) viewsConfig() views.Config {
 // newViews returns the views that the roles need. Processors need the counts for the history and for rollouts.
 func (s *Service) newViews() (*views.Replica, error) {
 	cfg := s.viewsConfig()
+	if s.o.Copy != nil {
+		cfg.SourceAge = s.o.Copy.Age
+	}
 	if s.o.Has(config.RoleAPI) {
 		return views.New(cfg)
 	}
@@ -406,6 +409,7 @@ type Options struct {
 	CreateTopics string            // the command line that makes the topics
 	OpenToAll    bool              // without tokens, allow writes by everybody
 	FromFile     bool              // the events are those of a file, whose end is no silence
+	Copy         Copy              // nil unless the only source is a copy
 	Build        Build
 	Logger       *slog.Logger
 }

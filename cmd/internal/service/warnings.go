@@ -20,7 +20,11 @@ import (
 
 // warningsOf returns the warnings of a response with these counts.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
-	return warnings.Of(s.factsOf(counts))
+	all := warnings.Of(s.factsOf(counts))
+	if s.o.Copy != nil {
+		return append(s.o.Copy.Warnings(), all...)
+	}
+	return all
 }
 
 // interruptedOf returns the interrupted topics of a response with these counts.

@@ -80,6 +80,9 @@ const CauseProfileChanged codecs.Cause = ProfileChanged
 // CauseInDoubt is the cause of the incident that reread leaves in place of [CauseProfileChanged], if it could not correct all deliveries.
 const CauseInDoubt codecs.Cause = "deliveries_in_doubt"
 
+// CauseDemoLimit is the cause of the warning that the demo has read only the newest records of a topic.
+const CauseDemoLimit codecs.Cause = "demo_limit"
+
 const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
 	reconcile         = "deliverystat reconcile FILE --apply with a current export"
@@ -194,6 +197,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"check that deliverystat serve is running and ready, and let it catch up"},
 	{Type: SourceUnverified, Reason: "unauthorized", Expiry: WithCondition, Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
 		"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"},
+	{Type: EventsSkipped, Reason: CauseDemoLimit, Expiry: WithCondition, Reach: NoRow, Text: "${topic} is larger than the demo's limit, so the counts are from " +
+		"the records since ${since}, and older deliveries are missing: count the whole topic with deliverystat serve (docs/start/first-day.md)"},
 	{Type: InputRepartitioned, Expiry: WithCondition, Text: "${error}"},
 	{Type: ClosedInexact, Expiry: WithCondition, Reach: NoRow, Text: "closed counts may include deliveries from before the window, " +
 		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},

@@ -1,0 +1,45 @@
+package mirror
+
+import (
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+)
+
+// checkpoint says that the copy, up to these end offsets, has all that the original had at a time.
+type checkpoint struct {
+	ends []int64
+	at   time.Time
+}
+
+// maxCheckpoints cover at least four minutes. The age of an older position is unknown, so that position is stale.
+const maxCheckpoints = 1000
+
+func (m *Mirror) addCheckpoint(at time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	kept := m.checkpoints[max(0, len(m.checkpoints)-maxCheckpoints):]
+	m.checkpoints = append(kept, checkpoint{ends: slices.Clone(m.ends), at: at})
+}
+
+// Age turns the freshness of a response relative to the copy into its age relative to the original.
+func (m *Mirror) Age(ofCopy codecs.SourceFreshness) codecs.Age {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.checkpoints) == 0 {
+		return codecs.Age{Lag: -1}
+	}
+	for _, c := range slices.Backward(m.checkpoints) {
+		if ofCopy.Known && c.isReachedBy(ofCopy.Position) {
+			// The monotonic clock stops while a laptop sleeps, and the wall clock may be set back.
+			staleness := max(time.Since(c.at), time.Since(c.at.Round(0)))
+			return codecs.Age{Lag: ofCopy.Lag, Staleness: staleness, Known: true}
+		}
+	}
+	return codecs.Age{Lag: ofCopy.Lag}
+}
+
+func (c checkpoint) isReachedBy(p codecs.Position) bool {
+	return slices.EqualFunc(p.Next, c.ends, func(next, end int64) bool { return next >= end })
+}
