@@ -66,7 +66,7 @@ linters:
               desc: use os and io
         tests-only:
           list-mode: lax
-          files: ["!$test", "!**/*test/*.go", "!**/testtier/*.go", "!**/e2e/harness/**", "!**/e2e/behavior/**"]
+          files: ["!$test", "!**/*test/*.go", "!**/testtier/*.go", "!**/e2e/harness/**", "!**/e2e/scenario/**", "!**/e2e/behavior/**"]
           deny:
             - {pkg: github.com/stretchr/testify, desc: for tests only}
             - {pkg: pgregory.net/rapid, desc: for tests only}

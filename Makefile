@@ -12,7 +12,7 @@ MAKEFLAGS += --no-builtin-rules
 GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
 GOVULNCHECK   := go run golang.org/x/vuln/cmd/govulncheck@v1.9.0
 ACTIONLINT    := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-MYSQLD        := e2e/install mysqld mysql-server=8.4 mysql-client=8.4
+MYSQLD        := e2e/external/install mysqld mysql-server=8.4 mysql-client=8.4
 NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 
 # All build tags, so that no file escapes a check.
@@ -29,6 +29,15 @@ SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/.
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
 
+# The suites that need more than Kafka. e2e-service runs the rest of ON_KAFKA, so a new package cannot be left out.
+SUITES := board databases integrations upgrade
+
+E2E = go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 90m $(TESTFLAGS) $(E2EFLAGS)
+
+# The tests of processors/exactlyonce that need a real Kafka. The slow tier runs the others.
+EXACTLY_ONCE = $(shell grep -l '^//go:build e2e$$' processors/exactlyonce/*_test.go | \
+	xargs sed -nE 's/^func (Test[[:alnum:]_]+).*/\1/p' | paste -sd '|' -)
+
 # Packages with property tests.
 PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l -E 'testtier\.(Check|Seeds)' -- '*_test.go'))))
 
@@ -42,14 +51,15 @@ PREVIOUS ?= 302ac640
 # The last release that stores no endings.
 WITHOUT_ENDINGS := 3375c1c
 
-# The releases with which make upgrade compares the counts of change streams: 0.4.0 and 0.5.0.
-COMPARED := bin/5e38299 bin/63e04dbb
+# The binaries that e2e/upgrade runs: those of all releases since 0.2.0.
+RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640)
 
 # Flags of go test for the targets that .ci/run calls.
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e upgrade upgrade-63e04dbb upgrade-5e38299 upgrade-3375c1c upgrade-02ee008 chaos controls outbox check-image kubernetes
+BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) \
+	chaos controls check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
@@ -168,36 +178,46 @@ figures: ## Draw the figures of docs/reference/archive.md from a simulated month
 	docs/reference/archive/figures
 
 .PHONY: e2e
-e2e: $(NODE_TOOLS) ## Black box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
-	go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 2h $(TESTFLAGS) $(E2EFLAGS) $(ON_KAFKA)
-	go test -tags e2e -count=1 -parallel 8 -timeout 30m -run '^Test(OnKafka|MarkersComeLate)$$' $(TESTFLAGS) $(E2EFLAGS) ./processors/exactlyonce
+e2e: e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) ## All black-box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
+
+.PHONY: e2e-short
+e2e-short: override TESTFLAGS += -short
+e2e-short: $(NODE_TOOLS) e2e-exactlyonce ## The part of each e2e suite that CI runs
+	$(E2E) $(ON_KAFKA)
+
+.PHONY: e2e-service
+e2e-service: ## Counts, warnings, repairs, notifications and logins; the helpers of the suites
+	$(E2E) $(filter-out $(SUITES:%=./e2e/%/),$(ON_KAFKA))
+
+.PHONY: e2e-exactlyonce
+e2e-exactlyonce: ## A failure at each step of a transaction, on a real Kafka
+	$(E2E) -parallel 8 -run '^($(EXACTLY_ONCE))$$' $(E2EFLAGS) ./processors/exactlyonce
+
+.PHONY: e2e-board
+e2e-board: $(NODE_TOOLS) ## The board in Chromium
+	$(E2E) ./e2e/board
+
+# Each test runs a database and Kafka Connect, so fewer of them run at once.
+.PHONY: e2e-databases
+e2e-databases: ## Outboxes and change streams on PostgreSQL and MySQL 8.4, and a failover of PostgreSQL 17
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} $(E2E) -parallel 2 ./e2e/databases
+
+.PHONY: e2e-integrations
+e2e-integrations: $(NODE_TOOLS) ## Prometheus, the archive, a schema registry, generated clients and the examples
+	$(E2E) ./e2e/integrations
+
+.PHONY: e2e-upgrade
+e2e-upgrade: $(RELEASES) ## Upgrades from earlier releases and rollbacks; their stored data; their counts of change streams
+	$(E2E) ./e2e/upgrade
 
 .PHONY: capture
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
-	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e -capture=$(RELEASE)
+	E2E_BINARY=$(abspath $(BINARY)) go test -tags e2e -count=1 -timeout 40m -run '^TestCapture$$' ./e2e/upgrade -capture=$(RELEASE)
 
-.PHONY: upgrade
-upgrade: compare-releases rolling-upgrade ## The comparison with earlier releases, and the rolling upgrade from the previous one
-
-.PHONY: compare-releases
-compare-releases: $(COMPARED) ## Count change streams with this release and earlier ones, which may differ only as the test lists
-	E2E_RELEASES=$(abspath bin) go test -tags e2e -count=1 -parallel 4 -timeout 30m -run '^TestChangeStreamsDiffer' $(E2EFLAGS) ./e2e
-
-.PHONY: rolling-upgrade
-rolling-upgrade: $(if $(BINARY),,bin/$(PREVIOUS)) ## A rolling upgrade from the previous release and back, under load (BINARY=its path, else built from git)
-	E2E_PREVIOUS=$(abspath $(or $(BINARY),$<)) go test -tags e2e -count=1 -timeout 30m -run '^TestARollingUpgrade' $(E2EFLAGS) ./e2e
-
-upgrade-%: ## The rolling upgrade from an older release, such as upgrade-3375c1c
-	$(MAKE) rolling-upgrade PREVIOUS=$* BINARY=
-
-$(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS) $(COMPARED)):
+$(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS) $(RELEASES)):
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(@F) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -o $(abspath $@) ./cmd/deliverystat
-
-.PHONY: outbox
-outbox: ## The outbox on PostgreSQL and MySQL 8.4, a failover of PostgreSQL 17, and change streams
-	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} go test -tags e2e -count=1 -timeout 30m -run '^TestAnOutbox|^TestAChangeStream|^TestTheChartsExamples' $(E2EFLAGS) ./e2e
 
 .PHONY: chaos
 chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
@@ -299,10 +319,15 @@ ci: ## What CI runs
 before-release: ## The full suites, which take too long for CI (root; .ci/install release); skips those that passed on this commit
 	MAKE='$(MAKE)' .ci/before-release $(BEFORE_RELEASE)
 
+# For the matrix of the release workflow.
+.PHONY: list-before-release
+list-before-release:
+	@echo $(BEFORE_RELEASE)
+
 # Lists the targets that .ci/run leaves out, for the end of its output.
 .PHONY: not-in-ci
 not-in-ci:
-	@list() { for target in $${@:2}; do sed -n "s/^$${target/#upgrade-*/upgrade-%}:.*## /make $$target ($$1): /p" Makefile; done; }; \
+	@list() { for target in $${@:2}; do sed -n "s/^$$target:.*## /make $$target ($$1): /p" Makefile; done; }; \
 		list 'before a release' $(BEFORE_RELEASE); list nightly $(NIGHTLY)
 
 .PHONY: clean

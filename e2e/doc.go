@@ -5,14 +5,22 @@
 // the exact counts that every reader must see afterwards. The tests use only the service's
 // commands, HTTP API, metrics and topics.
 //
-// They need Java 17 and Maven, which downloads the broker's jars once, and run only with the build
-// tag e2e:
+// The suites are packages, divided by what they need besides Kafka: service, board, databases,
+// integrations and upgrade. They have the build tag e2e, and need Java 17 and Maven, which downloads
+// the broker once. The suites chaos, controls and kubernetes have build tags of their own names.
 //
-//	go test -tags e2e ./e2e/...
+//	make e2e-board
+//	go test -tags e2e ./e2e/service -run TestAnEmptyInputServesZeros
 //
-// The subpackages provide the tooling: process runs an operating system process, broker a Kafka
-// cluster and replica a deliverystat serve, and kafka accesses topics with a different client
-// library than the service uses. notifications is a consumer that checks the rules of their topic.
+// The suites are built on these packages:
+//
+//   - harness has the deployment, and the way to wait for a condition. Start there.
+//   - scenario has the producers and the input that several suites share.
+//   - external has a package for each outside program, such as Kafka, Chromium and PostgreSQL.
+//   - process runs an operating system process, replica a deliverystat serve, and proxy a faulty network.
+//   - kafka accesses topics with a different client library than the service uses.
+//   - notifications is a consumer that checks the rules of the notification topic.
+//   - guide extracts the examples of the documentation.
 //
 // The tests do not cover performance (see e2e/bench) or behaviour that needs several machines.
 package e2e

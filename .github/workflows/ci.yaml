@@ -19,7 +19,7 @@ jobs:
     # What is missing .ci/run installs itself, as root and from Debian.
     container:
       image: golang:1.26.8-bookworm
-      # The runner's conda installs the programs that Debian lacks: see e2e/install.
+      # The runner's conda installs the programs that Debian lacks: see e2e/external/install.
       env:
         CONDA: /usr/share/miniconda
       volumes:

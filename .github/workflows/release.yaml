@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26.8-bookworm
-      # The runner's conda installs the programs that Debian lacks: see e2e/install.
+      # The runner's conda installs the programs that Debian lacks: see e2e/external/install.
       env:
         CONDA: /usr/share/miniconda
       volumes:

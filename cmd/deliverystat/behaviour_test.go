@@ -30,8 +30,9 @@ func TestBehaviour(t *testing.T) {
 			testtier.Slow(t)
 		}
 		t.Parallel()
-		return harness.Start(t, harness.Config{
-			Binary: replica.Binary(self), Env: []string{asProgram + "=1"}, Brokers: clitest.StartBroker(t), Partitions: 4, Replicas: 2,
-		}, rules)
+		d := harness.NewDeploymentOn(t, harness.ClusterAt(clitest.StartBroker(t)))
+		d.Binary = replica.Binary(self)
+		d.Env = []string{asProgram + "=1"}
+		return behavior.Start(d, behavior.Config{Partitions: 4, Replicas: 2}, rules)
 	})
 }

@@ -1,4 +1,4 @@
-// Package behavior is a suite that treats the service as a black box behind [Harness]. Package harness implements that, on
+// Package behavior is a suite that treats the service as a black box behind [Harness]. [Start] implements that, on
 // an embedded and on a real broker.
 package behavior
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/peers"
 	"deliverystat/e2e/process"

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/peers"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 )
 
 // traffic is what a process has sent to the brokers so far, and what they have stored.

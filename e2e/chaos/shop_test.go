@@ -12,8 +12,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/e2e/broker"
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/proxy"
 	"deliverystat/e2e/replica"

@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
+	"deliverystat/e2e/external/registry"
 	"deliverystat/e2e/kafka"
-	"deliverystat/e2e/registry"
 	"deliverystat/e2e/replica"
 )
 

@@ -5,168 +5,105 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
-	"deliverystat/codecs"
-	"deliverystat/e2e/behavior"
 	"deliverystat/e2e/replica"
 )
 
-// Settle implements [behavior.Harness].
-func (d *Deployment) Settle(t testing.TB) {
+// AwaitResponse returns the body of the first successful response. path is relative to /v1/.
+func AwaitResponse(t *testing.T, r *replica.Replica, path string) (body json.RawMessage) {
 	t.Helper()
-	end := d.end(t)
-	for i, r := range d.replicas {
-		eventually(t, "replica "+r.Name+" reflects the input", r, func() (string, bool) {
-			counts, reason := d.ask(t, i, atLeast(end, time.Second))
-			if counts == nil {
-				return reason, false
-			}
-			next := d.position(t, counts.AsOf)
-			return fmt.Sprintf("%+v, the end is %v", counts.AsOf, end), slices.Equal(next, end) && counts.AsOf.LagRecords == 0
-		})
-	}
+	Eventually(t, "replica "+r.Name+" answers "+path, func() (string, bool) {
+		response, err := r.Get(t.Context(), "/v1/"+path)
+		body = response.Body
+		return fmt.Sprintf("%s %v", body, err), err == nil && response.Status == http.StatusOK
+	})
+	return body
 }
 
-// atLeast returns the query for a response that reflects a position.
-func atLeast(position []int64, wait time.Duration) url.Values {
-	var parts []string
-	for p, next := range position {
-		if next > 0 {
-			parts = append(parts, fmt.Sprintf("%d:%d", p, next))
-		}
-	}
-	if len(parts) == 0 {
-		return nil
-	}
-	return url.Values{"min_position": {strings.Join(parts, ",")}, "wait": {wait.String()}}
-}
-
-// Counts implements [behavior.Harness].
-func (d *Deployment) Counts(t testing.TB, i int, scope string) (behavior.Reading, bool) {
+// AwaitValue waits until a gjson path has a value in the response to a request.
+func AwaitValue(t *testing.T, r *replica.Replica, request, path, want string) {
 	t.Helper()
-	var query url.Values
-	if scope != "" {
-		dimension, value, _ := strings.Cut(scope, "=")
-		query = url.Values{dimension: {value}}
-	}
-	counts, _ := d.ask(t, i, query)
-	if counts == nil {
-		return behavior.Reading{}, false
-	}
-	reading := behavior.Reading{Next: d.position(t, counts.AsOf), Live: narrow(counts.Counts), Closed: narrow(counts.Closed)}
-	live := 0
-	for _, n := range reading.Live {
-		live += n
-	}
-	require.EqualValues(t, live, counts.Live, "the sum of the live counts of %q on replica %d", scope, i)
-	return reading, true
+	Eventually(t, request+" has "+want, func() (string, bool) {
+		response, err := r.Get(t.Context(), request)
+		require.NoError(t, err)
+		got := gjson.GetBytes(response.Body, path).Raw
+		return got + " in " + string(response.Body), response.Status == http.StatusOK && got == want
+	})
 }
 
-// ask requests counts from replica i. It returns nil and the reason if the replica does not respond or is not
-// ready.
-func (d *Deployment) ask(t testing.TB, i int, query url.Values) (counts *replica.Counts, reason string) {
-	t.Helper()
-	path := "/v1/counts"
-	if len(query) > 0 {
-		path += "?" + query.Encode()
-	}
-	a, err := d.replicas[i].Get(t.Context(), path)
-	switch {
-	case err != nil:
-		return nil, err.Error()
-	case a.Status == http.StatusServiceUnavailable:
-		require.NotEmpty(t, a.Header.Get("Retry-After"), "%s", a.Body)
-		return nil, string(a.Body)
-	}
-	require.Equal(t, http.StatusOK, a.Status, "%s of replica %d: %s", path, i, a.Body)
-	counts = &replica.Counts{}
-	require.NoError(t, json.Unmarshal(a.Body, counts), "%s", a.Body)
-	return counts, ""
-}
-
-// position reads the position of a response. A partition of which nothing is
-// known is -1.
-func (d *Deployment) position(t testing.TB, asOf replica.AsOf) []int64 {
-	t.Helper()
-	if asOf.Position == "" {
-		return slices.Repeat([]int64{-1}, d.config.Partitions)
-	}
-	position, err := codecs.ParsePosition(asOf.Position, d.config.Partitions)
-	require.NoError(t, err)
-	return position.Next
-}
-
-func narrow(counts map[string]int64) map[string]int {
-	out := make(map[string]int, len(counts))
-	for status, n := range counts {
-		out[status] = int(n)
-	}
-	return out
-}
-
-// Delivery implements [behavior.Harness]. The response reflects all of the
-// input.
-func (d *Deployment) Delivery(t testing.TB, i int, id string) (delivery codecs.Delivery, found bool) {
-	t.Helper()
-	path := "/v1/deliveries/" + url.PathEscape(id)
-	if query := atLeast(d.end(t), time.Second); query != nil {
-		path += "?" + query.Encode()
-	}
-	var response replica.Response
-	eventually(t, fmt.Sprintf("replica %d responds about delivery %s", i, id), d.replicas[i], func() (string, bool) {
-		var err error
-		if response, err = d.replicas[i].Get(t.Context(), path); err != nil {
+// AwaitStatus waits until r says that a delivery has a status.
+func (d *Deployment) AwaitStatus(r *replica.Replica, id, status string) {
+	d.T.Helper()
+	Eventually(d.T, "delivery "+id+" is "+status, func() (string, bool) {
+		delivery, err := r.Delivery(d.T.Context(), url.PathEscape(id))
+		if err != nil {
 			return err.Error(), false
 		}
-		return string(response.Body), response.Status != http.StatusServiceUnavailable
+		return delivery.Status, delivery.Status == status
 	})
-	if response.Status == http.StatusNotFound {
-		require.Contains(t, string(response.Body), "not live, and not closed within the window")
-		return codecs.Delivery{}, false
-	}
-	require.Equal(t, http.StatusOK, response.Status, "%s of replica %d: %s", path, i, response.Body)
-	var shown replica.Delivery
-	require.NoError(t, json.Unmarshal(response.Body, &shown), "%s", response.Body)
-	return d.delivery(t, &shown), true
 }
 
-// delivery converts the API's representation of a delivery to a row.
-func (d *Deployment) delivery(t testing.TB, shown *replica.Delivery) codecs.Delivery {
-	t.Helper()
-	row := codecs.Delivery{
-		ID: shown.DeliveryID, Status: d.status(t, shown.Status), RawStatus: shown.RawStatus,
-		OccurredAt: instant(t, shown.OccurredAt), Since: instant(t, shown.Since),
-		Closed: shown.Closed, ClosedAt: codecs.None,
-	}
-	if shown.ClosedAt != nil {
-		row.ClosedAt = instant(t, *shown.ClosedAt)
-	}
-	row.Attributes[codecs.OrderID], row.Attributes[codecs.StoreID] = shown.OrderID, shown.StoreID
-	row.Attributes[codecs.Region], row.Attributes[codecs.Service] = shown.Dimensions["region"], shown.Dimensions["service"]
-	for _, s := range shown.Timeline {
-		row.Timeline = append(row.Timeline, codecs.StatusTimes{
-			Status: d.status(t, s.Status), First: instant(t, s.First), Last: instant(t, s.Last),
-		})
-	}
-	return row
+// ListPage is the response to a list request.
+type ListPage struct {
+	Deliveries []struct {
+		ID     string `json:"delivery_id"`
+		Status string `json:"status"`
+	} `json:"deliveries"`
+	Total      int64   `json:"total"`
+	NextCursor *string `json:"next_cursor"`
+	AsOf       struct {
+		Position string `json:"position"`
+	} `json:"as_of"`
 }
 
-func (d *Deployment) status(t testing.TB, name string) codecs.Status {
-	t.Helper()
-	status, ok := d.rules.Lifecycle.Lookup(name)
-	require.True(t, ok, "status %q", name)
-	return status
+// List returns a page of /v1/deliveries.
+func (d *Deployment) List(r *replica.Replica, query string) (page ListPage) {
+	d.T.Helper()
+	response, err := r.Get(d.T.Context(), "/v1/deliveries?"+query)
+	require.NoError(d.T, err)
+	require.Equal(d.T, http.StatusOK, response.Status, "%s", response.Body)
+	require.NoError(d.T, json.Unmarshal(response.Body, &page))
+	return page
 }
 
-func instant(t testing.TB, text string) int64 {
+// WindowedCounts is a response with the start of its window, which is zero if it names none.
+type WindowedCounts struct {
+	replica.Counts
+	ClosedSince time.Time `json:"closed_since"`
+}
+
+// GetWindowedCounts returns the first successful response of /v1/counts to a query.
+func GetWindowedCounts(t *testing.T, r *replica.Replica, query string) (response WindowedCounts) {
 	t.Helper()
-	at, err := time.Parse(time.RFC3339Nano, text)
+	require.NoError(t, json.Unmarshal(AwaitResponse(t, r, "counts?"+query), &response))
+	return response
+}
+
+// Breakdown is a response of /v1/counts with stuck and durations, or one of its groups.
+type Breakdown struct {
+	Region                string
+	Live                  int64
+	Counts, Stuck, Closed map[string]int64
+	StuckTotal            int64 `json:"stuck_total"`
+	Durations             map[string]struct {
+		Median float64 `json:"median_seconds"`
+		P90    float64 `json:"p90_seconds"`
+	}
+	Groups []Breakdown
+	Points []Breakdown
+}
+
+// GetBreakdown requests a path, and requires a successful response.
+func GetBreakdown(t *testing.T, r *replica.Replica, path string) (b Breakdown) {
+	t.Helper()
+	response, err := r.Get(t.Context(), path)
 	require.NoError(t, err)
-	return at.UnixNano()
+	require.Equal(t, http.StatusOK, response.Status, "%s", response.Body)
+	require.NoError(t, json.Unmarshal(response.Body, &b))
+	return b
 }

@@ -24,7 +24,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 )
 
 const (

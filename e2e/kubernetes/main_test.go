@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 )
 
 // Set for the tests, which run in the namespaces of the cluster.

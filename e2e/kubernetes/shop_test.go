@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/e2e/broker"
-	pg "deliverystat/e2e/database"
+	"deliverystat/e2e/external/broker"
+	pg "deliverystat/e2e/external/database"
 	"deliverystat/e2e/kafka"
 )
 

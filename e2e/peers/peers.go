@@ -18,8 +18,8 @@ import (
 	"runtime"
 	"slices"
 
+	"deliverystat/e2e/external/maven"
 	"deliverystat/e2e/kafka"
-	"deliverystat/e2e/maven"
 	"deliverystat/e2e/process"
 )
 

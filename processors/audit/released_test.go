@@ -15,7 +15,7 @@ import (
 	"deliverystat/processors/audit"
 )
 
-// logged is a record as e2e/capture_test.go keeps it.
+// logged is a record as e2e/upgrade/capture_test.go keeps it.
 type logged struct {
 	Key     string
 	Value   []byte

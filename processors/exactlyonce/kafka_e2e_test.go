@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 )
 
 func TestOnKafka(t *testing.T) {

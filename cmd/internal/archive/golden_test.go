@@ -61,7 +61,7 @@ func pairs(text string) map[string]string {
 }
 
 // produceGolden writes the summaries of the golden archive: days around the end of a month, with every outcome.
-// The queries in e2e/duckdb depend on each line.
+// The queries in e2e/external/duckdb depend on each line.
 func produceGolden(l *log) {
 	const a, b = "region=seoul service=courier-a store_id=S-1 order_id=O-1", "region=busan service=courier-b"
 	l.story("28 23:58", "early", a, "CREATED 28 23:00, ASSIGNED 28 23:10, DELIVERED 29 00:05") // its sender's clock is ahead

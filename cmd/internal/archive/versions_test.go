@@ -36,7 +36,7 @@ func produceVersion2(l *log) {
 	l.append(0, "32 10:01", "V2-2", summaryOf("V2-2", fmt.Sprintf(reassigned, 120, 2820)))
 }
 
-// produceVersion3 writes the summaries of the golden archive with promises and stays. The queries in e2e/duckdb
+// produceVersion3 writes the summaries of the golden archive with promises and stays. The queries in e2e/external/duckdb
 // depend on each line of both versions.
 func produceVersion3(l *log) {
 	l.append(0, "33 10:00", "V3-1", summaryOf("V3-1", fmt.Sprintf(reassigned, 2520, 420)+

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 	"deliverystat/internal/testtier"
 )
 

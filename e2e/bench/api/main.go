@@ -26,7 +26,7 @@ import (
 	"syscall"
 	"time"
 
-	"deliverystat/e2e/broker"
+	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
 )

@@ -22,9 +22,9 @@ import (
 	"syscall"
 	"time"
 
-	"deliverystat/e2e/broker"
-	"deliverystat/e2e/database"
-	"deliverystat/e2e/debezium"
+	"deliverystat/e2e/external/broker"
+	"deliverystat/e2e/external/database"
+	"deliverystat/e2e/external/debezium"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 )

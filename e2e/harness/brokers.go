@@ -1,0 +1,95 @@
+package harness
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/external/broker"
+	"deliverystat/e2e/kafka"
+)
+
+// Cluster is a Kafka cluster, real or in memory.
+type Cluster interface {
+	// Addresses returns the value of --kafka-brokers.
+	Addresses() string
+}
+
+// ClusterAt is a [Cluster] of which only the addresses are known.
+type ClusterAt string
+
+// Addresses implements [Cluster].
+func (c ClusterAt) Addresses() string { return string(c) }
+
+// lazyBroker starts at its first use, because a start takes seconds and CI skips some suites almost entirely.
+type lazyBroker struct {
+	dir     string
+	once    sync.Once
+	cluster *broker.Cluster
+	err     error
+}
+
+var shared lazyBroker
+
+func (b *lazyBroker) start() {
+	ctx, cancel := context.WithTimeout(context.Background(), LongPatience)
+	defer cancel()
+	b.cluster, b.err = broker.Start(ctx, b.dir, 1)
+}
+
+func (b *lazyBroker) stop(failed bool) {
+	if b.cluster == nil {
+		return
+	}
+	_ = b.cluster.Close() // the process cannot outlive this one
+	if failed {
+		keepLog(os.Stderr, filepath.Base(os.Args[0])+"-shared-broker", b.cluster.LogFile(1))
+	}
+}
+
+// SharedBroker returns the broker that the tests of a suite share. Tests must not stop it.
+func SharedBroker(t *testing.T) *broker.Cluster {
+	t.Helper()
+	require.NotEmpty(t, shared.dir, "the suite's TestMain must call harness.Main")
+	shared.once.Do(shared.start)
+	require.NoError(t, shared.err)
+	return shared.cluster
+}
+
+// StartBroker starts a broker for one test, which may stop it. overrides are lines of server.properties.
+func StartBroker(t *testing.T, overrides ...string) *broker.Cluster {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), LongPatience)
+	defer cancel()
+	cluster, err := broker.Start(ctx, t.TempDir(), 1, overrides...)
+	require.NoError(t, err)
+	t.Cleanup(func() {
+		require.NoError(t, cluster.Close())
+		if t.Failed() {
+			KeepLog(t, "broker", cluster.LogFile(1))
+		}
+	})
+	return cluster
+}
+
+// RestartBroker starts a stopped broker with its data, and waits until it serves clients.
+func RestartBroker(t *testing.T, cluster *broker.Cluster) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), LongPatience)
+	defer cancel()
+	require.NoError(t, cluster.StartNode(1))
+	require.NoError(t, cluster.WaitReady(ctx))
+}
+
+// Connect returns a client that is closed when the test ends.
+func Connect(t *testing.T, cluster Cluster) *kafka.Client {
+	t.Helper()
+	client, err := kafka.Connect(cluster.Addresses())
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	return client
+}
