@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/proxy"
 	"deliverystat/e2e/replica"
@@ -46,12 +47,12 @@ func badRelease(s *shop) {
 	s.sendZoneless(s.events(100, "DELIVERED", -2*time.Hour))
 	s.expectWarning(cause)
 	s.send(kafka.JavaPartition, s.events(600, "ASSIGNED", -time.Hour)[100:]) // after the rollback
-	s.whileDown(func() { require.NoError(s.t, s.workers[0].WipeDisk()) })
+	s.whileDown(func() { require.NoError(s.T, s.workers[0].WipeDisk()) })
 	w := s.expectWarning(cause)
-	require.EqualValues(s.t, 100, w.Count)
+	require.EqualValues(s.T, 100, w.Count)
 
 	s.exits(1, "reread", s.topic) // too early
-	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
+	require.EqualValues(s.T, 100, s.expectWarning(cause).Count)
 	s.useProfile(`{zone: "Z"}`)
 	s.roll(s.workers, s.flags...)
 	for range 2 {
@@ -63,11 +64,11 @@ func badRelease(s *shop) {
 func smallShop(s *shop) {
 	const cause = "events_refused/invalid_time"
 	s.partitions = 12
-	require.NoError(s.t, s.client.AddPartitions(s.t.Context(), s.topic, s.partitions))
+	require.NoError(s.T, s.Client.AddPartitions(s.T.Context(), s.topic, s.partitions))
 	s.start()
 	s.sendZoneless(everyMinute(s.events(480, "CREATED", -20*time.Minute)))
 	w := s.expectWarning(cause)
-	require.EqualValues(s.t, 480, w.Count)
+	require.EqualValues(s.T, 480, w.Count)
 	s.repair(w, 3) // without a fix of the profile, so reconcile has to count them
 	s.expectRepaired(cause)
 }
@@ -76,8 +77,8 @@ func smallShop(s *shop) {
 // of an input is measured by its record timestamps, so this must precede the republished events.
 func (s *shop) age() {
 	for p := range int32(4) {
-		_, err := s.client.Produce(s.t.Context(), kafka.Record{Topic: s.prefix + "delivery-events", Partition: p, Timestamp: s.began.Add(-100 * time.Hour)})
-		require.NoError(s.t, err)
+		_, err := s.Client.Produce(s.T.Context(), kafka.Record{Topic: s.Prefix + "delivery-events", Partition: p, Timestamp: s.began.Add(-100 * time.Hour)})
+		require.NoError(s.T, err)
 	}
 	s.open()
 	s.send(kafka.JavaPartition, s.events(100, "DELIVERED", -60*time.Hour))
@@ -114,25 +115,25 @@ func closingDuringOutage(s *shop) {
 
 func tableLosesRows(s *shop) {
 	const cause = "events_lost/rows_missing"
-	ctx, table := s.t.Context(), s.prefix+"latest-delivery-table"
+	ctx, table := s.T.Context(), s.Prefix+"latest-delivery-table"
 	s.open()
-	head, err := s.client.Ends(ctx, table, kafka.Uncommitted)
-	require.NoError(s.t, err)
+	head, err := s.Client.Ends(ctx, table, kafka.Uncommitted)
+	require.NoError(s.T, err)
 	s.send(kafka.JavaPartition, s.events(300, "PICKED_UP", -time.Hour)[200:])
 	s.expectExact()
 	s.whileDown(func() {
-		require.NoError(s.t, s.client.Configure(ctx, table, map[string]string{"cleanup.policy": "delete"}))
-		s.eventually("the first rows are deleted", func() (string, bool) {
+		require.NoError(s.T, s.Client.Configure(ctx, table, map[string]string{"cleanup.policy": "delete"}))
+		harness.Eventually(s.T, "the first rows are deleted", func() (string, bool) {
 			for p, offset := range head {
-				if err := s.client.DeleteRecords(ctx, table, int32(p), offset); err != nil {
+				if err := s.Client.DeleteRecords(ctx, table, int32(p), offset); err != nil {
 					return err.Error(), false
 				}
 			}
 			return "", true
 		})
-		require.NoError(s.t, s.client.Configure(ctx, table, map[string]string{"cleanup.policy": "compact"}))
+		require.NoError(s.T, s.Client.Configure(ctx, table, map[string]string{"cleanup.policy": "compact"}))
 		for _, one := range s.workers {
-			require.NoError(s.t, one.WipeDisk())
+			require.NoError(s.T, one.WipeDisk())
 		}
 	})
 	w := s.await("all rows are missed", cause, func(j *checkedResponse) bool { return j.current && j.warning != nil && j.warning.Count == 200 }).warning
@@ -143,21 +144,21 @@ func tableLosesRows(s *shop) {
 // One partition of the input aborts a transaction just before its coordinator commits it.
 func halfCommit(s *shop) {
 	const cause = "events_lost/transaction_lost"
-	s.addresses = s.proxy.Address()
+	s.Cluster = harness.ClusterAt(s.proxy.Address())
 	s.open()
 	var struck atomic.Bool
 	s.proxy.Judge(func(f proxy.Frame) proxy.Verdict {
 		if f.API == proxy.EndTxn && !f.Answer && bytes.Contains(f.Body, []byte(s.group)) && !struck.Load() {
-			aborted, err := s.client.AbortOpen(s.t.Context(), s.prefix+"delivery-events", 0)
+			aborted, err := s.Client.AbortOpen(s.T.Context(), s.Prefix+"delivery-events", 0)
 			if err != nil {
-				s.t.Error(err) // not in the goroutine of the test
+				s.T.Error(err) // not in the goroutine of the test
 			}
 			struck.CompareAndSwap(false, aborted)
 		}
 		return proxy.Pass
 	})
 	deliver(s)
-	s.eventually("a transaction was split", func() (string, bool) { return "", struck.Load() })
+	harness.Eventually(s.T, "a transaction was split", func() (string, bool) { return "", struck.Load() })
 	// The loss shows with the next event that takes the same path.
 	s.send(kafka.JavaPartition, s.events(200, "ASSIGNED", -30*time.Minute)[100:])
 	s.repair(s.expectWarning(cause), 1)
@@ -166,15 +167,15 @@ func halfCommit(s *shop) {
 
 func removeSource(s *shop) {
 	const cause = "events_skipped/source_removed"
-	other := s.prefix + "parcels"
-	require.NoError(s.t, s.client.CreateTopics(s.t.Context(), kafka.Topic{Name: other, Partitions: 1}))
+	other := s.Prefix + "parcels"
+	require.NoError(s.T, s.Client.CreateTopics(s.T.Context(), kafka.Topic{Name: other, Partitions: 1}))
 	both, without := "--sources="+other+","+s.topic, "--sources="+other
 	s.flags = []string{both}
 	s.open()
 	hashes := func() (all []string) {
 		for _, one := range s.workers {
-			m, err := one.Metrics(s.t.Context())
-			require.NoError(s.t, err)
+			m, err := one.Metrics(s.T.Context())
+			require.NoError(s.T, err)
 			for series := range m {
 				if strings.HasPrefix(series, "deliverystat_settings_info{") {
 					all = append(all, series)
@@ -183,16 +184,16 @@ func removeSource(s *shop) {
 		}
 		return all
 	}
-	require.Equal(s.t, hashes()[0], hashes()[1])
+	require.Equal(s.T, hashes()[0], hashes()[1])
 	s.roll(s.workers[:1], without)
-	require.NotEqual(s.t, hashes()[0], hashes()[1])
+	require.NotEqual(s.T, hashes()[0], hashes()[1])
 	s.roll(s.workers[1:], without)
 	s.await("a source without unread records is removed silently", "", func(j *checkedResponse) bool {
 		return j.current && len(j.Warnings) == 0 && len(j.AsOf.Sources) == 1
 	})
 
 	deliver(s)
-	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
+	require.EqualValues(s.T, 100, s.expectWarning(cause).Count)
 	s.roll(s.workers, both)
 	s.expectRepaired(cause)
 
@@ -210,8 +211,8 @@ func wrongZone(s *shop) {
 	events := everyMinute(s.events(90, "CREATED", 0))
 	s.sendZoneless(events)
 	w := s.expectWarning("event_time_shifted/zone")
-	require.Contains(s.t, w.Detail, "9:00 hours behind")
-	require.Contains(s.t, w.Detail, "correct zone in the profile, restart, and run deliverystat reread "+s.topic)
+	require.Contains(s.T, w.Detail, "9:00 hours behind")
+	require.Contains(s.T, w.Detail, "correct zone in the profile, restart, and run deliverystat reread "+s.topic)
 
 	s.repair(&replica.Warning{Detail: w.Detail[strings.LastIndex(w.Detail, "deliverystat "):]}, 1)
 	s.await("the warning is acknowledged", "event_time_shifted/zone", func(j *checkedResponse) bool { return len(j.Warnings) == 0 })
@@ -231,10 +232,10 @@ func quietNight(s *shop) {
 	s.expectExact()
 	s.roll(s.workers, s.flags...)
 	s.expectExact()
-	counts, err := s.replicas[2].Counts(s.t.Context(), "")
-	require.NoError(s.t, err)
-	require.Equal(s.t, s.began.Add(-9*time.Hour).UTC().Format(time.RFC3339), counts.AsOf.Sources[0].EventTime)
-	m, err := s.replicas[2].Metrics(s.t.Context())
-	require.NoError(s.t, err)
-	require.Equal(s.t, s.began.Add(-9*time.Hour).Unix(), m.By("deliverystat_source_newest_event_timestamp_seconds", "source")[s.topic])
+	counts, err := s.replicas[2].Counts(s.T.Context(), "")
+	require.NoError(s.T, err)
+	require.Equal(s.T, s.began.Add(-9*time.Hour).UTC().Format(time.RFC3339), counts.AsOf.Sources[0].EventTime)
+	m, err := s.replicas[2].Metrics(s.T.Context())
+	require.NoError(s.T, err)
+	require.Equal(s.T, s.began.Add(-9*time.Hour).Unix(), m.By("deliverystat_source_newest_event_timestamp_seconds", "source")[s.topic])
 }

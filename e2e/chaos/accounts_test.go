@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
 )
 
@@ -24,7 +25,7 @@ const maxAccounted = 2000
 // requireAccounted checks a response at rest: acknowledged records = counted + ignored + outstanding.
 // An event is counted once the timeline of its delivery has shown it.
 func (s *shop) requireAccounted(j *checkedResponse) {
-	s.t.Helper()
+	s.T.Helper()
 	if len(s.uncounted) > maxAccounted {
 		return
 	}
@@ -49,22 +50,22 @@ func (s *shop) requireAccounted(j *checkedResponse) {
 		}
 	}
 	if bounded { // offsets are an upper bound of records, and a correction settles no rejected event
-		require.LessOrEqual(s.t, missing, outstanding, "acknowledged records that are neither counted nor ignored")
+		require.LessOrEqual(s.T, missing, outstanding, "acknowledged records that are neither counted nor ignored")
 	} else {
-		require.Equal(s.t, missing, outstanding, "acknowledged records that are neither counted nor ignored")
+		require.Equal(s.T, missing, outstanding, "acknowledged records that are neither counted nor ignored")
 	}
 }
 
 // timeline returns that of a delivery at a position, nil if the delivery is unknown.
 func (s *shop) timeline(id, position string) (timeline []replica.StatusTimes) {
-	s.t.Helper()
-	s.eventually("the timeline of "+id, func() (string, bool) {
-		a, err := s.replicas[2].Get(s.t.Context(), "/v1/deliveries/"+id+"?wait=5s&min_position="+position)
-		require.NoError(s.t, err)
+	s.T.Helper()
+	harness.Eventually(s.T, "the timeline of "+id, func() (string, bool) {
+		a, err := s.replicas[2].Get(s.T.Context(), "/v1/deliveries/"+id+"?wait=5s&min_position="+position)
+		require.NoError(s.T, err)
 		var d struct {
 			Timeline []replica.StatusTimes `json:"timeline"`
 		}
-		require.NoError(s.t, json.Unmarshal(a.Body, &d))
+		require.NoError(s.T, json.Unmarshal(a.Body, &d))
 		timeline = d.Timeline
 		return string(a.Body), a.Status == http.StatusOK || a.Status == http.StatusNotFound
 	})
@@ -77,9 +78,9 @@ var prescribed = regexp.MustCompile(`deliverystat ((?:reconcile FILE|reread(?: [
 // repair runs the first n commands that a warning prescribes, as they are printed. reconcile gets
 // the export that it asks for. A reread that further commands follow must say that events remain.
 func (s *shop) repair(w *replica.Warning, n int) {
-	s.t.Helper()
+	s.T.Helper()
 	commands := prescribed.FindAllStringSubmatch(w.Detail, n)
-	require.Len(s.t, commands, n, w.Detail)
+	require.Len(s.T, commands, n, w.Detail)
 	for i, command := range commands {
 		args := strings.Fields(command[1])
 		if args[0] == "reread" && i < n-1 {
@@ -97,8 +98,8 @@ func (s *shop) repair(w *replica.Warning, n int) {
 
 // file writes a file, and returns its path.
 func (s *shop) file(name, content string) string {
-	s.t.Helper()
-	path := filepath.Join(s.dir, name)
-	require.NoError(s.t, os.WriteFile(path, []byte(content), 0o600))
+	s.T.Helper()
+	path := filepath.Join(s.Dir, name)
+	require.NoError(s.T, os.WriteFile(path, []byte(content), 0o600))
 	return path
 }

@@ -11,18 +11,19 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/proxy"
 )
 
 func killBroker(r *rig, s chaos.Step) {
-	require.NoError(r.t, r.brokers.KillNode(s.Target+1))
+	require.NoError(r.T, r.brokers.KillNode(s.Target+1))
 	r.kills++
 	r.calm(s.Lasts)
-	r.eventually("the others have taken over", func() (string, bool) { // why: onThreeBrokers in package e2e
-		alive, err := r.client.Alive(r.t.Context(), int32(s.Target+1))
+	harness.Eventually(r.T, "the others have taken over", func() (string, bool) { // why: onThreeBrokers in package e2e
+		alive, err := r.Client.Alive(r.T.Context(), int32(s.Target+1))
 		return fmt.Sprint("alive: ", alive, ", error: ", err), err == nil && !alive
 	})
-	require.NoError(r.t, r.brokers.StartNode(s.Target+1))
+	require.NoError(r.T, r.brokers.StartNode(s.Target+1))
 	r.awaitInSync()
 }
 
@@ -47,19 +48,19 @@ func blockAll(r *rig, _ chaos.Step) {
 		p.Block(true)
 	}
 	for _, one := range r.serving() {
-		r.eventually("replica "+one.Name+" says that it is stale, and shows no gauges", func() (string, bool) {
-			counts, err := one.Counts(r.t.Context(), "")
-			require.NoError(r.t, err)
-			metrics, err := one.Metrics(r.t.Context())
-			require.NoError(r.t, err)
+		harness.Eventually(r.T, "replica "+one.Name+" says that it is stale, and shows no gauges", func() (string, bool) {
+			counts, err := one.Counts(r.T.Context(), "")
+			require.NoError(r.T, err)
+			metrics, err := one.Metrics(r.T.Context())
+			require.NoError(r.T, err)
 			gauges := metrics.By("deliverystat_deliveries", "status")
 			return strconv.FormatFloat(counts.AsOf.StalenessSeconds, 'f', 1, 64), counts.AsOf.Stale && len(gauges) == 0
 		})
 	}
 	<-healed.C
 	for _, one := range r.serving() {
-		ready, state := one.Ready(r.t.Context())
-		require.True(r.t, ready, "replica %s: %s", one.Name, state)
+		ready, state := one.Ready(r.T.Context())
+		require.True(r.T, ready, "replica %s: %s", one.Name, state)
 	}
 	for _, p := range r.brokers.Proxies {
 		p.Block(false)
@@ -70,7 +71,7 @@ func cutAll(r *rig, s chaos.Step) { r.cutFor(s.Lasts) }
 
 // cutFor ends all connections four times within d.
 func (r *rig) cutFor(d time.Duration) {
-	r.t.Helper()
+	r.T.Helper()
 	for range 4 {
 		r.cut()
 		r.calm(d / 4)
@@ -93,7 +94,7 @@ func loseOutcomes(r *rig, _ chaos.Step) {
 		}
 		return proxy.Pass
 	})
-	r.eventually("outcomes are lost", func() (string, bool) {
+	harness.Eventually(r.T, "outcomes are lost", func() (string, bool) {
 		return strconv.FormatInt(lost.Load(), 10), lost.Load() >= n
 	})
 	r.judgeAll(nil)

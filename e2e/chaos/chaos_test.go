@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/proxy"
 )
 
@@ -74,7 +75,7 @@ func TestAMixedSchedule(t *testing.T) {
 	}
 	// Event time follows the writers, which a busy machine slows down. Without such events, no ending is looked up.
 	t.Logf("%d events of evicted deliveries were written during the faults", r.delayed.Load())
-	r.eventually("evicted deliveries have had further events", func() (string, bool) { return fmt.Sprint(r.delayed.Load()), r.delayed.Load() >= 100 })
+	harness.Eventually(r.T, "evicted deliveries have had further events", func() (string, bool) { return fmt.Sprint(r.delayed.Load()), r.delayed.Load() >= 100 })
 
 	report := r.judge()
 
@@ -86,7 +87,7 @@ func TestAMixedSchedule(t *testing.T) {
 
 // logReport logs how much was checked, and how long each fault delayed responses.
 func (r *rig) logReport(report *chaos.Report) {
-	r.t.Helper()
+	r.T.Helper()
 	var transactions int64
 	for _, p := range r.brokers.Proxies {
 		transactions += p.Requests(proxy.EndTxn)
@@ -95,11 +96,11 @@ func (r *rig) logReport(report *chaos.Report) {
 	for _, one := range r.replicas {
 		fences += r.logged(one, `"reason":"fenced"`)
 	}
-	require.Positive(r.t, r.audits.Load(), "scrapes that told of audits")
-	r.t.Logf("%d records, %d kills, %d fences, %d transactions; %d responses (%d by gauges) at %d positions, %d lists, %d rejections: none wrong",
+	require.Positive(r.T, r.audits.Load(), "scrapes that told of audits")
+	r.T.Logf("%d records, %d kills, %d fences, %d transactions; %d responses (%d by gauges) at %d positions, %d lists, %d rejections: none wrong",
 		len(r.Sent), r.kills, fences, transactions, report.Responses, report.Gauges, report.Positions, report.Lists, r.Rejections)
 	for _, s := range report.Phases {
-		r.t.Logf("%-55s took %5.1fs; the last record was seen after %5.1fs; %d responses, %d behind, %d positions",
+		r.T.Logf("%-55s took %5.1fs; the last record was seen after %5.1fs; %d responses, %d behind, %d positions",
 			s.Phase, s.Duration.Seconds(), s.Wait.Seconds(), s.Responses, s.Behind, s.Positions)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 )
 
@@ -72,8 +73,8 @@ const minPositions = 5
 // inject injects a fault, heals it, and waits until every replica is ready and reflects what was written by
 // then.
 func (r *rig) inject(s chaos.Step) {
-	r.t.Helper()
-	r.t.Logf("%s", s)
+	r.T.Helper()
+	r.T.Logf("%s", s)
 	fault := faults[slices.IndexFunc(faults, func(f fault) bool { return f.name == s.Fault })]
 	r.During(s.Fault, func() {
 		began := time.Now()
@@ -88,38 +89,30 @@ func (r *rig) inject(s chaos.Step) {
 
 // awaitPositions waits until minPositions were served since then.
 func (r *rig) awaitPositions(then time.Time) {
-	r.t.Helper()
-	r.eventually("enough is answered", func() (string, bool) {
+	r.T.Helper()
+	harness.Eventually(r.T, "enough is answered", func() (string, bool) {
 		n := r.Positions(then)
 		return strconv.Itoa(n), n >= minPositions
 	})
 }
 
 // calm waits while writers and readers run. The duration is part of the schedule.
-func (r *rig) calm(d time.Duration) {
-	r.t.Helper()
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-r.t.Context().Done():
-	}
-}
+func (r *rig) calm(d time.Duration) { harness.Pause(r.T.Context(), d) }
 
 // catchUp waits until every replica reflects what is written now.
 func (r *rig) catchUp() {
-	r.t.Helper()
-	end, err := r.client.Ends(r.t.Context(), prefix+"delivery-events", kafka.Committed)
-	require.NoError(r.t, err)
+	r.T.Helper()
+	end, err := r.Client.Ends(r.T.Context(), prefix+"delivery-events", kafka.Committed)
+	require.NoError(r.T, err)
 	for _, one := range r.serving() {
-		r.eventually("replica "+one.Name+" catches up", func() (string, bool) {
+		harness.Eventually(r.T, "replica "+one.Name+" catches up", func() (string, bool) {
 			r.supervise(one)
-			counts, err := one.Counts(r.t.Context(), "")
+			counts, err := one.Counts(r.T.Context(), "")
 			if err != nil {
 				return err.Error(), false
 			}
 			next, err := position(counts.AsOf.Position)
-			require.NoError(r.t, err)
+			require.NoError(r.T, err)
 			for p := range end {
 				// The last record before a marker, or before aborted ones.
 				if next[p] < end[p]-2*portion {
@@ -132,12 +125,12 @@ func (r *rig) catchUp() {
 }
 
 func (r *rig) awaitInSync() {
-	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	r.T.Helper()
+	ctx, cancel := context.WithTimeout(r.T.Context(), harness.LongPatience)
 	defer cancel()
-	require.NoError(r.t, r.brokers.WaitReady(ctx))
-	r.eventually("all replicas of all partitions are in sync", func() (string, bool) {
-		ok, state, err := r.client.InSync(r.t.Context())
+	require.NoError(r.T, r.brokers.WaitReady(ctx))
+	harness.Eventually(r.T, "all replicas of all partitions are in sync", func() (string, bool) {
+		ok, state, err := r.Client.InSync(r.T.Context())
 		if err != nil {
 			return err.Error(), false
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 )
 
@@ -17,18 +18,18 @@ import (
 // replicas report why, but must not abort a foreign transaction.
 func holdInput(r *rig, s chaos.Step) {
 	held := kafka.Record{Topic: prefix + "delivery-events", Partition: int32(s.Target), Key: []byte("held"), Value: []byte("never committed")}
-	require.NoError(r.t, r.client.HoldTransaction(r.t.Context(), prefix+"hanging", held))
+	require.NoError(r.T, r.Client.HoldTransaction(r.T.Context(), prefix+"hanging", held))
 	for _, one := range r.serving() {
-		r.eventually("replica "+one.Name+" tells of the open transaction", func() (string, bool) {
-			metrics, err := one.Metrics(r.t.Context())
-			require.NoError(r.t, err)
+		harness.Eventually(r.T, "replica "+one.Name+" tells of the open transaction", func() (string, bool) {
+			metrics, err := one.Metrics(r.T.Context())
+			require.NoError(r.T, err)
 			open := metrics.By("deliverystat_open_transaction_records", "partition")[strconv.Itoa(s.Target)]
 			return strconv.FormatInt(open, 10), open > 5*portion // more than a transaction of the writers
 		})
 	}
 	// The next producer of the name ends what the last one left.
-	_, err := r.client.ProduceTransaction(r.t.Context(), prefix+"hanging", false, held)
-	require.NoError(r.t, err)
+	_, err := r.Client.ProduceTransaction(r.T.Context(), prefix+"hanging", false, held)
+	require.NoError(r.T, err)
 }
 
 // poison brings 10,000 records into one partition that are no events. In the end
@@ -41,8 +42,8 @@ func poison(r *rig, s chaos.Step) {
 			Value: fmt.Appendf(nil, `{"delivery_id":"%d","status":`, i),
 		}
 	}
-	offsets, err := r.client.Produce(r.t.Context(), records...)
-	require.NoError(r.t, err)
+	offsets, err := r.Client.Produce(r.T.Context(), records...)
+	require.NoError(r.T, err)
 	r.AddSent(sent(records, offsets)...)
 }
 

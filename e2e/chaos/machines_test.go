@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
 )
@@ -36,16 +37,16 @@ func killAndDamage(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
 	r.kill(target)
 	files := r.files(target)
-	require.Greater(r.t, len(files), partitions, "files on the disk")
+	require.Greater(r.T, len(files), partitions, "files on the disk")
 	for _, path := range files {
 		if filepath.Base(path) == trust { // else all would be read again at once
 			continue
 		}
 		content, err := os.ReadFile(path)
-		require.NoError(r.t, err)
-		require.NoError(r.t, os.WriteFile(path, damages[s.Variant%len(damages)](content), 0o600))
+		require.NoError(r.T, err)
+		require.NoError(r.T, os.WriteFile(path, damages[s.Variant%len(damages)](content), 0o600))
 	}
-	require.NoError(r.t, target.Start())
+	require.NoError(r.T, target.Start())
 }
 
 // trust is the file beside a state store that holds the boot ID.
@@ -68,24 +69,24 @@ func losePower(r *rig, s chaos.Step) {
 		content, existed := older[path]
 		switch {
 		case filepath.Base(path) == trust:
-			require.NoError(r.t, os.WriteFile(path, []byte("the start before"), 0o600))
+			require.NoError(r.T, os.WriteFile(path, []byte("the start before"), 0o600))
 		case !existed && (i+s.Variant)%3 == 0:
-			require.NoError(r.t, os.WriteFile(path, nil, 0o600))
+			require.NoError(r.T, os.WriteFile(path, nil, 0o600))
 			lost++
 		case existed && (i+s.Variant)%2 == 0:
-			require.NoError(r.t, os.WriteFile(path, content, 0o600))
+			require.NoError(r.T, os.WriteFile(path, content, 0o600))
 			lost++
 		}
 	}
-	require.Positive(r.t, lost, "files that the disk has forgotten")
-	require.NoError(r.t, target.Start())
+	require.Positive(r.T, lost, "files that the disk has forgotten")
+	require.NoError(r.T, target.Start())
 }
 
 // files lists what a replica has stored.
 func (r *rig) files(one *replica.Replica) []string {
-	r.t.Helper()
+	r.T.Helper()
 	var files []string
-	require.NoError(r.t, filepath.WalkDir(one.StateDir(), func(path string, entry fs.DirEntry, err error) error {
+	require.NoError(r.T, filepath.WalkDir(one.StateDir(), func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && !entry.IsDir() {
 			files = append(files, path)
 		}
@@ -110,19 +111,19 @@ func disk(t *testing.T) string {
 // fillDisk fills a replica's disk, and frees it when the replica has noticed.
 func fillDisk(r *rig, s chaos.Step) {
 	if r.disks[s.Target] == "" {
-		r.t.Log("left out: there is no small disk")
+		r.T.Log("left out: there is no small disk")
 		return
 	}
 	target := r.replicas[s.Target]
 	noticed := r.logged(target, "no space left on device")
 	ballast := filepath.Join(r.disks[s.Target], "ballast")
-	require.NoError(r.t, fill(ballast))
-	r.eventually("replica "+target.Name+" cannot write", func() (string, bool) {
+	require.NoError(r.T, fill(ballast))
+	harness.Eventually(r.T, "replica "+target.Name+" cannot write", func() (string, bool) {
 		n := r.logged(target, "no space left on device")
 		return strconv.Itoa(n), n > noticed
 	})
 	r.calm(s.Lasts)
-	require.NoError(r.t, os.Remove(ballast))
+	require.NoError(r.T, os.Remove(ballast))
 }
 
 // fill writes a file until nothing more fits.
@@ -141,9 +142,9 @@ func fill(path string) error {
 
 // logged counts how often the log of a replica has text.
 func (r *rig) logged(one *replica.Replica, text string) int {
-	r.t.Helper()
+	r.T.Helper()
 	log, err := os.ReadFile(one.LogFile())
-	require.NoError(r.t, err)
+	require.NoError(r.T, err)
 	return strings.Count(string(log), text)
 }
 
@@ -151,22 +152,22 @@ func (r *rig) logged(one *replica.Replica, text string) int {
 // ones, nor files.
 func exhaustFiles(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
-	relax, err := target.Process().Limit(r.t.Context(), process.Files, 3)
-	require.NoError(r.t, err)
+	relax, err := target.Process().Limit(r.T.Context(), process.Files, 3)
+	require.NoError(r.T, err)
 	r.cut()
 	r.calm(s.Lasts)
-	require.NoError(r.t, relax())
+	require.NoError(r.T, relax())
 }
 
 // exhaustMemory denies a replica further memory. At the latest, a request for a profile then crashes it.
 func exhaustMemory(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
-	_, err := target.Process().Limit(r.t.Context(), process.Data, 1<<20)
-	require.NoError(r.t, err)
-	r.eventually("replica "+target.Name+" has died", func() (string, bool) {
-		_, _ = target.GetAdmin(r.t.Context(), "/debug/pprof/heap") // there is no response
+	_, err := target.Process().Limit(r.T.Context(), process.Data, 1<<20)
+	require.NoError(r.T, err)
+	harness.Eventually(r.T, "replica "+target.Name+" has died", func() (string, bool) {
+		_, _ = target.GetAdmin(r.T.Context(), "/debug/pprof/heap") // there is no response
 		return "it lives", !target.Process().Running()
 	})
 	r.kills++
-	require.NoError(r.t, target.Start())
+	require.NoError(r.T, target.Start())
 }

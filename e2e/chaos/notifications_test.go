@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/notifications"
 	"deliverystat/processors/referencemodel"
 )
@@ -21,16 +22,16 @@ var notifyFlags = []string{"--notify", "--notify-delay=0s", "--stuck-after=" + s
 
 // notifications reads their topic, which must be valid.
 func (r *rig) notifications() *notifications.Log {
-	r.t.Helper()
-	log, err := notifications.Read(r.t.Context(), r.client, prefix+"delivery-notifications")
-	require.NoError(r.t, err)
+	r.T.Helper()
+	log, err := notifications.Read(r.T.Context(), r.Client, prefix+"delivery-notifications")
+	require.NoError(r.T, err)
 	return log
 }
 
 // awaitCleared waits until notifications were raised and cleared, which one long fault may have prevented so far.
 func (r *rig) awaitCleared() {
-	r.t.Helper()
-	r.eventually("a notification is cleared", func() (string, bool) {
+	r.T.Helper()
+	harness.Eventually(r.T, "a notification is cleared", func() (string, bool) {
 		log := r.notifications()
 		return fmt.Sprint(len(log.All), " records"), len(log.All) > len(log.Open)
 	})
@@ -38,7 +39,7 @@ func (r *rig) awaitCleared() {
 
 // requireNotifications requires a valid log, whose open notifications become the stuck deliveries of the models.
 func (r *rig) requireNotifications(models []*referencemodel.Model) {
-	r.t.Helper()
+	r.T.Helper()
 	stuck := map[notifications.Key]bool{}
 	for _, model := range models {
 		for id, delivery := range model.Rows() {
@@ -47,9 +48,9 @@ func (r *rig) requireNotifications(models []*referencemodel.Model) {
 			}
 		}
 	}
-	require.NotEmpty(r.t, stuck)
+	require.NotEmpty(r.T, stuck)
 	var log *notifications.Log
-	r.eventually("the open notifications are the stuck deliveries", func() (string, bool) {
+	harness.Eventually(r.T, "the open notifications are the stuck deliveries", func() (string, bool) {
 		log = r.notifications()
 		missing, surplus := maps.Clone(stuck), []string{}
 		for key := range log.Open {
@@ -61,13 +62,13 @@ func (r *rig) requireNotifications(models []*referencemodel.Model) {
 	})
 	r.requireNoFalseClearing(log)
 	cleared := len(log.Deliveries(notifications.Cleared))
-	r.t.Logf("%d notifications raised, %d cleared, %d open", len(log.All)-cleared, cleared, len(log.Open))
+	r.T.Logf("%d notifications raised, %d cleared, %d open", len(log.All)-cleared, cleared, len(log.Open))
 }
 
 // requireNoFalseClearing requires that a stay in the status is raised only once. A writer that judges by an older
 // or incomplete table keeps the alternation, but clears and then raises the same stay again.
 func (r *rig) requireNoFalseClearing(log *notifications.Log) {
-	r.t.Helper()
+	r.T.Helper()
 	type stay struct {
 		deliveryID string
 		due        time.Time
@@ -76,10 +77,10 @@ func (r *rig) requireNoFalseClearing(log *notifications.Log) {
 	for _, n := range log.All {
 		its := stay{n.DeliveryID, n.DueAt}
 		if n.State == notifications.Raised {
-			require.Nil(r.t, ended[its], "raised again: %s\nafter: %s", n.Value, ended[its])
+			require.Nil(r.T, ended[its], "raised again: %s\nafter: %s", n.Value, ended[its])
 			continue
 		}
-		require.Contains(r.t, []string{"status_changed", "closed", "abandoned", "removed"}, n.Reason, "%s", n.Value)
+		require.Contains(r.T, []string{"status_changed", "closed", "abandoned", "removed"}, n.Reason, "%s", n.Value)
 		if n.Reason != "abandoned" { // a later event continues the stay
 			ended[its] = n.Value
 		}

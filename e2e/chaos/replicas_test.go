@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/proxy"
 	"deliverystat/e2e/replica"
 )
@@ -20,27 +21,27 @@ import (
 func killReplica(r *rig, s chaos.Step) {
 	for _, one := range []*replica.Replica{r.replicas[s.Target], r.counts} {
 		r.kill(one)
-		require.NoError(r.t, one.Start())
+		require.NoError(r.T, one.Start())
 	}
 }
 
 func (r *rig) kill(one *replica.Replica) {
-	r.t.Helper()
-	require.NoError(r.t, one.Kill())
+	r.T.Helper()
+	require.NoError(r.T, one.Kill())
 	r.kills++
 }
 
 func killAndWipe(r *rig, s chaos.Step) {
 	r.wipe(r.replicas[s.Target], r.counts)
-	require.NoError(r.t, r.replicas[s.Target].Start())
-	require.NoError(r.t, r.counts.Start())
+	require.NoError(r.T, r.replicas[s.Target].Start())
+	require.NoError(r.T, r.counts.Start())
 }
 
 func (r *rig) wipe(replicas ...*replica.Replica) {
-	r.t.Helper()
+	r.T.Helper()
 	for _, one := range replicas {
 		r.kill(one)
-		require.NoError(r.t, one.WipeDisk())
+		require.NoError(r.T, one.WipeDisk())
 	}
 }
 
@@ -58,7 +59,7 @@ var frames = []proxy.Frame{
 func killAtFrame(r *rig, s chaos.Step) {
 	target, at := r.replicas[s.Target], frames[s.Variant%len(frames)]
 	r.killAt(target, func(f proxy.Frame) bool { return f.API == at.API && f.Answer == at.Answer })
-	require.NoError(r.t, target.Start())
+	require.NoError(r.T, target.Start())
 }
 
 // killCounter kills the owner of count-per-status between its records and their commit, and lets another
@@ -67,9 +68,9 @@ func killCounter(r *rig, s chaos.Step) {
 	group := prefix + "count-per-status"
 	transactionalID := []string{group, prefix + "delivery-notifications"}[s.Variant%2]
 	var owner *replica.Replica
-	r.eventually("the counts have an owner", func() (string, bool) {
+	harness.Eventually(r.T, "the counts have an owner", func() (string, bool) {
 		for _, one := range r.replicas {
-			if n, err := one.Owned(r.t.Context(), group); err == nil && n == 1 {
+			if n, err := one.Owned(r.T.Context(), group); err == nil && n == 1 {
 				owner = one
 				return one.Name, true
 			}
@@ -80,12 +81,12 @@ func killCounter(r *rig, s chaos.Step) {
 		return f.API == proxy.EndTxn && !f.Answer && bytes.Contains(f.Body, []byte(transactionalID))
 	})
 	r.awaitOwned(group, 1, r.without(owner)...)
-	require.NoError(r.t, owner.Start())
+	require.NoError(r.T, owner.Start())
 }
 
 // killAt kills a replica when it sends, or is about to receive, the frame that at describes.
 func (r *rig) killAt(target *replica.Replica, at func(proxy.Frame) bool) {
-	r.t.Helper()
+	r.T.Helper()
 	hit := make(chan struct{})
 	var once sync.Once
 	r.judgeAll(func(f proxy.Frame) proxy.Verdict {
@@ -98,7 +99,7 @@ func (r *rig) killAt(target *replica.Replica, at func(proxy.Frame) bool) {
 		})
 		return proxy.Cut
 	})
-	r.eventually("replica "+target.Name+" comes to the point of its death", func() (string, bool) {
+	harness.Eventually(r.T, "replica "+target.Name+" comes to the point of its death", func() (string, bool) {
 		select {
 		case <-hit:
 			return "", true
@@ -114,9 +115,9 @@ func (r *rig) killAt(target *replica.Replica, at func(proxy.Frame) bool) {
 func wipeTwo(r *rig, s chaos.Step) {
 	target, other := r.replicas[s.Target], r.replicas[(s.Target+1)%3]
 	r.wipe(target, other)
-	require.NoError(r.t, target.Start())
+	require.NoError(r.T, target.Start())
 	r.cutFor(s.Lasts / 2)
-	require.NoError(r.t, other.Start()) // during it
+	require.NoError(r.T, other.Start()) // during it
 	r.cutFor(s.Lasts / 2)
 }
 
@@ -131,18 +132,18 @@ func recoverSlowly(r *rig, s chaos.Step) {
 		}
 		return proxy.Pass
 	})
-	require.NoError(r.t, target.Start())
-	require.NoError(r.t, other.Start())
+	require.NoError(r.T, target.Start())
+	require.NoError(r.T, other.Start())
 	began, cuts := time.Now(), 0
 	for recovered := false; !recovered; cuts++ {
-		require.Less(r.t, time.Since(began), patience, "both have recovered")
+		require.Less(r.T, time.Since(began), harness.LongPatience, "both have recovered")
 		r.calm(5 * time.Second)
-		one, _ := target.Ready(r.t.Context())
-		two, _ := other.Ready(r.t.Context())
+		one, _ := target.Ready(r.T.Context())
+		two, _ := other.Ready(r.T.Context())
 		recovered = one && two
 		r.cut()
 	}
-	r.t.Logf("recovered after %d cuts", cuts-1)
+	r.T.Logf("recovered after %d cuts", cuts-1)
 	r.judgeAll(nil)
 }
 
@@ -150,16 +151,16 @@ func stayAway(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
 	r.kill(target)
 	r.awaitTakeover(target)
-	require.NoError(r.t, target.Start())
+	require.NoError(r.T, target.Start())
 }
 
 func freeze(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
-	require.NoError(r.t, target.Pause())
-	require.NoError(r.t, r.counts.Pause())
+	require.NoError(r.T, target.Pause())
+	require.NoError(r.T, r.counts.Pause())
 	r.awaitTakeover(target)
-	require.NoError(r.t, r.counts.Resume())
-	require.NoError(r.t, target.Resume())
+	require.NoError(r.T, r.counts.Resume())
+	require.NoError(r.T, target.Resume())
 }
 
 // transactionTimeout is longer than the brokers wait for the end of one.
@@ -167,10 +168,10 @@ const transactionTimeout = 12 * time.Second
 
 func freezeLonger(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
-	require.NoError(r.t, target.Pause())
+	require.NoError(r.T, target.Pause())
 	r.calm(transactionTimeout)
 	r.awaitTakeover(target)
-	require.NoError(r.t, target.Resume())
+	require.NoError(r.T, target.Resume())
 }
 
 func scale(r *rig, s chaos.Step) {
@@ -180,38 +181,38 @@ func scale(r *rig, s chaos.Step) {
 	}
 	r.awaitOwned(prefix+"latest-delivery", partitions, last)
 	for _, one := range r.without(last) {
-		require.NoError(r.t, one.Start())
+		require.NoError(r.T, one.Start())
 	}
 }
 
 func (r *rig) stop(one *replica.Replica) {
-	r.t.Helper()
+	r.T.Helper()
 	code, err := one.Stop()
-	require.NoError(r.t, err)
-	require.Zero(r.t, code, "replica %s", one.Name)
+	require.NoError(r.T, err)
+	require.Zero(r.T, code, "replica %s", one.Name)
 }
 
 // visit brings a rebalance into the recovery of a replica, and later takes the
 // visitor out of the group without waiting for the end of its session.
 func visit(r *rig, s chaos.Step) {
 	target, group := r.replicas[s.Target], prefix+"latest-delivery"
-	visitor := r.prepare(replica.Options{Dir: r.t.TempDir(), Name: "visitor"})
+	visitor := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: "visitor"})
 	has := func(one *replica.Replica, what string, count func(context.Context, string) (int, error)) {
-		r.eventually("replica "+one.Name+" has partitions "+what, func() (string, bool) {
-			n, err := count(r.t.Context(), group)
+		harness.Eventually(r.T, "replica "+one.Name+" has partitions "+what, func() (string, bool) {
+			n, err := count(r.T.Context(), group)
 			return fmt.Sprint(n, err), n > 0
 		})
 	}
 	r.wipe(target)
 	r.slowAll(30 * time.Millisecond)
-	require.NoError(r.t, target.Start())
+	require.NoError(r.T, target.Start())
 	has(target, "to recover", target.Recovering)
-	require.NoError(r.t, visitor.Start())
+	require.NoError(r.T, visitor.Start())
 	has(visitor, "to recover", visitor.Recovering)
 	r.slowAll(0)
 	has(visitor, "that it has recovered", visitor.Owned)
 	r.kill(visitor)
-	r.mustRun("leave", "--instance-id="+visitor.Name)
+	r.MustRun([]string{"leave"}, "--instance-id="+visitor.Name)
 	r.awaitOwned(group, partitions, r.replicas...)
 }
 
@@ -219,25 +220,25 @@ func visit(r *rig, s chaos.Step) {
 // end by itself, with an alarm; whichever is left, the replica goes on alone.
 func twin(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
-	twin := r.prepare(replica.Options{Dir: r.t.TempDir(), Name: target.Name})
-	require.NoError(r.t, twin.Start())
+	twin := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: target.Name})
+	require.NoError(r.T, twin.Start())
 	select {
 	case <-target.Process().Done():
-		require.Equal(r.t, 1, target.Process().ExitCode())
-		require.NoError(r.t, twin.Kill())
-		require.NoError(r.t, target.Start())
+		require.Equal(r.T, 1, target.Process().ExitCode())
+		require.NoError(r.T, twin.Kill())
+		require.NoError(r.T, target.Start())
 	case <-twin.Process().Done():
-		require.Equal(r.t, 1, twin.Process().ExitCode())
+		require.Equal(r.T, 1, twin.Process().ExitCode())
 		r.twinned = target
-	case <-time.After(patience):
-		r.t.Fatal("both of two twins go on")
+	case <-time.After(harness.LongPatience):
+		r.T.Fatal("both of two twins go on")
 	}
 }
 
 func restartAll(r *rig, _ chaos.Step) {
 	for _, one := range r.serving() {
 		r.stop(one)
-		require.NoError(r.t, one.Start())
+		require.NoError(r.T, one.Start())
 		r.awaitReady(one)
 	}
 }
@@ -255,17 +256,17 @@ func (r *rig) without(one *replica.Replica) []*replica.Replica {
 
 // awaitTakeover waits until the others own all partitions.
 func (r *rig) awaitTakeover(dead *replica.Replica) {
-	r.t.Helper()
+	r.T.Helper()
 	r.awaitOwned(prefix+"latest-delivery", partitions, r.without(dead)...)
 }
 
 // awaitOwned waits until owners together own n partitions of a group.
 func (r *rig) awaitOwned(group string, n int, owners ...*replica.Replica) {
-	r.t.Helper()
-	r.eventually(fmt.Sprintf("%d partitions of %s are owned", n, group), func() (string, bool) {
+	r.T.Helper()
+	harness.Eventually(r.T, fmt.Sprintf("%d partitions of %s are owned", n, group), func() (string, bool) {
 		owned := 0
 		for _, one := range owners {
-			its, err := one.Owned(r.t.Context(), group)
+			its, err := one.Owned(r.T.Context(), group)
 			if err != nil {
 				return err.Error(), false
 			}

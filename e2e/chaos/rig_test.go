@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -20,6 +19,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/external/broker"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/processors/processorstest"
@@ -38,10 +38,6 @@ const (
 	remembered   = 15 * time.Minute  // --remember-endings: 30 s of wall time
 	pace         = 600               // records a second
 	portion      = 20                // records in a write
-
-	// patience is how long anything may take. It bounds a hang, it measures
-	// nothing.
-	patience = 5 * time.Minute
 )
 
 // compaction goes on all the time, in small segments, and deletes tombstones after a
@@ -55,12 +51,10 @@ var compaction = map[string]string{
 // rig is a deployment under fire: three brokers behind proxies, three replicas and one with the role
 // counts, two writers, and a reader for each replica.
 type rig struct {
+	*harness.Deployment // its client and commands bypass the proxies
 	*chaos.History
 	written  *chaos.History // of the writers: History, unless they write to a source
-	t        *testing.T
 	brokers  *broker.Proxied
-	client   *kafka.Client // talks to the brokers directly
-	binary   replica.Binary
 	replicas []*replica.Replica
 	counts   *replica.Replica // has only the role counts; nil in a shop, which has it among the replicas
 	twinned  *replica.Replica // had a twin a moment ago
@@ -79,38 +73,38 @@ type rig struct {
 // deploy starts everything but the load.
 func deploy(t *testing.T) *rig {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
-	dir := t.TempDir()
-	r := &rig{History: &chaos.History{}, t: t, rules: referencemodel.DefaultRules()}
+	brokers, err := broker.StartProxied(ctx, t.TempDir(), 3, "log.cleaner.backoff.ms=1000")
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, brokers.Close()) })
+	r := &rig{
+		Deployment: harness.NewDeploymentOn(t, brokers),
+		History:    &chaos.History{},
+		brokers:    brokers,
+		rules:      referencemodel.DefaultRules(),
+	}
+	r.Prefix = prefix
 	r.written = r.History
 	r.rules.Lateness, r.rules.AbandonAfter, r.rules.RememberEndings = lateness, abandonAfter, remembered
-	var err error
 	r.decoder, err = codecs.NewDecoder(codecs.FormatAuto, r.rules.Lifecycle)
 	require.NoError(t, err)
-	r.binary, err = replica.UnderTest(ctx, dir)
-	require.NoError(t, err)
-	r.brokers, err = broker.StartProxied(ctx, dir, 3, "log.cleaner.backoff.ms=1000")
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, r.brokers.Close()) })
-	r.client, err = kafka.Connect(r.brokers.Addresses())
-	require.NoError(t, err)
-	t.Cleanup(r.client.Close)
 	if throughSource() {
 		r.written = &chaos.History{}
-		require.NoError(t, r.client.CreateTopics(ctx, kafka.Topic{
+		require.NoError(t, r.Client.CreateTopics(ctx, kafka.Topic{
 			Name: sourceTopic, Partitions: partitions, Replicas: 3, Configs: map[string]string{"min.insync.replicas": "2"},
 		}))
 	}
-	r.mustRun(append([]string{"topics", "create", "--notify", "--replication-factor=3", fmt.Sprintf("--partitions=%d", partitions)}, sourceFlags()...)...)
+	create := []string{"topics", "create", "--notify", "--replication-factor=3", fmt.Sprint("--partitions=", partitions)}
+	r.MustRun(create, sourceFlags()...)
 	for _, table := range []string{"latest-delivery-table", "delivery-endings", "count-per-status-table"} {
-		require.NoError(t, r.client.Configure(ctx, prefix+table, compaction))
+		require.NoError(t, r.Client.Configure(ctx, prefix+table, compaction))
 	}
 	for _, name := range []string{"one", "two", "three"} {
 		r.disks = append(r.disks, disk(t))
-		r.replicas = append(r.replicas, r.prepare(replica.Options{Dir: dir, Disk: r.disks[len(r.disks)-1], Name: name}))
+		r.replicas = append(r.replicas, r.prepare(replica.Options{Disk: r.disks[len(r.disks)-1], Name: name}))
 	}
-	r.counts = r.prepare(replica.Options{Dir: dir, Name: "counts", Flags: []string{"--roles=counts"}})
+	r.counts = r.prepare(replica.Options{Name: "counts", Flags: []string{"--roles=counts"}})
 	for _, one := range r.serving() {
 		require.NoError(t, one.Start())
 	}
@@ -126,95 +120,38 @@ func (r *rig) serving() []*replica.Replica {
 	return append(slices.Clone(r.replicas), r.counts)
 }
 
-// prepare makes a replica that does not run yet. Options need a name and places.
+// prepare makes a replica that does not run yet. Options need a name.
 func (r *rig) prepare(o replica.Options) *replica.Replica {
-	r.t.Helper()
-	o.Binary, o.Brokers, o.Prefix = r.binary, r.brokers.ClientAddresses(), prefix
+	r.T.Helper()
+	o.Brokers = r.brokers.ClientAddresses()
 	o.Flags = append(o.Flags,
 		"--session-timeout=6s", "--audit-interval=2s", "--stale-after=5s", "--max-staleness=30s", "--allow-unsafe",
 		"--allowed-lateness="+lateness.String(), "--abandon-after="+abandonAfter.String(), "--remember-endings="+remembered.String(),
 	)
 	o.Flags = slices.Concat(o.Flags, sourceFlags(), notifyFlags)
-	one, err := replica.New(o)
-	require.NoError(r.t, err)
-	r.t.Cleanup(func() {
-		require.NoError(r.t, one.Kill())
-		if r.t.Failed() {
-			r.keepLog(one)
-		}
-	})
-	return one
-}
-
-// keepLog copies a replica's log to where it outlives the test.
-func (r *rig) keepLog(one *replica.Replica) {
-	cache, err := broker.CacheDir()
-	if err != nil {
-		r.t.Log(err)
-		return
-	}
-	kept := fmt.Sprintf("%s/failed/chaos-%s.log", cache, one.Name)
-	b, err := os.ReadFile(one.LogFile())
-	if err == nil {
-		err = os.MkdirAll(cache+"/failed", 0o750)
-	}
-	if err == nil {
-		err = os.WriteFile(kept, b, 0o600)
-	}
-	r.t.Log("log kept:", kept, err)
-}
-
-func (r *rig) args(command ...string) []string {
-	return append(command, "--kafka-brokers="+r.brokers.Addresses(), "--topic-prefix="+prefix)
-}
-
-func (r *rig) mustRun(command ...string) {
-	r.t.Helper()
-	result, err := r.binary.Run(r.t.Context(), nil, r.args(command...)...)
-	require.NoError(r.t, err)
-	require.Zero(r.t, result.ExitCode, "%v\n%s%s", command, result.Stdout, result.Stderr)
-}
-
-// eventually waits until probe says that what holds.
-func (r *rig) eventually(what string, probe func() (state string, ok bool)) {
-	r.t.Helper()
-	deadline := time.NewTimer(patience)
-	defer deadline.Stop()
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		state, ok := probe()
-		if ok {
-			return
-		}
-		select {
-		case <-tick.C:
-		case <-deadline.C:
-			r.t.Fatalf("%s: not within %s; last seen: %s", what, patience, state)
-		}
-	}
+	return r.NewReplicaWith(o)
 }
 
 // supervise requires that a replica runs. Only one that has just had a twin may have
 // ended by itself, for each of the two may have seen the other: it is started again.
 func (r *rig) supervise(one *replica.Replica) {
-	r.t.Helper()
+	r.T.Helper()
 	if one.Process().Running() {
 		return
 	}
 	if code := one.Process().ExitCode(); one != r.twinned || code != 1 {
-		r.t.Fatalf("replica %s ended with code %d", one.Name, code)
+		r.T.Fatalf("replica %s ended with code %d", one.Name, code)
 	}
 	r.twinned = nil
-	require.NoError(r.t, one.Start())
+	require.NoError(r.T, one.Start())
 }
 
 func (r *rig) awaitReady(replicas ...*replica.Replica) {
-	r.t.Helper()
+	r.T.Helper()
 	for _, one := range replicas {
-		r.eventually("replica "+one.Name+" is ready", func() (string, bool) {
+		harness.Eventually(r.T, "replica "+one.Name+" is ready", func() (string, bool) {
 			r.supervise(one)
-			ready, state := one.Ready(r.t.Context())
+			ready, state := one.Ready(r.T.Context())
 			return state, ready
 		})
 	}
@@ -222,19 +159,19 @@ func (r *rig) awaitReady(replicas ...*replica.Replica) {
 
 // load starts writers, for as long as length at most, and readers.
 func (r *rig) load(seed uint64, length time.Duration) {
-	r.t.Helper()
+	r.T.Helper()
 	n := int(length.Seconds() * pace)
 	span := max(time.Minute, acceleration*length)
 	m, err := simulator.New(simulator.Options{
 		Events: n, Deliveries: n / 6, Seed: seed, End: time.Now().Add(-time.Minute), Span: span,
 		Duplicates: 0.1, OutOfOrder: 0.1, Late: 0.02, Malformed: 0.01, UnknownStatus: 0.02,
 	})
-	require.NoError(r.t, err)
-	writing, cancel := context.WithCancel(r.t.Context())
+	require.NoError(r.T, err)
+	writing, cancel := context.WithCancel(r.T.Context())
 	r.writing = cancel
-	reading, cancel := context.WithCancel(r.t.Context())
+	reading, cancel := context.WithCancel(r.T.Context())
 	r.reading = cancel
-	r.t.Cleanup(func() { r.writing(); r.reading(); r.writers.Wait(); r.readers.Wait() })
+	r.T.Cleanup(func() { r.writing(); r.reading(); r.writers.Wait(); r.readers.Wait() })
 	w := &writer{rig: r, market: m, at: time.Now().Add(-time.Minute - span)}
 	r.writers.Go(func() { w.run(writing, w.produce) })
 	r.writers.Go(func() { w.run(writing, w.transact) })
@@ -245,15 +182,15 @@ func (r *rig) load(seed uint64, length time.Duration) {
 
 // settle stops the writers and waits until every replica reflects everything.
 func (r *rig) settle() (source, log [][]kafka.Record) {
-	r.t.Helper()
+	r.T.Helper()
 	r.writing()
 	r.writers.Wait() // what they began is acknowledged after this only
 	if throughSource() {
 		source = r.awaitRepublished()
 	}
-	r.awaitDecided("delivery-events")
-	log, err := r.client.ReadAll(r.t.Context(), prefix+"delivery-events")
-	require.NoError(r.t, err)
+	r.AwaitDecided(r.Topic("delivery-events"))
+	log, err := r.Client.ReadAll(r.T.Context(), prefix+"delivery-events")
+	require.NoError(r.T, err)
 	end := make([]int64, partitions)
 	for p, records := range log {
 		if n := len(records); n > 0 {
@@ -261,13 +198,13 @@ func (r *rig) settle() (source, log [][]kafka.Record) {
 		}
 	}
 	for _, one := range r.serving() {
-		r.eventually("replica "+one.Name+" reflects everything", func() (string, bool) {
-			counts, err := one.Counts(r.t.Context(), "")
+		harness.Eventually(r.T, "replica "+one.Name+" reflects everything", func() (string, bool) {
+			counts, err := one.Counts(r.T.Context(), "")
 			if err != nil {
 				return err.Error(), false
 			}
 			next, err := position(counts.AsOf.Position)
-			require.NoError(r.t, err)
+			require.NoError(r.T, err)
 			reached := counts.AsOf.LagRecords == 0
 			for p := range end {
 				reached = reached && next[p] >= end[p] // beyond it where aborted records follow
@@ -280,53 +217,34 @@ func (r *rig) settle() (source, log [][]kafka.Record) {
 	return source, log
 }
 
-// awaitDecided waits until no transaction hides records of a topic.
-func (r *rig) awaitDecided(topic string) {
-	r.t.Helper()
-	r.eventually("all transactions on "+topic+" are decided", func() (string, bool) {
-		written, err := r.client.Ends(r.t.Context(), prefix+topic, kafka.Uncommitted)
-		require.NoError(r.t, err)
-		visible, err := r.client.Ends(r.t.Context(), prefix+topic, kafka.Committed)
-		require.NoError(r.t, err)
-		return fmt.Sprint(visible, written), slices.Equal(visible, written)
-	})
-}
-
 // judge settles, and requires that no response was ever wrong.
 func (r *rig) judge() *chaos.Report {
-	r.t.Helper()
+	r.T.Helper()
 	r.awaitCleared()
 	source, log := r.settle()
 	letters := map[codecs.Reason]int{}
 	if throughSource() {
 		letters = r.requireRepublishedOnce(source, log)
 	}
-	records := make([][]processorstest.LogRecord, partitions)
-	for p := range log {
-		for _, record := range log[p] {
-			records[p] = append(records[p], processorstest.LogRecord{
-				Record: processorstest.Record{Key: string(record.Key), Value: record.Value, Timestamp: record.Timestamp}, Offset: record.Offset,
-			})
-		}
-	}
+	records := harness.LogRecords(log)
 	world := processorstest.Truth(r.rules, r.decoder, records)
 	report := chaos.Check(r.History, func(next []int64) (map[string]int, map[string]int) { return world.Counts("", next) }, valuesOf(log))
-	require.Empty(r.t, report.Wrong)
+	require.Empty(r.T, report.Wrong)
 	for reason, n := range world.DeadLetters() {
 		letters[reason] += n
 	}
-	require.Equal(r.t, letters, r.deadLetters(), "dead letters by reason")
+	require.Equal(r.T, letters, r.DecidedDeadLetters(), "dead letters by reason")
 	models := r.models(records)
 	r.requireRows(models)
 	r.requireNotifications(models)
-	r.mustRun("verify")
+	r.MustRun([]string{"verify"})
 	// The lateness is 3 s of wall time, so a source that waits for a failover loses events, and verify says so.
 	// requireRepublishedOnce and the model have checked what it would.
 	if !throughSource() {
-		r.mustRun("verify", "--from=events")
+		r.MustRun([]string{"verify"}, "--from=events")
 	}
 	for _, one := range r.serving() {
-		r.mustRun("verify", "--url=http://"+one.HTTP)
+		r.MustRun([]string{"verify"}, "--url=http://"+one.HTTP)
 	}
 	return report
 }
@@ -341,23 +259,6 @@ func valuesOf(log [][]kafka.Record) []map[int64]string {
 		}
 	}
 	return values
-}
-
-// deadLetters counts them by reason.
-func (r *rig) deadLetters() map[codecs.Reason]int {
-	r.t.Helper()
-	r.awaitDecided("delivery-events-dead-letter")
-	letters, err := r.client.ReadAll(r.t.Context(), prefix+"delivery-events-dead-letter")
-	require.NoError(r.t, err)
-	reasons := map[codecs.Reason]int{}
-	for _, letter := range slices.Concat(letters...) {
-		for _, h := range letter.Headers {
-			if h.Key == "deliverystat.reason" {
-				reasons[codecs.Reason(h.Value)]++
-			}
-		}
-	}
-	return reasons
 }
 
 // models returns what the reference model makes of each partition of the input.
@@ -375,10 +276,10 @@ func (r *rig) models(log [][]processorstest.LogRecord) []*referencemodel.Model {
 // requireRows requires that the folded table has the rows of the models. Tombstones may follow in later epochs, so
 // it waits for them.
 func (r *rig) requireRows(models []*referencemodel.Model) {
-	r.t.Helper()
-	r.eventually("every evicted delivery has its tombstone", func() (string, bool) {
-		table, err := r.client.ReadAll(r.t.Context(), prefix+"latest-delivery-table")
-		require.NoError(r.t, err)
+	r.T.Helper()
+	harness.Eventually(r.T, "every evicted delivery has its tombstone", func() (string, bool) {
+		table, err := r.Client.ReadAll(r.T.Context(), prefix+"latest-delivery-table")
+		require.NoError(r.T, err)
 		pending, causes := 0, ""
 		for p, changes := range table {
 			rows := map[string][]byte{}
@@ -395,11 +296,11 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 			maps.DeleteFunc(rows, func(id string, _ []byte) bool { return want[id].ID == "" && models[p].Recalled(id) })
 			for id, delivery := range want {
 				row, err := r.rules.Lifecycle.ReadRow(rows[id])
-				require.NoError(r.t, err, "row of %s in partition %d", id, p)
-				require.Equal(r.t, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
+				require.NoError(r.T, err, "row of %s in partition %d", id, p)
+				require.Equal(r.T, delivery.OccurredAt, row.Winner.OccurredAt, "row of %s", id)
 				if !models[p].Recalled(id) { // else it has only what its ending had
-					require.Equal(r.t, delivery.RawStatus, row.RawStatus, "row of %s", id)
-					require.Equal(r.t, delivery.Timeline, row.Timeline, "row of %s", id)
+					require.Equal(r.T, delivery.RawStatus, row.RawStatus, "row of %s", id)
+					require.Equal(r.T, delivery.Timeline, row.Timeline, "row of %s", id)
 				}
 			}
 			if surplus := len(rows) - len(want); surplus > 0 {
@@ -419,7 +320,7 @@ func (r *rig) requireRows(models []*referencemodel.Model) {
 // That is only a minute here; see compaction.
 func (r *rig) causeOfSurplus(checkpointRow []byte, rows int) string {
 	progress, err := codecs.ReadProgress(checkpointRow)
-	require.NoError(r.t, err)
+	require.NoError(r.T, err)
 	switch {
 	case progress.Rows < int64(rows):
 		return fmt.Sprintf("whose log lacks %d tombstones that the processor has committed", int64(rows)-progress.Rows)
@@ -433,10 +334,10 @@ func (r *rig) causeOfSurplus(checkpointRow []byte, rows int) string {
 // requireEndings requires an ending for each delivery that the reference model remembers. They are written
 // with the tombstones.
 func (r *rig) requireEndings(models []*referencemodel.Model) {
-	r.t.Helper()
-	r.awaitDecided("delivery-endings")
-	log, err := r.client.ReadAll(r.t.Context(), prefix+"delivery-endings")
-	require.NoError(r.t, err)
+	r.T.Helper()
+	r.AwaitDecided(r.Topic("delivery-endings"))
+	log, err := r.Client.ReadAll(r.T.Context(), prefix+"delivery-endings")
+	require.NoError(r.T, err)
 	checked := 0
 	for p, records := range log {
 		stored := map[string]bool{}
@@ -444,11 +345,11 @@ func (r *rig) requireEndings(models []*referencemodel.Model) {
 			stored[string(record.Key)] = record.Value != nil
 		}
 		for id := range models[p].Endings() {
-			require.True(r.t, stored[codecs.EndingKey(id)] || models[p].Recalled(id), "delivery %s of partition %d has no ending", id, p)
+			require.True(r.T, stored[codecs.EndingKey(id)] || models[p].Recalled(id), "delivery %s of partition %d has no ending", id, p)
 			checked++
 		}
 	}
-	require.Positive(r.t, checked, "endings")
+	require.Positive(r.T, checked, "endings")
 }
 
 // watch asks a replica until ctx ends.
@@ -533,7 +434,7 @@ func (r *rig) compareGauges(ctx context.Context, one *replica.Replica, before ch
 	}
 	for status, n := range metrics.By("deliverystat_count_drift", "status") {
 		if n != 0 {
-			r.t.Errorf("replica %s: an audit found %d deliveries in %s more than were counted", one.Name, n, status)
+			r.T.Errorf("replica %s: an audit found %d deliveries in %s more than were counted", one.Name, n, status)
 		}
 	}
 	if _, audited := metrics["deliverystat_audit_last_success_timestamp_seconds"]; audited {

@@ -14,6 +14,7 @@ import (
 
 	"deliverystat/e2e/chaos"
 	"deliverystat/e2e/external/broker"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/proxy"
 	"deliverystat/e2e/replica"
@@ -21,16 +22,15 @@ import (
 
 // shop is a deployment as its users see it: a topic that they write, and replicas that they ask.
 type shop struct {
-	rig // its helpers, client and binary; the brokers have no proxies
+	*harness.Deployment
 
-	addresses, prefix string
-	dir               string
-	proxy             *proxy.Proxy // in front of the broker, for replicas that use its address
-	topic, group      string       // the producers' topic, and the group that consumes it
-	partitions        int32
-	flags             []string // that name the topic
-	workers           []*replica.Replica
-	began             time.Time
+	replicas     []*replica.Replica
+	proxy        *proxy.Proxy // in front of the broker, for replicas that use its address
+	topic, group string       // the producers' topic, and the group that consumes it
+	partitions   int32
+	flags        []string // that name the topic
+	workers      []*replica.Replica
+	began        time.Time
 
 	oracle    chaos.Oracle
 	written   time.Time     // of the last acknowledgment
@@ -39,39 +39,36 @@ type shop struct {
 }
 
 // newShop creates the topics. The producers' topic is a source, or else the input itself.
-func newShop(t *testing.T, cluster *broker.Proxied, binary replica.Binary, prefix string, source bool) *shop {
+func newShop(t *testing.T, cluster *broker.Proxied, prefix string, source bool) *shop {
 	t.Helper()
-	client, err := kafka.Connect(cluster.Addresses())
-	require.NoError(t, err)
-	t.Cleanup(client.Close)
+	d := harness.NewDeploymentOn(t, cluster)
+	d.Prefix = prefix
 	s := &shop{
-		rig: rig{t: t, client: client, binary: binary}, addresses: cluster.Addresses(), prefix: prefix, dir: t.TempDir(), proxy: cluster.Proxies[0],
+		Deployment: d, proxy: cluster.Proxies[0],
 		topic: prefix + "delivery-events", group: prefix + "latest-delivery", partitions: 4, began: time.Now().Truncate(time.Second),
 	}
 	if source {
 		s.topic = prefix + "orders"
 		s.group, s.flags = prefix+"normalize-"+s.topic, []string{"--sources=" + s.topic}
-		require.NoError(t, client.CreateTopics(t.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
+		require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
 	}
 	s.command("topics", "create", "--partitions=4", "--replication-factor=1")
 	return s
 }
 
-func (s *shop) command(args ...string) string { s.t.Helper(); return s.exits(0, args...) }
+func (s *shop) command(args ...string) string { s.T.Helper(); return s.exits(0, args...) }
 
 func (s *shop) exits(code int, args ...string) string {
-	s.t.Helper()
-	args = slices.Concat(args, s.flags, []string{"--kafka-brokers=" + s.addresses, "--topic-prefix=" + s.prefix, "--allow-unsafe"})
-	result, err := s.binary.Run(s.t.Context(), nil, args...)
-	require.NoError(s.t, err)
-	require.Equal(s.t, code, result.ExitCode, "%v\n%s%s", args, result.Stdout, result.Stderr)
+	s.T.Helper()
+	result := s.Run(slices.Concat(args, s.flags), "--allow-unsafe")
+	require.Equal(s.T, code, result.ExitCode, "%v\n%s%s", args, result.Stdout, result.Stderr)
 	return result.Stdout
 }
 
 // open starts two replicas with the default roles, and one each with api and counts, which have no source configured. It
 // returns when they have counted 200 new deliveries.
 func (s *shop) open(flags ...string) {
-	s.t.Helper()
+	s.T.Helper()
 	s.start(flags...)
 	s.send(kafka.JavaPartition, s.events(200, "CREATED", -96*time.Hour))
 	s.expectExact()
@@ -83,65 +80,55 @@ func serveFlags(flags ...string) []string {
 
 // start is open without the deliveries.
 func (s *shop) start(flags ...string) {
-	s.t.Helper()
+	s.T.Helper()
 	working := slices.Concat(s.flags, flags)
 	s.replicas = nil
 	for i, flags := range [][]string{working, working, {"--roles=api"}, {"--roles=counts"}} {
-		one, err := replica.New(replica.Options{
-			Binary: s.binary, Brokers: s.addresses, Prefix: s.prefix, Name: fmt.Sprint(s.prefix, i), Dir: s.dir,
-			Flags: serveFlags(flags...),
-		})
-		require.NoError(s.t, err)
-		s.t.Cleanup(func() {
-			require.NoError(s.t, one.Kill())
-			if s.t.Failed() {
-				s.keepLog(one)
-			}
-		})
-		require.NoError(s.t, one.Start())
+		one := s.NewReplicaWith(replica.Options{Name: fmt.Sprint(s.Prefix, i), Flags: serveFlags(flags...)})
+		require.NoError(s.T, one.Start())
 		s.replicas = append(s.replicas, one)
 	}
 	s.workers = s.replicas[:2]
-	s.awaitReady(s.replicas...)
+	harness.AwaitReady(s.T, s.replicas...)
 }
 
 // roll restarts processors one after the other, with other flags.
 func (s *shop) roll(workers []*replica.Replica, flags ...string) {
-	s.t.Helper()
+	s.T.Helper()
 	for _, one := range workers {
 		_, err := one.Stop()
-		require.NoError(s.t, err)
+		require.NoError(s.T, err)
 		one.SetFlags(serveFlags(flags...)...)
-		require.NoError(s.t, one.Start())
-		s.awaitReady(one)
+		require.NoError(s.T, one.Start())
+		harness.AwaitReady(s.T, one)
 	}
 }
 
 // whileDown kills the processors, lets something happen, and starts them again.
 func (s *shop) whileDown(happen func()) {
-	s.t.Helper()
+	s.T.Helper()
 	for _, one := range s.workers {
-		require.NoError(s.t, one.Kill())
+		require.NoError(s.T, one.Kill())
 	}
 	happen()
 	for _, one := range s.workers {
-		require.NoError(s.t, one.Start())
+		require.NoError(s.T, one.Start())
 	}
 }
 
 // onEmptyGroup repeats an operation until the killed members have left the group.
 func (s *shop) onEmptyGroup(operation func() error) {
-	s.t.Helper()
-	s.eventually("the group is empty", func() (string, bool) {
+	s.T.Helper()
+	harness.Eventually(s.T, "the group is empty", func() (string, bool) {
 		err := operation()
 		return fmt.Sprint(err), err == nil
 	})
 }
 
 func (s *shop) ends() []int64 {
-	s.t.Helper()
-	ends, err := s.client.Ends(s.t.Context(), s.topic, kafka.Uncommitted)
-	require.NoError(s.t, err)
+	s.T.Helper()
+	ends, err := s.Client.Ends(s.T.Context(), s.topic, kafka.Uncommitted)
+	require.NoError(s.T, err)
 	return ends
 }
 
@@ -166,14 +153,14 @@ func (s *shop) records(partitioner func([]byte, int32) int32, events []chaos.Eve
 }
 
 func (s *shop) send(partitioner func([]byte, int32) int32, events []chaos.Event) {
-	s.t.Helper()
+	s.T.Helper()
 	s.produce(s.records(partitioner, events), events)
 }
 
 func (s *shop) produce(records []kafka.Record, events []chaos.Event) {
-	s.t.Helper()
-	_, err := s.client.Produce(s.t.Context(), records...)
-	require.NoError(s.t, err)
+	s.T.Helper()
+	_, err := s.Client.Produce(s.T.Context(), records...)
+	require.NoError(s.T, err)
 	s.acknowledged(events)
 }
 
@@ -195,27 +182,27 @@ type checkedResponse struct {
 // await asks the replicas in turn until all give a response for which done holds. No response on the way
 // may be current and differ from the oracle, unless it has the warning "type/reason" of cause.
 func (s *shop) await(what, cause string, done func(*checkedResponse) bool) (last checkedResponse) {
-	s.t.Helper()
-	s.eventually(what, func() (state string, all bool) {
+	s.T.Helper()
+	harness.Eventually(s.T, what, func() (state string, all bool) {
 		for _, one := range s.replicas {
 			if !one.Process().Running() && slices.Contains(s.workers, one) && !s.workers[0].Process().Running() {
 				continue // see whileDown
 			}
 			asked := time.Now()
-			a, err := one.Get(s.t.Context(), "/v1/counts")
+			a, err := one.Get(s.T.Context(), "/v1/counts")
 			if err != nil || a.Status != http.StatusOK {
 				state += fmt.Sprintf("%s: %v %s\n", one.Name, err, a.Body)
 				continue
 			}
 			var j checkedResponse
-			require.NoError(s.t, json.Unmarshal(a.Body, &j))
+			require.NoError(s.T, json.Unmarshal(a.Body, &j))
 			j.current = !j.AsOf.Stale && asked.Sub(s.written).Seconds() > j.AsOf.StalenessSeconds
 			j.difference = s.oracle.Difference(j.Counts.Counts, j.Closed, j.Since)
 			if i := slices.IndexFunc(j.Warnings, func(w replica.Warning) bool { return w.Type+"/"+w.Reason == cause }); i >= 0 {
 				j.warning = &j.Warnings[i]
 			}
 			if j.current && j.difference != "" && j.warning == nil {
-				s.t.Fatalf("replica %s is wrong and looks healthy: %s\n%s", one.Name, j.difference, a.Body)
+				s.T.Fatalf("replica %s is wrong and looks healthy: %s\n%s", one.Name, j.difference, a.Body)
 			}
 			if last = j; !done(&j) {
 				state += fmt.Sprintf("%s: %s %s", one.Name, j.difference, a.Body)
@@ -226,11 +213,11 @@ func (s *shop) await(what, cause string, done func(*checkedResponse) bool) (last
 	return last
 }
 
-func (s *shop) expectExact() { s.t.Helper(); s.expectRepaired("") }
+func (s *shop) expectExact() { s.T.Helper(); s.expectRepaired("") }
 
 // expectRepaired requires exact responses without warnings. Until then they may have that of cause.
 func (s *shop) expectRepaired(cause string) {
-	s.t.Helper()
+	s.T.Helper()
 	j := s.await("responses are exact and have no warning", cause, func(j *checkedResponse) bool {
 		return j.current && j.difference == "" && len(j.Warnings) == 0 && j.AsOf.LagRecords == 0
 	})
@@ -239,7 +226,7 @@ func (s *shop) expectRepaired(cause string) {
 
 // expectWarning requires current responses with a warning, in the gauges too.
 func (s *shop) expectWarning(cause string) *replica.Warning {
-	s.t.Helper()
+	s.T.Helper()
 	j := s.await("responses warn of "+cause, cause, func(j *checkedResponse) bool { return j.current && j.warning != nil })
 	s.requireGauges(j.warning.Type)
 	s.requireAccounted(&j)
@@ -248,24 +235,24 @@ func (s *shop) expectWarning(cause string) *replica.Warning {
 
 // expectStale requires stale responses with a warning.
 func (s *shop) expectStale(cause string) checkedResponse {
-	s.t.Helper()
+	s.T.Helper()
 	j := s.await("responses are stale because of "+cause, cause, func(j *checkedResponse) bool {
 		return j.AsOf.Stale && j.warning != nil && j.AsOf.StalenessSeconds > 5
 	})
-	require.Greater(s.t, s.requireGauges(j.warning.Type)["deliverystat_staleness_seconds"], 5.0)
-	a, err := s.replicas[2].Get(s.t.Context(), "/v1/counts?max_staleness=5s")
-	require.NoError(s.t, err)
-	require.Equal(s.t, http.StatusServiceUnavailable, a.Status)
+	require.Greater(s.T, s.requireGauges(j.warning.Type)["deliverystat_staleness_seconds"], 5.0)
+	a, err := s.replicas[2].Get(s.T.Context(), "/v1/counts?max_staleness=5s")
+	require.NoError(s.T, err)
+	require.Equal(s.T, http.StatusServiceUnavailable, a.Status)
 	return j
 }
 
 // requireGauges requires that the API-only replica is ready, and exports the counts and the warning.
 func (s *shop) requireGauges(warning string) replica.Metrics {
-	s.t.Helper()
-	m, err := s.replicas[2].Metrics(s.t.Context())
-	require.NoError(s.t, err)
-	require.Positive(s.t, m.By("deliverystat_warnings", "type")[warning])
-	require.NotEmpty(s.t, m.By("deliverystat_deliveries", "status"))
-	require.Equal(s.t, 1.0, m["deliverystat_ready"])
+	s.T.Helper()
+	m, err := s.replicas[2].Metrics(s.T.Context())
+	require.NoError(s.T, err)
+	require.Positive(s.T, m.By("deliverystat_warnings", "type")[warning])
+	require.NotEmpty(s.T, m.By("deliverystat_deliveries", "status"))
+	require.Equal(s.T, 1.0, m["deliverystat_ready"])
 	return m
 }

@@ -12,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 )
 
@@ -30,12 +31,12 @@ func sourceFlags() []string {
 
 // awaitRepublished returns the records of the source once the input has them all.
 func (r *rig) awaitRepublished() [][]kafka.Record {
-	r.t.Helper()
-	r.awaitDecided("orders")
-	log, err := r.client.ReadAll(r.t.Context(), sourceTopic)
-	require.NoError(r.t, err)
-	r.eventually("the source is republished", func() (string, bool) {
-		next, err := r.client.Offsets(r.t.Context(), prefix+"normalize-"+sourceTopic, sourceTopic, partitions)
+	r.T.Helper()
+	r.AwaitDecided(r.Topic("orders"))
+	log, err := r.Client.ReadAll(r.T.Context(), sourceTopic)
+	require.NoError(r.T, err)
+	harness.Eventually(r.T, "the source is republished", func() (string, bool) {
+		next, err := r.Client.Offsets(r.T.Context(), prefix+"normalize-"+sourceTopic, sourceTopic, partitions)
 		reached := err == nil
 		for p, records := range log {
 			reached = reached && (len(records) == 0 || next[p] > records[len(records)-1].Offset)
@@ -53,8 +54,8 @@ type sourceOffset struct {
 // requireRepublishedOnce requires that each event of the source is in the input exactly once, and no
 // other. It adds them to the history as records of the input, and counts the rejected records.
 func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected map[codecs.Reason]int) {
-	r.t.Helper()
-	require.Empty(r.t, chaos.Check(r.written, nil, valuesOf(source)).Wrong)
+	r.T.Helper()
+	require.Empty(r.T, chaos.Check(r.written, nil, valuesOf(source)).Wrong)
 	decode := func(record kafka.Record) (d codecs.Decoded) {
 		r.decoder.AnyKey().Decode(&codecs.Record{Key: string(record.Key), Value: record.Value}, &d)
 		return d
@@ -63,7 +64,7 @@ func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected m
 	for _, record := range slices.Concat(input...) {
 		if from, ok := originOf(record); ok {
 			_, twice := republished[from]
-			require.False(r.t, twice, "%+v was republished twice", from)
+			require.False(r.T, twice, "%+v was republished twice", from)
 			republished[from] = record
 		}
 	}
@@ -72,13 +73,13 @@ func (r *rig) requireRepublishedOnce(source, input [][]kafka.Record) (rejected m
 		switch want := decode(record); want.Outcome {
 		case codecs.IsEvent:
 			events++
-			require.Equal(r.t, want, decode(republished[sourceOffset{record.Partition, record.Offset}]), "%d/%d", record.Partition, record.Offset)
+			require.Equal(r.T, want, decode(republished[sourceOffset{record.Partition, record.Offset}]), "%d/%d", record.Partition, record.Offset)
 		case codecs.IsRefused:
 			rejected[want.Reason]++
 		case codecs.IsIgnored:
 		}
 	}
-	require.Len(r.t, republished, events)
+	require.Len(r.T, republished, events)
 	for _, s := range r.written.Sent {
 		if to, ok := republished[sourceOffset{s.Partition, s.Offset}]; ok {
 			r.AddSent(chaos.Sent{Partition: to.Partition, Offset: to.Offset, Value: string(to.Value), At: s.At})

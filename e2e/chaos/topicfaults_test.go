@@ -12,17 +12,14 @@ import (
 
 	"deliverystat/e2e/external/broker"
 	"deliverystat/e2e/external/registry"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
-	"deliverystat/e2e/replica"
 )
 
 // Whatever happens to the producers' topic, every response equals what they have had acknowledged, or
 // is stale, or has the warning that names the cause. E2E_BINARY names another binary to test.
 func TestAResponseIsCorrectOrSaysWhyNot(t *testing.T) {
-	dir := t.TempDir()
-	binary, err := replica.UnderTest(t.Context(), dir)
-	require.NoError(t, err)
-	cluster, err := broker.StartProxied(t.Context(), dir, 1)
+	cluster, err := broker.StartProxied(t.Context(), t.TempDir(), 1)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 
@@ -65,7 +62,7 @@ func TestAResponseIsCorrectOrSaysWhyNot(t *testing.T) {
 				t.Skip("make chaos runs it")
 			}
 			t.Parallel()
-			fault.inject(newShop(t, cluster, binary, fmt.Sprintf("shop%d-", i), fault.source))
+			fault.inject(newShop(t, cluster, fmt.Sprintf("shop%d-", i), fault.source))
 		})
 	}
 }
@@ -74,7 +71,7 @@ func deliver(s *shop) { s.send(kafka.JavaPartition, s.events(100, "DELIVERED", -
 
 func resetOffsets(s *shop) {
 	reset := func(next []int64) {
-		s.onEmptyGroup(func() error { return s.client.ResetOffsets(s.t.Context(), s.group, s.topic, next) })
+		s.onEmptyGroup(func() error { return s.Client.ResetOffsets(s.T.Context(), s.group, s.topic, next) })
 	}
 	const cause = "events_skipped/offset_reset"
 	s.open()
@@ -84,14 +81,14 @@ func resetOffsets(s *shop) {
 		reset(s.ends())
 		s.await("the API-only replica is stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale })
 	})
-	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
+	require.EqualValues(s.T, 100, s.expectWarning(cause).Count)
 	if len(s.flags) > 0 { // in the input, explain finds the skipped event itself
-		require.Contains(s.t, s.command("explain", "D-1"), "events_skipped")
+		require.Contains(s.T, s.command("explain", "D-1"), "events_skipped")
 	}
 
 	listed := s.command("warnings", "list")
 	for p, offset := range before {
-		require.Contains(s.t, listed, fmt.Sprintf("\n%s,%d,%d\n", s.topic, p, offset))
+		require.Contains(s.T, listed, fmt.Sprintf("\n%s,%d,%d\n", s.topic, p, offset))
 	}
 
 	s.repair(s.expectWarning(cause), 1)
@@ -105,7 +102,7 @@ func resetOffsets(s *shop) {
 
 func trim(s *shop) {
 	for p, end := range s.ends() {
-		require.NoError(s.t, s.client.DeleteRecords(s.t.Context(), s.topic, int32(p), end))
+		require.NoError(s.T, s.Client.DeleteRecords(s.T.Context(), s.topic, int32(p), end))
 	}
 }
 
@@ -116,32 +113,32 @@ func deleteRecords(s *shop, andOffsets bool) {
 		deliver(s)
 		trim(s)
 		if andOffsets {
-			s.onEmptyGroup(func() error { return s.client.DeleteGroup(s.t.Context(), s.group) })
+			s.onEmptyGroup(func() error { return s.Client.DeleteGroup(s.T.Context(), s.group) })
 		}
 		s.await("the API-only replica is stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale })
 	})
-	require.EqualValues(s.t, 100, s.expectWarning(cause).Count)
-	s.whileDown(func() { require.NoError(s.t, s.workers[0].WipeDisk()) })
-	require.EqualValues(s.t, 100, s.expectWarning(cause).Count, "after a restart")
-	require.Contains(s.t, s.exits(1, "verify", "--from=events"), "events_lost")
+	require.EqualValues(s.T, 100, s.expectWarning(cause).Count)
+	s.whileDown(func() { require.NoError(s.T, s.workers[0].WipeDisk()) })
+	require.EqualValues(s.T, 100, s.expectWarning(cause).Count, "after a restart")
+	require.Contains(s.T, s.exits(1, "verify", "--from=events"), "events_lost")
 
 	deliver(s)
 	s.command("warnings", "acknowledge", "events_lost", "--by=on-call", "--note=published again")
 	s.expectRepaired(cause)
-	require.Contains(s.t, s.command("warnings", "list"), "acknowledged by on-call")
+	require.Contains(s.T, s.command("warnings", "list"), "acknowledged by on-call")
 	s.command("verify", "--from=events")
 }
 
 func overtake(s *shop) {
 	s.open()
 	for _, one := range s.workers {
-		require.NoError(s.t, one.Pause())
+		require.NoError(s.T, one.Pause())
 	}
 	s.send(kafka.JavaPartition, s.events(100, "ASSIGNED", -2*time.Hour)) // completes the pending fetches
 	deliver(s)
 	trim(s)
 	for _, one := range s.workers {
-		require.NoError(s.t, one.Resume())
+		require.NoError(s.T, one.Resume())
 	}
 	s.expectWarning("events_lost/retention")
 }
@@ -149,7 +146,7 @@ func overtake(s *shop) {
 func addPartitions(s *shop) {
 	s.open()
 	s.partitions += 2
-	require.NoError(s.t, s.client.AddPartitions(s.t.Context(), s.topic, s.partitions))
+	require.NoError(s.T, s.Client.AddPartitions(s.T.Context(), s.topic, s.partitions))
 	deliver(s)
 }
 
@@ -167,8 +164,8 @@ func addInputPartitions(s *shop) {
 func secondPartitionerOnSource(s *shop) {
 	s.open()
 	events := s.events(200, "DELIVERED", -time.Hour)
-	_, err := s.client.ProduceTransaction(s.t.Context(), s.prefix+"producer", true, s.records(kafka.CRC32Partition, events)...)
-	require.NoError(s.t, err)
+	_, err := s.Client.ProduceTransaction(s.T.Context(), s.Prefix+"producer", true, s.records(kafka.CRC32Partition, events)...)
+	require.NoError(s.T, err)
 	s.acknowledged(events)
 	s.expectExact()
 }
@@ -177,7 +174,7 @@ func secondPartitionerOnInput(s *shop) {
 	const cause = "events_misplaced/wrong_partition"
 	s.open()
 	s.send(kafka.CRC32Partition, s.events(20, "DELIVERED", -time.Hour))
-	require.Contains(s.t, s.expectWarning(cause).Detail, "--sources")
+	require.Contains(s.T, s.expectWarning(cause).Detail, "--sources")
 
 	s.command("dead-letters", "replay", "--reason=wrong_partition")
 	s.acknowledged(nil)
@@ -192,22 +189,22 @@ func deleteSource(s *shop) {
 	s.open()
 	s.whileDown(func() {
 		deliver(s)
-		require.NoError(s.t, s.client.DeleteTopic(s.t.Context(), s.topic))
+		require.NoError(s.T, s.Client.DeleteTopic(s.T.Context(), s.topic))
 		s.expectStale("source_unavailable/not_found")
 	})
-	s.awaitReady(s.workers...)
+	harness.AwaitReady(s.T, s.workers...)
 	s.await("restarted replicas are stale too", "source_unavailable/not_found", func(j *checkedResponse) bool { return j.AsOf.Stale && j.warning != nil })
 
-	require.NoError(s.t, s.client.CreateTopics(s.t.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
+	require.NoError(s.T, s.Client.CreateTopics(s.T.Context(), kafka.Topic{Name: s.topic, Partitions: s.partitions}))
 	s.expectWarning("events_lost/topic_replaced")
 }
 
 func registryOutage(s *shop) {
-	ctx := s.t.Context()
-	r, err := registry.New(ctx, s.t.TempDir())
-	require.NoError(s.t, err)
-	require.NoError(s.t, r.Start(ctx))
-	s.t.Cleanup(func() { _ = r.Stop(ctx) }) // it may be down already
+	ctx := s.T.Context()
+	r, err := registry.New(ctx, s.T.TempDir())
+	require.NoError(s.T, err)
+	require.NoError(s.T, r.Start(ctx))
+	s.T.Cleanup(func() { _ = r.Stop(ctx) }) // it may be down already
 	s.open("--schema-registry-url=" + r.URL())
 
 	events := s.events(100, "DELIVERED", -time.Hour)
@@ -218,23 +215,23 @@ func registryOutage(s *shop) {
 			`{"field":"delivery_id","type":"string"},{"field":"status","type":"string"},{"field":"occurred_at","type":"string"}]},"payload":%s}`, record.Value)})
 	}
 	avro, err := r.ToAvro(ctx, plain)
-	require.NoError(s.t, err)
+	require.NoError(s.T, err)
 	for i := range records {
 		records[i].Value = avro[i].Value
 	}
-	require.NoError(s.t, r.Stop(ctx))
+	require.NoError(s.T, r.Stop(ctx))
 	s.produce(records, events)
-	require.EqualValues(s.t, 100, s.expectStale("source_unavailable/stalled").AsOf.LagRecords)
-	require.EqualValues(s.t, 100, s.requireGauges("source_unavailable").By("deliverystat_source_lag_records", "source")[s.topic])
+	require.EqualValues(s.T, 100, s.expectStale("source_unavailable/stalled").AsOf.LagRecords)
+	require.EqualValues(s.T, 100, s.requireGauges("source_unavailable").By("deliverystat_source_lag_records", "source")[s.topic])
 
-	require.NoError(s.t, r.Start(ctx))
+	require.NoError(s.T, r.Start(ctx))
 	s.expectExact()
 }
 
 func writeQuota(s *shop) {
 	s.open()
 	for _, one := range s.workers {
-		require.NoError(s.t, s.client.SetWriteQuota(s.t.Context(), "deliverystat-"+one.Name, 128<<10))
+		require.NoError(s.T, s.Client.SetWriteQuota(s.T.Context(), "deliverystat-"+one.Name, 128<<10))
 	}
 	s.send(kafka.JavaPartition, s.events(150_000, "ASSIGNED", -time.Hour))
 	s.await("the backlog makes responses stale", "", func(j *checkedResponse) bool { return j.AsOf.Stale && j.AsOf.LagRecords > 0 })
@@ -260,5 +257,5 @@ func strangeEvents(s *shop) {
 	s.expectExact()
 
 	s.send(kafka.JavaPartition, s.events(151, "ASSIGNED", 45*time.Minute)[150:])
-	require.Contains(s.t, s.expectWarning("stream_time_ahead/future_event").Detail, `"D-150"`)
+	require.Contains(s.T, s.expectWarning("stream_time_ahead/future_event").Detail, `"D-150"`)
 }

@@ -9,6 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/e2e/chaos"
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/processors/processorstest"
 	"deliverystat/processors/simulator"
@@ -56,7 +57,7 @@ func (w *writer) run(ctx context.Context, write func(context.Context, []kafka.Re
 		if len(records) == 0 {
 			return
 		}
-		bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+		bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), harness.LongPatience)
 		write(bounded, records)
 		cancel()
 	}
@@ -123,9 +124,9 @@ func (w *writer) delayedEvent(closing codecs.Event) codecs.Event {
 }
 
 func (w *writer) produce(ctx context.Context, records []kafka.Record) {
-	offsets, err := w.client.Produce(ctx, records...)
+	offsets, err := w.Client.Produce(ctx, records...)
 	if err != nil {
-		w.t.Errorf("writing: %v", err)
+		w.T.Errorf("writing: %v", err)
 		return
 	}
 	w.written.AddSent(sent(records, offsets)...)
@@ -136,10 +137,10 @@ func (w *writer) produce(ctx context.Context, records []kafka.Record) {
 func (w *writer) transact(ctx context.Context, records []kafka.Record) {
 	w.transactions++
 	commit := w.transactions%10 != 0
-	offsets, err := w.client.ProduceTransaction(ctx, prefix+"upstream", commit, records...)
+	offsets, err := w.Client.ProduceTransaction(ctx, prefix+"upstream", commit, records...)
 	switch {
 	case err != nil:
-		w.t.Logf("a transaction of the writer failed: %v", err)
+		w.T.Logf("a transaction of the writer failed: %v", err)
 	case commit:
 		w.written.AddSent(sent(records, offsets)...)
 	default:

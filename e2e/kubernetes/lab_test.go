@@ -25,6 +25,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/e2e/external/broker"
+	"deliverystat/e2e/harness"
 )
 
 const (
@@ -191,24 +192,10 @@ func small(resources string) string {
 
 func pod(i int) string { return release + "-" + strconv.Itoa(i) }
 
-// eventually waits until probe says that what holds.
-func (l *lab) eventually(what string, probe func() (state string, ok bool)) {
+// eventually waits with the limit that pods need.
+func (l *lab) eventually(what string, probe harness.Probe) {
 	l.t.Helper()
-	deadline := time.NewTimer(patience)
-	defer deadline.Stop()
-	pause := time.NewTicker(200 * time.Millisecond)
-	defer pause.Stop()
-	for {
-		state, ok := probe()
-		if ok {
-			return
-		}
-		select {
-		case <-pause.C:
-		case <-deadline.C:
-			l.t.Fatalf("%s: not within %s; last seen: %s", what, patience, state)
-		}
-	}
+	harness.Wait{Limit: patience}.Until(l.t, what, probe)
 }
 
 // waitReady waits until n pods exist and all are ready.
