@@ -193,6 +193,7 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 // It has a broker of its own, and the machine to itself.
 func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
 	harness.BeforeRelease(t, "TestModulesOfTheBoard")
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
 	cluster, err := broker.StartProxied(ctx, t.TempDir(), 1)

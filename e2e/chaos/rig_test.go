@@ -73,6 +73,7 @@ type rig struct {
 // deploy starts everything but the load.
 func deploy(t *testing.T) *rig {
 	t.Helper()
+	harness.AllowLongWaits(t) // some faults outlast the timeouts of sessions and transactions
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
 	brokers, err := broker.StartProxied(ctx, t.TempDir(), 3, "log.cleaner.backoff.ms=1000")

@@ -183,7 +183,8 @@ type checkedResponse struct {
 // may be current and differ from the oracle, unless it has the warning "type/reason" of cause.
 func (s *shop) await(what, cause string, done func(*checkedResponse) bool) (last checkedResponse) {
 	s.T.Helper()
-	harness.Eventually(s.T, what, func() (state string, all bool) {
+	// Each probe checks the responses, so a back-off could miss a wrong one.
+	harness.Wait{Interval: 50 * time.Millisecond}.Until(s.T, what, func() (state string, all bool) {
 		for _, one := range s.replicas {
 			if !one.Process().Running() && slices.Contains(s.workers, one) && !s.workers[0].Process().Running() {
 				continue // see whileDown

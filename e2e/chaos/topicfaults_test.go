@@ -62,6 +62,9 @@ func TestAResponseIsCorrectOrSaysWhyNot(t *testing.T) {
 				t.Skip("make chaos runs it")
 			}
 			t.Parallel()
+			if !fault.quick {
+				harness.AllowLongWaits(t)
+			}
 			fault.inject(newShop(t, cluster, fmt.Sprintf("shop%d-", i), fault.source))
 		})
 	}

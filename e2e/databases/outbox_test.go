@@ -68,6 +68,7 @@ func TestAnOutboxIsCountedExactly(t *testing.T) {
 // newOutbox starts a database with an empty table of deliveries.
 func newOutbox(t *testing.T, dialect string, start func(context.Context, string) (*database.Server, error)) *outbox {
 	t.Helper()
+	harness.AllowLongWaits(t) // Kafka Connect is slow to start and to recover
 	o := &outbox{Deployment: harness.Install(t), dialect: dialect, password: `se"cret`}
 	var err error
 	if o.database, err = start(t.Context(), o.Dir); dialect == "mysql" && errors.Is(err, database.ErrMissing) {

@@ -46,10 +46,21 @@ func Install(t *testing.T) *Deployment {
 	return d
 }
 
-// NewDeployment returns a deployment on the shared broker. Its topics do not exist yet.
+// NewDeployment returns a deployment on the shared broker. Its topics do not exist yet. They are deleted when the
+// test ends, because thousands of partitions would slow the broker down for later tests.
 func NewDeployment(t *testing.T) *Deployment {
 	t.Helper()
-	return NewDeploymentOn(t, SharedBroker(t))
+	d := NewDeploymentOn(t, SharedBroker(t))
+	client := d.Client // a test may replace it with one that is closed earlier
+	prefix := d.Prefix
+	t.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), patience)
+		defer cancel()
+		if err := client.DeleteTopics(ctx, prefix); err != nil {
+			t.Log("topics not deleted:", err)
+		}
+	})
+	return d
 }
 
 // NewDeploymentOn returns a deployment on a cluster of the test. Its topics do not exist yet.
@@ -84,7 +95,7 @@ func (d *Deployment) WriteFile(name, content string) string {
 // Run runs a command to its end. The caller checks the exit code.
 func (d *Deployment) Run(command []string, flags ...string) replica.Result {
 	d.T.Helper()
-	ctx, cancel := context.WithTimeout(d.T.Context(), LongPatience)
+	ctx, cancel := context.WithTimeout(d.T.Context(), patienceOf(d.T))
 	defer cancel()
 	result, err := d.binary().Run(ctx, d.Env, append(d.Args(command...), flags...)...)
 	require.NoError(d.T, err)

@@ -35,6 +35,7 @@ func StartSecured(t *testing.T, tokenLifetime time.Duration) *SecuredBroker {
 // StartSecuredWith is [StartSecured] with Kerberos, unless kdc is nil, and with further lines of server.properties.
 func StartSecuredWith(t *testing.T, tokenLifetime time.Duration, kdc *broker.KDC, overrides ...string) *SecuredBroker {
 	t.Helper()
+	AllowLongWaits(t) // after a denied request, retries back off for up to a minute
 	ctx, cancel := context.WithTimeout(t.Context(), LongPatience)
 	defer cancel()
 	issuer, err := broker.NewIssuer(ClientSecret, tokenLifetime)

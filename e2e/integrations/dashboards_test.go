@@ -52,6 +52,7 @@ func (p *prometheus) render(t *testing.T, at time.Time, views ...string) (panels
 func TestDashboardsAndTheStuckAlert(t *testing.T) {
 	harness.BeforeRelease(t, "TestPrometheusIsExactThroughATakeover, and make rules")
 	t.Parallel()
+	harness.AllowLongWaits(t) // for the timers of Prometheus and Alertmanager
 	d := harness.Install(t)
 	d.CreateTopics("--notify")
 	zone, midnight := zoneAtTwo()

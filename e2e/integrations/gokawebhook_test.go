@@ -26,6 +26,7 @@ import (
 func TestTheWebhookExampleLosesNoNotification(t *testing.T) {
 	harness.BeforeRelease(t, "TestGuideNotifyYourServices and TestAShutdownWaitsForAFailingReceiver")
 	t.Parallel()
+	harness.AllowLongWaits(t) // consumers are killed, and their sessions must expire
 	bin := buildExamples(t)
 	d := harness.Install(t)
 	d.CreateTopics("--notify")

@@ -27,6 +27,7 @@ import (
 func TestTheGuideHolds(t *testing.T) {
 	harness.BeforeRelease(t, "TestGuideRebuild and TestRunbookCommandsExist in cmd")
 	t.Parallel()
+	harness.AllowLongWaits(t) // consumers are killed, and their sessions must expire
 	d := newDesk(t)
 	var flow *harness.Simulation
 	var names []string

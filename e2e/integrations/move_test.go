@@ -30,6 +30,7 @@ import (
 func TestAMoveKeepsWhatOnlyThreeTopicsHave(t *testing.T) {
 	harness.BeforeRelease(t, "TestGuideRebuild in cmd")
 	t.Parallel()
+	harness.AllowLongWaits(t) // the history has one record a minute
 	m := newMove(t)
 	m.set(scenario.FirstDayExamples(t, "settings", "single-broker"), "profile: built-in\napi-token-file: ''")
 	m.typed("deliverystat topics create --partitions=2")

@@ -25,6 +25,7 @@ import (
 func TestSourcesInAvroOutliveTheirRegistry(t *testing.T) {
 	harness.BeforeRelease(t, "TestASourceInAvroWaitsForItsRegistry in cmd")
 	t.Parallel()
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	r, err := registry.New(t.Context(), t.TempDir())
 	require.NoError(t, err)
 	require.NoError(t, r.Start(t.Context()))

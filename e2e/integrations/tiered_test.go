@@ -32,6 +32,7 @@ const tooSlow = 700 * time.Millisecond
 func TestTieredStorage(t *testing.T) {
 	harness.BeforeRelease(t, "TestAnEmptyFetchIsRepeated and TestAnIncompleteArchiveIsFoundAndRepaired")
 	t.Parallel()
+	harness.AllowLongWaits(t) // for periodic tasks of the broker
 	cluster, err := broker.StartTiered(t.Context(), t.TempDir())
 	require.NoError(t, err)
 	t.Cleanup(func() {

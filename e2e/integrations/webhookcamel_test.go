@@ -26,6 +26,7 @@ import (
 func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
 	harness.BeforeRelease(t, "TestGuideNotifyYourServices")
 	t.Parallel()
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	example := func(name string) string {
 		blocks, err := guide.Examples("../../docs/how-to/notify-your-services.md", name)
 		require.NoError(t, err)

@@ -78,6 +78,9 @@ func (c *Client) DeleteTopics(ctx context.Context, prefix string) error {
 			topics = append(topics, *t.Topic)
 		}
 	}
+	if len(topics) == 0 {
+		return nil
+	}
 	return c.deleteTopics(ctx, topics...)
 }
 

@@ -195,7 +195,7 @@ func pod(i int) string { return release + "-" + strconv.Itoa(i) }
 // eventually waits with the limit that pods need.
 func (l *lab) eventually(what string, probe harness.Probe) {
 	l.t.Helper()
-	harness.Wait{Limit: patience}.Until(l.t, what, probe)
+	harness.Wait{Limit: patience, Interval: 200 * time.Millisecond}.Until(l.t, what, probe)
 }
 
 // waitReady waits until n pods exist and all are ready.

@@ -47,7 +47,7 @@ func (c *Correcting) LaunchUntilItPublishes(command []string, others func() int6
 	}
 	othersBefore, before := others(), written()
 	r := c.Launch(command)
-	harness.Eventually(c.T, "reread publishes", func() (string, bool) {
+	harness.Wait{Interval: harness.ShortestInterval}.Until(c.T, "reread publishes", func() (string, bool) {
 		require.True(c.T, r.Running(), r.Output())
 		return r.Output(), written()-before > 1000+others()-othersBefore
 	})

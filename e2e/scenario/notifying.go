@@ -92,8 +92,8 @@ func (n *Notifying) StartHeartbeats() {
 // Await waits for a condition while the producer and the consumer run. It fails at the first record that breaks a rule.
 func (n *Notifying) Await(what string, probe func() (state string, ok bool)) {
 	n.T.Helper()
-	harness.Eventually(n.T, what, func() (string, bool) {
-		harness.Pause(n.T.Context(), 80*time.Millisecond) // most probes scrape the metrics, which takes CPU time from the replicas
+	// The probes pace the producer, so they must not back off.
+	harness.Wait{Interval: 100 * time.Millisecond}.Until(n.T, what, func() (string, bool) {
 		if n.Traffic != nil {
 			n.Traffic()
 		}

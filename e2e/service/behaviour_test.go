@@ -43,6 +43,7 @@ func TestBehaviour(t *testing.T) {
 // duplicated.
 func onThreeBrokers(t *testing.T, config *behavior.Config) *broker.Cluster {
 	t.Helper()
+	harness.AllowLongWaits(t) // some faults outlast the timeouts of sessions and transactions
 	const nodes = 3
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()

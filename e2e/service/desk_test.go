@@ -118,6 +118,7 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 func TestTheDeskOutlivesItsBroker(t *testing.T) {
 	harness.BeforeRelease(t, "TestTheDeskOfTwoReplicas, whose broker cannot be reached")
 	t.Parallel()
+	harness.AllowLongWaits(t)                                           // retries back off for up to a minute
 	cluster := harness.StartBroker(t, "broker.session.timeout.ms=6000") // it cannot come back before its session has ended
 	d := harness.NewDeploymentOn(t, cluster)
 	d.CreateTopics("--partitions=1")
@@ -164,6 +165,7 @@ func TestTheDeskOutlivesItsBroker(t *testing.T) {
 // with the history: on the same input, and on a new one that is filled from it.
 func TestTheDeskAndTheHistorySurviveARebuild(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // the history has one record a minute
 	d := harness.Install(t)
 	id, past := idIn(0, 0), d.Topic("counts-history")
 	d.Produce(d.Record(id, "CREATED", 0))
@@ -210,6 +212,7 @@ func TestTheDeskAndTheHistorySurviveARebuild(t *testing.T) {
 func TestAnInstallWithoutTheDesk(t *testing.T) {
 	harness.BeforeRelease(t, "TestTopicsOfFeaturesMayBeMissing, with a broker in memory")
 	t.Parallel()
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)
 	d.CreateTopics()

@@ -41,6 +41,7 @@ func firstPoint(t *testing.T, r *replica.Replica) (first *pastPoint, body string
 // A recorded point stays the same on every replica, through later events and crashes.
 func TestRecordedHistoryDoesNotChange(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // the history has one record a minute
 	d := harness.Install(t)
 	one, two := d.Serve("one"), d.Serve("two")
 	harness.AwaitReady(t, one, two)

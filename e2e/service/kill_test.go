@@ -82,6 +82,7 @@ func TestResponsesStayExactThroughKills(t *testing.T) {
 func TestAFrozenReplicaDoesNoHarm(t *testing.T) {
 	harness.BeforeRelease(t, "TestAMixedSchedule")
 	t.Parallel()
+	harness.AllowLongWaits(t) // some faults outlast the timeouts of sessions and transactions
 	d := harness.Install(t)
 	one, two := d.Serve("one"), d.Serve("two")
 	harness.AwaitReady(t, one, two)

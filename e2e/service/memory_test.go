@@ -21,6 +21,7 @@ import (
 func TestTheAdviceOnMemoryHelps(t *testing.T) {
 	harness.BeforeRelease(t, "TestAFileBeyondTheMemoryLimitIsRefused in cmd/internal/corrections")
 	t.Parallel()
+	harness.AllowLongWaits(t) // the input is large
 	const rows, header = 300_000, "delivery_id,status,occurred_at\n"
 	d := harness.Install(t)
 	var all strings.Builder

@@ -118,6 +118,7 @@ func TestNotificationsAlternateThroughFailovers(t *testing.T) {
 func TestAZombieCommitsNoNotification(t *testing.T) {
 	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
+	harness.AllowLongWaits(t) // some faults outlast the timeouts of sessions and transactions
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
 	cluster, err := broker.StartProxied(ctx, t.TempDir(), 1)
@@ -151,6 +152,7 @@ func TestAZombieCommitsNoNotification(t *testing.T) {
 func TestALostRowClearsNoNotification(t *testing.T) {
 	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
+	harness.AllowLongWaits(t) // a recount or a checkpoint can take a minute
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.SendBackdated(scenario.Orders("lost", 2, 5*time.Hour, 4*time.Hour, ""))
 	n.Start()

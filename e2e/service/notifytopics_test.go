@@ -25,6 +25,7 @@ import (
 func TestNotificationsStartOnceTheirTopicsExist(t *testing.T) {
 	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	n := scenario.ConsumeNotifications(scenario.NewFeed(t, true))
 	topic, open := n.Topic("delivery-notifications"), n.Topic("delivery-notifications-open")
 	check := []string{"topics", "check", "--allow-unsafe"}

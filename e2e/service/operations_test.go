@@ -18,6 +18,7 @@ import (
 // restart, and the history records them.
 func TestOperationsQuestionsEqualTheModel(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // the history has one record a minute
 	d := harness.Install(t)
 	d.Produce(scenario.OperationsDay(d)...)
 	flags := []string{"--dimensions=region,service", "--stuck-after=2h"}

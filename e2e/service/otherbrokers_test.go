@@ -20,6 +20,7 @@ import (
 func TestAnIdleReplicaOutlivesItsTransactionalIDs(t *testing.T) {
 	harness.BeforeRelease(t, "TestAnExpiredTransactionalIDIsRenewed and TestServeRunsOnWhatTopicsCheckAccepts")
 	t.Parallel()
+	harness.AllowLongWaits(t) // for periodic tasks of the broker
 	cluster, err := broker.Start(t.Context(), t.TempDir(), 1, "message.max.bytes=1048576",
 		"transactional.id.expiration.ms=3000", "transaction.remove.expired.transaction.cleanup.interval.ms=500")
 	require.NoError(t, err)

@@ -22,6 +22,7 @@ import (
 func TestServeWaitsForAnAbsentBroker(t *testing.T) {
 	harness.BeforeRelease(t, "TestServeWaitsForABroker in cmd")
 	t.Parallel()
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	cluster := harness.StartBroker(t)
 	d := harness.NewDeploymentOn(t, cluster)
 	d.CreateTopics("--partitions=" + strconv.Itoa(harness.Partitions))
@@ -60,6 +61,7 @@ func lastLine(log []byte) string {
 func TestABrokerOutageHealsByItself(t *testing.T) {
 	harness.BeforeRelease(t, "TestAMixedSchedule")
 	t.Parallel()
+	harness.AllowLongWaits(t) // retries back off for up to a minute
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
 	cluster, err := broker.StartProxied(ctx, t.TempDir(), 1)

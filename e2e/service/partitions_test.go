@@ -66,6 +66,7 @@ func startupError(d *harness.Deployment, name string, flags ...string) string {
 
 func TestPartitionsAddedToASourceAreConsumed(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // clients refresh their metadata once a minute
 	for _, names := range [][]string{{"one"}, {"one", "two"}} {
 		t.Run(fmt.Sprint(len(names), " replicas"), func(t *testing.T) {
 			t.Parallel()
@@ -106,6 +107,7 @@ func TestPartitionsAddedToASourceAreConsumed(t *testing.T) {
 
 func TestPartitionsAddedToTheInputHaveOneRepair(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // clients refresh their metadata once a minute
 	d := harness.NewDeployment(t)
 	d.CreateTopics("--partitions=4")
 	input, table := d.Events(), d.Topic("latest-delivery-table")

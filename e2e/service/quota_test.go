@@ -17,6 +17,7 @@ import (
 func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
 	harness.BeforeRelease(t, "TestThrottledEpochsFitOneRequestUntilTheQuotaIsLifted")
 	t.Parallel()
+	harness.AllowLongWaits(t) // the input is large
 	for _, kind := range []string{"input", "source"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()

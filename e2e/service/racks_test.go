@@ -19,6 +19,7 @@ import (
 func TestARackIsReadFromItsFollower(t *testing.T) {
 	t.Parallel()
 	harness.BeforeRelease(t, "TestTuningPropertiesAreListedAndTwoApply, which checks that the rack reaches the clients")
+	harness.AllowLongWaits(t) // clients refresh their metadata once a minute
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
 	cluster, err := broker.StartInRacks(ctx, t.TempDir(), 3)

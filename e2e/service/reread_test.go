@@ -111,7 +111,7 @@ func TestARenamedFieldIsExactAfterARestartAndReread(t *testing.T) {
 		_, err := harness.Binary.Run(ctx, nil, d.Args(reread...)...)
 		ended <- err
 	}()
-	harness.Eventually(t, "reread publishes", func() (string, bool) {
+	harness.Wait{Interval: harness.ShortestInterval}.Until(t, "reread publishes", func() (string, bool) {
 		now := endOffsets(d.Deployment, d.Events())
 		return fmt.Sprint(now), !slices.Equal(input, now)
 	})

@@ -20,6 +20,7 @@ import (
 func TestRereadSurvivesKillsLiveEventsAndASecondRun(t *testing.T) {
 	harness.BeforeRelease(t, "TestARenamedFieldIsExactAfterARestartAndReread, which kills reread beside one replica")
 	t.Parallel()
+	harness.AllowLongWaits(t) // the input is large
 	c := scenario.NewCorrecting(t, true)
 	c.RestartWith(scenario.WrongIDAndRegion)
 	two := c.Serve("two", "--dimensions=region", scenario.AcceptNewMeaning)

@@ -51,6 +51,7 @@ func TestInputDeletedBeforeItWasReadIsReported(t *testing.T) {
 func TestADeletedTransactionMarkerIsNoLostEvent(t *testing.T) {
 	harness.BeforeRelease(t, "TestAStoppedProcessorHasPassedTheTrailingMarkers in processors/exactlyonce")
 	t.Parallel()
+	harness.AllowLongWaits(t) // a recount or a checkpoint can take a minute
 	a := scenario.NewBackdated(t)
 	source := a.CreateSource("orders", 1)
 	commit := func(prefix string, end int64) {
@@ -95,6 +96,7 @@ func TestADeletedTransactionMarkerIsNoLostEvent(t *testing.T) {
 // partitions resend their tallies by themselves.
 func TestDeletedTalliesAreResent(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // lost tallies are repeated once a minute
 	d := harness.Install(t)
 	one := d.Serve("one", "--audit-interval=2s")
 	harness.AwaitReady(t, one)
@@ -141,6 +143,7 @@ func endOffsets(d *harness.Deployment, topic string) []int64 {
 func TestEvictedRowsDoNotReturnFromAnOldDisk(t *testing.T) {
 	harness.BeforeRelease(t, "TestOnKafka/compaction_past_a_standby")
 	t.Parallel()
+	harness.AllowLongWaits(t) // for periodic tasks of the broker
 	cluster := harness.StartBroker(t, "log.cleaner.backoff.ms=200")
 	d := harness.NewDeploymentOn(t, cluster)
 	d.CreateTopics("--partitions=" + strconv.Itoa(harness.Partitions))

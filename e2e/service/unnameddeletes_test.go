@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
@@ -22,6 +23,7 @@ import (
 // has that key, but cannot pass the filter by table.
 func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 	t.Parallel()
+	harness.AllowLongWaits(t) // some warnings about deletes take a minute
 	for _, tt := range []struct{ reason, inCI, id, change string }{
 		{"table_truncated", "source", "gone", `"op":"t"`},
 		{"delete_without_id", "", "gone", `"op":"d","before":{"serial":1,"delivery_id":"","status":"CREATED","updated_at":0}`},

@@ -95,6 +95,7 @@ var day = time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC)
 // TestCapture saves what a release stores, namely the broker's data and the state stores, together with its
 // responses. `make capture` runs it.
 func TestCapture(t *testing.T) {
+	harness.AllowLongWaits(t) // the history has one record a minute
 	if *captureAs == "" {
 		t.Skip("make capture runs it, once for each release")
 	}

@@ -24,6 +24,7 @@ import (
 func TestARollingUpgradeRepairsTheOrderAndTheDeletesOfChangeStreams(t *testing.T) {
 	harness.BeforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	t.Parallel()
+	harness.AllowLongWaits(t) // sessions last a minute
 	previous := binaryOf(t, release050)
 	r := newStreamRollout(t)
 

@@ -25,6 +25,7 @@ import (
 func TestARollingUpgradeRepairsTheDeletesOfAChangeStream(t *testing.T) {
 	harness.BeforeRelease(t, "TestDeletesAndGuessesAfterAnEviction in processors")
 	t.Parallel()
+	harness.AllowLongWaits(t) // sessions last a minute
 	previous := binaryOf(t, release040)
 	for topic, withSource := range map[string]bool{"source": true, "input": false} {
 		for _, deleted := range []string{"remove", "CANCELLED"} {

@@ -21,6 +21,7 @@ const thisRelease = "this release"
 func TestChangeStreamsDifferFromEarlierReleasesOnlyAsListed(t *testing.T) {
 	harness.BeforeRelease(t, "TestAChangeStreamCountsLikeItsTableInAnyOrder in cmd/internal/trial")
 	t.Parallel()
+	harness.AllowLongWaits(t) // some warnings about deletes take a minute
 	for _, c := range slices.Concat(writtenComparisons(t), capturedComparisons(t)) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()

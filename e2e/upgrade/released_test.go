@@ -27,7 +27,10 @@ func TestWhatReleasesHaveStoredOpens(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, releases)
 	for _, release := range releases {
-		t.Run(release.Name(), func(t *testing.T) { opens(t, filepath.Join(released, release.Name())) })
+		t.Run(release.Name(), func(t *testing.T) {
+			t.Parallel()
+			opens(t, filepath.Join(released, release.Name()))
+		})
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 func TestARollingUpgradeRepairsARereadThatARollbackInterrupted(t *testing.T) {
 	harness.BeforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	t.Parallel()
+	harness.AllowLongWaits(t) // the input is large
 	previous := binaryOf(t, release040)
 	c := scenario.NewCorrecting(t, true)
 	c.Replica = newReplaceable(c.Deployment, "one", nil)

@@ -32,6 +32,7 @@ func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
 }
 
 func keepsCountsExact(t *testing.T, release string) {
+	harness.AllowLongWaits(t) // sessions last a minute
 	previous := binaryOf(t, release)
 	d := harness.NewDeployment(t)
 	runPrevious := func(args ...string) {
