@@ -35,6 +35,9 @@ func TestNoFaultMakesANumberWrong(t *testing.T) {
 			continue
 		}
 		for way := range max(1, fault.ways) {
+			if t.Failed() {
+				break
+			}
 			r.inject(chaos.Step{Fault: fault.name, Target: (i + way) % 3, Variant: way, Lasts: 3 * time.Second})
 		}
 	}
@@ -69,13 +72,16 @@ func TestAMixedSchedule(t *testing.T) {
 	r.load(seed, length+10*time.Minute)
 	began := time.Now()
 	for _, step := range chaos.Plan(seed, names(length >= soak), int(length/time.Second)) {
-		if r.inject(step); time.Since(began) > length {
+		r.inject(step)
+		if t.Failed() || time.Since(began) > length {
 			break
 		}
 	}
 	// Event time follows the writers, which a busy machine slows down. Without such events, no ending is looked up.
 	t.Logf("%d events of evicted deliveries were written during the faults", r.delayed.Load())
-	harness.Eventually(r.T, "evicted deliveries have had further events", func() (string, bool) { return fmt.Sprint(r.delayed.Load()), r.delayed.Load() >= 100 })
+	harness.Eventually(r.T, "evicted deliveries have had further events", func() (string, bool) {
+		return fmt.Sprint(r.delayed.Load()), t.Failed() || r.delayed.Load() >= 100
+	})
 
 	report := r.judge()
 

@@ -60,6 +60,14 @@ func Check(h *History, truth Truth, log []map[int64]string) *Report {
 	return r
 }
 
+// CheckNew returns what is wrong with the responses since its last call, so that a schedule can end early. truth
+// knows the input up to the position end. A response beyond end is left to a later call, or to [Check].
+func CheckNew(h *History, truth Truth, end []int64) (wrong []string) {
+	r := &Report{}
+	r.checkResponses(h.takeUnchecked(end), truth)
+	return r.Wrong
+}
+
 // checkInput checks that acknowledged records are in the log, and that aborted ones are invisible.
 func (r *Report) checkInput(h *History, log []map[int64]string) {
 	for _, s := range h.Sent {

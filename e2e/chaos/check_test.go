@@ -89,3 +89,15 @@ func TestWrongHistories(t *testing.T) {
 		require.Contains(t, r.Wrong[0], want)
 	}
 }
+
+func TestAWrongResponseIsFoundOnceItsInputIsKnown(t *testing.T) {
+	h, _ := history()
+	wrong := right("two", 10, 5)
+	wrong.Next = []int64{6}
+	h.AddResponse(wrong)
+
+	require.Empty(t, chaos.CheckNew(h, truth, []int64{5}))
+	require.Equal(t, []string{"counts of replica two at [6]: live map[CREATED:5], want map[CREATED:6]"},
+		chaos.CheckNew(h, truth, []int64{6}))
+	require.Empty(t, chaos.CheckNew(h, truth, []int64{7}))
+}

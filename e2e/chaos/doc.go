@@ -5,6 +5,7 @@
 // ([Plan]) kills, freezes and disconnects replicas and brokers. Afterwards [Check] compares every
 // response with the reference model at that response's position. It also reports how many
 // requests succeeded, and the tests assert on that, so an unavailable service cannot pass.
+// [CheckNew] runs after each fault, and a wrong response ends the schedule.
 //
 // The replicas also write notifications. Raised and cleared must alternate, none may report an earlier state
 // of its delivery again, and in the end the open ones must be the stuck deliveries of the reference model.

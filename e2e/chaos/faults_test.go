@@ -85,6 +85,7 @@ func (r *rig) inject(s chaos.Step) {
 	})
 	r.twinned = nil
 	r.calm(s.Calm)
+	r.checkSoFar()
 }
 
 // awaitPositions waits until minPositions were served since then.

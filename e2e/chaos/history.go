@@ -51,6 +51,7 @@ type History struct {
 	Rejections int      // responses that the replica is not ready
 	Unexpected []string // responses that are neither counts nor rejections
 	Phases     []Phase
+	checked    int // responses that CheckNew has seen
 }
 
 // AddSent records acknowledged records.
@@ -117,4 +118,24 @@ func (h *History) During(name string, f func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.Phases = append(h.Phases, phase)
+}
+
+// takeUnchecked returns the responses since its last call, up to the first one beyond the position end.
+func (h *History) takeUnchecked(end []int64) []Response {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	first := h.checked
+	for h.checked < len(h.Responses) && !isBeyond(h.Responses[h.checked].Next, end) {
+		h.checked++
+	}
+	return h.Responses[first:h.checked]
+}
+
+func isBeyond(position, end []int64) bool {
+	for p := range end {
+		if position[p] > end[p] {
+			return true
+		}
+	}
+	return false
 }

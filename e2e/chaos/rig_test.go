@@ -61,6 +61,7 @@ type rig struct {
 	disks    []string         // where each has its state; "" for one on no disk of its own
 	rules    referencemodel.Rules
 	decoder  *codecs.Decoder
+	modelled *referencemodel.History // of the input that checkSoFar has read
 
 	audits           atomic.Int64 // scrapes that showed an audit of every partition
 	delayed          atomic.Int64 // events that were written after their deliveries were evicted
@@ -88,6 +89,7 @@ func deploy(t *testing.T) *rig {
 	r.Prefix = prefix
 	r.written = r.History
 	r.rules.Lateness, r.rules.AbandonAfter, r.rules.RememberEndings = lateness, abandonAfter, remembered
+	r.modelled = referencemodel.NewHistory(r.rules, partitions)
 	r.decoder, err = codecs.NewDecoder(codecs.FormatAuto, r.rules.Lifecycle)
 	require.NoError(t, err)
 	if throughSource() {
@@ -216,6 +218,26 @@ func (r *rig) settle() (source, log [][]kafka.Record) {
 	r.reading()
 	r.readers.Wait()
 	return source, log
+}
+
+// checkSoFar marks the test as failed if a response was wrong. The test goes on, so that judge can report the rest.
+func (r *rig) checkSoFar() {
+	r.T.Helper()
+	log, err := r.Client.ReadFrom(r.T.Context(), r.Events(), r.modelled.End())
+	if err != nil {
+		r.T.Log("check postponed:", err) // leaders may still be moving after a fault
+		return
+	}
+	for p, records := range harness.LogRecords(log) {
+		for _, record := range records {
+			misplaced := processorstest.Partition([]byte(record.Key), partitions) != int32(p)
+			r.modelled.Append(int32(p), record.Offset, processorstest.Entry(r.decoder, &record, misplaced))
+		}
+	}
+	truth := func(next []int64) (live, closed map[string]int) { return r.modelled.Counts("", next) }
+	for _, wrong := range chaos.CheckNew(r.History, truth, r.modelled.End()) {
+		r.T.Error(wrong)
+	}
 }
 
 // judge settles, and requires that no response was ever wrong.

@@ -125,13 +125,21 @@ func (r *Record) kgo() *kgo.Record {
 // ReadAll returns what read_committed readers can see of topic now, by
 // partition and in offset order.
 func (c *Client) ReadAll(ctx context.Context, topic string) ([][]Record, error) {
+	return c.ReadFrom(ctx, topic, nil)
+}
+
+// ReadFrom is ReadAll from an offset in each partition. A partition without an offset is read from its beginning.
+func (c *Client) ReadFrom(ctx context.Context, topic string, offsets []int64) ([][]Record, error) {
 	ends, err := c.Ends(ctx, topic, Committed)
 	if err != nil {
 		return nil, err
 	}
 	from := map[int32]kgo.Offset{}
 	for p, end := range ends {
-		if end > 0 {
+		switch {
+		case p < len(offsets) && end > offsets[p]:
+			from[int32(p)] = kgo.NewOffset().At(offsets[p])
+		case p >= len(offsets) && end > 0:
 			from[int32(p)] = kgo.NewOffset().AtStart()
 		}
 	}
