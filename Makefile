@@ -23,8 +23,12 @@ CONCURRENT := ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./
 	$(addprefix ./cmd/internal/,config/oauth corrections notifier service simulate) \
 	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
 
-# Packages whose tests are mostly sequential, and cmd, which is too slow for CI with the race detector.
-SEQUENTIAL = $(filter-out $(shell go list $(CONCURRENT)),$(shell go list ./cmd/... ./desk/... ./internal/... ./processors/... ./e2e/bench))
+# The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
+# With the race detector, they are too slow for CI.
+CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync|httptest|clitest|kfake|fakebroker|sarama|goka|/kafka"
+WITH_CONCURRENCY = $(sort $(dir $(shell grep -rlE '$(CONCURRENCY)' --include=*.go --exclude-dir=testdata \
+	./cmd ./desk ./internal ./processors ./e2e/bench)))
+SEQUENTIAL = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(CONCURRENT)),$(shell go list $(WITH_CONCURRENCY))))
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
@@ -37,9 +41,6 @@ E2E = go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 90m $(TESTFLAGS) $(E2
 # The tests of processors/exactlyonce that need a real Kafka. The slow tier runs the others.
 EXACTLY_ONCE = $(shell grep -l '^//go:build e2e$$' processors/exactlyonce/*_test.go | \
 	xargs sed -nE 's/^func (Test[[:alnum:]_]+).*/\1/p' | paste -sd '|' -)
-
-# Packages with property tests.
-PROPERTIES = $(addprefix ./,$(sort $(dir $(shell git grep -l -E 'testtier\.(Check|Seeds)' -- '*_test.go'))))
 
 # Tests with a broker in memory mostly wait, so more of them run at once than there are cores.
 WAITING := -p 3 -parallel 4
@@ -80,8 +81,15 @@ test: ## The default tier: the quick tests, and 10 cases of each property
 	go test ./...
 
 .PHONY: test-slow
-test-slow: ## The slow tier: all tests that need only Go, and 100 cases of each property; checks that the mutations still apply
+test-slow: check-controls ## The slow tier: all tests that need only Go, and 100 cases of each property; checks that the mutations still apply
 	go test -tags slow $(WAITING) -timeout 30m $(TESTFLAGS) ./...
+
+.PHONY: test-slow-only
+test-slow-only: check-controls ## What the slow tier adds to the default tier
+	selection=$$(go run ./.ci/slowtests); go test -tags slow $(WAITING) -timeout 30m $(TESTFLAGS) $$selection
+
+.PHONY: check-controls
+check-controls:
 	go test -tags controls -run '^TestControlsFollowTheSource$$' $(TESTFLAGS) ./e2e/controls
 
 .PHONY: test-anytime
@@ -90,7 +98,7 @@ test-anytime: ## The default tier beside four busy loops, around midnight and in
 
 .PHONY: test-ci
 test-ci: ## The tests of the scripts in .ci, which ./... leaves out
-	go test -count=1 $(TESTFLAGS) ./.ci ./.ci/report # the cache would not see a change of a script
+	go test -count=1 $(TESTFLAGS) ./.ci ./.ci/report ./.ci/slowtests # the cache would not see a change of a script
 
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector
@@ -98,17 +106,23 @@ test-race: ## The tests of the concurrent packages, with the race detector
 	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serve # a whole service in each role
 
 .PHONY: test-race-sequential
-test-race-sequential: ## The tests of cmd and of the mostly sequential packages, with the race detector
-	go test -race -short -shuffle=on -timeout 60m -tags slow $(SEQUENTIAL)
+test-race-sequential: ## The other packages with any concurrency, with the race detector and 10 cases of each property
+	RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 60m -tags slow $(SEQUENTIAL)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
 compile-race:
 	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/internal/serve >/dev/null
 
+# The same for e2e-short and chaos, which compile and run one package at a time.
+.PHONY: compile-e2e
+compile-e2e:
+	go list -tags e2e,chaos -test -deps -export $(ON_KAFKA) ./processors/exactlyonce ./e2e/chaos >/dev/null
+
 .PHONY: test-property
-test-property: ## The packages with property tests, with a random seed and more cases (CHECKS=2000)
-	RAPID_SEED=0 RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 $(WAITING) -timeout 150m $(PROPERTIES)
+test-property: ## The properties, with a random seed and more cases (CHECKS=2000)
+	selection=$$(.ci/properties); \
+		RAPID_SEED=0 RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 $(WAITING) -timeout 150m $$selection
 
 .PHONY: test-fresh-seeds
 test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow tier
