@@ -140,14 +140,14 @@ func TestTheHelpOfServeBeginsWithTheFlagsThatMostUsersNeed(t *testing.T) {
 	first, _, _ := strings.Cut(flags, "\n\n")
 
 	require.Equal(t, []string{
-		"kafka-brokers", "topic-prefix", "sources", "profile", "dimensions", "time-zone", "abandon-after", "api-token-file", "instance-id", "state-dir",
+		"kafka-brokers", "topic-prefix", "sources", "profile", "dimensions", "time-zone", "stuck-after", "abandon-after", "api-token-file", "instance-id", "state-dir",
 	}, describedFlags(first))
 }
 
 func TestHelpNamesTheFlagsThatItLeavesOut(t *testing.T) {
 	for command, want := range map[string]string{
 		"status":      "Connection flags: --kafka-brokers, --kafka-*, --schema-registry-*\nAlso takes all flags of serve.\n",
-		"demo":        "Also takes all flags of serve, except --kafka-brokers, --kafka-*,\n  --instance-id, --state-dir\n",
+		"demo":        "Also takes all flags of serve, except --instance-id, --state-dir\n",
 		"close":       "Connection flags: --kafka-brokers, --kafka-*\nAlso takes these flags of serve: --topic-prefix, ",
 		"topics acls": "Connection flags: --kafka-config-file\n",
 		"version":     "\n\nCommon flags: --config, --log-format, --log-level\n",
