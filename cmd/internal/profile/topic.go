@@ -3,17 +3,14 @@ package profile
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/profile/topicsample"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
-	"deliverystat/schemas"
 )
 
 // TopicSample holds the flags that take a sample from a topic.
@@ -34,27 +31,16 @@ func (c *TopicSample) check(last int, problems *config.Problems) {
 	}
 }
 
-// topicTimeout bounds the connecting, and the reading of a topic by profile check.
+// topicTimeout bounds the reading of a topic by profile check.
 const topicTimeout = time.Minute
 
 // open connects to Kafka, and to the schema registry if there is one.
 func (c *TopicSample) open(ctx context.Context, p *command.Process, command string) (*topicsample.Topic, error) {
-	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
-	defer cancel()
 	cluster, err := p.Connect(ctx, command, &c.Kafka, kafka.Murmur2)
 	if err != nil {
 		return nil, err
 	}
-	topic := &topicsample.Topic{Client: cluster.Client, Name: c.Topic, Registry: strings.Join(c.SchemaRegistryURL, ",")}
-	if len(c.SchemaRegistryURL) == 0 {
-		return topic, nil
-	}
-	client, err := c.SchemaClient(p.Logger)
-	if err != nil {
-		return nil, exit.With(exit.Usage, err)
-	}
-	topic.Schemas = schemas.New(schemas.Options{Client: client, Name: topic.Registry, Logger: p.Logger})
-	return topic, nil
+	return topicsample.Open(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
 }
 
 // read returns the latest records of the topic, and the schemas that deserialize them, which are nil
