@@ -19,8 +19,6 @@ const (
 	longWait = 4 * time.Hour
 	// longWeekend is the longest silence at the end of a topic that may consist of days off.
 	longWeekend = 4 * day
-	// fullWeek is the period that includes a weekend, with the working days before and after it.
-	fullWeek = 9 * day
 )
 
 // Thresholds are the stuck thresholds that suit a sample.
@@ -64,13 +62,13 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 		pairs = append(pairs, l.Name(status)+"="+roundUp(usual[i]+usual[i]/4))
 	}
 	found := Thresholds{StuckAfter: strings.Join(pairs, ",")}
-	found.explain(time.Duration(end-beginning(waits)), longest, rare)
+	found.explain(time.Unix(0, beginning(waits)), time.Unix(0, end), longest, rare)
 	return found
 }
 
 // explain adds the notes for a sample that covers a period, in which the slowest status usually takes up to longest.
-func (t *Thresholds) explain(period, longest time.Duration, rare []string) {
-	if period < 2*longest {
+func (t *Thresholds) explain(from, to time.Time, longest time.Duration, rare []string) {
+	if period := to.Sub(from); period < 2*longest {
 		t.TooShort = true
 		t.Notes = append(t.Notes, "The sample is too short to show the longest waits, so stuck-after may be too low. "+
 			"It covers less than "+roundUp(period)+".")
@@ -81,13 +79,23 @@ func (t *Thresholds) explain(period, longest time.Duration, rare []string) {
 	}
 	switch {
 	case longest < longWait:
-	case period < fullWeek:
+	case !includesWeekend(from, to):
 		t.Notes = append(t.Notes, "The sample may lack a whole weekend. If deliveries rest on days off, "+
 			"set the working days, on the board or with rules set working-days.")
-	default:
-		t.Notes = append(t.Notes, "stuck-after includes the time that deliveries rest on weekends. "+
-			"If you set working days, subtract the days off from the thresholds that include them.")
+	case longest >= 2*day:
+		t.Notes = append(t.Notes, "stuck-after allows for any rest over the weekend. "+
+			"With working days, shorter thresholds can find stuck deliveries sooner.")
 	}
+}
+
+// includesWeekend reports whether a period reaches from a Thursday to the next Tuesday. That includes a weekend and the
+// working hours around it in any time zone.
+func includesWeekend(from, to time.Time) bool {
+	thursday := from.UTC().Truncate(day)
+	for thursday.Weekday() != time.Thursday {
+		thursday = thursday.Add(day)
+	}
+	return to.After(thursday.Add(5 * day))
 }
 
 // waits returns the waits by status, in the order in which they began. As for the stuck counts, a repeated status

@@ -66,8 +66,8 @@ func Meals() *Company {
 }
 
 func encodeMeal(c *Company, d *Delivery, step Step, eventID uint64) []byte {
-	return fmt.Appendf(nil, `{"eventId":"%016x","timestamp":%d,"order":{"id":%q,"state":%q,"promisedAt":%q,`+
-		`"restaurant":{"id":%q},"address":{"country":"DE","district":%q},"total":{"amount":%.2f,"currency":"EUR"}}}`,
+	return fmt.Appendf(nil, `{"eventId":"%016x","timestamp":%d,"order":{"id":"%s","state":"%s","promisedAt":"%s",`+
+		`"restaurant":{"id":"%s"},"address":{"country":"DE","district":"%s"},"total":{"amount":%.2f,"currency":"EUR"}}}`,
 		eventID, step.At.UnixMilli(), d.ID, c.Word(step.Status), d.PromisedBy.UTC().Format(time.RFC3339),
 		d.Store, d.Region, d.price)
 }
@@ -113,8 +113,8 @@ func thirdWorkingDay(c *Company, at time.Time) time.Time {
 }
 
 func encodeParcel(c *Company, d *Delivery, step Step, eventID uint64) []byte {
-	return fmt.Appendf(nil, `{"message_id":"%016x","scan":{"code":%q,"scanned_at":%q},"parcel":{"tracking_number":%q,`+
-		`"merchant_id":%q,"deliver_by":%q,"postage":%.2f,"destination":{"country":"AU","state":%q}}}`,
+	return fmt.Appendf(nil, `{"message_id":"%016x","scan":{"code":"%s","scanned_at":"%s"},"parcel":{"tracking_number":"%s",`+
+		`"merchant_id":"%s","deliver_by":"%s","postage":%.2f,"destination":{"country":"AU","state":"%s"}}}`,
 		eventID, c.Word(step.Status), step.At.Format(time.RFC3339), d.ID,
 		d.Store, d.PromisedBy.Format(time.RFC3339), d.price, d.Region)
 }

@@ -12,7 +12,8 @@ import (
 
 // findAttributes chooses the fields for order_id, store_id, region and service by their names. A field qualifies if its
 // value changes in at most half of the deliveries that have several events, or if the field has the attribute's own
-// name. A path in the user's profile (--profile) overrides the choice. The fields in used already have another role.
+// name. A constant is no dimension.
+// A path in the user's profile (--profile) overrides the choice. The fields in used already have another role.
 //
 // findAttributes also lists in r.unmapped the remaining fields that could be dimensions.
 func (r *roles) findAttributes(s *Sample, used []*field) {
@@ -23,6 +24,9 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 	}
 	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
 		r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
+			if codecs.Attribute(i) != codecs.OrderID && r.isConstant(f) {
+				return false
+			}
 			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
 			return isNative(f, codecs.Attribute(i).String()) || kept(f) && !isPerson
 		}), 0.9)
@@ -48,6 +52,9 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 		}
 	}
 }
+
+// isConstant reports whether several deliveries have a single value of f. Counts by f would only repeat the total.
+func (r *roles) isConstant(f *field) bool { return len(f.values) == 1 && len(r.groups) > 1 }
 
 // maxCarriers is the most values that a field named courier may have as an attribute. With more values, the field
 // probably names persons rather than companies.

@@ -10,6 +10,9 @@
 //   - A question is a comment in the proposed profile that starts with "?". The user answers by editing the profile.
 //   - The given profile is such an edited profile, which the user passes to the next run with --profile.
 //
+// [Propose] (proposal.go) reads a file or a topic. If the records do not all fit, sampler.go keeps whole deliveries by
+// the hash of their IDs (sampleids.go), and adds the records with rare values (samplerare.go).
+//
 // A [Sample] (sample.go) holds the values of every field (fields.go) of the events, their envelopes and their records.
 // collect.go and envelopes.go extract the values. The decisions follow:
 //
@@ -17,6 +20,7 @@
 //     few values and changes within a delivery, and the event time advances.
 //   - parts.go finds IDs and statuses that consist of two fields.
 //   - filters.go finds the records that are not status changes, and statuses.go the statuses that end a delivery.
+//     rank.go orders the statuses.
 //   - changes.go finds the kind of table behind a change stream, and removals.go the records that remove a delivery.
 //   - attributes.go finds the attributes.
 //   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the

@@ -24,6 +24,8 @@ func (r *roles) mayBeID(s *Sample, f *field) bool {
 	switch {
 	case f.n == 0 || chosenRepeats > 0 && repeats == 0:
 		return false
+	case f.score(vocabulary().store) > 0: // in a sample of a large market, few deliveries share a store
+		return false
 	case f.score(hints) > 0 || f.inList:
 		return true
 	}
@@ -99,6 +101,9 @@ func (w *writer) doubtID(repeats bool) {
 		w.askPath(keyID, "Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
 	case !repeats && r.delivery.name != "_delivery_id_":
 		w.askPath(keyID, "Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
+	case !isNamedLikeID(r.delivery.field) && !r.delivery.unsure: // a guess already has its question
+		w.askPath(keyID, "%s is not named like an ID. Does it identify the delivery? "+
+			"If not, set the path of the delivery's ID.", w.path(r.delivery.path))
 	case w.sample.origin.byOtherID:
 		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
 			"Does %s identify the delivery? If not, set the path of the delivery's ID.", w.path(r.delivery.path))

@@ -49,8 +49,12 @@ func (f *field) onlyTextsAndNumbers() bool { return f.texts+f.numbers == f.n }
 func (f *field) isOneOf(fields ...*field) bool { return slices.Contains(fields, f) }
 
 // score returns how strongly the name of f suggests the role that the hints describe. A generic name such as id says
-// little, so the parent's name is tried with it: customer.id is scored as customer_id.
+// little, so the parent's name is tried with it: customer.id is scored as customer_id. The state of an address is
+// a province, and no status.
 func (f *field) score(hints []hint) float64 {
+	if vocabulary().province.MatchString(f.words()) {
+		return best(hints, "_province_")
+	}
 	plain := best(hints, f.name)
 	qualified := best(hints, strings.TrimSuffix(f.parent, "_")+f.name)
 	if vocabulary().generic.MatchString(f.name) && (qualified < 0 || qualified > plain) {

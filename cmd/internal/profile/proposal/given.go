@@ -151,7 +151,7 @@ func (w *writer) keep(key string, derive func()) {
 	w.written = append(w.written, key)
 	derive()
 	var derived Given
-	_ = yaml.Unmarshal([]byte(w.String()[len(before):]), &derived) // Sample.replay reports invalid YAML
+	_ = yaml.Unmarshal([]byte(w.String()[len(before):]), &derived) // writer.finish reports invalid YAML
 	if !s.given.has(key) || derived.text(key) == s.given.text(key) {
 		return
 	}

@@ -119,7 +119,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			"CANCELED COMPLETED EXPIRED REJECTED",
 		},
 		"Shippo": {
-			`{"event":"track_updated","test":false,"data":{"carrier":"usps","tracking_number":"ID","eta":"ETA","tracking_status":{"object_id":"o-N","status":"STATUS","status_details":"x","status_date":"TIME"}}}`,
+			`{"event":"track_updated","test":false,"data":{"carrier":"carrier-SHOP","tracking_number":"ID","eta":"ETA","tracking_status":{"object_id":"o-N","status":"STATUS","status_details":"x","status_date":"TIME"}}}`,
 			[]string{"PRE_TRANSIT", "TRANSIT"},
 			[]string{"DELIVERED", "RETURNED", "FAILURE"},
 			[]string{"delivery_id: data.tracking_number", "status: data.tracking_status.status", "occurred_at: data.tracking_status.status_date", "service: data.carrier"},
@@ -133,7 +133,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			"DELIVERED FAILURE",
 		},
 		"a Korean platform": {
-			`{"배달번호":"ID","주문번호":"ORDER","상태":"STATUS","변경일시":"LOCAL","지역":"서울","배달서비스":"바로배달"}`,
+			`{"배달번호":"ID","주문번호":"ORDER","상태":"STATUS","변경일시":"LOCAL","지역":"서울 SHOP","배달서비스":"바로배달 SHOP"}`,
 			[]string{"배달생성", "배차완료", "픽업준비요청", "픽업완료"},
 			[]string{"전달완료", "취소"},
 			[]string{"delivery_id: 배달번호", "status: 상태", "occurred_at: 변경일시", `zone: "Asia/Seoul"`, "? These times have no time zone", "order_id: 주문번호", "region: 지역", "service: 배달서비스"},

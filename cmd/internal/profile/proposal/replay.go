@@ -148,6 +148,7 @@ func (s *Sample) whyUnread() error {
 	if why == "" {
 		return nil
 	}
+	why = strings.Replace(why, "with --sources", "with --topic", 1) // the decoder advises the flag of serve
 	return fmt.Errorf("%d of %d records cannot be read; the first, in %s: %s", s.unread, s.records, s.firstUnread.Place, oneLine(why))
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -291,11 +292,11 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 			continue
 		}
 		isUnnamedTime := named == 0 && strings.Contains(f.order[0], ":") && holdsTimes(f)
-		if named < 0 || isUnnamedTime {
+		if named < 0 || isUnnamedTime || isFractional(f) {
 			continue
 		}
 		// The elements of a list such as parcels may be delivery IDs.
-		if named == 0 && strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name) {
+		if named == 0 && listsDeliveries(f) {
 			named = 1
 		}
 		score := named + depth(f) + 0.5*s.share(f) - 0.5
@@ -313,6 +314,28 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 		all = append(all, candidate{f, score})
 	}
 	return all
+}
+
+func listsDeliveries(f *field) bool {
+	return strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name)
+}
+
+// reference matches names that suggest an ID, but not of what.
+var reference = regexp.MustCompile(`_(ref|reference|barcode|uuid|guid|pk)_$`)
+
+// isNamedLikeID reports whether the name of f, alone or with that of its parent, suggests an ID.
+func isNamedLikeID(f *field) bool {
+	hints := vocabulary().delivery
+	return f.score(hints) > 0 || best(hints, f.words()) > 0 || reference.MatchString(f.name) || listsDeliveries(f)
+}
+
+// fraction matches 3.49, "3,49 €" and "$1,203.49". It does not match 900.0, which is how a data frame exports an ID.
+var fraction = regexp.MustCompile(`^[-+\p{Sc}\p{Zs}]*\d*([.,]\d{3})*[.,]\d*[1-9]\d*[\p{Sc}\p{Zs}]*$`)
+
+// isFractional reports whether f holds quantities such as prices, which stay the same within a delivery as an ID does.
+// A text such as "1001.2" under the name of an ID is the second shipment of an order instead.
+func isFractional(f *field) bool {
+	return (f.numbers > 0 || !isNamedLikeID(f)) && slices.ContainsFunc(f.order, fraction.MatchString)
 }
 
 // repeats returns how many values of f occur in several rows. differing is the ratio of distinct statuses to rows for

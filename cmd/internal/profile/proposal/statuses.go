@@ -32,6 +32,7 @@ type status struct {
 	passed        int // that went on to a status which never precedes this one in any delivery
 	resumed       int // that went on directly to a status which does not look like an end
 	outlasted     int // that have rested here for longer than 90% of all status changes took
+	cut           int // that first appear with this status, in a record that was kept only for a rare value
 	unexplained   int // that first appear with this status, in an update without the previous row
 
 	crossed   int     // statuses that precede this one in some deliveries, and follow it in others
@@ -65,19 +66,31 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 		bySent[sent] = bySpelling[spelling]
 		bySent[sent].n += r.sent.values[sent]
 	}
-	s.follow(r, bySent)
+	precedes := s.follow(r, bySent)
 	// gaps is true if there is a status that at least three deliveries have, but that none is seen to enter or leave. A
 	// step may then take longer than the sample spans, so a long rest in a status proves nothing.
 	gaps := slices.ContainsFunc(all, func(one *status) bool {
 		return one.reached >= 3 && one.arrived == 0 && one.rest == one.reached
 	})
 	succeeds := slices.ContainsFunc(all, func(one *status) bool { return one.stage.succeeds() })
+	brief := isBrief(all)
 	for _, one := range all {
-		one.judge(gaps, succeeds)
+		one.judge(gaps, succeeds, brief)
 	}
-	rank(all)
+	rank(all, precedes, brief)
 	name(all)
 	return all
+}
+
+// isBrief reports whether the sample is shorter than a usual step: it has many deliveries, and fewer than half as many
+// status changes.
+func isBrief(all []*status) bool {
+	var deliveries, changes int
+	for _, one := range all {
+		deliveries += one.rest
+		changes += one.arrived
+	}
+	return deliveries >= 100 && 2*changes < deliveries
 }
 
 // judge decides whether a status ends a delivery. It sets a question in one.doubt unless the name and the evidence
@@ -91,8 +104,8 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 //
 // A terminal status with an unknown name always gets a question, because the next step may take longer than the sample
 // spans. gaps says that the sample seems too short to show every step. succeeds says that some status is named like a
-// success.
-func (one *status) judge(gaps, succeeds bool) {
+// success. In a brief sample (see isBrief), deliveries rest in every status, so only a name can show a further end.
+func (one *status) judge(gaps, succeeds, brief bool) {
 	moved := one.reached - one.rest
 	stops, stays := one.arrived >= 3 && 20*moved < one.reached, one.outlasted >= 8 && !gaps
 	switch {
@@ -102,7 +115,7 @@ func (one *status) judge(gaps, succeeds bool) {
 		one.terminal = one.passed == 0 || moved < one.rest && 20*one.resumed < one.reached
 	default:
 		behavesLikeEnd := stops && (!one.stage.known() || stays)
-		one.terminal = behavesLikeEnd && one.builtin == ""
+		one.terminal = behavesLikeEnd && one.builtin == "" && (!brief || !succeeds)
 	}
 	var proven bool
 	switch {
@@ -178,8 +191,9 @@ func shortener(names []string) func(string) string {
 	}
 }
 
-// follow collects the evidence of the statuses from their order and times within deliveries.
-func (s *Sample) follow(r *roles, bySent map[string]*status) {
+// follow collects the evidence of the statuses from their order and times within deliveries. It returns in how many
+// deliveries one status precedes another.
+func (s *Sample) follow(r *roles, bySent map[string]*status) map[[2]*status]int {
 	times := make([]int64, len(s.rows))
 	if r.time.field != nil {
 		times, _ = s.read(r.time.field, r.times)
@@ -203,7 +217,9 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 			if last != nil {
 				steps = append(steps, at-entered)
 				follows[[2]*status{last, one}]++
-			} else if s.rows[i].blind && 2*i > len(s.rows) && !s.rows[i].afterGap { // see unexplained
+			} else if s.rows[i].afterGap {
+				one.cut++
+			} else if s.rows[i].blind && 2*i > len(s.rows) { // see unexplained
 				one.unexplained++
 			}
 			last, entered = one, at
@@ -247,29 +263,7 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) {
 			}
 		}
 	}
-}
-
-// rank sorts the statuses, with the terminal statuses last. Live statuses are sorted by their mean position within
-// deliveries. If the sample shows too little of some live status, the stages that the names suggest come before the
-// positions.
-func rank(all []*status) {
-	position := func(one *status) float64 { return one.positions / float64(max(1, one.reached)) }
-	observed := !slices.ContainsFunc(all, func(one *status) bool {
-		neverBesideAnother := one.arrived == 0 && one.passed == 0
-		return !one.terminal && (one.reached < 3 || neverBesideAnother)
-	})
-	key := func(one *status) int {
-		switch {
-		case one.terminal:
-			return 1000 + one.stage.rank
-		case observed, one.arrived == 0 && one.passed > 0:
-			return 0
-		}
-		return one.stage.rank
-	}
-	slices.SortStableFunc(all, func(a, b *status) int {
-		return cmp.Or(key(a)-key(b), cmp.Compare(position(a), position(b)))
-	})
+	return precedes
 }
 
 var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)

@@ -66,7 +66,7 @@ type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
 	promise, start, softDelete                                                                   []hint
 
-	thing, noise, update, failure, back, generic, clock            *regexp.Regexp
+	thing, noise, update, failure, back, generic, clock, province  *regexp.Regexp
 	operation, write, deletion, newRow, oldRow, unset, flag, dated *regexp.Regexp
 	builtin                                                        *codecs.Lifecycle // with the Korean names
 	stages                                                         []stageRule
@@ -81,11 +81,12 @@ func newNames() names {
 	const created = `_(created|creation|inserted|placed|ordered|purchased?|ctime)_|_(create|insert|add)_(time|date|at|ts)_|^_gmt_create_$|^_order_(date|day)_$|(생성|등록)_?(일시|시각|시간)`
 	korean, _ := codecs.BuiltinProfile("korean") // it is part of the program
 	return names{
-		builtin: korean.Lifecycle(),
-		generic: regexp.MustCompile(`^_(id|uuid|no|number|code|name)_$`),
-		clock:   regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
-		update:  regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
-		back:    regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
+		builtin:  korean.Lifecycle(),
+		generic:  regexp.MustCompile(`^_(id|uuid|no|number|code|name)_$`),
+		province: regexp.MustCompile(`_(address|destination|dest|recipient|consignee|ship_to)_state(_code|_name)?_$`),
+		clock:    regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
+		update:   regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
+		back:     regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
 
 		softDelete: hints( // negative for a flag that is set until the row is deleted
 			before+`((is)?deleted?|deletion|del|removed?|discarded|destroyed|trashed|purged|erased|tombstoned?|삭제)`+after, 1.0,
