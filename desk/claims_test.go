@@ -177,3 +177,35 @@ func TestATakeoverKeepsTheNoteAndTheSnooze(t *testing.T) {
 	require.Equal(t, "called", s.Taken["D"].Note)
 	require.Nil(t, s.Taken["D"].Until)
 }
+
+// The claim was made at the offsets 40 and 17. A replica that has not reached both may not know the delivery yet.
+func TestOnlyAReplicaThatHasSeenADeliveryCloseDeletesItsClaim(t *testing.T) {
+	t.Parallel()
+	const fiveWeeks = 35 * 24 * time.Hour
+	position := func(next ...int64) codecs.Position { return codecs.Position{TopicID: "t1", Next: next} }
+	claimed := desk.Standing{Status: "CREATED", Since: now, Live: true, At: position(40, 17)}
+	s := claim(t, &desk.State{}, market{"D": claimed}, desk.Taking{ID: "D", By: "desk"})
+	for name, test := range map[string]struct {
+		stands desk.Standing
+		age    time.Duration
+		kept   bool
+	}{
+		"closed":                        {stands: desk.Standing{At: position(40, 18)}},
+		"the first partition is behind": {stands: desk.Standing{At: position(39, 90)}, kept: true},
+		"the last partition is behind":  {stands: desk.Standing{At: position(90, 16)}, kept: true},
+		"recovering":                    {stands: desk.Standing{Unknown: true, At: position(90, 90)}, kept: true},
+		"live for 35 days":              {stands: claimed, age: fiveWeeks, kept: true},
+		"live for longer":               {stands: claimed, age: fiveWeeks + time.Second},
+		"another input": {
+			stands: desk.Standing{At: codecs.Position{TopicID: "t2", Next: []int64{90, 90}}}, kept: true,
+		},
+	} {
+		m := market{"D": test.stands, "other": claimed}
+
+		records, err := s.Take(&desk.Taking{ID: "other", By: "desk"}, now.Add(test.age), m.lookup)
+
+		require.NoError(t, err, name)
+		_, kept := applied(t, s, records).Taken["D"]
+		require.Equal(t, test.kept, kept, name)
+	}
+}

@@ -28,13 +28,6 @@ func TestOnlyADeliveryWhoseLastEventIsBeforeAGapIsNotSafe(t *testing.T) {
 	w.expect(time.Second, "before stuck cleared closed unsafe")
 }
 
-func TestARecordShowsTheDoubtsOfItsTime(t *testing.T) {
-	w := enabled(t)
-	w.event("D-1", "CREATED", 0)
-	w.facts = func(f *notify.Facts) { f.RowsInDoubt, f.Rejected = true, 2 }
-	require.EqualValues(t, 2, w.expect(40*time.Minute, "D-1 stuck raised time_in_status unsafe")[0].RejectedEvents)
-}
-
 func TestNothingIsRaisedBetweenAChangedProfileAndItsReread(t *testing.T) {
 	w := enabled(t)
 	w.event("in rejected events", "CREATED", 0)

@@ -194,3 +194,31 @@ func TestAClockThatIsSetBackDelaysNoCommitBeyondTheInterval(t *testing.T) {
 	require.Equal(t, 700*time.Millisecond, a.wait(now.Add(300*time.Millisecond)))
 	require.Zero(t, a.wait(now.Add(-time.Hour)))
 }
+
+func TestAllPartitionsDecideWhetherAnEpochMayWait(t *testing.T) {
+	for name, c := range map[string]struct {
+		events [2]int
+		waited [2]bool
+		want   bool
+	}{
+		"few events":                     {events: [2]int{2, 1}, want: true},
+		"the last partition has none":    {events: [2]int{2, 0}, want: true},
+		"no events":                      {},
+		"many events only in the sum":    {events: [2]int{busyEvents - 1, 1}},
+		"the first partition has waited": {events: [2]int{2, 1}, waited: [2]bool{true, false}},
+		"the last partition has waited":  {events: [2]int{2, 1}, waited: [2]bool{false, true}},
+	} {
+		s := &session{}
+		var committed transaction
+		for p, events := range c.events {
+			op := newOwnedPartition(int32(p), 25_000, nil)
+			op.events = events
+			op.waitedUpstream = c.waited[p]
+			s.byID = append(s.byID, op)
+			committed.epochs = append(committed.epochs, partitionEpoch{events: events, waitedUpstream: c.waited[p]})
+		}
+
+		require.Equal(t, c.want, s.runningEpochMayWait(1), name)
+		require.Equal(t, c.want, committed.isSmall(), name)
+	}
+}

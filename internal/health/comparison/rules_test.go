@@ -97,3 +97,42 @@ func TestDifferencesThatGrowAfterARepairAreANewOccurrence(t *testing.T) {
 
 	require.Equal(t, minute(61), grown.Warning.Since)
 }
+
+// With 10,000 live deliveries, the threshold is 10. An acknowledgment lasts while Since is unchanged.
+func TestTheWarningReturnsAtTwiceTheDifferencesOfACausePlusTheThreshold(t *testing.T) {
+	twoCauses := func(exported int, missed, neverSeen int64) *comparison.Run {
+		r := run(exported, 10_000, 0, missed)
+		r.Causes["never_seen"] = neverSeen
+		r.Keys["never_seen"] = run(exported, 10_000, 5000, neverSeen).Keys["missed_event"]
+		return r
+	}
+	for _, c := range []struct {
+		missed, neverSeen int64
+		since             int
+	}{
+		{missed: 8, neverSeen: 2, since: 16},
+		{missed: 25, neverSeen: 13, since: 16},
+		{missed: 26, neverSeen: 2, since: 46},
+		{missed: 8, neverSeen: 14, since: 46},
+	} {
+		r := after(twoCauses(0, 8, 2), twoCauses(15, 8, 2),
+			twoCauses(30, c.missed, c.neverSeen), twoCauses(45, c.missed, c.neverSeen))
+
+		require.Equal(t, minute(c.since), r.Warning.Since, "%+v", c)
+		require.Equal(t, c.missed+c.neverSeen, r.Differences())
+	}
+}
+
+func TestAnotherReasonIsANewOccurrence(t *testing.T) {
+	differing := func(exported int) *comparison.Run { return run(exported, 100, 0, 5) }
+
+	require.Equal(t, minute(16), after(refused(0), refused(15), refused(30)).Warning.Since)
+	require.Equal(t, minute(46), after(differing(0), differing(15), refused(30), refused(45)).Warning.Since)
+	require.Equal(t, minute(46), after(refused(0), refused(15), differing(30), differing(45)).Warning.Since)
+}
+
+func TestALargeShareMustBeInBothRuns(t *testing.T) {
+	require.NotNil(t, after(run(0, 100, 0, 10), run(15, 100, 100, 10)).Warning)
+	require.Nil(t, after(run(0, 100, 0, 9), run(15, 100, 100, 50)).Warning)
+	require.Nil(t, after(run(0, 100, 0, 50), run(15, 100, 100, 9)).Warning)
+}

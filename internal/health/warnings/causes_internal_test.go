@@ -170,3 +170,32 @@ func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
 		require.Equal(t, want, types)
 	}
 }
+
+// The exceptions are those of docs/reference/notifications.md, and the warnings about one request.
+func TestEveryOtherCauseMayConcernAnyRow(t *testing.T) {
+	exceptions := []string{
+		"source_silent", "source_gap", "closed_inexact", "too_many_values", "unknown_value", "values_left_out",
+	}
+	harmless := codecs.Warning{Type: "closed_inexact"}
+	for _, c := range causes {
+		all := []codecs.Warning{harmless, {Type: c.Type, Reason: string(c.Reason), Count: 5000, Share: 1}, harmless}
+
+		require.Equal(t, !slices.Contains(exceptions, c.Type), AffectRows(all), nameOf(c.Type, c.Reason))
+	}
+}
+
+// The expected values are those of docs/reference/comparison.md.
+func TestWhichExportsDisproveEachCause(t *testing.T) {
+	for _, c := range causes {
+		want := comparison.CoversLittle
+		switch {
+		case c.Reason == "endings_missing", c.Reason == "source_removed":
+		case c.Type == "events_lost", c.Type == "events_skipped":
+			want = comparison.CoversCounts
+		case c.Reason == "deliveries_in_doubt":
+			want = comparison.CoversTimes
+		}
+
+		require.Equal(t, want, c.DisprovedBy, nameOf(c.Type, c.Reason))
+	}
+}
