@@ -1,6 +1,7 @@
 package ci_test
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,6 +22,11 @@ killed:
 	@echo $@ >>state/ran; test -e state/fixed || kill -KILL $$(cat state/pid)
 edits:
 	@echo $@ >>state/ran; echo changed >>source
+.PHONY: first second
+first second:
+	@echo $@ >>state/ran; : go test ./$@
+unclear:
+	@echo $@ >>state/ran; : go test $$packages
 `
 
 // repository is a git repository with the stand-in targets and one commit.
@@ -56,18 +62,25 @@ func (r repository) read(name string) string {
 	return string(content)
 }
 
+var neededByGo = regexp.MustCompile(`^(PATH|HOME|XDG_\w+|GO\w+)=`)
+
 // command does not inherit the settings of git or the flags of a make that runs this test.
 func (r repository) command(name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(r.t.Context(), name, args...)
-	cmd.Dir, cmd.Env = r.dir, []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1"}
+	cmd.Dir = r.dir
+	cmd.Env = []string{"GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL=/dev/null"}
+	for _, variable := range os.Environ() {
+		if neededByGo.MatchString(variable) {
+			cmd.Env = append(cmd.Env, variable)
+		}
+	}
 	return cmd
 }
 
-func (r repository) git(args ...string) string {
+func (r repository) git(args ...string) {
 	r.t.Helper()
 	out, err := r.command("git", args...).CombinedOutput()
 	require.NoError(r.t, err, "%s", out)
-	return strings.TrimSpace(string(out))
 }
 
 func (r repository) commit() {
@@ -103,7 +116,10 @@ func TestBeforeReleaseContinuesAfterAFailureAndRepeatsOnlyThat(t *testing.T) {
 	r := newRepository(t)
 
 	require.Equal(t, run{1, "good bad other", "good passed, bad FAILED, other passed"}, r.beforeRelease("good", "bad", "other"))
-	require.Contains(t, r.read("e2e/.cache/before-release/"+r.git("rev-parse", "HEAD")+"/bad.log"), "the reason")
+	logs, err := fs.Glob(os.DirFS(r.dir), "e2e/.cache/before-release/bad/*/log")
+	require.NoError(t, err)
+	require.Len(t, logs, 1)
+	require.Contains(t, r.read(logs[0]), "the reason")
 	r.write("state/fixed", "")
 	require.Equal(t, run{0, "bad", "good passed, bad passed, other passed"}, r.beforeRelease("good", "bad", "other"))
 	require.Equal(t, run{0, "", "good passed, bad passed, other passed"}, r.beforeRelease("good", "bad", "other"))
@@ -117,31 +133,52 @@ func TestBeforeReleaseResumesAfterAKill(t *testing.T) {
 	require.Equal(t, run{0, "killed other", "good passed, killed passed, other passed"}, r.beforeRelease("good", "killed", "other"))
 }
 
-func TestAResultCountsOnlyForTheCommitThatWasTested(t *testing.T) {
+func TestAResultLastsUntilTheInputsOfItsTargetChange(t *testing.T) {
 	r := newRepository(t)
-	passed := run{0, "good", "good passed"}
-	for _, file := range []string{"source", "untracked"} {
-		r.write(file, "second")
-		require.Equal(t, passed, r.beforeRelease("good"), file)
-		require.Equal(t, passed, r.beforeRelease("good"), "nothing is remembered of a changed tree")
-		r.git("stash", "--include-untracked")
+	r.write("first/a_test.go", `const page = "../docs/first.md" // unlike docs/unread.md`)
+	r.write("first/a.go", `const message = "see docs/unread.md"`)
+	r.write("second/a_test.go", `import "deliverystat/e2e/helper"`)
+	r.write("e2e/helper/a.go", `var runbook = filepath.Join(root, "deploy", alert+".md")`)
+	repeated := func() string {
+		result := r.beforeRelease("first", "second", "unclear")
+		require.Zero(t, result.code, result.summary)
+		return result.ran
 	}
-	require.Equal(t, passed, r.beforeRelease("good"), "the commit itself was not tested yet")
-	r.write("source", "third")
-	require.Equal(t, passed, r.beforeRelease("good"), "the commit's result does not hold for a changed tree")
+	const all = "first second unclear"
+	require.Equal(t, all, repeated())
+
+	for file, want := range map[string]string{
+		"source":           all,
+		"a new file":       all,
+		"second/b_test.go": "second unclear",
+		"docs/first.md":    "first unclear",
+		"deploy/Stale.md":  "second unclear",
+		"docs/unread.md":   "",
+	} {
+		r.write(file, "changed")
+		require.Equal(t, want, repeated(), file)
+	}
 	r.commit()
-	require.Equal(t, passed, r.beforeRelease("good"), "nor for the next commit")
+	require.Empty(t, repeated(), "a commit changes no file")
+	require.NoError(t, os.Chmod(filepath.Join(r.dir, "source"), 0o700))
+	require.Equal(t, all, repeated(), "another mode")
+	require.NoError(t, os.Remove(filepath.Join(r.dir, "source")))
+	require.Equal(t, all, repeated(), "a deleted file")
+	r.git("checkout", "source")
+	require.Empty(t, repeated(), "these files have passed before")
 }
 
-func TestAChangeDuringBeforeReleaseInvalidatesWhatFollows(t *testing.T) {
+func TestAResultDoesNotCountForFilesThatChangeDuringTheRun(t *testing.T) {
 	r := newRepository(t)
 
-	require.Equal(t, run{1, "good edits other", "good passed, edits INVALID, other INVALID"}, r.beforeRelease("good", "edits", "other"))
+	want := run{1, "good edits other", "good OUTDATED, edits INVALID, other passed"}
+	require.Equal(t, want, r.beforeRelease("good", "edits", "other"))
 	r.git("checkout", "source")
 	require.Equal(t, run{0, "other", "good passed, other passed"}, r.beforeRelease("good", "other"))
+	require.Equal(t, run{1, "edits", "edits INVALID"}, r.beforeRelease("edits"))
 }
 
-func TestARunWithAlteredTargetsCountsForNoCommit(t *testing.T) {
+func TestARunWithAlteredTargetsCountsForNoRelease(t *testing.T) {
 	r := newRepository(t)
 	script, err := filepath.Abs("before-release")
 	require.NoError(t, err)
