@@ -1,0 +1,115 @@
+package desk_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/internal/health/comparison"
+)
+
+func TestAnAcknowledgmentCoversOneOccurrence(t *testing.T) {
+	t.Parallel()
+	seen := codecs.Incident{Cause: "absent", Field: "region", Source: "orders", Partition: 2, To: 9, At: 5}
+	chosen := []codecs.Incident{seen, {Cause: "retention"}}
+	s := &desk.State{}
+	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "on-call", At: now.Add(time.Millisecond)}, chosen, chosen))
+
+	for _, in := range chosen {
+		require.Equal(t, "on-call", s.Acknowledgment(&in).By)
+		require.Equal(t, now.UTC(), s.Acknowledgment(&in).At)
+	}
+	for name, change := range map[string]func(*codecs.Incident){
+		"cause":     func(in *codecs.Incident) { in.Cause = "unreadable" },
+		"field":     func(in *codecs.Incident) { in.Field = "service" },
+		"source":    func(in *codecs.Incident) { in.Source = "partner" },
+		"partition": func(in *codecs.Incident) { in.Partition++ },
+		"offsets":   func(in *codecs.Incident) { in.To++ },
+		"time":      func(in *codecs.Incident) { in.At++ },
+	} {
+		other := seen
+		change(&other)
+		require.Nil(t, s.Acknowledgment(&other), name)
+	}
+}
+
+func TestAnAcknowledgmentIsKeptWhileItsIncidentLasts(t *testing.T) {
+	t.Parallel()
+	all := []codecs.Incident{{At: 1}, {At: 2}, {At: 3}}
+	s := &desk.State{}
+	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "first"}, all[:1], all))
+	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "second"}, all[1:2], all))
+
+	s = applied(t, s, s.Acknowledge(desk.Acknowledgment{By: "third"}, all[2:], all[1:]))
+
+	require.Nil(t, s.Acknowledgment(&all[0]))
+	require.Equal(t, "second", s.Acknowledgment(&all[1]).By)
+	require.Equal(t, "third", s.Acknowledgment(&all[2]).By)
+}
+
+func TestAVerdictLastsUntilAValidRecordReplacesIt(t *testing.T) {
+	t.Parallel()
+	at := now.UTC()
+	verdict := &comparison.Record{
+		RecordedAt: at, IntervalSeconds: 900, CleanAt: at.Add(-time.Hour), ProvedAt: at.Add(-2 * time.Hour),
+		Result:  comparison.Result{ComparedAt: at, Live: 7, Coverage: comparison.CoversCounts},
+		Warning: &comparison.Warning{Since: at, Lasting: map[string]int64{"never_seen": 3}}, Sample: []uint32{4, 5, 6},
+	}
+	s := &desk.State{}
+	s = applied(t, s, s.SetComparison(verdict))
+
+	s, err := s.Apply([]desk.Record{{Offset: s.Next, Key: "database-comparison", Value: []byte("{")}}, s.Next+1)
+
+	require.ErrorContains(t, err, "database-comparison")
+	require.Equal(t, verdict, s.Comparison())
+	require.Nil(t, applied(t, s, []desk.Record{{Key: "database-comparison"}}).Comparison())
+}
+
+func TestEachChangeOutdatesWhatIsInForce(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("CREATED", 0, 5)}
+	s := &desk.State{}
+	changed := map[string]*desk.State{
+		"a claim":           claim(t, s, m, desk.Taking{ID: "D", By: "desk"}),
+		"an acknowledgment": applied(t, s, s.Acknowledge(desk.Acknowledgment{}, []codecs.Incident{{}}, nil)),
+		"a verdict":         applied(t, s, s.SetComparison(&comparison.Record{})),
+		"working days":      setCalendar(t, s, "", "Mon-Fri", "Asia/Seoul"),
+	}
+	for _, rule := range desk.Rules() {
+		records, err := s.SetThresholds(rule, []desk.Limit{threshold(t, "CREATED", "", "", "5m", "")}, "desk", now)
+		require.NoError(t, err)
+		changed[string(rule)] = applied(t, s, records)
+	}
+	before := s.InForce(codecs.BuiltinLifecycle(), nil, now)
+
+	require.True(t, before.Holds(applied(t, s, []desk.Record{{Key: "of-a-later-release"}}), now))
+	for name, after := range changed {
+		require.False(t, before.Holds(after, now), name)
+	}
+}
+
+func TestWhatIsInForceEndsWithTheFirstExpiry(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("CREATED", 0, 5)}
+	for _, rule := range desk.Rules() {
+		s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "desk", Until: now.Add(2 * time.Hour)})
+		records, err := s.SetThresholds(rule, []desk.Limit{
+			threshold(t, "CREATED", "", "", "5m", "3h"),
+			threshold(t, "ASSIGNED", "", "", "5m", "1h"),
+			threshold(t, "PICKED_UP", "", "", "5m", "4h"),
+		}, "desk", now)
+		require.NoError(t, err)
+		s = applied(t, s, records)
+
+		for hours := range 4 {
+			from := now.Add(time.Duration(hours) * time.Hour)
+			inForce := s.InForce(codecs.BuiltinLifecycle(), nil, from)
+
+			require.True(t, inForce.Holds(s, from.Add(59*time.Minute)), "%s from %v", rule, from)
+			require.False(t, inForce.Holds(s, from.Add(time.Hour)), "%s from %v", rule, from)
+		}
+	}
+}
