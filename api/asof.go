@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/ledger"
 )
 
 // freshness describes how current a response is.
@@ -69,6 +70,7 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 	if f.counts != nil {
 		b = appendRejected(b, f.counts.Rejected)
 		b = a.appendInterrupted(b, f.counts)
+		b = appendEventsRead(b, ledger.EventsRead(f.counts))
 	}
 	b = a.appendComparison(b)
 	if len(f.sources) > 0 {
@@ -85,6 +87,15 @@ func (a *API) asOfTail(b []byte, f freshness) []byte {
 func (a *API) appendAsOf(head []byte, position string, eventTime int64, f freshness) []byte {
 	b := asOfHead(append(head, `,"as_of":`...), position, eventTime)
 	return append(a.asOfTail(b, f), "}\n"...)
+}
+
+// appendEventsRead appends the member events_read, unless n is 0. An older release that writes the counts leaves n at 0
+// while events arrive.
+func appendEventsRead(b []byte, n int64) []byte {
+	if n <= 0 {
+		return b
+	}
+	return strconv.AppendInt(append(b, `,"events_read":`...), n, 10)
 }
 
 // appendRejected appends the member rejected_events and, unless that is 0, the member rejected.

@@ -36,7 +36,7 @@ func (a *API) getCounts(w http.ResponseWriter, r *http.Request) *problemError {
 // getCount serves GET /v1/counts/{status}.
 func (a *API) getCount(w http.ResponseWriter, r *http.Request) *problemError {
 	name, err := url.PathUnescape(chi.URLParam(r, "status"))
-	status, known := a.options.Lifecycle.Lookup(name)
+	status, known := a.options.Lifecycle.Find(name)
 	if err != nil || !known {
 		return problemUnknownStatus.with(fmt.Sprintf("%q is not a status of the lifecycle: see /v1/statuses", clip(name)))
 	}

@@ -113,9 +113,11 @@ func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.
 		HasPromises     bool                         `json:"has_promises,omitempty"`
 		DimensionLabels map[string]map[string]string `json:"dimension_labels,omitempty"`
 		DeliveryURL     string                       `json:"delivery_url,omitempty"`
+		TimeZone        string                       `json:"time_zone,omitempty"`
 	}{
 		Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version(),
 		CountsOnly: o.CountsOnly, HasPromises: promises, DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
+		TimeZone: o.TimeZone,
 	}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))

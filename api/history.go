@@ -74,6 +74,7 @@ func (a *API) appendPoint(out []byte, q *query, at time.Time, past *codecs.PastC
 	out = appendPromises(out, past.PromisesOf(q.scope()))
 	out = appendTime(append(out, `,"closed_since":`...), int64(pastWindow(past).Since))
 	out = appendString(append(out, `,"position":`...), past.Position.String())
+	out = appendEventsRead(out, past.EventsRead)
 	return append(append(out, warningsMember(pastWarnings(past))...), '}')
 }
 

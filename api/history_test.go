@@ -38,7 +38,7 @@ func historyWorld(t *testing.T) *world {
 	now := snapshot()
 	w.options.History = fakeHistory{noon: &codecs.PastCounts{
 		Position: now.Position, EventTime: eventTime, Staleness: 40 * time.Millisecond, Window: 12 * time.Hour,
-		Scopes: []codecs.ScopeCounts{now.All, now.Groups["region=seoul"]}, Complete: "service",
+		Scopes: []codecs.ScopeCounts{now.All, now.Groups["region=seoul"]}, Complete: "service", EventsRead: 11,
 		ClosedSince: time.Date(2026, 11, 29, 13, 5, 0, 0, time.UTC).UnixNano(),
 	}}
 	return w
@@ -61,6 +61,7 @@ func TestHistoryHasAPointForEachRecord(t *testing.T) {
 		for i, want := range live {
 			point := points[i].(map[string]any)
 			require.Equal(t, want, point["live"], query)
+			require.EqualValues(t, 11, point["events_read"], query)
 			require.Equal(t, "2026-11-23T12:00:00Z", point["at"], query)
 		}
 	}

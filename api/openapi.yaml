@@ -361,7 +361,7 @@ paths:
         - name: status
           in: path
           required: true
-          description: The canonical name of a status, live or terminal, `ABANDONED` included.
+          description: The name, alias or label of a live or terminal status, ignoring case. `ABANDONED` is included.
           schema: {type: string}
           example: CREATED
         - $ref: "#/components/parameters/ClosedSinceTime"
@@ -413,7 +413,7 @@ paths:
       parameters:
         - name: status
           in: query
-          description: The canonical name of a status, live or terminal, `ABANDONED` included.
+          description: The name, alias or label of a live or terminal status, ignoring case. `ABANDONED` is included.
           schema: {type: string}
           example: PICKED_UP
         - name: closed
@@ -1399,6 +1399,7 @@ components:
         replica:
           type: string
           description: The replica that served the response.
+        events_read: {$ref: "#/components/schemas/EventsRead"}
         rejected_events:
           type: integer
           minimum: 0
@@ -1609,7 +1610,16 @@ components:
               durations: {$ref: "#/components/schemas/Durations"}
               promises: {$ref: "#/components/schemas/Promises"}
               position: {type: string, description: The position that the counts reflected.}
+              events_read: {$ref: "#/components/schemas/EventsRead"}
               warnings: {$ref: "#/components/schemas/Warnings"}
+    EventsRead:
+      type: integer
+      format: int64
+      minimum: 1
+      description: >-
+        A counter of the events that were read from the input and the sources, whatever the filters of the request are. Duplicates and
+        rejected events are included. Ignored records, corrections and replays are not. Use only the difference of two values, because
+        the counter starts again after a rebuild or a rollback. Absent until the first event.
     StreamAsOf:
       type: object
       description: The current staleness of the last counts in the stream.
@@ -1924,6 +1934,9 @@ components:
                 "^[a-z]{2,8}(-[A-Za-z0-9]{1,8})*$": {type: string}
               additionalProperties: {type: string}
           additionalProperties: *labels
+        time_zone:
+          type: string
+          description: The time zone whose midnight begins the day, such as `Asia/Seoul`. Absent unless `--time-zone` is set.
         delivery_url:
           type: string
           pattern: "^https?://"

@@ -63,6 +63,7 @@ type Options struct {
 
 	DimensionLabels map[string]map[string]string // see [codecs.Profile.DimensionLabels]
 	DeliveryURL     string                       // see [codecs.Profile.DeliveryURL]
+	TimeZone        string                       // whose midnight begins the day on the board; "": that of the browser
 
 	// StuckAfter has the default threshold of each live status. A status without an entry has none.
 	StuckAfter map[codecs.Status]time.Duration

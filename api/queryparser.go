@@ -154,7 +154,7 @@ func (p *queryParser) parseClosedSince(value string) error {
 }
 
 func (p *queryParser) parseStatus(value string) error {
-	status, known := p.lifecycle.Lookup(value)
+	status, known := p.lifecycle.Find(value)
 	if !known {
 		return fmt.Errorf("%q is not a status of the lifecycle: see /v1/statuses", clip(value))
 	}
@@ -163,7 +163,7 @@ func (p *queryParser) parseStatus(value string) error {
 }
 
 func (p *queryParser) parseOrderStatus(value string) error {
-	status, known := p.lifecycle.Lookup(value)
+	status, known := p.lifecycle.Find(value)
 	if p.orderStatus = &status; !known || p.lifecycle.Terminal(status) {
 		return fmt.Errorf("%q is not a live status: see /v1/statuses", clip(value))
 	}

@@ -98,6 +98,7 @@ func (t *TopicLedger) fields(c *wire.Coder) {
 	c.Int(19, &t.Feed.SilentAt)
 	c.Ints(20, t.Feed.Steps[:])
 	c.Ints(21, t.Feed.Leads[:])
+	c.Int(22, &t.EventsRead)
 }
 
 // Field 2 holds the estimates of older releases, which use the same header.

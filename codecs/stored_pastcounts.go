@@ -29,6 +29,8 @@ type PastCounts struct {
 	Stays []ScopeStays
 	// Promises has one element for each of Scopes, or none if the writer had no index or no delivery had a promise.
 	Promises []PromiseCounts
+	// EventsRead is the sum of [TopicLedger.EventsRead] over all topics; 0 if unknown.
+	EventsRead int64
 }
 
 // ScopeStays holds the status statistics of one scope, for each status that had live deliveries.
@@ -133,6 +135,7 @@ func (p *PastCounts) fields(position *string) func(*wire.Coder) {
 		c.Text(10, &p.Warnings)
 		wire.Repeated(c, 11, &p.Stays, ScopeStays{}, (*ScopeStays).fields)
 		wire.Repeated(c, 12, &p.Promises, PromiseCounts{}, (*PromiseCounts).fields)
+		c.Int(13, &p.EventsRead)
 	}
 }
 

@@ -47,6 +47,7 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	counts := &codecs.Counts{
 		Position: codecs.Position{TopicID: "t", Next: []int64{7, 8}}, EventTime: 5, Complete: true, Uniform: true,
 		Window: &codecs.ClosedWindow{Length: 24 * time.Hour, Since: 3},
+		Topics: []codecs.TopicLedger{{EventsRead: 2}, {Source: "orders", EventsRead: 9}},
 		All:    codecs.ScopeCounts{Counts: []codecs.StatusCount{{Status: "CREATED", Live: 40}}}, Groups: map[string]codecs.ScopeCounts{},
 	}
 	for store := range 31 { // one more than are kept
@@ -87,6 +88,7 @@ func TestTheOwnerRecordsCurrentCountsForEveryReader(t *testing.T) {
 	require.Equal(t, counts.Position, got.Position)
 	require.Equal(t, time.Second, got.Staleness)
 	require.EqualValues(t, 3, got.ClosedSince)
+	require.EqualValues(t, 11, got.EventsRead)
 	require.Equal(t, "region", got.Complete)
 	require.Eventually(t, before.Read, 20*time.Second, 20*time.Millisecond)
 	all, known := got.Scope("")

@@ -12,6 +12,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/internal/topk"
 	"deliverystat/processors/kafka"
@@ -122,7 +123,7 @@ func (r *Recorder) current(counts *codecs.Counts) *codecs.PastCounts {
 	}
 	past := &codecs.PastCounts{
 		Position: counts.Position, EventTime: counts.EventTime, Staleness: staleness, Window: r.cfg.Window,
-		Scopes: []codecs.ScopeCounts{counts.All},
+		Scopes: []codecs.ScopeCounts{counts.All}, EventsRead: ledger.EventsRead(counts),
 	}
 	if w := counts.Window; w != nil && w.Since != codecs.None {
 		past.Window, past.ClosedSince = w.Length, w.Since

@@ -31,6 +31,7 @@ import { Wall } from "./wall.js";
 import { Warnings } from "./warnings.js";
 import { languages, readable, Words } from "./words.js";
 import { Yesterday } from "./yesterday.js";
+import { Zone } from "./zone.js";
 
 /** troubles are texts for the status of an answer, undefined if there was none. */
 const troubles = { 401: "noToken", 421: "needsAPI", 503: "recovering", undefined: "noConnection" };
@@ -49,6 +50,7 @@ export class Board {
     this.dimensions = [];
     this.dimensionLabels = {};
     this.deliveryURL = "";
+    this.zone = new Zone();
     this.countsOnly = false; // the replica has the role counts, and so no deliveries
     this.address = new Address(() => this.chosen());
     this.head = new Head(this);
@@ -131,6 +133,8 @@ export class Board {
   speak() {
     const wanted = this.address.get("lang") ?? navigator.language.slice(0, 2), theme = this.address.get("theme");
     if (this.words?.language !== wanted || this.words.labels !== this.dimensionLabels) this.words = new Words(languages.includes(wanted) ? wanted : "en", this.dimensionLabels);
+    // dayWords writes the times of the cards that are about a day.
+    this.dayWords = this.zone.name ? new Words(this.words.language, {}, this.zone.name) : this.words;
     document.documentElement.lang = this.words.language;
     document.documentElement.dataset.theme = ["light", "dark"].includes(theme) ? theme : "auto";
   }
@@ -157,7 +161,9 @@ export class Board {
   async learn() {
     const [answer] = await Promise.all([this.read("v1/statuses"), this.desk.look()]);
     this.ahead = Date.parse(answer.headers.get("Date")) + 500 - this.now() || 0; // the header has whole seconds
-    const { statuses, dimensions, dimension_labels: labels, delivery_url: url, counts_only: countsOnly } = await answer.json(), first = this.statuses.length === 0;
+    const described = await answer.json(), first = this.statuses.length === 0;
+    const { statuses, dimensions, dimension_labels: labels, delivery_url: url, counts_only: countsOnly } = described;
+    this.zone = new Zone(described.time_zone);
     this.statuses = statuses;
     this.dimensions = dimensions;
     this.dimensionLabels = labels ?? {};
@@ -214,7 +220,7 @@ export class Board {
   /** still takes in that nothing has moved, if that is proved up to now. */
   still(asOf) {
     if (this.asOf(asOf) !== "current" || !this.numbers.answer) return;
-    this.numbers.take(this.numbers.answer);
+    this.numbers.take(this.numbers.answer, asOf);
     this.numbers.show();
     this.past.show();
   }

@@ -1,12 +1,5 @@
 // Days beside each other: the lines of a chart that begins at 0. Pure.
 
-/** midnight returns when the day began that is so many days before that of a time. Days
- * are those of the reader, also where one has 23 hours. */
-export function midnight(at, days = 0) {
-  const d = new Date(at);
-  return new Date(d.getFullYear(), d.getMonth(), d.getDate() - days).getTime();
-}
-
 /** pieces cuts points, {at, live}, where no answer was given: a gap is no 0. Each piece
  * has the minute of the day and the value of its points. */
 export function pieces(points, begin, step) {

@@ -23,7 +23,7 @@ export const english = {
   yesterday: "Yesterday: {n}", yesterdayUntil: "Yesterday until {time}: {n}", closedBetween: "{from} to {to}: {n}", recordedWithWarning: "{text} (may be wrong)",
 
   overdue: "Overdue", at_risk: "At risk", promisesTitle: "Promised times",
-  onTimeToday: "{rate} on time today\n{coverage} had a promise", onTimeSince: "{rate} on time since {time}\n{coverage} had a promise",
+  onTimeToday: "{rate} on time today{zone}\n{coverage} had a promise", onTimeSince: "{rate} on time since {time}{zone}\n{coverage} had a promise",
   overdueList: "Overdue deliveries", at_riskList: "Deliveries at risk", none_overdue: "No delivery is past its promised time.", none_at_risk: "No delivery is close to its promised time.",
   promised: "Promised", firstPromised: "First promised", promiseState: "Promise", startsAt: "Scheduled start", startsAtTime: "start {time}",
   promise_overdue: "overdue", promise_at_risk: "at risk", promise_on_time: "on time", promise_late: "late",
@@ -34,7 +34,7 @@ export const english = {
   fewLive: "Ranked as if there were {n} live deliveries",
   find_region: "Find a region", find_service: "Find a service", find_store_id: "Find a store", noSuchValue: "No live delivery has a value that contains “{search}”.",
   tooManyValues: "This dimension has so many values that it probably holds an ID. The numbers are exact; tell the platform team.",
-  others: { one: "{n} other", other: "{n} others" }, asOfTime: "at {time}", someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
+  others: { other: "{n} others" }, asOfTime: "at {time}", someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
 
   attention: "Needs attention", attentionList: "Needs attention", urgentFirst: "most urgent first", none_attention: "No delivery is stuck, overdue or at risk.",
   reason: "Reason", timeLeft: "due in {age}", timeLate: "{age} late", stuckFor: "{age} over", resolved: "resolved", noLongerKnown: "no longer known",

@@ -23,7 +23,7 @@ export const korean = {
   yesterday: "어제: {n}", yesterdayUntil: "어제 {time}까지: {n}", closedBetween: "{from}~{to}: {n}", recordedWithWarning: "{text} (부정확할 수 있음)",
 
   overdue: "지연", at_risk: "지연 위험", promisesTitle: "약속 시각",
-  onTimeToday: "오늘 정시율 {rate}\n약속이 있던 배달 {coverage}", onTimeSince: "{time} 이후 정시율 {rate}\n약속이 있던 배달 {coverage}",
+  onTimeToday: "오늘{zone} 정시율 {rate}\n약속이 있던 배달 {coverage}", onTimeSince: "{time}{zone} 이후 정시율 {rate}\n약속이 있던 배달 {coverage}",
   overdueList: "지연된 배달", at_riskList: "지연 위험 배달", none_overdue: "약속 시각을 넘긴 배달이 없습니다.", none_at_risk: "약속 시각이 임박한 배달이 없습니다.",
   promised: "약속 시각", firstPromised: "최초 약속", promiseState: "약속 준수", startsAt: "예약 시작", startsAtTime: "{time} 시작",
   promise_overdue: "지연", promise_at_risk: "지연 위험", promise_on_time: "정시", promise_late: "지연 완료",

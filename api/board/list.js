@@ -55,7 +55,15 @@ export class List {
 
   // ---- what the reader chose
 
-  get status() { return this.board.address.get("status"); }
+  /** status is the name of the chosen status. As in the API, the address may have an alias, a label or another spelling. */
+  get status() {
+    const { address, statuses } = this.board, typed = address.get("status");
+    if (!typed || statuses.some((s) => s.name === typed)) return typed;
+    const letters = (name) => name.toLowerCase().replace(/[\s_.-]/g, "");
+    const named = (namesOf) => statuses.find((s) => namesOf(s).some((name) => letters(name) === letters(typed)))?.name;
+    return named((s) => [s.name, ...s.aliases]) ?? named((s) => Object.values(s.labels)) ?? typed;
+  }
+
   get find() { return this.board.address.get("find")?.trim() || null; }
 
   /** closed says whether the chosen status is an outcome. */

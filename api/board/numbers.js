@@ -1,14 +1,14 @@
 // The numbers of the last answer, and how they moved.
 
 import { at, make, put } from "./dom.js";
-import { Series, consumed } from "./series.js";
+import { Rate, rateBetween } from "./rate.js";
+import { Series } from "./series.js";
 
 export class Numbers {
   constructor(board) {
     this.board = board;
-    this.read = new Series(500, 65_000, false); // positions and their rate do not depend on the filters
+    this.rate = new Rate(); // does not depend on the filters
     this.flow = new Series();
-    this.perMinute = null;
     this.forget();
   }
 
@@ -36,16 +36,12 @@ export class Numbers {
     return this.series.get(name);
   }
 
-  /** take takes in an answer. */
-  take(answer) {
+  /** take takes in an answer, which a later as_of may have confirmed. */
+  take(answer, asOf = answer.as_of) {
     this.answer = answer;
     const now = this.board.now();
-    this.read.add(now, consumed(answer.as_of.position));
-    const read = this.read.change(60, 1);
-    if (read) {
-      this.perMinute = Math.max(0, Math.round(60 * read.by / read.seconds));
-      this.flow.add(now, this.perMinute);
-    }
+    this.rate.take(now, asOf);
+    if (this.rate.perMinute !== null) this.flow.add(now, this.rate.perMinute);
     for (const [name, n] of [["", answer.live], ...Object.entries(answer.counts)]) this.of(name).add(now, n);
   }
 
@@ -58,16 +54,16 @@ export class Numbers {
   /** precede takes in what was answered before the page was opened. */
   precede(points) {
     const times = points.map((p) => Date.parse(p.at) - this.board.ahead);
-    const read = points.map((p) => consumed(p.position));
-    const reach = (i) => read[i] ? undefined : 450_000; // the made-up past of the demo has no position, and a point in 5 minutes
+    // The made-up past of the demo has only the offset 0, and a point in 5 minutes.
+    const reach = (i) => /:[1-9]/.test(points[i].position) ? undefined : 450_000;
     const before = (series, value) =>
       series.precede(times.map((at, i) => ({ at, value: value(points[i], i), reach: reach(i) })).filter((v) => v.value !== undefined));
     for (const name of Object.keys(points.at(-1).counts)) before(this.of(name), (p) => p.counts[name]);
     before(this.of(""), (p) => p.live);
     before(this.problems.stuck, (p) => p.stuck_total);
     before(this.problems.overdue, (p) => p.promises?.overdue);
-    before(this.flow, (_, i) => read[i - 1] ? Math.max(0, Math.round((read[i] - read[i - 1]) / (times[i] - times[i - 1]) * 60_000)) : undefined);
-    if (read.at(-1) && this.board.now() - times.at(-1) < 120_000) this.perMinute ??= this.flow.last ?? null;
+    before(this.flow, (p, i) => rateBetween(points[i - 1], p));
+    if (this.board.now() - times.at(-1) < 120_000) this.rate.perMinute ??= rateBetween(...points.slice(-2)) ?? null;
     this.show();
   }
 
@@ -92,7 +88,7 @@ export class Numbers {
     at("all-figures").setAttribute("aria-expanded", String(this.unfolded));
     put(at("total"), w.number(answer?.live));
     put(at("flow-title"), w.text(Object.keys(filters.value).length ? "flowOfAll" : "flow"));
-    put(at("flow"), w.number(this.perMinute));
+    put(at("flow"), w.number(this.rate.perMinute));
     put(at("flow-line"), line(this.flow));
     this.showProblems();
     // In the order of the answer, which is that of the lifecycle.

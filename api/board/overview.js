@@ -10,7 +10,7 @@ import { at, make, put } from "./dom.js";
  * @typedef {Group & {groups?: (Group & Record<string, any>)[], total_groups?: number, warnings?: {type: string, reason?: string}[], as_of: object}} Answer
  */
 
-const firstRows = 5, moreRows = 25, mostRows = 500;
+const firstRows = 5, moreRows = 25, mostRows = 499; // the API returns up to 500, and one is spare
 /** A group with fewer live deliveries ranks as if it had this many, so that 1 stuck of 1 is not the worst. */
 const minLive = 10;
 
@@ -100,7 +100,7 @@ export class Overview {
       const ofStatus = this.statuses.includes(sort);
       query.delete(by);
       query.set("by", by);
-      query.set("limit", String(this.rows));
+      query.set("limit", String(this.rows + 1)); // a single other group takes the row of the others
       query.set("order", !ofStatus ? sort : view === "time" ? "median" : view);
       if (ofStatus) query.set("order_status", sort);
       if (this.search) query.set("search", this.search);
@@ -169,7 +169,8 @@ export class Overview {
     search.hidden = total <= 2 * firstRows && !search.value && document.activeElement !== search;
     search.placeholder = search.ariaLabel = by ? this.text("find_" + by) : "";
     // Until the response arrives, the rows may be those of another dimension.
-    const groups = by ? answer?.groups?.filter((group) => by in group) ?? [] : [];
+    const received = by ? answer?.groups?.filter((group) => by in group) ?? [] : [];
+    const groups = received.length < total ? received.slice(0, -1) : received;
     const table = /** @type {HTMLTableElement} */ (element("overview-table"));
     table.hidden = !answer;
     table.dataset.view = view;
@@ -262,7 +263,7 @@ export class Overview {
     return [
       shown < total ? this.text("someOf", { n: this.number(shown), total: this.number(total) }) : "",
       ...(shown < Math.min(total, mostRows) ? button(Math.min(this.rows + moreRows, mostRows), "showMore") : []),
-      ...(shown > firstRows ? button(firstRows, "showFewer") : []),
+      ...(shown > firstRows + 1 ? button(firstRows, "showFewer") : []),
     ];
   }
 }

@@ -1,7 +1,7 @@
 // The past, if the service keeps one: the day until now, with the same weekday of last
 // week behind it.
 
-import { midnight, pieces, polyline, top, valueAt } from "./days.js";
+import { pieces, polyline, top, valueAt } from "./days.js";
 import { at, make, put } from "./dom.js";
 
 const step = 300_000;
@@ -45,13 +45,15 @@ export class Past {
   }
 
   async look() {
-    const { board } = this, of = JSON.stringify(board.filters.value), now = board.serverNow(), today = midnight(now), before = midnight(now, 7);
+    const { board } = this, of = JSON.stringify(board.filters.value), now = board.serverNow();
+    const today = board.zone.midnight(now), before = board.zone.midnight(now, 7);
     if (!board.statuses.length) return;
     if (of !== this.of) this.forget();
     this.of = of;
     const known = this.day === today;
     const [day, lastWeek, hour] = await Promise.all([this.ask(today, now, step / 1000),
-      known ? null : this.ask(before, midnight(now, 6), step / 1000), known ? null : this.ask(now - 3600_000, now, 60)]);
+      known ? null : this.ask(before, board.zone.midnight(now, 6), step / 1000),
+      known ? null : this.ask(now - 3600_000, now, 60)]);
     if (of !== this.of) return; // another question by now
     if (day) this.today = pieces(day, today, step);
     else if (!known) this.today = []; // it may be yesterday's
@@ -69,17 +71,18 @@ export class Past {
   }
 
   show() {
-    const { words: w, numbers } = this.board, now = this.board.serverNow(), live = numbers.answer?.live;
+    const { dayWords: w, numbers } = this.board, now = this.board.serverNow(), live = numbers.answer?.live;
     if (!this.worth || live === undefined) return this.recent();
-    const minute = (now - midnight(now)) / 60_000, looked = this.looked, last = this.today.at(-1);
+    const midnight = this.board.zone.midnight(now);
+    const minute = (now - midnight) / 60_000, looked = this.looked, last = this.today.at(-1);
     // The line ends with what the page shows as of now.
     const goesOn = last && minute - last.at(-1)[0] < 1.5 * step / 60_000;
     const today = goesOn ? [...this.today.slice(0, -1), [...last, [minute, live]]] : [...this.today, [[minute, live]]];
     const day = w.weekday(now);
-    const then = valueAt(this.lastWeek, looked ?? minute), time = w.minute(midnight(now) + (looked ?? minute) * 60_000);
+    const then = valueAt(this.lastWeek, looked ?? minute), time = w.minute(midnight + (looked ?? minute) * 60_000);
     if (looked === null) put(at("change"), then === null ? numbers.moved : w.text("lastWeek", { day, n: w.number(then) }));
     else put(at("change"), w.text("atTime", { time, day, n: w.number(valueAt(today, looked)), then: w.number(then) }));
-    return this.draw(this.lastWeek, today, ["00:00", "12:00", "24:00"]);
+    return this.draw(this.lastWeek, today, ["00:00", "12:00" + this.board.today.zoneNote, "24:00"]);
   }
 
   /** recent draws what the page has seen itself. */

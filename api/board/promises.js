@@ -86,7 +86,7 @@ export class Promises {
   }
 
   show() {
-    const { words: w, statuses, today } = this.board, counts = this.answer?.promises;
+    const { dayWords: w, statuses, today } = this.board, counts = this.answer?.promises;
     element("promises").hidden = !this.used;
     if (!this.used || !w) return;
     for (const name of /** @type {const} */ (["overdue", "at_risk"])) {
@@ -96,6 +96,7 @@ export class Promises {
     const shares = this.answer && onTime(this.answer, statuses);
     put(element("on-time"), !shares ? "" : w.text(today.wanted ? "onTimeToday" : "onTimeSince", {
       rate: percent(shares.rate), coverage: percent(shares.coverage), time: today.since && w.minute(today.since, this.board.serverNow()),
+      zone: today.zoneNote,
     }));
   }
 }

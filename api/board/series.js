@@ -73,10 +73,3 @@ export class Series {
     });
   }
 }
-
-/** consumed is how many records a position has behind it, over all partitions. */
-export function consumed(position) {
-  let sum = 0;
-  for (const part of position.split(",")) sum += Number(part.split(":")[1]) || 0;
-  return sum;
-}

@@ -1,7 +1,6 @@
-// The deliveries that closed since local midnight, by outcome. If the service cannot count from
+// The deliveries that closed since midnight, by outcome. If the service cannot count from
 // midnight, the card shows its whole window and says since when.
 
-import { midnight } from "./days.js";
 import { at, make, put } from "./dom.js";
 import { percent } from "./overview.js";
 
@@ -27,7 +26,13 @@ export class Today {
     });
   }
 
-  get midnight() { return new Date(midnight(this.board.serverNow())).toISOString(); }
+  get midnight() { return new Date(this.board.zone.midnight(this.board.serverNow())).toISOString(); }
+
+  /** What follows a text about today: the time zone in parentheses, unless the browser has the same time. */
+  get zoneNote() {
+    const label = this.board.zone.label(this.board.serverNow());
+    return label && ` (${label})`;
+  }
 
   /** The closed_since for the stream; "" for the whole window. */
   get wanted() { return this.board.now() - this.rejectedAt > retryAfter ? this.midnight : ""; }
@@ -61,7 +66,7 @@ export class Today {
   }
 
   show() {
-    const { words: w, numbers: { answer }, list, statuses } = this.board;
+    const { dayWords: w, numbers: { answer }, list, statuses } = this.board;
     if (!w) return;
     /** @type {Record<string, number>} */
     const closed = answer?.closed ?? {};
@@ -69,8 +74,9 @@ export class Today {
     const names = counted.length > 0 ? counted : statuses.filter((/** @type {any} */ s) => s.terminal).map((/** @type {any} */ s) => s.name);
     const good = statuses.filter((/** @type {any} */ s) => s.successful).map((/** @type {any} */ s) => s.name);
     const bad = good.length > 0 ? counted.filter((name) => !good.includes(name)) : [], since = answer?.closed_since;
-    put(element("closed-title"), !since ? w.text("closed") :
-      Date.parse(since) === Date.parse(this.midnight) ? w.text("closedToday") : w.text("closedSince", { time: w.minute(since, this.board.serverNow()) }));
+    const title = Date.parse(since) === Date.parse(this.midnight) ? "closedToday" : "closedSince";
+    const time = since && w.minute(since, this.board.serverNow());
+    put(element("closed-title"), since ? w.text(title, { time }) + this.zoneNote : w.text("closed"));
     put(element("closed-total"), w.number(counted.length > 0 ? total : undefined));
     put(element("closed-share"), answer && counted.length === 0 ? w.text("closedNotCombined") :
       total > 0 && bad.length > 0 ? w.text("unsuccessful", { share: percent(bad.reduce((sum, name) => sum + closed[name], 0) / total) }) : "");

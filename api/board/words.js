@@ -9,9 +9,9 @@ const units = { en: { s: " s", min: " min", h: " h", d: " d" }, ko: { s: "초", 
 export const languages = ["en", "ko"];
 
 /** Words writes texts, numbers, ages and times in one language. labels are a profile's names of
- * the dimensions, by dimension and language. */
+ * the dimensions, by dimension and language. Times are in timeZone, or else in the zone of the browser. */
 export class Words {
-  constructor(language, labels = {}) {
+  constructor(language, labels = {}, timeZone = undefined) {
     this.language = languages.includes(language) ? language : "en";
     this.labels = labels;
     this.texts = { ...this.language === "ko" ? korean : english };
@@ -26,7 +26,8 @@ export class Words {
     this.changes = new Intl.NumberFormat(this.locale, { signDisplay: "exceptZero" });
     this.plurals = new Intl.PluralRules(this.locale);
     const time = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }, day = { month: "short", day: "numeric" };
-    const format = (options) => new Intl.DateTimeFormat(this.locale, options);
+    const format = (options) => new Intl.DateTimeFormat(this.locale, { ...options, timeZone });
+    this.dates = format({});
     this.weekdays = format({ weekday: "long" });
     const both = (options) => [format(options), format({ ...day, ...options })]; // of today, and of another day
     this.formats = { minute: both(time), second: both({ ...time, second: "2-digit" }) };
@@ -102,7 +103,7 @@ export class Words {
 
   at([time, dated], when, now) {
     const [at, today] = [new Date(when), new Date(now)];
-    return (at.toDateString() === today.toDateString() ? time : dated).format(at);
+    return (this.dates.format(at) === this.dates.format(today) ? time : dated).format(at);
   }
 }
 

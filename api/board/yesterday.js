@@ -1,7 +1,6 @@
 // Yesterday's closed deliveries. While the window of closed deliveries reaches back that far, the total is
 // exact. Otherwise it comes from the history, and the text names the time that it covers.
 
-import { midnight } from "./days.js";
 import { at, put } from "./dom.js";
 
 /**
@@ -42,12 +41,12 @@ export class Yesterday {
     this.total = null;
   }
 
-  get wanted() { return midnight(this.board.serverNow()) + this.board.connection.wanted; }
+  get wanted() { return this.board.zone.midnight(this.board.serverNow()) + this.board.connection.wanted; }
 
   async look() {
     const { board, wanted } = this, { answer } = board.numbers;
     if (!answer || board.connection.combined || wanted === this.subject && board.now() < this.refreshAt) return;
-    const start = midnight(board.serverNow(), 1), end = midnight(board.serverNow());
+    const start = board.zone.midnight(board.serverNow(), 1), end = board.zone.midnight(board.serverNow());
     const inWindow = Date.parse(answer.as_of.event_time) - 1000 * answer.closed_window_seconds <= start;
     if (wanted !== this.subject) Object.assign(this, { subject: wanted, total: null });
     this.refreshAt = board.now() + retryAfter;
@@ -95,7 +94,7 @@ export class Yesterday {
   }
 
   show() {
-    const { words: w } = this.board, line = /** @type {HTMLElement} */ (at("yesterday"));
+    const { dayWords: w } = this.board, line = /** @type {HTMLElement} */ (at("yesterday"));
     const total = this.subject === this.wanted ? this.total : null, outcomes = Object.entries(total?.closed ?? {}).filter(([, n]) => n > 0);
     line.hidden = outcomes.length === 0;
     if (!total || !w) return;

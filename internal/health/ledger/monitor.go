@@ -73,6 +73,7 @@ func (m *Monitor) Add(tally *codecs.Tally) {
 		t, arrivals := m.topic(a.Source), feed.Of(a)
 		m.feeds[a.Source].NoteSteps(&arrivals, a.Steps)
 		m.feeds[a.Source].Add(&arrivals)
+		t.EventsRead += arrivals.Events
 		if arrivals.Events > 0 {
 			t.Ignored = 0
 		}

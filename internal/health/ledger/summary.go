@@ -45,6 +45,15 @@ func Summarize(p *codecs.CountsProgress, c *codecs.Counts) {
 	}
 }
 
+// EventsRead returns the counter of the events that producers have sent to all topics. Offsets cannot replace the
+// counter, because they also count transaction markers, ignored records and corrections.
+func EventsRead(c *codecs.Counts) (n int64) {
+	for i := range c.Topics {
+		n += c.Topics[i].EventsRead
+	}
+	return n
+}
+
 func lastEvents(partitions []codecs.PartitionCounts) (all []codecs.LastEvents) {
 	for i := range partitions {
 		if partitions[i].LastEvents.Taken {
