@@ -138,7 +138,10 @@ func Create(admin Admin, topic New) error {
 	case err == nil, errors.Is(err, sarama.ErrTopicAlreadyExists): // created concurrently
 		return nil
 	case errors.Is(err, sarama.ErrInvalidReplicationFactor):
-		return fmt.Errorf("creating topic %s with --replication-factor=%d: not enough brokers; set --replication-factor to at most the number of brokers", topic.Name, topic.ReplicationFactor)
+		return fmt.Errorf("creating topic %s with --replication-factor=%d: not enough brokers; "+
+			"set --replication-factor to at most the number of brokers; "+
+			"for a single broker, add --replication-factor=1 --allow-unsafe, and give serve --allow-unsafe too",
+			topic.Name, topic.ReplicationFactor)
 	case kafkaapi.Unsupported(err), kafkaapi.Forbidden(err):
 		return fmt.Errorf("creating topic %s: %w; topics create --dry-run prints the commands to create the topics manually", topic.Name, err)
 	default:
@@ -173,13 +176,16 @@ func (n *New) detail(settings map[string]string) *sarama.TopicDetail {
 }
 
 // OnBrokers adds --replication-factor to a topics create command line if the cluster has too few
-// brokers for the default.
+// brokers for the default. For a single broker, it also adds --allow-unsafe.
 func OnBrokers(line string, brokers int) string {
-	const flag = " --replication-factor="
-	if brokers >= DefaultReplicas || strings.Contains(line, flag) {
-		return line
+	const factor, unsafe = " --replication-factor=", " --allow-unsafe"
+	if brokers < DefaultReplicas && !strings.Contains(line, factor) {
+		line += factor + strconv.Itoa(brokers)
 	}
-	return line + flag + strconv.Itoa(brokers)
+	if brokers == 1 && !strings.Contains(line, unsafe) {
+		line += unsafe
+	}
+	return line
 }
 
 // appearPollInterval is the delay between metadata requests.

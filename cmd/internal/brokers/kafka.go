@@ -4,7 +4,6 @@ package brokers
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -16,7 +15,6 @@ import (
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
-	"deliverystat/processors/topics"
 )
 
 // Bounds of one attempt to reach one broker.
@@ -35,19 +33,6 @@ type Cluster struct {
 // Close ends the connection.
 func (c *Cluster) Close() { _ = c.Admin.Close() } // closes the client too; nothing is lost with it
 
-// Require returns an error with exit code exit.Usage that names those of the topics that
-// do not exist.
-func (c *Cluster) Require(names ...string) error {
-	missing, err := topics.Missing(c.Admin, names)
-	if err != nil || len(missing) == 0 {
-		return err
-	}
-	for i, name := range missing {
-		missing[i] = "topic " + name + " does not exist"
-	}
-	return exit.With(exit.Usage, errors.New(strings.Join(missing, "; ")))
-}
-
 // Connect connects, or returns an error with exit code exit.Unreachable that
 // names the addresses.
 func Connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
@@ -64,7 +49,11 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	// Stopping must not wait for a broker that does not respond.
 	dialer := kafkaapi.DialerOf(s)
 	dialer.Open = func(network, address string) (net.Conn, error) {
-		return (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(ctx, network, address)
+		conn, err := (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(ctx, network, address)
+		if ctx.Err() != nil { // the address is not at fault
+			return conn, err
+		}
+		return conn, nameAdvertised(err, address, cfg.Brokers)
 	}
 	dialer.Install(s)
 	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
@@ -80,6 +69,9 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 		return nil, advised(err, s, cfg.PropertiesFile)
 	}
 	admin, err := sarama.NewClusterAdminFromClient(client)
+	if err == nil {
+		err = reachAdvertised(client, cfg.Brokers)
+	}
 	if err != nil {
 		_ = client.Close() // err is the one to report
 		return nil, err

@@ -105,7 +105,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`--profile: aftership cannot read simulated events, which use the native format and the built-in statuses`,
 		}},
 		{"config file", "serve --config=" + path, []string{
-			path + `:3: unknown setting "kafka-borkers"`,
+			path + `:3: unknown setting "kafka-borkers", did you mean "kafka-brokers"?`,
 			`--allowed-lateness: want a duration such as 50ms, 30s, 24h, 7d, got "soon" (from ` + path + `:4)`,
 		}},
 		{"config file that does not exist", "serve --kafka-brokers=a:1 --config=" + dir + "/none.yaml", []string{

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/IBM/sarama"
@@ -16,6 +17,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/desk"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/audit"
 )
 
@@ -23,7 +25,7 @@ import (
 // on stderr; several usage errors are one line each.
 func Run(ctx context.Context, p command.Process) int {
 	var grammar Grammar
-	parsed, err := config.Parse(&grammar, config.Invocation{Args: p.Args, Env: p.Env, Stdout: p.Stdout, Stderr: p.Stderr},
+	parsed, err := config.Parse(&grammar, config.Invocation{Args: resolveAliases(p.Args), Env: p.Env, Stdout: p.Stdout, Stderr: p.Stderr},
 		kong.Description("Exact live counts of deliveries per status, from Kafka."), kong.Help(printHelp))
 	if errors.Is(err, config.ErrHelp) {
 		return exit.OK
@@ -44,7 +46,22 @@ func Run(ctx context.Context, p command.Process) int {
 	return report(p.Stderr, p.Execute(ctx, selected))
 }
 
+// resolveAliases rewrites the forms in which other programs are asked for their help and their version.
+func resolveAliases(args []string) []string {
+	switch {
+	case len(args) == 0:
+	case args[0] == "help":
+		return slices.Concat(args[1:], []string{"--help"})
+	case args[0] == "--version":
+		return slices.Concat([]string{"version"}, args[1:])
+	}
+	return args
+}
+
 func logUnusedSettings(logger *slog.Logger, parsed *config.Parsed) {
+	for _, warning := range parsed.FileWarnings {
+		logger.Warn("settings of the configuration file have no effect", "finding", warning)
+	}
 	for _, name := range parsed.UnknownVariables {
 		logger.Warn("unknown environment variable has no effect", "variable", name)
 	}
@@ -66,6 +83,9 @@ func report(w io.Writer, err error) int {
 			_, _ = fmt.Fprintln(w, "deliverystat: "+problem) // there is no other place to report to
 		}
 		return exit.Usage
+	}
+	if kafkaapi.Forbidden(err) {
+		err = fmt.Errorf("%w; deploy/kafka/README.md#acls lists the ACLs that each command needs", err)
 	}
 	_, _ = fmt.Fprintln(w, "deliverystat: "+oneLine(err)) // as above
 	switch {

@@ -2,11 +2,9 @@ package command
 
 import (
 	"context"
-	"fmt"
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/exit"
 	"deliverystat/desk/store"
 )
 
@@ -20,8 +18,8 @@ func (o *DeskFlags) OpenDesk(ctx context.Context, p *Process) (*store.Topic, *br
 		return nil, nil, err
 	}
 	topics := o.Topics()
-	if err := cluster.Require(topics.Desk); err != nil {
-		return nil, nil, exit.With(exit.Code(err), fmt.Errorf("%w; create it with: %s", err, p.Parsed.CommandLine("topics create")))
+	if err := p.RequireCreated(cluster, topics.Desk); err != nil {
+		return nil, nil, err
 	}
 	return &store.Topic{Client: cluster.Config, Name: topics.Desk, Writer: topics.DeskWriter()}, cluster, nil
 }

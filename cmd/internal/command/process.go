@@ -14,6 +14,7 @@ import (
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/terminal"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
 )
 
 // Command is implemented by all commands. The fields of a command are its flags, which config.Parse sets.
@@ -63,6 +64,17 @@ func (p *Process) Connect(ctx context.Context, name string, flags *config.Kafka,
 	}
 	p.clusters = append(p.clusters, cluster)
 	return cluster, cluster.Require(required...)
+}
+
+// RequireCreated is [brokers.Cluster.Require] for topics that topics create makes. If a topic is missing, the error has
+// that command.
+func (p *Process) RequireCreated(cluster *brokers.Cluster, names ...string) error {
+	err := cluster.Require(names...)
+	if exit.Code(err) != exit.Usage {
+		return err
+	}
+	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
+	return fmt.Errorf("%w; check --topic-prefix, or create the missing topics with: %s", err, create)
 }
 
 // Printf prints to standard output. If that fails, the command goes on, and fails at its end.

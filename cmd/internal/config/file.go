@@ -20,12 +20,17 @@ type file struct {
 	path   string
 	values map[string]string
 	lines  map[string]int
+
+	warnings []string // about the documents after the first
 }
 
-// readFile reads the YAML file at path. known reports whether a flag of this
-// name exists in any command.
-func readFile(path string, known func(flag string) bool, problems *Problems) *file {
-	f := &file{path: path, values: map[string]string{}, lines: map[string]int{}}
+func newFile(path string) *file {
+	return &file{path: path, values: map[string]string{}, lines: map[string]int{}}
+}
+
+// readFile reads the YAML file at path. known are the settings of all commands.
+func readFile(path string, known []string, problems *Problems) *file {
+	f := newFile(path)
 	text, err := readSmall(path)
 	if err != nil {
 		problems.Add("config", "reading config file: %v", err)
@@ -36,7 +41,8 @@ func readFile(path string, known func(flag string) bool, problems *Problems) *fi
 		return f
 	}
 	var root yaml.Node
-	switch err := yaml.NewDecoder(bytes.NewReader(text)).Decode(&root); {
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	switch err := decoder.Decode(&root); {
 	case errors.Is(err, io.EOF): // an empty file
 		return f
 	case err != nil:
@@ -44,13 +50,40 @@ func readFile(path string, known func(flag string) bool, problems *Problems) *fi
 		return f
 	}
 	f.collect("", root.Content[0], problems)
-	byLine := func(a, b string) int { return cmp.Compare(f.lines[a], f.lines[b]) }
-	for _, key := range slices.SortedFunc(maps.Keys(f.values), byLine) {
-		if !known(key) {
-			problems.AddLine("%s:%d: unknown setting %q", path, f.lines[key], key)
+	for _, key := range f.keys() {
+		if !slices.Contains(known, key) {
+			problems.AddLine("%s:%d: %s", path, f.lines[key], unknownSetting(key, known))
 		}
 	}
+	f.warnings = ignoredDocuments(path, decoder)
 	return f
+}
+
+// keys returns the names of the settings in the order of the file.
+func (f *file) keys() []string {
+	byLine := func(a, b string) int { return cmp.Compare(f.lines[a], f.lines[b]) }
+	return slices.SortedFunc(maps.Keys(f.values), byLine)
+}
+
+// ignoredDocuments returns a warning for each remaining document that has settings or is invalid. Reading or refusing
+// those documents would change or stop a deployment that runs with such a file.
+func ignoredDocuments(path string, decoder *yaml.Decoder) (warnings []string) {
+	for {
+		var document yaml.Node
+		switch err := decoder.Decode(&document); {
+		case errors.Is(err, io.EOF):
+			return warnings
+		case err != nil:
+			return append(warnings, fmt.Sprintf("%s: all text after the first YAML document is ignored: %v", path, err))
+		}
+		ignored := newFile(path)
+		ignored.collect("", document.Content[0], &Problems{})
+		if len(ignored.values) > 0 {
+			warnings = append(warnings, fmt.Sprintf(
+				"%s:%d: another YAML document begins here, whose settings are ignored: %s; to use them, remove the ---",
+				path, document.Line, strings.Join(ignored.keys(), ", ")))
+		}
+	}
 }
 
 // maxFile is the size limit of a config file or a profile.

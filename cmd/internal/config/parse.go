@@ -39,6 +39,8 @@ type Parsed struct {
 	IgnoredProperties []string
 	// PropertyWarnings say which of its security properties are switched off, and by what.
 	PropertyWarnings []string
+	// FileWarnings say which settings of --config are ignored.
+	FileWarnings []string
 
 	withoutFlags map[string]string // the settings that only that file has, except secrets
 }
@@ -69,34 +71,34 @@ func Parse(grammar any, in Invocation, options ...kong.Option) (*Parsed, error) 
 		case err == nil:
 			return p.finish(ctx, unknown)
 		}
-		rest, found := withoutUnknownFlag(in.Args, err)
-		if !found {
+		rest, name := withoutUnknownFlag(in.Args, err)
+		if name == "" {
 			p.problems.AddLine("%v", err)
 			return nil, &UsageError{append(unknown, p.problems.lines...)}
 		}
-		in.Args, unknown = rest, append(unknown, err.Error())
+		in.Args, unknown = rest, append(unknown, unknownFlag(name, err))
 	}
 }
 
 // withoutUnknownFlag returns args without the unknown flag in err and its value, so that the other
 // arguments can be validated too. It has to match the error text: kong v1.17 does not export its
 // unknownFlagError, which has the flag's name only in its message. TestWrongUsageIsOneLineEach in
-// cmd/internal/cli fails if that text changes.
-func withoutUnknownFlag(args []string, err error) (rest []string, found bool) {
+// cmd/internal/cli fails if that text changes. name is "" unless err is about a flag in args.
+func withoutUnknownFlag(args []string, err error) (rest []string, name string) {
 	name, found := strings.CutPrefix(err.Error(), "unknown flag ")
 	if !found {
-		return nil, false
+		return nil, ""
 	}
 	name, _, _ = strings.Cut(name, ",")
 	for i, arg := range args {
 		switch {
 		case arg == name && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-"):
-			return slices.Concat(args[:i], args[i+2:]), true
+			return slices.Concat(args[:i], args[i+2:]), name
 		case arg == name, strings.HasPrefix(arg, name+"="):
-			return slices.Concat(args[:i], args[i+1:]), true
+			return slices.Concat(args[:i], args[i+1:]), name
 		}
 	}
-	return nil, false
+	return nil, ""
 }
 
 // parse is one pass over the arguments.
@@ -129,12 +131,15 @@ func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
 	parsed := &Parsed{Context: ctx, UnknownVariables: p.unknownVariables()}
+	if p.file != nil {
+		parsed.FileWarnings = p.file.warnings
+	}
 	p.applyClientFile(parsed)
 	if checker, ok := reflect.TypeAssert[Checker](ctx.Selected().Target.Addr()); ok {
 		checker.Check(&p.problems)
 	}
 	if lines := slices.Concat(unknown, p.problems.lines); len(lines) > 0 {
-		return nil, &UsageError{lines}
+		return nil, &UsageError{append(lines, parsed.FileWarnings...)} // an ignored setting may be the cause
 	}
 	return parsed, nil
 }
@@ -156,7 +161,8 @@ func (p *parse) openFile(ctx *kong.Context) error {
 		}
 	}
 	if path != "" && p.file == nil {
-		p.file = readFile(path, func(flag string) bool { return flag != "config" && slices.Contains(p.known, flag) }, &p.problems)
+		settings := slices.DeleteFunc(slices.Clone(p.known), func(flag string) bool { return flag == "config" })
+		p.file = readFile(path, settings, &p.problems)
 	}
 	return nil
 }
@@ -261,6 +267,18 @@ func (p *Parsed) given() map[string]string {
 // has set, from any source.
 func (p *Parsed) CommandLine(command string) string {
 	return strings.Join(slices.Concat([]string{"deliverystat", command}, asArguments(p.flagsOf(command), p.given())), " ")
+}
+
+// PrintACLs returns the command line of topics acls for this deployment. A SASL user name becomes the principal.
+func (p *Parsed) PrintACLs() string {
+	line := p.CommandLine("topics acls")
+	settings := p.Effective()
+	mechanism := strings.ToLower(settings["kafka-sasl-mechanism"])
+	userIsPrincipal := mechanism == "plain" || strings.HasPrefix(mechanism, "scram")
+	if user := settings["kafka-sasl-user"]; user != "" && userIsPrincipal {
+		line += " --principal=" + quoted("User:"+user)
+	}
+	return line
 }
 
 // NextCommand returns a command line for another command that runs in the same environment. So it repeats only the

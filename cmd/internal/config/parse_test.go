@@ -106,7 +106,7 @@ func TestAllProblemsAreReportedAtOnceWithTheirSource(t *testing.T) {
 		`unknown flag --what`,
 		`--share: expected a float but got "much" (string)`,
 		path + `:5: setting "interval" is already set on line 1`,
-		path + `:3: unknown setting "share-a"`,
+		path + `:3: unknown setting "share-a", did you mean "share"?`,
 		`--interval: want a duration such as 50ms, 30s, 24h, 7d, got "soon" (from ` + path + `:1)`,
 		`--names: "z" is not one of a, b, c (from ` + path + `:4)`,
 		`--force: bool value must be true, 1, yes, false, 0 or no but got "perhaps" (from DELIVERYSTAT_FORCE)`,

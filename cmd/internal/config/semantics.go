@@ -78,6 +78,9 @@ type Safety struct {
 	AllowUnsafe bool `help:"Accept settings that may lose data, such as a single broker. For development only." group:"Topics"`
 }
 
+// OneBrokerAdvice is the advice about unsafe topics on a cluster with one broker, where no topic setting helps.
+const OneBrokerAdvice = "a single broker can lose data; to accept that for development and tests, add --allow-unsafe"
+
 // Semantics are the settings that decide what an event means.
 type Semantics struct {
 	Window

@@ -15,6 +15,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/apiaccess"
 	"deliverystat/internal/duration"
+	"deliverystat/processors/access"
 )
 
 // Roles of a process.
@@ -44,7 +45,7 @@ type Serve struct {
 	RejectedThreshold float64       `help:"Raise the warning events_refused when this percentage of a topic's events is rejected in an hour or a day. Fewer than three rejected events raise no warning." default:"1" placeholder:"PERCENT" group:"Replica"`
 	StaleAfter        time.Duration `help:"A response that may be older than this reports stale: true." default:"30s" group:"HTTP API"`
 	MaxStaleness      time.Duration `help:"Stop exporting the count gauges while the counts may be older than this." default:"5m" group:"HTTP API"`
-	TimeZone          string        `help:"Time zone, such as Asia/Seoul, of the day in the metrics and in Grafana, and of the opening hours that notifications learn. The zone does not affect how event times are read." default:"UTC" placeholder:"ZONE" group:"HTTP API"`
+	TimeZone          string        `help:"Time zone, such as Asia/Seoul, of the day on the board, in the metrics and in Grafana, and of the opening hours that notifications learn. The default is UTC, and on the board the zone of the browser. The zone does not affect how event times are read." placeholder:"ZONE" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
 	AcceptNewMeaning  bool          `help:"Accept settings that change what events mean, and upgrade the tables to the newest counting rules (semantics version). The change applies once all processors have restarted with this flag." group:"Counting"`
 	APITokenFile      string        `name:"api-token-file" help:"File of API bearer tokens. Each line is TOKEN (read-only) or TOKEN NAME ACCESS, where ACCESS is read, write, close or write,close. A changed file is reloaded. A file with only comments denies all requests." placeholder:"FILE" group:"HTTP API"`
@@ -171,6 +172,14 @@ func (s *Serve) Has(role string) bool {
 	return slices.Contains(s.Roles, role) || role == RoleCounts && slices.Contains(s.Roles, RoleAPI)
 }
 
+// Deployment returns the facts that determine which ACLs a replica needs.
+func (s *Serve) Deployment() access.Deployment {
+	return access.Deployment{
+		Topics: s.Topics(), Sources: s.Names(), Notify: s.Notify,
+		Processors: s.Has(RoleProcessors), API: s.Has(RoleAPI), Counts: s.Has(RoleCounts),
+	}
+}
+
 // Stuck returns the default threshold of each live status. With STATUS=DURATION pairs, the other
 // statuses have none.
 func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, error) {
@@ -189,7 +198,7 @@ func (s *Serve) Stuck(l *codecs.Lifecycle) (map[codecs.Status]time.Duration, err
 	}
 	for item := range strings.SplitSeq(s.StuckAfter, ",") {
 		name, value, _ := strings.Cut(strings.TrimSpace(item), "=")
-		status, ok := l.Lookup(name)
+		status, ok := l.Find(name)
 		if !ok || l.Terminal(status) {
 			return nil, fmt.Errorf("%q is not a live status", name)
 		}

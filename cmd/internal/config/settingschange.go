@@ -24,15 +24,60 @@ func TableSettings(n *Naming, f *Format, m *Semantics, s *Sourcing) (*processors
 	return settings, nil
 }
 
+// Change is what configured settings would change in a table.
+type Change struct {
+	*processors.SettingsChange
+
+	// Unused says that the change needs no --accept-new-meaning, because the table has never counted a delivery.
+	Unused bool
+}
+
+// ChangeOf compares settings with the checkpoint rows of a table, and returns nil if they are equal. accept is the
+// flag --accept-new-meaning.
+func ChangeOf(settings *processors.Settings, rows []*codecs.Progress, accept bool) (*Change, error) {
+	unused := !accept && !slices.ContainsFunc(rows, hasCounted)
+	if unused { // only the flag upgrades the semantics version, because an upgrade prevents a rollback
+		settings = settings.Under(slices.Min(append(KnownVersions(rows), settings.Rules)))
+	}
+	change, err := settings.ChangeOf(rows, accept, false)
+	if change == nil {
+		return nil, err
+	}
+	return &Change{SettingsChange: change, Unused: unused && !change.Addition}, nil
+}
+
+// hasCounted reports whether a partition has ever had a delivery. Its stream time and its eviction watermark outlast
+// its rows.
+func hasCounted(row *codecs.Progress) bool {
+	return row != nil && (row.Clock != codecs.None || row.Horizon != codecs.None || row.Rows > 0)
+}
+
+// KnownVersions returns the semantics versions of the partitions that have a checkpoint row of a known one.
+func KnownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
+	for _, row := range rows {
+		if row == nil {
+			continue
+		}
+		if version, known := processors.RulesOf(row.Settings); known {
+			versions = append(versions, version)
+		}
+	}
+	return versions
+}
+
 // DescribeChange returns what serve and topics check say about a change of settings: the differences, their
 // effect, how to apply them, and what must follow.
-func DescribeChange(c *processors.SettingsChange) []string {
+func DescribeChange(c *Change) []string {
 	lines := []string{c.Error()}
-	if len(c.Effects) > 0 {
+	if len(c.Effects) > 0 && !c.Unused {
 		lines = append(lines, "effect: "+strings.Join(c.Effects, "; "))
 	}
 	how := "restart every replica with these settings and --accept-new-meaning, one at a time"
 	switch {
+	case c.Unused && c.Stop != "":
+		how = "stop every processor and start one with these settings, because " + c.Stop
+	case c.Unused:
+		how = "restart every replica with these settings; a table that has never counted a delivery needs no flag"
 	case c.Stop != "":
 		how = "stop every processor and start one with --accept-new-meaning, because " + c.Stop
 	case c.Addition:

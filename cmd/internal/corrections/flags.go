@@ -53,8 +53,8 @@ func (o *Flags) WithTable(ctx context.Context, p *command.Process, name string, 
 		return err
 	}
 	topics := o.Topics()
-	if err := cluster.Require(topics.DeliveryTable, topics.CountsTable); err != nil {
-		return fmt.Errorf("%w: check --topic-prefix, or run deliverystat topics create", err)
+	if err := p.RequireCreated(cluster, topics.DeliveryTable, topics.CountsTable); err != nil {
+		return err
 	}
 	deployment := Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(), Progress: p.Progress(), AnyProfile: o.AnyProfile}
 	defer deployment.Progress.Clear()

@@ -26,7 +26,8 @@ func TestRulesAreChangedWhileTheServiceRuns(t *testing.T) {
 
 	missing := clitest.Invoke(t, "rules", "get", broker)
 	require.Equal(t, 2, missing.Code)
-	require.Equal(t, []string{"deliverystat: topic delivery-desk does not exist; create it with: deliverystat topics create " + broker}, missing.Lines())
+	require.Equal(t, []string{"deliverystat: topic delivery-desk does not exist; check --topic-prefix, " +
+		"or create the missing topics with: deliverystat topics create " + broker + " --replication-factor=1 --allow-unsafe"}, missing.Lines())
 
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", broker, "--replication-factor=1").Code)
 	require.Equal(t, "no thresholds are set: the defaults of serve --stuck-after apply\n", clitest.Invoke(t, "rules", "get", broker).Stdout)

@@ -45,7 +45,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	s, err := service.New(ctx, service.Options{
 		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
 		Client: client, Effective: p.Parsed.Effective(), CreateTopics: p.Parsed.CommandLine("topics create"),
-		Build: version.Read().Build, Logger: p.Logger,
+		PrintACLs: p.Parsed.PrintACLs(), Build: version.Read().Build, Logger: p.Logger,
 	})
 	if err != nil {
 		return err

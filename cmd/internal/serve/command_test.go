@@ -297,6 +297,8 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 	}
 	_, stop := clitest.Background(t, serve...)
 	clitest.AwaitReady(t, admin)
+	clitest.Send(t, address, clitest.Event("D-1", "CREATED", time.Minute))
+	(&clitest.Served{HTTP: httpAddress}).Await(t, `"live":1`)
 	require.Equal(t, 0, stop().Code)
 	require.Positive(t, joins.Swap(0))
 

@@ -37,7 +37,7 @@ func (s *Service) checkEndings(cluster *brokers.Cluster, findings []topics.Findi
 	err = access.Check(cluster.Client, slices.DeleteFunc(access.Optional(s.o.Deployment()), func(p access.Permission) bool { return !s.isOnEndings(p) }))
 	switch missing, forbidden := errors.AsType[*access.MissingError](err); {
 	case forbidden: // Kafka does not reveal whether the topic exists
-		s.noEndings = &unusableEndings{missing.Error(), "grant the ACLs printed by deliverystat topics acls, and run: " + s.createTopics}
+		s.noEndings = &unusableEndings{missing.Error(), "grant the ACLs printed by " + s.o.PrintACLs + ", and run: " + s.createTopics}
 	case err != nil:
 		return nil, err
 	case len(problems) > 0:

@@ -59,7 +59,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 	if !s.usesRows() {
 		// The checks below read the delivery table. The counts show what they would find, as the warnings
 		// settings_differ and input_repartitioned.
-		if err := s.checkFindings(findings); err != nil {
+		if err := s.checkFindings(cluster, findings); err != nil {
 			return 0, exit.With(exit.Usage, err)
 		}
 		s.logDisabledFeatures(cluster, findings)
@@ -76,7 +76,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 			return 0, err
 		}
 	}
-	if err := s.checkFindings(findings); err != nil {
+	if err := s.checkFindings(cluster, findings); err != nil {
 		return 0, exit.With(exit.Usage, err)
 	}
 	if unchecked != nil {
@@ -126,18 +126,18 @@ func (s *Service) topicSpecs(window topics.Window) []topics.Spec {
 
 // checkAccess returns an error that lists all missing required ACLs.
 func (s *Service) checkAccess(cluster *brokers.Cluster) error {
-	err := access.Check(cluster.Client, access.Required(s.o.Deployment()))
-	if missing, ok := errors.AsType[*access.MissingError](err); ok {
-		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls prints the commands that grant it", missing))
+	err := cluster.RequireAccess(s.o.Deployment(), s.o.PrintACLs)
+	if errors.As(err, new(*access.MissingError)) {
+		return exit.With(exit.Usage, err)
 	}
 	return err
 }
 
 // checkFindings logs warnings, and returns all other findings as one error that names the command to
 // repair them.
-func (s *Service) checkFindings(findings []topics.Finding) error {
+func (s *Service) checkFindings(cluster *brokers.Cluster, findings []topics.Finding) error {
 	var problems []string
-	missing, unsafe := false, false
+	var missing, unsafe, broken bool
 	for _, f := range findings {
 		switch {
 		case f.Missing && f.Without != "": // see logDisabledFeatures
@@ -147,6 +147,7 @@ func (s *Service) checkFindings(findings []topics.Finding) error {
 			s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
 		default:
 			missing, unsafe = missing || f.Missing, unsafe || f.Weight == topics.Unsafe
+			broken = broken || f.Weight == topics.Broken
 			problems = append(problems, f.Text)
 		}
 	}
@@ -157,6 +158,11 @@ func (s *Service) checkFindings(findings []topics.Finding) error {
 	switch {
 	case missing:
 		advice = "create the missing topics with: " + s.createTopics
+		if cluster.HasOneBroker() && !s.o.AllowUnsafe {
+			advice = config.OneBrokerAdvice + "; " + advice
+		}
+	case cluster.HasOneBroker() && !broken:
+		advice = config.OneBrokerAdvice
 	case unsafe:
 		advice += " (--allow-unsafe accepts unsafe settings, for development and tests)"
 	}
@@ -229,12 +235,8 @@ func (s *Service) logDisabledFeatures(cluster *brokers.Cluster, findings []topic
 		for _, p := range missing.Permissions {
 			forbidden = append(forbidden, p.Resource.Name)
 		}
-		command := "deliverystat topics acls"
-		if s.o.Notify {
-			command += " --notify"
-		}
 		s.log.Warn("ACLs for optional features are missing; continuing without these features",
-			"finding", missing.Error(), "granted_by", "the output of: "+command)
+			"finding", missing.Error(), "granted_by", "the output of: "+s.o.PrintACLs)
 	} else if err != nil {
 		s.log.Info("failed to check the ACLs for optional features", "err", err)
 	}

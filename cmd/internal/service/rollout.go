@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	rolloutPollInterval = 100 * time.Millisecond
-	firstRowTimeout     = 10 * time.Second
+	rolloutPollInterval   = 100 * time.Millisecond
+	checkpointRowsTimeout = 10 * time.Second
 )
 
 // followRollout restarts latest-delivery whenever one of its partitions can change its settings, until ctx ends.
@@ -55,15 +55,23 @@ func (s *Service) running() (partitions []int32) {
 
 // firstRow reads the checkpoint row of partition 0.
 func (s *Service) firstRow(ctx context.Context) (*codecs.Progress, error) {
-	ctx, cancel := context.WithTimeout(ctx, firstRowTimeout)
+	rows, err := s.checkpointRows(ctx, 1)
+	if err != nil {
+		return nil, err
+	}
+	return rows[0], nil
+}
+
+// checkpointRows reads the checkpoint rows of the first n partitions.
+func (s *Service) checkpointRows(ctx context.Context, n int32) ([]*codecs.Progress, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkpointRowsTimeout)
 	defer cancel()
 	cluster, err := kafka.NewCluster(s.o.Client.Until(ctx), s.topics.DeliveryTable)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = cluster.Close() }() // it only reads
-	rows, err := audit.Progress(ctx, cluster, s.topics.DeliveryTable, 1)
-	return rows[0], err
+	return audit.Progress(ctx, cluster, s.topics.DeliveryTable, n)
 }
 
 // rolloutCheck keeps the last processor of a rollout unready until its settings are in effect. So they are when

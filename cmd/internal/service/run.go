@@ -77,6 +77,7 @@ func (s *Service) Run(ctx context.Context) error {
 	}
 	if err == nil {
 		s.started.Store(true)
+		s.logWhenReady(ctx)
 		<-ctx.Done()
 	} else if ctx.Err() != nil {
 		err = nil // stopped while it waited for Kafka
@@ -115,6 +116,11 @@ func (s *Service) startComponents(ctx context.Context, p *components, partitions
 	p.views = append(p.views, start(ctx, "warning logger", fail, s.logWarnings))
 	if s.o.Has(config.RoleProcessors) {
 		p.views = append(p.views, start(ctx, "rollout", fail, s.followRollout))
+	}
+	if s.unusedTable {
+		p.views = append(p.views, start(ctx, "settings guard", fail, func(ctx context.Context) error {
+			return s.guardUnusedTable(ctx, partitions)
+		}))
 	}
 	for group, runtime := range s.allGroups() {
 		p.working = append(p.working, start(ctx, "processor "+group, fail, func(ctx context.Context) error {

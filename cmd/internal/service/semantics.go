@@ -28,7 +28,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if err != nil {
 		return err
 	}
-	newest, versions := s.settings, knownVersions(rows)
+	newest, versions := s.settings, config.KnownVersions(rows)
 	if why := s.noEndings; why != nil {
 		if slices.Contains(versions, codecs.Rules4) {
 			return exit.With(exit.Usage, fmt.Errorf("the table %s keeps its endings in topic %s, which cannot be used: %s; %s",
@@ -49,7 +49,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	change, err := newest.ChangeOf(rows, s.o.AcceptNewMeaning, false)
+	change, err := config.ChangeOf(newest, rows, s.o.AcceptNewMeaning)
 	if _, unknownVersion := errors.AsType[*processors.SettingsError](err); unknownVersion {
 		return exit.With(exit.Usage, err)
 	} else if change != nil {
@@ -58,6 +58,7 @@ func (s *Service) checkSemantics(ctx context.Context, cluster *brokers.Cluster, 
 	if err != nil {
 		return err
 	}
+	s.unusedTable = change != nil && change.Unused
 	if s.rollout, err = processors.NewRollout(rows); err != nil {
 		return err
 	}
@@ -94,29 +95,25 @@ func (s *Service) checkProfiles() error {
 		strings.Join(needs, ", and "), codecs.Rules4, s.topics.DeliveryTable, s.table.Rules, repair)
 }
 
-// knownVersions returns the semantics versions of the partitions that have a checkpoint row of a known one.
-func knownVersions(rows []*codecs.Progress) (versions []codecs.Rules) {
-	for _, row := range rows {
-		if row == nil {
-			continue
-		}
-		if version, known := processors.RulesOf(row.Settings); known {
-			versions = append(versions, version)
-		}
+// refusal returns an error if a change needs --accept-new-meaning, and the flag is not set.
+func (s *Service) refusal(change *config.Change) error {
+	if change == nil || change.Addition || change.Unused || s.o.AcceptNewMeaning {
+		return nil
 	}
-	return versions
+	description := strings.Join(config.DescribeChange(change), ". ")
+	if s.otherDeploymentNote != "" { // first, because accepting the change would damage the counts of that deployment
+		description = s.otherDeploymentNote + ". Otherwise, " + description
+	}
+	return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
 }
 
-// checkChange refuses a change that needs --accept-new-meaning without it. If the change cannot be made by a
+// checkChange returns the refusal of a change, if there is one. If the change cannot be made by a
 // rolling restart, it returns an error that is retried until the other processors have left the group.
-func (s *Service) checkChange(cluster *brokers.Cluster, change *processors.SettingsChange) error {
-	description := strings.Join(config.DescribeChange(change), ". ")
-	if !change.Addition && !s.o.AcceptNewMeaning {
-		if s.otherDeploymentNote != "" { // first, because accepting the change would damage the counts of that deployment
-			description = s.otherDeploymentNote + ". Otherwise, " + description
-		}
-		return exit.With(exit.Usage, fmt.Errorf("%s. To keep the table as it is, start with its settings", description))
+func (s *Service) checkChange(cluster *brokers.Cluster, change *config.Change) error {
+	if err := s.refusal(change); err != nil {
+		return err
 	}
+	description := strings.Join(config.DescribeChange(change), ". ")
 	if change.Stop != "" && s.o.Has(config.RoleProcessors) {
 		others, err := kafka.Members(cluster.Admin, s.topics.DeliveryGroup)
 		if err != nil {

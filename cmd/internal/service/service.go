@@ -28,7 +28,6 @@ import (
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/signin"
 	"deliverystat/processors"
-	"deliverystat/processors/access"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -61,6 +60,9 @@ type Service struct {
 	signIn *signin.Verifier   // nil without --api-jwt-issuer
 
 	sourceDecoders map[string]*codecs.Decoder // by topic, in the semantics version of table; set by checkSemantics
+
+	// unusedTable says that a change was accepted only because the table had never counted; set by checkSemantics.
+	unusedTable bool
 
 	createTopics        string // Options.CreateTopics for this cluster; set by prepare
 	otherDeploymentNote string // says whose topics these are, if that seems to be another deployment; set by prepare
@@ -146,7 +148,7 @@ func (s *Service) readers() (err error) {
 	s.history = &history.History{}
 	dimensionLabels, deliveryURL := s.o.Display()
 	options := api.Options{
-		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL,
+		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL, TimeZone: s.o.TimeZone,
 		Counts: s.views.Counts, Freshness: s.views.Freshness, History: s.history,
 		Sources: s.views.Sources, Refresh: s.views.Refresh, Warnings: s.warningsOf, Interrupted: s.interruptedOf, CountsOnly: !s.o.Has(config.RoleAPI),
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
@@ -235,7 +237,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
-		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning,
+		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning || s.unusedTable,
 		AuditEvery: s.o.AuditInterval, SourcesHash: s.sourcesHash, SourceDecoders: s.sourceDecoders, Endings: s.noEndings == nil, Rollout: s.rollout,
 	})
 	if err != nil {
@@ -407,17 +409,10 @@ type Options struct {
 	Client       kafka.ClientConfig
 	Effective    map[string]string // the effective settings, for the log and /config
 	CreateTopics string            // the command line that makes the topics
+	PrintACLs    string            // the command line that prints the ACLs
 	OpenToAll    bool              // without tokens, allow writes by everybody
 	FromFile     bool              // the events are those of a file, whose end is no silence
 	Copy         Copy              // nil unless the only source is a copy
 	Build        Build
 	Logger       *slog.Logger
-}
-
-// Deployment returns the facts that determine which ACLs this replica needs.
-func (o *Options) Deployment() access.Deployment {
-	return access.Deployment{
-		Topics: o.Topics(), Sources: o.Names(), Notify: o.Notify,
-		Processors: o.Has(config.RoleProcessors), API: o.Has(config.RoleAPI), Counts: o.Has(config.RoleCounts),
-	}
 }

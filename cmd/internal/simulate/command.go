@@ -15,7 +15,6 @@ import (
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/terminal"
 	"deliverystat/processors/simulator"
-	"deliverystat/processors/topics"
 )
 
 // Command is deliverystat simulate.
@@ -74,9 +73,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	if err := cluster.Require(topic); exit.Code(err) == exit.Usage {
-		return fmt.Errorf("%w; create it with: %s", err, topics.OnBrokers(p.Parsed.CommandLine("topics create"), len(cluster.Client.Brokers())))
-	} else if err != nil {
+	if err := p.RequireCreated(cluster, topic); err != nil {
 		return err
 	}
 	simulated, err := simulator.New(c.options(time.Now()))

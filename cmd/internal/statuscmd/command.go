@@ -46,7 +46,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	}
 	in := &inspection{settings: c, topics: c.Topics(), cluster: cluster, parsed: p.Parsed, report: newReport()}
 	if err := in.run(ctx); err != nil {
-		return err
+		return cluster.ListMissingACLs(err, c.Deployment(), p.Parsed.PrintACLs())
 	}
 	if c.Output == "json" {
 		encoder := json.NewEncoder(p.Stdout)

@@ -20,6 +20,7 @@ import (
 	"deliverystat/internal/notify"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
 )
 
 // inspection fills a report. It adds causes before their effects, so the first problem is the one to begin with.
@@ -30,8 +31,9 @@ type inspection struct {
 	parsed   *config.Parsed
 	report   *report
 
-	missingTopics   []string
-	otherDeployment bool // the topics seem to belong to one
+	missingTopics    []string
+	otherDeployment  bool // the topics seem to belong to one
+	needsAllowUnsafe bool // the only broker makes the topics unsafe, and the flag is not set
 }
 
 func (in *inspection) run(ctx context.Context) error {
@@ -80,11 +82,17 @@ func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err erro
 	for _, f := range result.Failures {
 		switch {
 		case f.Missing:
+		case f.Weight == topics.Unsafe && f.Setting == "" && in.cluster.HasOneBroker():
+			in.needsAllowUnsafe = true
+			in.addProblem(topicMisconfigured, f.Text, in.parsed.NextCommand("status")+" --allow-unsafe")
 		case f.Setting != "":
 			in.addProblem(topicMisconfigured, f.Text, in.createTopics("--dry-run"))
 		default:
 			in.addProblem(topicMisconfigured, f.Text, in.parsed.NextCommand("topics check"))
 		}
+	}
+	if in.needsAllowUnsafe {
+		in.addNotes(config.OneBrokerAdvice)
 	}
 	if len(result.Change) > 0 { // a replica with these settings has the warning of that name, or refuses to start
 		in.addProblem(warnings.SettingsDiffer, result.Change[0], in.parsed.NextCommand("topics check"))

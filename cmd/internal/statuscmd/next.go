@@ -44,6 +44,9 @@ func (in *inspection) serve() string {
 	if in.otherDeployment {
 		return in.parsed.NextCommand("status") + " --topic-prefix=" + in.settings.Names()[0] + "."
 	}
+	if in.needsAllowUnsafe {
+		return in.parsed.NextCommand("serve") + " --allow-unsafe"
+	}
 	return in.parsed.NextCommand("serve")
 }
 

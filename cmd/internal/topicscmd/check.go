@@ -50,7 +50,7 @@ func (c *checkCommand) compareSettings(ctx context.Context, cluster *clusterTopi
 	if err != nil {
 		return err
 	}
-	change, err := settings.ChangeOf(rows, c.AcceptNewMeaning, false)
+	change, err := config.ChangeOf(settings, rows, c.AcceptNewMeaning)
 	if err != nil {
 		return err
 	}
@@ -129,6 +129,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	failures := len(r.Failures) + len(r.MissingSources)
 	missing := slices.ContainsFunc(r.Findings, func(f topics.Finding) bool { return f.Missing })
 	wrongSettings := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Setting != "" })
+	unsafe := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Weight == topics.Unsafe })
 	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
 	switch {
 	case failures == 0:
@@ -145,6 +146,8 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 		return fmt.Errorf("topic check failed with %s; create the missing topics with: %s", plural.Count(failures, "error"), create)
 	case wrongSettings:
 		return fmt.Errorf("topic check failed with %s; to print the commands that fix the settings, run: %s --dry-run", plural.Count(failures, "error"), create)
+	case unsafe && cluster.HasOneBroker():
+		return fmt.Errorf("topic check failed with %s; %s", plural.Count(failures, "error"), config.OneBrokerAdvice)
 	default:
 		return fmt.Errorf("topic check failed with %s", plural.Count(failures, "error"))
 	}

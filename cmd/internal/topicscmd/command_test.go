@@ -192,7 +192,8 @@ func TestServeNamesMissingTopicsAndTheCommandThatMakesThem(t *testing.T) {
 	require.Equal(t, []string{"deliverystat: topic check failed: topic orders does not exist; " +
 		"topic x-latest-delivery-table does not exist; topic x-status-tallies does not exist; " +
 		"topic x-count-per-status-table does not exist; topic x-delivery-events-dead-letter does not exist; topic x-delivery-summaries does not exist; " +
-		"create the missing topics with: deliverystat topics create --kafka-brokers=" + address + " --topic-prefix=x- --events-topic=orders --replication-factor=1"}, got.Lines())
+		"a single broker can lose data; to accept that for development and tests, add --allow-unsafe; " +
+		"create the missing topics with: deliverystat topics create --kafka-brokers=" + address + " --topic-prefix=x- --events-topic=orders --replication-factor=1 --allow-unsafe"}, got.Lines())
 }
 
 // Whatever settings a cluster asks for, the line that is printed has them.
@@ -239,14 +240,15 @@ func TestServeRejectsUnsafeTopics(t *testing.T) {
 
 	require.Equal(t, 2, got.Code)
 	require.Len(t, got.Lines(), 1)
-	require.True(t, strings.HasSuffix(got.Lines()[0], "(--allow-unsafe accepts unsafe settings, for development and tests)"), got.Stderr)
+	require.True(t, strings.HasSuffix(got.Lines()[0], "for development and tests, add --allow-unsafe"), got.Stderr)
 }
 
 func TestMoreReplicasThanBrokers(t *testing.T) {
 	got := clitest.Invoke(t, "topics", "create", "--kafka-brokers="+clitest.StartBroker(t))
 
 	require.Equal(t, 2, got.Code)
-	require.Equal(t, []string{"deliverystat: creating topic delivery-events with --replication-factor=3: not enough brokers; set --replication-factor to at most the number of brokers"}, got.Lines())
+	require.Equal(t, []string{"deliverystat: creating topic delivery-events with --replication-factor=3: not enough brokers; set --replication-factor to at most the number of brokers; " +
+		"for a single broker, add --replication-factor=1 --allow-unsafe, and give serve --allow-unsafe too"}, got.Lines())
 }
 
 func TestACompactedSourceIsNoted(t *testing.T) {

@@ -3,6 +3,7 @@ package verify
 import (
 	"context"
 	"net/url"
+	"slices"
 	"time"
 
 	"deliverystat/api"
@@ -11,7 +12,9 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/plural"
 	"deliverystat/processors/audit"
 )
 
@@ -88,7 +91,32 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 			report.Notes = append(report.Notes, warningscmd.Line(&w))
 		}
 	}
-	return Conclude(p.Stdout, report, losses)
+	var whyEmpty string
+	if report.Deliveries.Live+report.Deliveries.Closed == 0 {
+		facts, err := warningscmd.RecordedFacts(ctx, cluster, c.Topics(), c.Zone())
+		if err != nil {
+			return err
+		}
+		whyEmpty = explainEmpty(facts.Counts, p.Parsed)
+	}
+	return Conclude(p.Stdout, report, losses, whyEmpty)
+}
+
+// explainEmpty returns why counts have no delivery although the topics have records, and what to run. It returns "" if
+// the counts show no such reason.
+func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) string {
+	var rejected int64
+	for _, r := range counts.Rejected {
+		rejected += r.Count
+	}
+	switch {
+	case rejected > 0:
+		return "deliverystat has rejected " + plural.Count(int(rejected), "event") +
+			"; for the reasons, run: " + parsed.NextCommand("dead-letters list")
+	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):
+		return "the profile ignores all records; for the repair, run: " + parsed.NextCommand("warnings list")
+	}
+	return ""
 }
 
 // openAudit connects, and returns the audit of a deployment whose tables exist and match its input.

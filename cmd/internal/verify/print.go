@@ -147,8 +147,9 @@ func printEnding(b *bytes.Buffer, label string, lifecycle *codecs.Lifecycle, e *
 
 // Conclude prints a report, and returns an error if the verification has failed. losses are the
 // warnings about skipped or lost records. They fail it too, but do not prove that an event is missing:
-// the records may have been duplicates, or have been republished after all.
-func Conclude(w io.Writer, r *audit.Report, losses []string) (failure error) {
+// the records may have been duplicates, or have been republished after all. whyEmpty, unless it is "", replaces
+// the verdict that empty counts have no difference.
+func Conclude(w io.Writer, r *audit.Report, losses []string, whyEmpty string) (failure error) {
 	var b bytes.Buffer // writing to it does not fail
 	for _, note := range r.Notes {
 		fmt.Fprintln(&b, "note:", note)
@@ -167,6 +168,8 @@ func Conclude(w io.Writer, r *audit.Report, losses []string) (failure error) {
 		failure = fmt.Errorf("counts differ in %d places from the %s at position %s", len(r.Findings), r.Recounted, r.Position)
 	case len(r.Faults) > 0:
 		failure = fmt.Errorf("events are missing from the table at position %s, or a source does not exist: see docs/reference/verify.md#all-counts", r.Position)
+	case whyEmpty != "":
+		fmt.Fprintf(&b, "no delivery is counted at position %s: %s\n", r.Position, whyEmpty)
 	default:
 		fmt.Fprintf(&b, "no difference: %d live and %d closed deliveries, counted from the %s at position %s",
 			r.Deliveries.Live, r.Deliveries.Closed, r.Recounted, r.Position)
@@ -174,10 +177,10 @@ func Conclude(w io.Writer, r *audit.Report, losses []string) (failure error) {
 			b.WriteString(", except as noted above")
 		}
 		b.WriteByte('\n')
-		if len(losses) > 0 {
-			failure = fmt.Errorf("no event that was compared is missing from the table at position %s, "+
-				"but a warning about skipped or lost records is active: follow its advice to end it", r.Position)
-		}
+	}
+	if failure == nil && len(losses) > 0 {
+		failure = fmt.Errorf("no event that was compared is missing from the table at position %s, "+
+			"but a warning about skipped or lost records is active: follow its advice to end it", r.Position)
 	}
 	if _, err := b.WriteTo(w); err != nil {
 		return fmt.Errorf("printing the report: %w", err)
