@@ -141,7 +141,10 @@ func TestCountOfOneStatus(t *testing.T) {
 		require.Equal(t, name, object["status"])
 		require.Equal(t, "0:1042,1:998,2:17", object["as_of"].(map[string]any)["position"])
 	}
-	for _, path := range []string{"created", "IN_TRANSIT", "NOPE", "CREATED%2F", "streams"} {
+	for typed, name := range map[string]string{"created": "CREATED", "IN_TRANSIT": "DELIVERING"} {
+		require.Equal(t, get(t, a, "/v1/counts/"+name).object(t), get(t, a, "/v1/counts/"+typed).object(t))
+	}
+	for _, path := range []string{"NOPE", "CREATED%2F", "streams"} {
 		requireProblem(t, get(t, a, "/v1/counts/"+path), "unknown-status")
 	}
 }

@@ -507,7 +507,31 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return [line(5, 10, 0), line(100, 101), line(0, 0), line(7)];`, `["0.0,12.0 50.0,1.0 100.0,23.0","0.0,1.2 100.0,1.0","0.0,23.0 100.0,23.0",""]`},
 		"what was before the page was opened": {`const {Series} = await import("/board/series.js"); const s = new Series(60_000, 600_000);
 			s.add(300_000, 5); s.precede([60_000, 120_000, 300_500, 360_000].map((at) => ({at, value: at / 60_000}))); return s.samples.map((x) => x.value);`, `[1,2,5]`},
-		"records consumed": {`const {consumed} = await import("/board/series.js"); return [consumed("0:5,1:7"), consumed("")];`, `[12,0]`},
+		"the rate of events leaves out a backlog, a restarted counter and an older release": {
+			`const {Rate} = await import("/board/rate.js"); const r = new Rate();
+			const take = (s, events_read, stale) => { r.take(1000 * s, {events_read, stale}); return r.perMinute; };
+			return [take(0, 10, true), take(10, 9000), take(40, 9060), take(100, 9075), take(110, 3), take(120), take(130)];`,
+			`[null,null,120,15,null,null,null]`,
+		},
+		"the rate of events in the history": {
+			`const {rateBetween} = await import("/board/rate.js");
+			const points = [undefined, 100, 340, 5].map((events_read, i) => ({at: new Date(i * 120e3).toJSON(), events_read}));
+			return points.map((p, i) => rateBetween(points[i - 1], p));`,
+			`[null,null,120,null]`,
+		},
+		"a day begins in its zone, also if midnight is skipped or repeated": {
+			`const {Zone} = await import("/board/zone.js");
+			const start = (name, at, days) => new Date(new Zone(name).midnight(Date.parse(at), days)).toJSON().slice(5, 16);
+			return [start("Asia/Kathmandu", "2024-01-01T18:15Z"), start("Europe/Berlin", "2024-04-01T10:00Z", 1),
+				start("America/Santiago", "2024-09-08T15:00Z"), start("America/Havana", "2024-11-03T15:00Z")];`,
+			`["01-01T18:15","03-30T23:00","09-08T04:00","11-03T04:00"]`,
+		},
+		"a zone that the browser lacks": {
+			`const {Zone} = await import("/board/zone.js"); const zone = new Zone("Asia/Newer");
+			return [zone.midnight(1e12) === new Zone().midnight(1e12),
+				zone.label(1e12) === Intl.DateTimeFormat().resolvedOptions().timeZone];`,
+			`[true,true]`,
+		},
 		"what is current": {
 			`const {judge} = await import("/board/freshness.js");
 			const seen = (staleness_seconds, stale = false) => ({at: 1000, asOf: {staleness_seconds, stale}});
