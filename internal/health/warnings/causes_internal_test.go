@@ -171,7 +171,7 @@ func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
 	}
 }
 
-// The exceptions are those of docs/reference/notifications.md, and the warnings about one request.
+// The exceptions are those of docs/reference/notifications.md, the warnings about one request, and the limit of the demo.
 func TestEveryOtherCauseMayConcernAnyRow(t *testing.T) {
 	exceptions := []string{
 		"source_silent", "source_gap", "closed_inexact", "too_many_values", "unknown_value", "values_left_out",
@@ -180,7 +180,8 @@ func TestEveryOtherCauseMayConcernAnyRow(t *testing.T) {
 	for _, c := range causes {
 		all := []codecs.Warning{harmless, {Type: c.Type, Reason: string(c.Reason), Count: 5000, Share: 1}, harmless}
 
-		require.Equal(t, !slices.Contains(exceptions, c.Type), AffectRows(all), nameOf(c.Type, c.Reason))
+		isException := slices.Contains(exceptions, c.Type) || c.Reason == "demo_limit"
+		require.Equal(t, !isException, AffectRows(all), nameOf(c.Type, c.Reason))
 	}
 }
 
@@ -189,7 +190,7 @@ func TestWhichExportsDisproveEachCause(t *testing.T) {
 	for _, c := range causes {
 		want := comparison.CoversLittle
 		switch {
-		case c.Reason == "endings_missing", c.Reason == "source_removed":
+		case c.Reason == "endings_missing", c.Reason == "source_removed", c.Reason == "demo_limit":
 		case c.Type == "events_lost", c.Type == "events_skipped":
 			want = comparison.CoversCounts
 		case c.Reason == "deliveries_in_doubt":
