@@ -31,6 +31,23 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - id: go
+        run: |
+          {
+            echo "version=$(go env GOVERSION)"
+            echo "build=$(go env GOCACHE)"
+            echo "modules=$(go env GOMODCACHE)"
+            echo "week=$(date -u +%G-%V)"
+          } >>"$GITHUB_OUTPUT"
+      # A cache is never updated, so the key changes weekly, and with the dependencies and the pinned tools.
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: |
+            ${{ steps.go.outputs.build }}
+            ${{ steps.go.outputs.modules }}
+          key: build-${{ steps.go.outputs.version }}-${{ steps.go.outputs.week }}-${{ hashFiles('go.sum', 'Makefile') }}
+          restore-keys: build-${{ steps.go.outputs.version }}-
+      - run: go clean -testcache # builds are reused, but every test runs
       - run: .ci/run
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()

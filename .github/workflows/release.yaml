@@ -14,7 +14,26 @@ jobs:
   checks:
     uses: ./.github/workflows/ci.yaml
 
+  targets:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      list: ${{ steps.list.outputs.list }}
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - id: list
+        run: |
+          targets=$(make list-before-release)
+          echo "list=$(jq --raw-input --compact-output 'split(" ")' <<<"$targets")" >>"$GITHUB_OUTPUT"
+
   before-release:
+    needs: targets
+    strategy:
+      fail-fast: false # a failed target can then be repeated alone
+      matrix:
+        target: ${{ fromJSON(needs.targets.outputs.list) }}
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26.8-bookworm
@@ -25,7 +44,7 @@ jobs:
         - /usr/share/miniconda:/usr/share/miniconda
         - /tmp # containerd cannot mount its overlays on the container's own
       options: --privileged --cgroupns=host # the Kubernetes test creates namespaces and control groups
-    timeout-minutes: 300
+    timeout-minutes: 120
     env:
       AWS_EC2_METADATA_DISABLED: "true"
     steps:
@@ -35,17 +54,20 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install release
-      - run: make before-release
+      - run: .ci/before-release "$TARGET"
+        env:
+          TARGET: ${{ matrix.target }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
-          name: before-release-logs
+          name: before-release-logs-${{ matrix.target }}
           path: e2e/.cache/failed
           include-hidden-files: true
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: always()
         with:
-          name: before-release-board
+          name: before-release-board-${{ matrix.target }}
+          if-no-files-found: ignore
           path: e2e/.cache/board
           include-hidden-files: true
 
