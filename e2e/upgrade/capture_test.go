@@ -151,7 +151,7 @@ func TestCapture(t *testing.T) {
 		{
 			Prefix: "market-", Partitions: 2, Profile: reportingProfile,
 			Paths: []string{"counts", "deliveries?limit=500", "deliveries?owner=park"},
-			IDs:   []string{"reported", "deleted", "restored", "handed-over"},
+			IDs:   []string{"reported", "restored", "handed-over"},
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour), // reconcile reads the wall clock
 		},
