@@ -171,7 +171,7 @@ func TestHoursOfScansMakeNoLiveStatusTerminal(t *testing.T) {
 	live, _ := statusesOf(p)
 	require.Equal(t, w.Live, live)
 	require.True(t, p.TooShort)
-	require.Contains(t, p.YAML, "? Does AT_DEPOT end a delivery?")
+	require.Contains(t, p.YAML, "? Does CARD_LEFT end a delivery?")
 }
 
 func TestStuckDeliveriesDoNotRaiseTheThresholds(t *testing.T) {

@@ -296,7 +296,7 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 			continue
 		}
 		// The elements of a list such as parcels may be delivery IDs.
-		if named == 0 && listsDeliveries(f) {
+		if named == 0 && strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name) {
 			named = 1
 		}
 		score := named + depth(f) + 0.5*s.share(f) - 0.5
@@ -316,21 +316,18 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 	return all
 }
 
-func listsDeliveries(f *field) bool {
-	return strings.HasSuffix(f.path, ".-1") && vocabulary().thing.MatchString(f.name)
-}
-
 // reference matches names that suggest an ID, but not of what.
 var reference = regexp.MustCompile(`_(ref|reference|barcode|uuid|guid|pk)_$`)
 
 // isNamedLikeID reports whether the name of f, alone or with that of its parent, suggests an ID.
 func isNamedLikeID(f *field) bool {
 	hints := vocabulary().delivery
-	return f.score(hints) > 0 || best(hints, f.words()) > 0 || reference.MatchString(f.name) || listsDeliveries(f)
+	listsDeliveries := f.inList && vocabulary().thing.MatchString(f.name)
+	return f.score(hints) > 0 || best(hints, f.words()) > 0 || reference.MatchString(f.name) || listsDeliveries
 }
 
 // fraction matches 3.49, "3,49 €" and "$1,203.49". It does not match 900.0, which is how a data frame exports an ID.
-var fraction = regexp.MustCompile(`^[-+\p{Sc}\p{Zs}]*\d*([.,]\d{3})*[.,]\d*[1-9]\d*[\p{Sc}\p{Zs}]*$`)
+var fraction = regexp.MustCompile(`^[-+\p{Sc}\p{Zs}]*\d*([.,]\d{3})*[.,]\d*[1-9]\d*([eE][-+]?\d+)?[\p{Sc}\p{Zs}]*$`)
 
 // isFractional reports whether f holds quantities such as prices, which stay the same within a delivery as an ID does.
 // A text such as "1001.2" under the name of an ID is the second shipment of an order instead.

@@ -130,7 +130,7 @@ func TestCutDeliveriesStillOrderTheStatuses(t *testing.T) {
 }
 
 func TestAPriceIsNoID(t *testing.T) {
-	for _, price := range []string{`%d.49`, `"%d.49"`, `"%d,50 €"`, `"$1,1%d.05"`} {
+	for _, price := range []string{`%d.49`, `"%d.49"`, `"1.%d9E+01"`, `"%d,50 €"`, `"$1,1%d.05"`} {
 		var file recordList
 		for line := range 24 { // one row for each article of an order
 			file.Add(&samples.Record{Value: fmt.Appendf(nil, `{"order_id":%d,"status":%q,"at":1773478800,"price":`+price+"}",
