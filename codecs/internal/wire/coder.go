@@ -88,7 +88,8 @@ func (c *Coder) Versioned() {
 	}
 }
 
-// scalar reads or writes a field with one value.
+// scalar reads or writes a field with one value. It moves v to the heap of a caller in another package. So Int and
+// Time, which are called with local variables for each field of a correction, do not use it.
 func scalar[T any](c *Coder, number protowire.Number, v *T, read func(*Reader) T, write func([]byte, protowire.Number, T) []byte) {
 	if reading, here := c.reads(number); here {
 		*v = read(c.in)
@@ -99,7 +100,11 @@ func scalar[T any](c *Coder, number protowire.Number, v *T, read func(*Reader) T
 
 // Int reads or writes a sint64.
 func (c *Coder) Int(number protowire.Number, v *int64) {
-	scalar(c, number, v, (*Reader).Int, AppendInt)
+	if reading, here := c.reads(number); here {
+		*v = c.in.Int()
+	} else if !reading {
+		c.out = AppendInt(c.out, number, *v)
+	}
 }
 
 // Ints reads or writes a packed repeated sint64 of a fixed length, without its trailing zeros. Further elements are skipped.
@@ -163,7 +168,11 @@ func (c *Coder) Bool(number protowire.Number, v *bool) {
 
 // Time reads or writes an optional sfixed64, which is NoTime if absent.
 func (c *Coder) Time(number protowire.Number, v *int64) {
-	scalar(c, number, v, (*Reader).Time, AppendOptionalTime)
+	if reading, here := c.reads(number); here {
+		*v = c.in.Time()
+	} else if !reading {
+		c.out = AppendOptionalTime(c.out, number, *v)
+	}
 }
 
 // Hash reads or writes a fixed64.
