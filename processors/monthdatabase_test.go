@@ -1,6 +1,10 @@
 package processors_test
 
-import "time"
+import (
+	"time"
+
+	"deliverystat/processors/processorstest/companytest"
+)
 
 // The database is the oracle of the month. It has the true times of all events, and applies the rules as the manual states
 // them. It must use no code of the product.
@@ -16,12 +20,7 @@ const (
 type trueDelivery struct {
 	id, source, service string
 	promise             time.Time // zero if it has none
-	steps               []trueStep
-}
-
-type trueStep struct {
-	status string
-	at     time.Time
+	steps               companytest.Journey
 }
 
 // trueCondition holds from one time to another. Only stuck has a status.
@@ -30,17 +29,7 @@ type trueCondition struct {
 	from, to     time.Time
 }
 
-func (d *trueDelivery) closedAt() time.Time { return d.steps[len(d.steps)-1].at }
-
-// stepAt returns the latest step at a time, or false if the delivery did not exist yet.
-func (d *trueDelivery) stepAt(at time.Time) (latest trueStep, exists bool) {
-	for _, step := range d.steps {
-		if !step.at.After(at) {
-			latest, exists = step, true
-		}
-	}
-	return latest, exists
-}
+func (d *trueDelivery) closedAt() time.Time { return d.steps[len(d.steps)-1].At }
 
 func (d *trueDelivery) conditions() (all []trueCondition) {
 	add := func(c trueCondition) {
@@ -49,7 +38,7 @@ func (d *trueDelivery) conditions() (all []trueCondition) {
 		}
 	}
 	for i, step := range d.steps[:len(d.steps)-1] {
-		add(trueCondition{"stuck", step.status, d.stuckFrom(step.at), d.steps[i+1].at})
+		add(trueCondition{"stuck", step.Status, d.stuckFrom(step.At), d.steps[i+1].At})
 	}
 	if d.promise.IsZero() {
 		return all

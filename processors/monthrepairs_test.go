@@ -103,9 +103,9 @@ func settlementOf(row *codecs.Progress) *codecs.Report {
 // reconcile publishes a correction for each delivery of a source that is live in the table or the database, and differs.
 func (p *monthDeployment) reconcile(name string, database []*trueDelivery) {
 	for _, d := range database {
-		step, exists := d.stepAt(p.now)
+		step, exists := d.steps.At(p.now)
 		row, live := p.table.live[d.id]
-		agrees := live && row.Status == status(step.status) || !live && step.status == "DELIVERED"
+		agrees := live && row.Status == status(step.Status) || !live && step.Status == "DELIVERED"
 		if d.source != name || !exists || agrees {
 			continue
 		}

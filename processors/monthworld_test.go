@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"deliverystat/processors/processorstest/companytest"
 )
 
 // The sources of the month.
@@ -100,9 +102,8 @@ func newMonthWorld(seed uint64) *monthWorld {
 	return w
 }
 
-// between returns whole seconds, so that the times survive every encoding.
 func (w *monthWorld) between(least, most time.Duration) time.Duration {
-	return (least + time.Duration(w.Int64N(int64(most-least)))).Truncate(time.Second)
+	return companytest.Between(w.Rand, least, most)
 }
 
 func (w *monthWorld) planIncidents() {
@@ -150,7 +151,7 @@ func (w *monthWorld) newDelivery(source string, at time.Time) *trueDelivery {
 		d.service, d.promise = "food", at.Add(w.between(55*time.Minute, 70*time.Minute))
 	}
 	for _, status := range []string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERED"} {
-		d.steps = append(d.steps, trueStep{status, at})
+		d.steps = append(d.steps, companytest.Step{Status: status, At: at})
 		at = w.nextStep(at)
 	}
 	return d
@@ -182,7 +183,7 @@ func (w *monthWorld) nextStep(at time.Time) time.Time {
 }
 
 // send adds the records of a step. Some phones are late, and some send an event twice.
-func (w *monthWorld) send(d *trueDelivery, step trueStep) {
+func (w *monthWorld) send(d *trueDelivery, step companytest.Step) {
 	delays := []time.Duration{time.Second}
 	if w.IntN(20) == 0 {
 		delays[0] = w.between(time.Second, monthDelay)
@@ -191,7 +192,7 @@ func (w *monthWorld) send(d *trueDelivery, step trueStep) {
 		delays = append(delays, delays[0]+w.between(0, monthDelay))
 	}
 	for _, delay := range delays {
-		sent := step.at.Add(delay)
+		sent := step.At.Add(delay)
 		statusField := "status"
 		if d.source == ownSource && sent.After(w.renamedAt) {
 			statusField = "state"
@@ -234,8 +235,8 @@ func (w *monthWorld) arrival(source string, sent time.Time) (time.Time, bool) {
 }
 
 // fields returns the event of a step.
-func (d *trueDelivery) fields(statusField string, step trueStep) map[string]any {
-	fields := map[string]any{"delivery_id": d.id, statusField: step.status, "occurred_at": step.at, "service": d.service}
+func (d *trueDelivery) fields(statusField string, step companytest.Step) map[string]any {
+	fields := map[string]any{"delivery_id": d.id, statusField: step.Status, "occurred_at": step.At, "service": d.service}
 	if !d.promise.IsZero() {
 		fields["promised_by"] = d.promise
 	}
