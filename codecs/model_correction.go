@@ -117,6 +117,12 @@ func (e *CorrectedEvent) isAt(l *Lifecycle, status Status, at int64) bool {
 	return own == status && e.OccurredAt == at
 }
 
+// isRepeatOrEstimate reports whether e is one of the corrections of reconcile that yield to real events.
+func (e *CorrectedEvent) isRepeatOrEstimate() bool {
+	lacksClosingTime := e.Terminal && (e.ClosedAt.IsZero() || e.Estimated)
+	return !e.LastEventAt.IsZero() || (e.Kind == CorrectionReconcile && lacksClosingTime)
+}
+
 func (e *CorrectedEvent) rank() int64 {
 	if !e.Sequenced {
 		return math.MinInt64

@@ -70,10 +70,13 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 			}
 			return StatusStart{a.Status, a.OccurredAt}.compare(StatusStart{b.Status, b.OccurredAt})
 		})
-		opened, shown := row.OpenedAt(), row.Corrections.All()
-		yielded := slices.DeleteFunc(h.Corrections.All(), func(c CorrectedEvent) bool { return c.DeletedRow != "" || slices.Contains(shown, c) })
+		shown := row.Corrections.All()
+		yielded := slices.DeleteFunc(h.Corrections.All(), func(c CorrectedEvent) bool {
+			return !c.isRepeatOrEstimate() || slices.Contains(shown, c)
+		})
 		for _, e := range h.Events {
-			if e.OccurredAt >= opened && !slices.ContainsFunc(yielded, func(c CorrectedEvent) bool { return c.isAt(l, e.Status, e.OccurredAt) }) {
+			yields := slices.ContainsFunc(yielded, func(c CorrectedEvent) bool { return c.isAt(l, e.Status, e.OccurredAt) })
+			if row.includes(&e) && !yields {
 				events = append(events, StatusStart{e.Status, e.OccurredAt})
 			}
 		}
@@ -90,6 +93,14 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 		return e.Since > current.Since || slices.ContainsFunc(corrections, func(c CorrectedEvent) bool { return c.Terminal && c.isAt(l, e.Status, e.Since) })
 	})
 	return append(slices.CompactFunc(events, func(a, b StatusStart) bool { return a.Status == b.Status }), current)
+}
+
+// includes reports whether an event of the history belongs to the current delivery. The opening time cannot tell: with a
+// terminal skew, an event of an earlier delivery can have a later event time.
+func (r *Row) includes(e *OrderKey) bool {
+	return slices.ContainsFunc(r.Timeline, func(t StatusTimes) bool {
+		return t.Status == e.Status && t.First <= e.OccurredAt
+	})
 }
 
 // StatusSince returns when the current status began: its earliest event time

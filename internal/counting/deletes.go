@@ -115,24 +115,83 @@ func (h *history) dropUndatedDeletes(e *codecs.Event) {
 	})
 }
 
-// noteUnmarked records the time of e if e can end a soft delete. An event that shows the database row without its
-// mark can do that. So can a correction, because an operator has compared the delivery with the database.
-func (h *history) noteUnmarked(e *codecs.Event) {
-	byOperator := e.Correction.Recorded() && !e.Correction.FromStream()
-	if e.Unmarked || byOperator && slices.ContainsFunc(h.corrections, isMarked) {
-		h.unmarked = max(h.unmarked, e.OccurredAt)
+// hasMoved reports whether the database has inserted the row again in the transaction of the delete c, as it does to
+// move a row to another partition of its table. events are sorted.
+//
+// Example: a delete at 10:30 yields to PICKED_UP at 10:30 with a higher sequence.
+//
+// A simple row keeps only the sequence of its latest event, so the insert may have lost its sequence before the delete
+// arrives. Therefore any event at the time of the delete is enough if a later change in the log continues the delivery.
+func (h *history) hasMoved(c *codecs.CorrectedEvent, events []codecs.OrderKey) bool {
+	key := h.keyOf(c)
+	tied := false
+	for _, e := range events {
+		if h.placedAt(&e) != h.placedAt(&key) {
+			continue
+		}
+		if h.compareUnskewed(e, key) > 0 {
+			return true
+		}
+		tied = tied || h.correctionOf(&e) == nil
 	}
+	if !tied || c.Marked() || !c.Sequenced {
+		return false
+	}
+	next := slices.IndexFunc(events, func(e codecs.OrderKey) bool {
+		return e.OccurredAt > c.OccurredAt && e.Sequence > c.Sequence && h.correctionOf(&e) == nil
+	})
+	if next < 0 {
+		return false
+	}
+	reuse := ReuseRule{h.settings.Lifecycle, h.settings.Lateness}
+	return !c.Terminal || !reuse.StartsDelivery(key.Status, c.OccurredAt, events[next].Status, events[next].OccurredAt)
 }
 
-func isMarked(c codecs.CorrectedEvent) bool { return c.Marked() }
-
-// staysRemoved reports whether the events after the delete c have no effect. That is so if c is a soft delete, and
-// no later event shows the database row without its mark.
+// restoredAt returns the time before which all soft deletes have ended. Until a soft delete ends, the events after it
+// have no effect. These events end it:
+//
+//   - An event that shows the database row without its mark. reconcile restores a delivery with such an event.
+//   - A correction that sets a status after the soft delete, such as a closing by hand. A removal or a keep-alive
+//     sets none.
 //
 // Example: a row is marked at 10:30. PICKED_UP at 10:40 from a topic that lacks the mark's column leaves the
 // delivery removed. The same event restores the delivery if it shows that the mark is gone.
-func (h *history) staysRemoved(c *codecs.CorrectedEvent) bool {
-	return c.Marked() && h.unmarked <= c.OccurredAt
+func (h *history) restoredAt() int64 {
+	at := h.unmarked
+	for i := range h.corrections {
+		if c := &h.corrections[i]; c.Marked() {
+			at = max(at, h.restoredByRepeatAt(c))
+		}
+	}
+	return at
+}
+
+// statusSetAt returns the time at which the delivery got its status according to an operator or an export, or 0 if c
+// states no such time.
+func statusSetAt(c *codecs.CorrectedEvent) int64 {
+	switch {
+	case !c.Recorded() || c.Kind == codecs.CorrectionRemove:
+		return 0
+	case !isRepeat(&c.Correction):
+		return c.OccurredAt
+	case !c.Since.IsZero():
+		return c.Since.UnixNano()
+	}
+	return 0
+}
+
+// restoredByRepeatAt returns the time of the first repeat that reconcile has derived from the soft delete itself, or 0.
+// Up to release 0.6.0, reconcile restored a delivery with such a repeat, and did not say that the mark was gone. The
+// repeat names the soft delete as the last event: by its time, and by its sequence if another event has that time too.
+func (h *history) restoredByRepeatAt(mark *codecs.CorrectedEvent) int64 {
+	sharesTime := slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return e.OccurredAt == mark.OccurredAt })
+	for _, c := range h.corrections {
+		namesTime := isRepeat(&c.Correction) && c.LastEventAt.UnixNano() == mark.OccurredAt
+		if namesTime && (!sharesTime || c.Sequence >= mark.Sequence) {
+			return c.OccurredAt
+		}
+	}
+	return 0
 }
 
 // withUnmarked returns merged, which is the simple row after e, with the time of the latest unmarked event.

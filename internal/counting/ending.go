@@ -119,7 +119,7 @@ func (h *EndingCodec) Load(value []byte, generation, reach int64) (valid bool, e
 	h.reset()
 	itsGeneration, encoded, err := codecs.ReadEnding(value)
 	if err == nil && itsGeneration == generation {
-		err = h.addStored(encoded)
+		err = h.addStored(encoded, "")
 	}
 	if err != nil {
 		return false, fmt.Errorf("decoding an ending: %w", err)
@@ -199,11 +199,8 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool {
 		return !slices.Contains(s.Dimensions, a.attribute)
 	})
-	// Whether a delete yields depends on the event just before it, and so does the place of a report.
-	hasDelete := slices.ContainsFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
-		return isDelete(&c.Correction)
-	})
-	keepsAll := hasDelete || len(h.reports) > 0
+	// Whether a correction or a delete yields depends on the events around it, and so does the place of a report.
+	keepsAll := len(h.corrections) > 0 || len(h.reports) > 0
 	kept := h.events[:0]
 	for i, e := range h.events {
 		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }

@@ -8,8 +8,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// Most rows are simple: their statuses follow each other, and at most one is terminal and comes last.
-// The first and last time of each status then describe the row, and transition.go merges an event in place.
+// Most rows are simple: they have no correction, their statuses follow each other, and at most one is terminal and
+// comes last. The first and last time of each status then describe the row, and transition.go merges an event in place.
 //
 // Any other row of semantics version 4 lists its events in codecs.Row.History, and is derived from that
 // list anew after each event. That is slower, but no order of arrival needs a rule of its own.
@@ -25,14 +25,14 @@ const maxHistory = 64
 // history collects what rows, endings and events say about one delivery ID.
 type history struct {
 	settings    *Settings
-	events      []codecs.OrderKey // after sort: by order time and rank, one for each time and status
+	events      []codecs.OrderKey // after sort: by order time and rank, one for each fact; see sameFact
 	attributes  []carried
 	rawStatuses []carried
 	corrections []codecs.CorrectedEvent
 	schedule    codecs.Schedule
 	reports     []report
 	placements  []placement          // derived from reports, by place
-	unmarked    int64                // as codecs.Row.UnmarkedAt
+	unmarked    int64                // as codecs.Row.UnmarkedAt, or a later statusSetAt
 	thinned     int64                // as codecs.Row.ThinnedUntil
 	partial     int64                // as codecs.Row.PartialUntil
 	times       []codecs.StatusStart // memory for addRow
@@ -49,7 +49,7 @@ type carried struct {
 // needsHistory reports whether row is not simple after e. For example, a row with DELIVERED at 10:00 stays simple
 // after PICKED_UP at 09:30. That row needs a history after PICKED_UP at 10:30, and after CANCELLED at any time.
 func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
-	if row.History != "" {
+	if row.History != "" || row.Corrections != "" {
 		return true
 	}
 	if sequenceContradictsRank(e, &row.Winner) {
@@ -153,20 +153,12 @@ func (h *history) reset() {
 	h.reports, h.placements, h.unmarked = h.reports[:0], h.placements[:0], 0
 }
 
-// addStored adds an encoded history.
-func (h *history) addStored(encoded string) error {
+// addStored adds an encoded history. shown are the corrections of its row. The history repeats them if it has others.
+func (h *history) addStored(encoded string, shown codecs.Corrections) error {
 	if err := h.settings.Lifecycle.ReadHistory(encoded, &h.stored); err != nil {
 		return err //nolint:wrapcheck // callers name the row or the ending
 	}
-	// A row recognizes the event of a correction by its hash, which the stored events lack.
-	for _, c := range h.stored.Corrections.All() {
-		h.addCorrections(c)
-		for i := range h.stored.Events {
-			if e := &h.stored.Events[i]; h.isEventOf(&c, e) {
-				e.Hash = c.Hash
-			}
-		}
-	}
+	h.identify(h.stored.Events, cmp.Or(h.stored.Corrections, shown))
 	h.events, h.schedule = append(h.events, h.stored.Events...), append(h.schedule, h.stored.Schedule...)
 	for _, r := range h.stored.Reports {
 		h.addReport(report{h.stored.Events[r.Event], r.At, r.In})
@@ -180,12 +172,14 @@ func (h *history) addStored(encoded string) error {
 
 func (h *history) addRow(row *codecs.Row) {
 	if row.History != "" {
-		_ = h.addStored(row.History) // validated when the row was read
+		_ = h.addStored(row.History, row.Corrections) // validated when the row was read
 	} else {
+		first := len(h.events)
 		h.times = row.EventTimes(h.times[:0])
 		for _, t := range h.times {
 			h.events = append(h.events, codecs.OrderKey{OccurredAt: t.Since, Status: t.Status})
 		}
+		h.identify(h.events[first:], row.Corrections) // up to release 0.6.0, a simple row could have corrections
 	}
 	h.schedule = append(h.schedule, row.Schedule...)
 	h.thinned, h.partial = max(h.thinned, row.ThinnedUntil), max(h.partial, row.PartialUntil)
@@ -201,17 +195,25 @@ func (h *history) addRow(row *codecs.Row) {
 			}
 		}
 	}
-	h.addCorrections(row.Corrections.All()...)
 }
 
 func (h *history) addEvent(e *codecs.Event) {
-	h.addCorrectionOf(e)
+	if isDelete(e.Correction) {
+		// Release 0.4.0 has merged deletes as real events. If e is the latest event again, no copy without the
+		// hash may remain, because that copy would stay a real event.
+		h.sort()
+	}
+	if isKept(e.Correction) {
+		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
+	}
 	key := KeyOf(e)
 	h.events = append(h.events, key)
 	if e.ReportedAt != 0 {
 		h.addReport(report{key, e.ReportedAt, e.ReportedIn})
 	}
-	h.noteUnmarked(e)
+	if e.Unmarked {
+		h.unmarked = max(h.unmarked, e.OccurredAt)
+	}
 	h.rawStatuses = append(h.rawStatuses, carried{value: e.RawStatus, by: key})
 	for a, value := range e.Attributes {
 		if value != "" {
@@ -228,14 +230,24 @@ func (h *history) removeEvents(chosen func(codecs.OrderKey) bool) {
 	h.events = slices.DeleteFunc(h.events, chosen)
 	h.attributes = slices.DeleteFunc(h.attributes, func(a carried) bool { return chosen(a.by) })
 	h.rawStatuses = slices.DeleteFunc(h.rawStatuses, func(a carried) bool { return chosen(a.by) })
-	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return chosen(e.Key()) })
+	h.schedule = slices.DeleteFunc(h.schedule, func(e codecs.Scheduled) bool { return chosen(h.eventOf(e)) })
 	h.reports = slices.DeleteFunc(h.reports, func(r report) bool { return chosen(r.event) })
 }
 
-// sort orders the events. Of several with one time and status, it keeps the latest.
+// sort orders the events. Of several that are the same fact, it keeps the latest.
 func (h *history) sort() {
 	slices.SortFunc(h.events, h.compare)
-	h.events = slices.CompactFunc(h.events, func(a, b codecs.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
+	if len(h.corrections) == 0 {
+		h.events = slices.CompactFunc(h.events, func(a, b codecs.OrderKey) bool { return sameTimeAndStatus(&a, &b) })
+		return
+	}
+	kept := h.events[:0]
+	for _, e := range h.events { // the report of a correction can place it between two copies of another fact
+		if !slices.ContainsFunc(kept, func(other codecs.OrderKey) bool { return h.sameFact(&other, &e) }) {
+			kept = append(kept, e)
+		}
+	}
+	h.events = kept
 }
 
 // compare orders by time alone, because the sequences of a reused ID begin again.
@@ -249,7 +261,7 @@ func (h *history) compare(a, b codecs.OrderKey) int {
 	if c := cmp.Compare(a.Status, b.Status); c != 0 {
 		return c
 	}
-	return h.settings.Compare(&b, &a)
+	return cmp.Or(h.compareRealLast(&b, &a), h.settings.Compare(&b, &a))
 }
 
 // current returns the index at which the current delivery of the ID starts in the sorted events. closing is the
@@ -309,7 +321,7 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
-	row.Corrections = codecs.CorrectionsOf(h.withoutOvertaken(shown, &row.Winner)).Latest().Since(row.OpenedAt())
+	row.Corrections = h.shownIn(row, shown)
 	row.Since = h.since(events, row)
 
 	h.keepCandidates()
@@ -432,7 +444,7 @@ func (h *history) appendTo(b []byte, corrections codecs.Corrections) []byte {
 	h.stored.Attributes = h.stored.Attributes[:0]
 	for i := range h.attributes {
 		a := &h.attributes[i]
-		if n := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return sameTimeAndStatus(&e, &a.by) }); n >= 0 {
+		if n := slices.IndexFunc(h.events, func(e codecs.OrderKey) bool { return h.sameFact(&e, &a.by) }); n >= 0 {
 			h.stored.Attributes = append(h.stored.Attributes, codecs.CarriedAttribute{Attribute: a.attribute, Event: n, Value: a.value})
 		}
 	}

@@ -26,6 +26,25 @@ func (s *Settings) legacyMerge(row *codecs.Row, e *codecs.Event, order Result, a
 	return Transition{order, merged}
 }
 
+// withCorrections returns merged, which is row after e, with the corrections of both.
+func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
+	var all codecs.Corrections
+	if row != nil {
+		all = row.Corrections
+	}
+	if e.Correction.Recorded() {
+		// These rows order corrections without sequences.
+		e = &codecs.Event{Status: e.Status, OccurredAt: e.OccurredAt, Hash: e.Hash, Correction: e.Correction}
+		all = all.With(s.Lifecycle, e)
+	}
+	if all == merged.Corrections {
+		return merged
+	}
+	buffer.row = *merged // which may be row itself
+	buffer.row.Corrections = all
+	return &buffer.row
+}
+
 // legacyRepeats returns the repeats of row after e: only those that Since can depend on,
 // of which the earliest is never dropped.
 func legacyRepeats(row *codecs.Row, e *codecs.Event, timeline []codecs.StatusTimes, buffer *MergeBuffer) []int64 {

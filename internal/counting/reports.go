@@ -33,10 +33,11 @@ type placement struct {
 }
 
 func (h *history) addReport(added report) {
+	added.event.Hash = 0 // a report belongs to no correction
 	i := slices.IndexFunc(h.reports, func(r report) bool { return sameTimeAndStatus(&r.event, &added.event) })
 	if i < 0 {
 		h.reports = append(h.reports, added)
-	} else if added.at > h.reports[i].at {
+	} else if cmp.Or(cmp.Compare(added.at, h.reports[i].at), cmp.Compare(added.in, h.reports[i].in)) > 0 {
 		h.reports[i] = added
 	}
 }
@@ -134,22 +135,6 @@ func (h *history) placementOf(e *codecs.OrderKey) (found *placement) {
 	return found
 }
 
-// withoutOvertaken removes the other corrections of the winner's status, if the winner is a correction that its report
-// has moved. A row keeps one correction of each status, and would choose that one by its event time. Only the winner
-// may displace a correction: one that is placed later can be without effect, as after a soft delete.
-//
-// Example: a row is deleted at 10:00 and inserted again. Then its ID changes, with the event time 09:30. The removal
-// of the former ID wins, so the row must keep the removal instead of the delete.
-func (h *history) withoutOvertaken(shown []codecs.CorrectedEvent, winner *codecs.OrderKey) []codecs.CorrectedEvent {
-	p := h.placementOf(winner)
-	if p == nil || p.correction == nil || p.time == winner.OccurredAt {
-		return shown
-	}
-	return slices.DeleteFunc(shown, func(c codecs.CorrectedEvent) bool {
-		return c.Status == p.correction.Status && c.Hash != p.correction.Hash
-	})
-}
-
 // placedAt returns the event time by which e is compared.
 func (h *history) placedAt(e *codecs.OrderKey) int64 {
 	if p := h.placementOf(e); p != nil {
@@ -187,6 +172,9 @@ func (h *history) comparePlaced(s *Settings, a, b codecs.OrderKey) int {
 	placedA, placedB := a, b
 	placedA.OccurredAt, placedB.OccurredAt = h.placedAt(&a), h.placedAt(&b)
 	order := s.compareOccurrence(&placedA, &placedB)
+	if sameStoredEvent(&placedA, &placedB) {
+		order = cmp.Or(h.compareRealLast(&a, &b), order)
+	}
 	if s.OrderBy != BySequence && s.OrderTime(placedA.OccurredAt, a.Status) == s.OrderTime(placedB.OccurredAt, b.Status) {
 		return cmp.Or(h.breakTie(&a, &b), order)
 	}

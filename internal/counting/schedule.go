@@ -81,11 +81,11 @@ func pruned(schedule codecs.Schedule) codecs.Schedule {
 // in h.
 func (h *history) splitSchedule(start int64) (current codecs.Schedule) {
 	slices.SortFunc(h.schedule, func(a, b codecs.Scheduled) int {
-		return cmp.Or(h.comparePlaced(h.settings, a.Key(), b.Key()), h.settings.compareScheduled(a, b))
+		return cmp.Or(h.comparePlaced(h.settings, h.eventOf(a), h.eventOf(b)), h.settings.compareScheduled(a, b))
 	})
 	earlier := h.schedule[:0]
 	for _, e := range h.schedule {
-		if h.orderTime(new(e.Key())) < start {
+		if h.orderTime(new(h.eventOf(e))) < start {
 			earlier = append(earlier, e)
 		} else {
 			current = append(current, e)

@@ -115,7 +115,7 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 		return s.legacyMerge(row, e, order, at, buffer)
 	}
 	var merged *codecs.Row
-	simple := e.ReportedAt == 0 && !s.mayYield(row, e)
+	simple := e.ReportedAt == 0 && !isKept(e.Correction)
 	if simple && row != nil {
 		simple = !s.needsHistory(row, e)
 	}
@@ -139,9 +139,11 @@ func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at 
 	return Transition{order, merged}
 }
 
-// duplicateMayAdd reports whether e can change a row although it equals the latest event. Its report may be new,
-// or release 0.4.0 may have merged the same delete as an ordinary event.
-func duplicateMayAdd(e *codecs.Event) bool { return isDelete(e.Correction) || e.ReportedAt != 0 }
+// duplicateMayAdd reports whether e can change a row although it equals the latest event. The hash covers neither its
+// report nor whether it is unmarked, and release 0.4.0 may have merged the same delete as an ordinary event.
+func duplicateMayAdd(e *codecs.Event) bool {
+	return isDelete(e.Correction) || e.ReportedAt != 0 || e.Unmarked
+}
 
 // keepAbandoned keeps the abandonment of row, which may be nil, unless merged has a later event. An older one
 // would otherwise revive the delivery if --abandon-after has been raised since.
@@ -183,27 +185,7 @@ func (s *Settings) mergeSimple(row *codecs.Row, e *codecs.Event, order Result, a
 	if e.PromisedBy != 0 || e.StartsAt != 0 || rowHasSchedule {
 		merged = s.withSchedule(row, merged, e, buffer)
 	}
-	return s.withCorrections(row, withUnmarked(row, merged, e, buffer), e, buffer)
-}
-
-// withCorrections returns merged, which is row after e, with the corrections of both.
-func (s *Settings) withCorrections(row, merged *codecs.Row, e *codecs.Event, buffer *MergeBuffer) *codecs.Row {
-	var all codecs.Corrections
-	if row != nil {
-		all = row.Corrections
-	}
-	if e.Correction.Recorded() {
-		if Legacy(s.Rules) { // their rows order corrections without sequences
-			e = &codecs.Event{Status: e.Status, OccurredAt: e.OccurredAt, Hash: e.Hash, Correction: e.Correction}
-		}
-		all = all.With(s.Lifecycle, e)
-	}
-	if all == merged.Corrections {
-		return merged
-	}
-	buffer.row = *merged // which may be row itself
-	buffer.row.Corrections = all
-	return &buffer.row
+	return withUnmarked(row, merged, e, buffer)
 }
 
 // firstRow returns the row of a delivery after its first event.

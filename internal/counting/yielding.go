@@ -20,14 +20,9 @@ import (
 //
 // The examples in this file have an allowed lateness of one hour.
 
-const (
-	// maxYielding is how many events that may yield a history keeps. Each move of a database row between the
-	// partitions of its table is a delete, and the limit is above the number of such moves.
-	maxYielding = 8
-	// estimateSlack allows for clocks that differ. An event that is stamped up to this long after an export may
-	// already be reflected in that export. A later event only repeats the closing, as a rating does.
-	estimateSlack = time.Hour
-)
+// estimateSlack allows for clocks that differ. An event that is stamped up to this long after an export may
+// already be reflected in that export. A later event only repeats the closing, as a rating does.
+const estimateSlack = time.Hour
 
 // isEstimatedClosing reports whether reconcile has published c without the true closing time.
 // The caller must check that the status of the event is terminal.
@@ -54,104 +49,10 @@ func (s *Settings) overtakes(c *codecs.CorrectedEvent, status codecs.Status, occ
 	return c.LastEventAt.UnixNano() < occurredAt && occurredAt <= c.OccurredAt
 }
 
-// mayYield reports whether e may yield to an event of row, or an event of row may yield to e.
-// The merge then needs a history. row may be nil.
-func (s *Settings) mayYield(row *codecs.Row, e *codecs.Event) bool {
-	switch {
-	case isDelete(e.Correction):
-		return true
-	case row == nil:
-		return false
-	case isRepeat(e.Correction):
-		return true
-	}
-	overtakesEvent := func(c codecs.CorrectedEvent) bool { return s.overtakes(&c, e.Status, e.OccurredAt) }
-	hasCorrections := row.Corrections != ""
-	if hasCorrections && slices.ContainsFunc(row.Corrections.All(), overtakesEvent) {
-		return true
-	}
-	if !s.Lifecycle.Terminal(e.Status) {
-		return false
-	}
-	rowIsClosed := s.Lifecycle.Terminal(row.Winner.Status)
-	if isEstimatedClosing(e.Correction) && (rowIsClosed || e.OccurredAt < MaxEventTime(row)) {
-		return true
-	}
-	return hasCorrections && rowIsClosed
-}
-
-// addCorrections adds the corrections that h does not have yet. A row and its history may both hold a delete, but
-// only the copy in the history is marked as a delete. So a marked copy replaces the known one.
-func (h *history) addCorrections(all ...codecs.CorrectedEvent) {
-	for _, c := range all {
-		i := slices.IndexFunc(h.corrections, func(known codecs.CorrectedEvent) bool { return known.Hash == c.Hash })
-		if i < 0 {
-			h.corrections = append(h.corrections, c)
-		} else if isDelete(&c.Correction) {
-			h.corrections[i] = c
-		}
-	}
-}
-
-// addCorrectionOf adds the correction of e, if e has one. It must be called before e is added.
-// An estimated closing and a real event with the same time and status become one real event.
-//
-// Example: reconcile estimates DELIVERED at 10:00, and the source sends DELIVERED at 10:00. In either order of
-// arrival, the row shows no correction.
-func (h *history) addCorrectionOf(e *codecs.Event) {
-	key := KeyOf(e)
-	isReal := func(other codecs.OrderKey) bool {
-		return sameTimeAndStatus(&other, &key) && h.correctionOf(&other) == nil
-	}
-	switch terminal := h.settings.Lifecycle.Terminal(e.Status); {
-	case terminal && isEstimatedClosing(e.Correction) && slices.ContainsFunc(h.events, isReal):
-		// The real event is known, so the estimate adds nothing.
-	case e.Correction.Recorded() || isDelete(e.Correction):
-		h.addCorrections(codecs.CorrectedEventOf(h.settings.Lifecycle, e))
-	case terminal:
-		h.corrections = slices.DeleteFunc(h.corrections, func(c codecs.CorrectedEvent) bool {
-			return isEstimatedClosing(&c.Correction) && sameTimeAndStatus(new(h.keyOf(&c)), &key)
-		})
-	}
-}
-
-func (h *history) keyOf(c *codecs.CorrectedEvent) codecs.OrderKey {
-	status, _ := h.settings.Lifecycle.Parse(c.Status) // it may have been renamed
-	return KeyOf(&codecs.Event{
-		OccurredAt: c.OccurredAt, Status: status, Sequence: c.Sequence, Sequenced: c.Sequenced, Hash: c.Hash,
-	})
-}
-
-// IsAt reports whether e has the time and the status of the correction c. The status may have been renamed since.
-func IsAt(l *codecs.Lifecycle, c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
-	if e.OccurredAt != c.OccurredAt {
-		return false
-	}
-	status, _ := l.Parse(c.Status)
-	return e.Status == status
-}
-
-// isEventOf reports whether e is the event of the correction c. An event from a stored history has no hash, and
-// an event from a timeline has no sequence either. A missing value matches any value.
-func (h *history) isEventOf(c *codecs.CorrectedEvent, e *codecs.OrderKey) bool {
-	if !IsAt(h.settings.Lifecycle, c, e) {
-		return false
-	}
-	sequencesDiffer := e.Sequenced() && c.Sequenced && e.Sequence != c.Sequence
-	return e.Hash == c.Hash || e.Hash == 0 && !sequencesDiffer
-}
-
-// correctionOf returns the correction of an event, or nil.
-func (h *history) correctionOf(e *codecs.OrderKey) *codecs.CorrectedEvent {
-	if i := slices.IndexFunc(h.corrections, func(c codecs.CorrectedEvent) bool { return h.isEventOf(&c, e) }); i >= 0 {
-		return &h.corrections[i]
-	}
-	return nil
-}
-
 // counted sorts the events of h. It returns the events that do not yield, and the corrections of those events
 // that a row shows.
 func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedEvent) {
+	h.confirmEstimates()
 	h.place()
 	if len(h.corrections) == 0 {
 		h.sort()
@@ -176,26 +77,28 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 			shown = append(shown, c)
 		}
 	}
+	restoredAt := h.restoredAt()
 	for _, c := range deletes {
 		key := h.keyOf(&c)
-		isLater := func(e codecs.OrderKey) bool { return h.compareUnskewed(e, key) > 0 }
-		before := slices.DeleteFunc(slices.Clone(events), isLater)
-		// A database row that moves to another partition of its table is deleted and inserted in one transaction.
-		// Example: a delete at 10:30 yields to PICKED_UP at 10:30 with a higher sequence.
-		moved := slices.ContainsFunc(events, func(e codecs.OrderKey) bool {
-			return h.placedAt(&e) == h.placedAt(&key) && isLater(e)
+		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool {
+			return h.compareUnskewed(e, key) > 0
 		})
+		moved := h.hasMoved(&c, events)
+		closed, removed := h.endOf(before)
+		staysRemoved := c.Marked() && restoredAt <= c.OccurredAt
+		if staysRemoved && !moved && !closed {
+			events = before
+		}
 		// A delete that has only the key, and no event before it, does not show that the delivery was live:
 		// the database row may have been filtered out, or closed long ago.
 		// Example: such a delete at 10:00 yields to CREATED at 10:30. Alone, it leaves a row that is in no count.
 		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey
-		yieldsToLaterEvents := unknown && len(events) > 0 && !h.staysRemoved(&c)
-		isCleanup := len(before) > 0 && h.hasEnded(before)
-		if moved || yieldsToLaterEvents || isCleanup {
+		if moved || closed || removed || (unknown && len(events) > 0) {
+			// The event of a delete that yields is stored only if identify would take another event for it.
+			if slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return sameStoredEvent(&e, &key) }) {
+				h.events = append(h.events, key)
+			}
 			continue
-		}
-		if h.staysRemoved(&c) {
-			events = before
 		}
 		if unknown { // the row of the ID needs an event, but is in no count
 			c.Kind = codecs.CorrectionRemove
@@ -211,6 +114,20 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	return events, shown
 }
 
+// confirmEstimates turns an estimated closing into a real event if a real event has the same time and status. Such an
+// estimate yields for good, and release 0.6.0 would take the real event for the estimate after a rollback.
+//
+// Example: reconcile estimates DELIVERED at 10:00, and the source sends DELIVERED at 10:00. In either order of
+// arrival, the row shows no correction.
+func (h *history) confirmEstimates() {
+	for i, c := range slices.Backward(h.corrections) {
+		confirms := func(e codecs.OrderKey) bool { return IsAt(h.settings.Lifecycle, &c, &e) && h.correctionOf(&e) == nil }
+		if c.Terminal && isEstimatedClosing(&c.Correction) && slices.ContainsFunc(h.events, confirms) {
+			h.corrections = slices.Delete(h.corrections, i, i+1)
+		}
+	}
+}
+
 // correctionYields reports whether c is an estimated closing or a repeat that yields.
 func (h *history) correctionYields(c *codecs.CorrectedEvent, deletes []codecs.CorrectedEvent) bool {
 	if c.Terminal && isEstimatedClosing(&c.Correction) && h.refutesEstimate(c, deletes) {
@@ -219,12 +136,17 @@ func (h *history) correctionYields(c *codecs.CorrectedEvent, deletes []codecs.Co
 	return isRepeat(&c.Correction) && h.changedBefore(c, deletes)
 }
 
-// hasEnded reports whether sorted events leave their delivery closed or removed.
-func (h *history) hasEnded(events []codecs.OrderKey) bool {
+// endOf reports whether sorted events leave their delivery closed, or else removed.
+func (h *history) endOf(events []codecs.OrderKey) (closed, removed bool) {
+	if len(events) == 0 {
+		return false, false
+	}
 	start, _ := h.current(events)
 	latest := h.latest(events[start:])
-	c := h.correctionOf(&latest)
-	return h.settings.Lifecycle.Terminal(latest.Status) || c != nil && c.Kind == codecs.CorrectionRemove
+	if c := h.correctionOf(&latest); c != nil && c.Kind == codecs.CorrectionRemove {
+		return false, true
+	}
+	return h.settings.Lifecycle.Terminal(latest.Status), false
 }
 
 // latest returns the event that sets the status of a delivery. A removal by an operator or by reconcile wins over
@@ -240,13 +162,7 @@ func (h *history) latest(events []codecs.OrderKey) codecs.OrderKey {
 	}
 	last := slices.MaxFunc(events, h.compareUnskewed)
 	if c := h.correctionOf(&last); c != nil && c.Kind == codecs.CorrectionRemove && !c.FromStream() {
-		last.Hash = c.Hash
 		return last
-	}
-	// A row recognizes its correction by the hash, which an event loses in storage while another event is the latest.
-	// If only the event has a sequence, it is another event, which has won the tie with the correction.
-	if c := h.correctionOf(&latest); c != nil && (c.Sequenced || !latest.Sequenced()) {
-		latest.Hash = c.Hash
 	}
 	return latest
 }
@@ -364,31 +280,6 @@ func refutableUntil(c *codecs.CorrectedEvent) int64 {
 		return max(c.AsOf.UnixNano(), AddDuration(c.OccurredAt, estimateSlack))
 	}
 	return AddDuration(c.AsOf.UnixNano(), estimateSlack)
-}
-
-// kept returns the corrections that a history must store: the corrections that the row shows, and the latest
-// maxYielding corrections that may yield.
-func (h *history) kept(shown codecs.Corrections) codecs.Corrections {
-	if len(h.corrections) == 0 {
-		return ""
-	}
-	h.sortCorrections()
-	var kept []codecs.CorrectedEvent
-	visible, yielding := shown.All(), 0
-	for _, c := range slices.Backward(h.corrections) {
-		if refutableUntil(&c) != codecs.None && yielding < maxYielding {
-			yielding, kept = yielding+1, append(kept, c)
-		} else if slices.ContainsFunc(visible, func(v codecs.CorrectedEvent) bool { return v.Hash == c.Hash }) {
-			kept = append(kept, c)
-		}
-	}
-	return codecs.CorrectionsOf(kept)
-}
-
-func (h *history) sortCorrections() {
-	slices.SortFunc(h.corrections, func(a, b codecs.CorrectedEvent) int {
-		return h.compareUnskewed(h.keyOf(&a), h.keyOf(&b))
-	})
 }
 
 // Restarts reports whether next is a later delivery of the ID than row, which may be nil. A later opening time

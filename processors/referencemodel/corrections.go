@@ -36,6 +36,8 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 			return !o.Correction.FromStream() && (o.OccurredAt == e.OccurredAt || c.DeletedRow == codecs.DeletedKey && kept == nil)
 		}):
 			continue // the row has moved, or the first delivery of the ID comes later
+		case c.DeletedRow != "" && r.outlives(&e, all):
+			continue
 		case c.DeletedRow == codecs.DeletedKey && kept == nil:
 			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
 		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)),
@@ -45,6 +47,23 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 		kept = append(kept, e)
 	}
 	return kept
+}
+
+// outlives reports whether a database row was written at the time of its delete, and the next change in the log belongs
+// to the same delivery.
+func (r *Rules) outlives(deleted *codecs.Event, all []codecs.Event) bool {
+	written := false
+	for _, e := range all {
+		switch {
+		case e.Correction.Recorded() || e.Correction.FromStream():
+		case e.OccurredAt == deleted.OccurredAt:
+			written = deleted.Sequenced
+		case e.OccurredAt > deleted.OccurredAt && e.Sequence > deleted.Sequence:
+			starts := r.startsDelivery(deleted.Status, deleted.OccurredAt, e.Status, e.OccurredAt)
+			return written && (!starts || !r.Lifecycle.Terminal(deleted.Status))
+		}
+	}
+	return false
 }
 
 // outdated reports whether a correction repeats a status that one of the earlier events has changed without its author's knowledge.

@@ -148,6 +148,7 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	removedBeforeExport := d.removedAt != 0 && d.removedAt <= c.asOf
 	if removedBeforeExport && (st.Removed || !terminal) {
 		corrections.Supersede(c.settings, &e, &codecs.OrderKey{OccurredAt: d.removedAt, Status: e.Status, Sequence: d.removedSequence})
+		e.Unmarked = d.softDeleted // or a repeat of the status would be a keep-alive, which ends no soft delete
 	}
 	events := []codecs.Event{e}
 	switch {

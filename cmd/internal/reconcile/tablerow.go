@@ -51,6 +51,7 @@ type tableRow struct {
 	removedByHand bool
 	statedSince   bool   // a correction has stated when the status began
 	deleted       bool   // a change stream has deleted the database row since the latest event
+	softDeleted   bool   // one of the deletes since the latest event is a soft delete
 	origin        origin // of the status
 }
 
@@ -100,8 +101,9 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 		for _, c := range history.Corrections.All() {
 			later := c.OccurredAt >= w.OccurredAt
 			laterBySequence := s.OrderBy == processors.BySequence && c.Sequence > w.Sequence && c.OccurredAt >= row.OpenedAt()
-			if c.FromStream() && (later || laterBySequence) {
-				stored.deleted = stored.deleted || later
+			if (c.FromStream() || c.Kind == codecs.CorrectionRemove) && (later || laterBySequence) {
+				stored.deleted = stored.deleted || (later && c.FromStream())
+				stored.softDeleted = stored.softDeleted || c.Marked()
 				stored.removedAt, stored.removedSequence = max(stored.removedAt, c.OccurredAt), max(stored.removedSequence, c.Sequence)
 			}
 			if c.DeletedRow != "" && c.Kind == codecs.CorrectionDelete && counting.IsAt(l, &c, w) {
