@@ -1,0 +1,115 @@
+package processors
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
+)
+
+var maxRecords = flag.Int("records", 3, "the size of the largest sets of TestEveryOrderOfArrival")
+
+// Each small set of records must have the same result in every order of arrival, with duplicates, unless the set is one
+// of the exceptions. Agreement does not prove that a result is right: the tests with the reference model check that.
+func TestEveryOrderOfArrival(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for _, f := range families {
+		for _, final := range []bool{false, true} {
+			for _, evicts := range []bool{false, true} {
+				t.Run(fmt.Sprintf("%s/final=%t/eviction=%t", f.name, final, evicts), func(t *testing.T) {
+					t.Parallel()
+					f.check(t, f.settings(t, final), evicts)
+				})
+			}
+		}
+	}
+}
+
+func (f *family) settings(t *testing.T, final bool) *counting.Settings {
+	s := DefaultSettings().rules()
+	s.Dimensions = []codecs.Attribute{codecs.Region}
+	s.TerminalSkew = f.skew
+	s.OrderBy = cmp.Or(f.orderBy, s.OrderBy)
+	if final {
+		profile, err := codecs.ParseProfile([]byte("name: p\nfinal: [" + cmp.Or(f.final, "DELIVERED") + "]"))
+		require.NoError(t, err)
+		s.Lifecycle = profile.Lifecycle()
+	}
+	return s
+}
+
+// check tries all sets of the family. An eviction can happen at any place, and counts as one of the records.
+func (f *family) check(t *testing.T, s *counting.Settings, evicts bool) {
+	a := &alphabet{t: t, lifecycle: s.Lifecycle}
+	f.records(a)
+	x := newExplorer(t, s, evicts)
+	var always []*sample
+	if evicts {
+		always = append(always, eviction)
+	}
+	var tried int
+	var failures []string
+	excepted := map[string]int{}
+	forEachSet(always, a.samples, func(set []*sample) {
+		tried++
+		aspect, example := x.disagreement(set)
+		if aspect == "" {
+			return
+		}
+		if name := exceptionFor(s, set, aspect); name != "" {
+			excepted[aspect+" with "+name]++
+		} else {
+			failures = append(failures, example)
+		}
+	})
+	t.Logf("%d sets, exceptions: %v", tried, excepted)
+	require.Greater(t, tried, len(a.samples))
+
+	slices.SortStableFunc(failures, func(a, b string) int { return len(a) - len(b) })
+	for _, example := range failures[:min(len(failures), 3)] {
+		t.Errorf("one of %d sets whose result depends on the order of arrival:\n%s", len(failures), example)
+	}
+}
+
+// forEachSet visits each set of up to maxRecords records that consists of chosen and some of the candidates.
+func forEachSet(chosen, candidates []*sample, visit func(set []*sample)) {
+	if len(chosen) >= *maxRecords {
+		return
+	}
+	for i, next := range candidates {
+		samePosition := func(other *sample) bool { return other.position == next.position }
+		if next.position != "" && slices.ContainsFunc(chosen, samePosition) {
+			continue
+		}
+		set := append(slices.Clip(chosen), next)
+		visit(set)
+		forEachSet(set, candidates[i+1:], visit)
+	}
+}
+
+// disagreement returns the first aspect in which two orders of a set differ, and those orders. The aspect is empty if
+// all orders agree.
+func (x *explorer) disagreement(set []*sample) (aspect, example string) {
+	arrivals := x.arrivals(set)
+	var results []map[string]any
+	for _, a := range arrivals {
+		results = append(results, x.result(a.state))
+	}
+	for _, aspect := range aspects {
+		for i := range results {
+			if first, other := results[0][aspect], results[i][aspect]; first != other {
+				return aspect, fmt.Sprintf("%s %v after: %s\n%s %v after: %s",
+					aspect, first, arrivals[0], aspect, other, arrivals[i])
+			}
+		}
+	}
+	return "", ""
+}

@@ -1,0 +1,192 @@
+package processors
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+)
+
+// storedState is all that a partition with one delivery has committed.
+type storedState struct {
+	row, ending string
+	stream      counting.StreamTime
+}
+
+// arrival is a stored state, with one order of arrival that leads to the state.
+type arrival struct {
+	state  storedState
+	last   *sample
+	before *arrival
+}
+
+func (a *arrival) String() string {
+	var names []string
+	for ; a.last != nil; a = a.before {
+		names = append(names, a.last.name)
+	}
+	slices.Reverse(names)
+	return strings.Join(names, ", ")
+}
+
+// eviction stands for an event of another delivery that advances stream time to evictionMinute.
+var eviction = &sample{name: "eviction"}
+
+// explorer finds the states to which the orders of a set of records lead.
+type explorer struct {
+	t         *testing.T
+	partition *partition
+	committed storedState
+	known     map[string][]*arrival // by the names of a set
+}
+
+// newExplorer returns an explorer whose partition is old enough to evict rows, or is not.
+func newExplorer(t *testing.T, s *counting.Settings, evicts bool) *explorer {
+	stream := counting.NewStreamTime()
+	if evicts {
+		stream.Record(minuteTime(0).UnixNano())
+	}
+	stream.Record(minuteTime(evictionMinute).UnixNano())
+	x := &explorer{t: t, known: map[string][]*arrival{"": {{state: storedState{stream: stream}}}}}
+	x.partition = newPartition(s, 2, func(string) ([]byte, error) { return []byte(x.committed.row), nil })
+	x.partition.endings = "endings"
+	x.partition.ctx.joined = "endings"
+	x.partition.ended.readCommitted = func(string) ([]byte, error) {
+		return append([]byte(nil), x.committed.ending...), nil // nil without an ending
+	}
+	return x
+}
+
+// arrivals returns each state that the records reach in some order, with any number of duplicates at any places.
+//
+// Every order consists of an order of a subset that lacks one record, then that record, and then only duplicates. Most
+// orders of a subset lead to the same state. So a set of n records needs about 2n steps, instead of n! orders.
+func (x *explorer) arrivals(set []*sample) (found []*arrival) {
+	extend := func(before *arrival, next *sample) {
+		state := x.step(before.state, next)
+		if !slices.ContainsFunc(found, func(a *arrival) bool { return a.state == state }) {
+			found = append(found, &arrival{state, next, before})
+		}
+	}
+	for i, last := range slices.Backward(set) {
+		for _, before := range x.arrivalsOfSubset(slices.Concat(set[:i], set[i+1:])) {
+			extend(before, last)
+		}
+	}
+	const maxStates = 500
+	for done := 0; done < len(found); done++ {
+		require.Less(x.t, done, maxStates, "duplicates keep changing the state: %s", found[done])
+		for _, duplicate := range set {
+			extend(found[done], duplicate)
+		}
+	}
+	return found
+}
+
+func (x *explorer) arrivalsOfSubset(set []*sample) []*arrival {
+	var key string
+	for _, s := range set {
+		key += s.name + ","
+	}
+	if x.known[key] == nil {
+		x.known[key] = x.arrivals(set)
+	}
+	return x.known[key]
+}
+
+// step recovers the partition from a state, processes one record, and commits. So only stored values affect a result.
+func (x *explorer) step(from storedState, next *sample) storedState {
+	x.restore(from)
+	p := x.partition
+	if next == eviction {
+		p.stream.Clock = minuteTime(evictionMinute).UnixNano()
+		x.check(p.expire())
+		return x.commit()
+	}
+	record := &codecs.Record{Timestamp: from.stream.LastRecord}
+	verdict, err := p.process(record, &codecs.Decoded{Event: next.Event}, false)
+	x.check(err)
+	if verdict.Reason != "" {
+		x.t.Fatalf("%s is rejected: %s", next.name, verdict.Detail)
+	}
+	return x.commit()
+}
+
+// restore reuses the partition, because a new one costs much more than a step.
+func (x *explorer) restore(from storedState) {
+	p := x.partition
+	x.committed = from
+	p.stream = from.stream
+	p.index = newIndex(0)
+	p.tally.held = 0
+	p.ended.recent.othersUntil = from.stream.EndingsUntil
+	if from.row != "" {
+		_, err := p.restore(sampleID, []byte(from.row), false)
+		x.check(err)
+		p.index.entries.flush()
+	}
+}
+
+func (x *explorer) commit() storedState {
+	written, err := x.partition.endEpoch(math.MaxInt, math.MaxInt)
+	x.check(err)
+	if len(written.tombstones) > 0 {
+		x.committed.row = ""
+	}
+	for _, change := range written.changes {
+		x.committed.row = string(change.row)
+	}
+	for _, change := range written.endings.all {
+		x.committed.ending = string(change.Value)
+	}
+	x.committed.stream = x.partition.stream
+	x.partition.committed()
+	return x.committed
+}
+
+// check is require.NoError without the cost of t.Helper, which matters in millions of steps.
+func (x *explorer) check(err error) {
+	if err != nil {
+		x.t.Fatal(err)
+	}
+}
+
+// The aspects in which the results of two orders are compared, the most important first.
+const (
+	aspectStatus   = "status"
+	aspectPromises = "promises"
+	aspectRegion   = "region"
+	aspectSince    = "since" // for a closed delivery, closed_at
+)
+
+var aspects = []string{aspectStatus, aspectPromises, aspectRegion, aspectSince}
+
+// result returns what readers see of a state, by aspect. The result is nil for a delivery that is in no count.
+func (x *explorer) result(state storedState) map[string]any {
+	if state.row == "" {
+		return nil
+	}
+	s := x.partition.settings
+	row, err := x.partition.decode([]byte(state.row))
+	x.check(err)
+	st := s.RowState(row, state.stream)
+	since := row.StatusSince()
+	if st.Closed {
+		since = st.ClosedAt
+	}
+	beforeWindow := st.Closed && s.CanForget(state.stream) && since < state.stream.Clock-int64(s.Lateness)
+	if st.Removed || beforeWindow {
+		return nil
+	}
+	return map[string]any{
+		aspectStatus:   s.Lifecycle.Name(st.Status),
+		aspectPromises: [...]any{row.Schedule.Times(), s.Lifecycle.PunctualityOf(row, st.Closing())},
+		aspectRegion:   strings.Clone(row.Attributes[codecs.Region].Value),
+		aspectSince:    counting.FormatTime(since),
+	}
+}
