@@ -15,28 +15,26 @@ import (
 )
 
 func TestEachBrokenRuleIsCaught(t *testing.T) {
-	for _, c := range controls {
-		t.Run(c.name, func(t *testing.T) {
-			binary, folder := filepath.Join(t.TempDir(), "broken.test"), c.testedIn(t)
-			requireBuilt(t, c.edits, "test", "-c", "-vet=off", "-tags", "e2e,slow", "-o", binary, "./"+folder)
-			test := exec.CommandContext(t.Context(), binary, "-test.v", "-test.run", c.pattern())
-			test.Dir = filepath.Join("../..", folder)
-			c.requireCaught(t, test)
-		})
+	arguments := func(c *control, binary string) []string {
+		return []string{"test", "-c", "-vet=off", "-tags", "e2e,slow", "-o", binary, "./" + c.testedIn(t)}
 	}
+	forEachMutant(t, controls, arguments, func(t *testing.T, c *control, binary string) {
+		c.requireCaught(t, binary, c.testedIn(t))
+	})
 }
 
 func TestEachSilenceIsCaught(t *testing.T) {
-	for _, c := range silences {
-		t.Run(c.name, func(t *testing.T) {
-			binary := filepath.Join(t.TempDir(), "deliverystat")
-			requireBuilt(t, c.edits, "build", "-o", binary, "./cmd/deliverystat")
-			test := exec.CommandContext(t.Context(), "go", "test", "-tags", "chaos", "-count=1", "-run", c.pattern(), "../chaos")
-			// A shorter schedule may end before any event of an evicted delivery is written.
-			test.Env = append(test.Environ(), "E2E_BINARY="+binary, "SEED=1", "DURATION=40s")
-			c.requireCaught(t, test)
-		})
+	const folder = "e2e/chaos"
+	tests := filepath.Join(t.TempDir(), "chaos.test")
+	err := build(t.Context(), t.TempDir(), nil, "test", "-c", "-vet=off", "-tags", "chaos", "-o", tests, "./"+folder)
+	require.NoError(t, err)
+	arguments := func(_ *control, binary string) []string {
+		return []string{"build", "-o", binary, "./cmd/deliverystat"}
 	}
+	forEachMutant(t, silences, arguments, func(t *testing.T, c *control, binary string) {
+		// A shorter schedule may end before any event of an evicted delivery is written.
+		c.requireCaught(t, tests, folder, "E2E_BINARY="+binary, "SEED=1", "DURATION=40s")
+	})
 }
 
 // testedIn returns the folder of the package that has the test of c.
@@ -63,10 +61,23 @@ func hasTest(t *testing.T, folder, test string) bool {
 
 func (c *control) pattern() string { return "^" + strings.ReplaceAll(c.caughtBy, "/", "$/^") + "$" }
 
-func (c *control) requireCaught(t *testing.T, test *exec.Cmd) {
+// requireCaught runs the test of c, which is compiled into tests, with further environment variables.
+func (c *control) requireCaught(t *testing.T, tests, folder string, variables ...string) {
 	t.Helper()
-	out, err := test.CombinedOutput()
-	require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
-	require.Contains(t, string(out), "--- FAIL: "+c.caughtBy)
-	require.Regexp(t, strings.ReplaceAll(regexp.QuoteMeta(c.says), `\|`, "|"), string(out)) // a bar separates alternatives
+	run := func(failFast string) string {
+		test := exec.CommandContext(t.Context(), tests, "-test.v", "-test.timeout=10m", failFast, "-test.run", c.pattern())
+		test.Dir = filepath.Join("../..", folder)
+		test.Env = append(test.Environ(), variables...)
+		out, err := test.CombinedOutput()
+		require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
+		return string(out)
+	}
+	says := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(c.says), `\|`, "|")) // a bar separates alternatives
+	out := run("-test.failfast")
+	endedBySubtest := strings.Contains(out, "--- FAIL: "+c.caughtBy+"/")
+	if endedBySubtest && !says.MatchString(out) { // a later subtest may have the message
+		out = run("-test.failfast=false")
+	}
+	require.Contains(t, out, "--- FAIL: "+c.caughtBy)
+	require.Regexp(t, says, out)
 }

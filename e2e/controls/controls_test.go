@@ -3,12 +3,7 @@
 package controls
 
 import (
-	"encoding/json"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -66,8 +61,18 @@ var controls = []control{
 	},
 	{
 		"a row keeps an earlier delete instead of the removal that wins",
-		[]edit{{rules + "history.go", "h.withoutOvertaken(shown, &row.Winner)", "shown"}},
+		[]edit{{rules + "corrections.go", "c.Status == winner.Status && c.Hash != winner.Hash", "false"}},
 		"TestAChangedIDRemovesTheFormerIDOfAMovedRow", "live: ASSIGNED 2",
+	},
+	{
+		"a history merges a correction with the real event of its time and status",
+		[]edit{{rules + "corrections.go", " && h.correctionOf(a) == h.correctionOf(b)", ""}},
+		"TestEveryOrderOfArrival/corrections_of_events", "depends on the order of arrival",
+	},
+	{
+		"a keep-alive ends a soft delete",
+		[]edit{{rules + "deletes.go", "case !isRepeat(&c.Correction):", "case c.Recorded():"}},
+		"TestDeletesAndCorrectionsHaveTheRightResultInEveryOrder/a_keep-alive_and_a_soft_delete", `"PICKED_UP"`,
 	},
 	{
 		"a tombstone wins over the insert that follows it",
@@ -76,7 +81,7 @@ var controls = []control{
 	},
 	{
 		"any later event ends a soft delete",
-		[]edit{{rules + "deletes.go", "return c.Marked() && h.unmarked <= c.OccurredAt", "return false"}},
+		[]edit{{rules + "yielding.go", "c.Marked() && restoredAt <= c.OccurredAt", "restoredAt < 0"}},
 		"TestAMarkRemovesItsDeliveryInAnyOrder", "without",
 	},
 	{
@@ -326,43 +331,5 @@ func TestControlsFollowTheSource(t *testing.T) {
 			}
 		}
 	}
-	requireBuilt(t, all, "build", "./processors/...", "./"+writer)
-}
-
-// requireBuilt runs a go command that compiles the source with edits. Each mutation needs its own build, so the build
-// omits debug information, and the compiler collects garbage less often.
-func requireBuilt(t *testing.T, edits []edit, command string, args ...string) {
-	t.Helper()
-	root, err := filepath.Abs("../..")
-	require.NoError(t, err)
-	build := exec.CommandContext(t.Context(), "go", append([]string{command, "-ldflags=-w", "-overlay", overlay(t, root, edits)}, args...)...)
-	build.Dir = root
-	build.Env = append(build.Environ(), "GOGC=400")
-	out, err := build.CombinedOutput()
-	require.NoError(t, err, "%s", out)
-}
-
-// overlay writes the edited files, and tells the go command to take them in the
-// place of the right ones.
-func overlay(t *testing.T, root string, edits []edit) (file string) {
-	t.Helper()
-	broken := map[string]string{}
-	for _, e := range edits {
-		right := filepath.Join(root, e.file)
-		if broken[right] == "" {
-			broken[right] = filepath.Join(t.TempDir(), filepath.Base(e.file))
-			source, err := os.ReadFile(right)
-			require.NoError(t, err)
-			require.NoError(t, os.WriteFile(broken[right], source, 0o600))
-		}
-		source, err := os.ReadFile(broken[right])
-		require.NoError(t, err)
-		require.Equal(t, 1, strings.Count(string(source), e.right), "%s has changed, and this control has to follow: %q", e.file, e.right)
-		require.NoError(t, os.WriteFile(broken[right], []byte(strings.Replace(string(source), e.right, e.wrong, 1)), 0o600))
-	}
-	content, err := json.Marshal(map[string]any{"Replace": broken})
-	require.NoError(t, err)
-	file = filepath.Join(t.TempDir(), "overlay.json")
-	require.NoError(t, os.WriteFile(file, content, 0o600))
-	return file
+	require.NoError(t, build(t.Context(), t.TempDir(), all, "build", "./processors/...", "./"+writer))
 }
