@@ -57,7 +57,7 @@ func writtenComparisons(t *testing.T) []comparison {
 	for _, w := range streamsOfCleanups() {
 		reconciled.streams = append(reconciled.streams, w.compared(t, now))
 	}
-	return append([]comparison{sources, input, reconciled}, comparisonsOfReports(now)...)
+	return append([]comparison{sources, input, reconciled, comparisonOfTies(t, now)}, comparisonsOfReports(now)...)
 }
 
 // keyedForInput gives a stream the bare delivery IDs as its keys. Only the keys of Debezium's envelopes need no change.
