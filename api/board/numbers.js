@@ -63,7 +63,8 @@ export class Numbers {
     before(this.problems.stuck, (p) => p.stuck_total);
     before(this.problems.overdue, (p) => p.promises?.overdue);
     before(this.flow, (p, i) => rateBetween(points[i - 1], p));
-    if (this.board.now() - times.at(-1) < 120_000) this.rate.perMinute ??= rateBetween(...points.slice(-2)) ?? null;
+    const isRecent = this.board.now() - times.at(-1) < 120_000;
+    if (isRecent) this.rate.perMinute ??= rateBetween(points.at(-2), points.at(-1)) ?? null;
     this.show();
   }
 

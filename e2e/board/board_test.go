@@ -690,9 +690,9 @@ func TestModulesOfTheBoard(t *testing.T) {
 		},
 		"the rate of events outlasts a change of filter": {
 			`const {Board} = await import("/board/board.js"); let now; const {numbers} = new Board(() => now);
-			for (now of [0, 2000]) numbers.take({counts: {}, live: 0, closed: {}, as_of: {position: "0:" + now / 100}});
+			for (now of [0, 6000]) numbers.take({counts: {}, live: 0, closed: {}, as_of: {events_read: 1 + now / 100}});
 			numbers.forget();
-			return numbers.perMinute;`,
+			return numbers.rate.perMinute;`,
 			`600`,
 		},
 		"the chart and the tiles have a gap for an outage": {

@@ -129,5 +129,5 @@ func TestStatusListsAllMissingACLs(t *testing.T) {
 		require.Regexp(t, "User:counter .*--operation Read .*--"+resource+"\n", grants)
 	}
 	rules := clitest.Invoke(t, append([]string{"rules", "get"}, flags...)...)
-	require.Regexp(t, `lists the ACLs that each command needs\n$`, rules.Stderr)
+	require.Regexp(t, `lists the required ACLs\n$`, rules.Stderr)
 }

@@ -85,7 +85,7 @@ func report(w io.Writer, err error) int {
 		return exit.Usage
 	}
 	if kafkaapi.Forbidden(err) {
-		err = fmt.Errorf("%w; deploy/kafka/README.md#acls lists the ACLs that each command needs", err)
+		err = fmt.Errorf("%w; deploy/kafka/README.md#acls lists the required ACLs", err)
 	}
 	_, _ = fmt.Fprintln(w, "deliverystat: "+oneLine(err)) // as above
 	switch {
