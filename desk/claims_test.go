@@ -58,6 +58,9 @@ func TestADeliveryHasAtMostOneClaim(t *testing.T) {
 	records, err = s.Release("D", "lee", "", now, m.lookup)
 	require.NoError(t, err)
 	require.Empty(t, records)
+	records, err = s.Release("D", s.Taken["D"].By, "", now, m.lookup)
+	require.NoError(t, err)
+	require.Empty(t, records, "a retry writes nothing")
 }
 
 // A claim ends with the next status, but not because a replica is behind.

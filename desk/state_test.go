@@ -113,3 +113,30 @@ func TestWhatIsInForceEndsWithTheFirstExpiry(t *testing.T) {
 		}
 	}
 }
+
+func TestRecordsThatWereAppliedBeforeAreSkipped(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("CREATED", 0, 5), "E": live("CREATED", 0, 5)}
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "desk"})
+	s = claim(t, s, m, desk.Taking{ID: "E", By: "desk"})
+	tombstones := []desk.Record{{Offset: s.Next - 1, Key: "taken/D"}, {Offset: s.Next, Key: "taken/E"}}
+
+	after, err := s.Apply(tombstones, s.Next+1)
+
+	require.NoError(t, err)
+	require.Len(t, after.Taken, 1)
+	require.Contains(t, after.Taken, "D")
+	require.Len(t, s.Taken, 2, "a state is immutable")
+}
+
+func TestAThresholdOfAnotherLifecycleHasNoEffect(t *testing.T) {
+	t.Parallel()
+	const stored = `{"version":1,"stuck_after":[{"status":"AT_HUB","after_seconds":5},
+		{"status":"DELIVERED","after_seconds":5},{"status":"CREATED","after_seconds":60}]}`
+	lifecycle := codecs.BuiltinLifecycle()
+
+	s := applied(t, &desk.State{}, []desk.Record{{Key: "stuck-after", Value: []byte(stored)}})
+
+	want := map[codecs.Status]time.Duration{lifecycle.First(): time.Minute}
+	require.Equal(t, want, s.InForce(lifecycle, nil, now).Limits.Status)
+}

@@ -1,6 +1,7 @@
 package desk_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -140,4 +141,27 @@ func TestAllMeansEachStatusThatADeliveryCanBeStuckIn(t *testing.T) {
 	require.Equal(t, live, terms().Statuses("전체"))
 	require.Equal(t, []string{"picked up"}, terms().Statuses("picked up"))
 	require.Equal(t, []string{"allot"}, terms().Statuses("allot"))
+}
+
+func TestANameHasUpTo64Characters(t *testing.T) {
+	t.Parallel()
+	longest := strings.Repeat("배", 64)
+
+	name, err := desk.Name("by", longest)
+
+	require.NoError(t, err)
+	require.Equal(t, longest, name)
+	for _, wrong := range []string{"", " ", longest + "a"} {
+		_, err := desk.Name("by", wrong)
+		requireRefusal(t, err, "by", "1 to 64 characters")
+	}
+}
+
+func TestTheSmallestThresholdAndHourAreValid(t *testing.T) {
+	t.Parallel()
+
+	limit := threshold(t, "CREATED", "", "", "1s", "1pm")
+
+	require.EqualValues(t, 1, *limit.After)
+	require.Equal(t, threshold(t, "CREATED", "", "", "1s", "13:00").Until, limit.Until)
 }

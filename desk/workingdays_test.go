@@ -152,3 +152,20 @@ func FuzzCalendar(f *testing.F) {
 		require.Equal(t, []any{c.Days, c.Holidays}, []any{again.Days, again.Holidays})
 	})
 }
+
+func TestACalendarIsStoredWithItsAuthorUntilATombstone(t *testing.T) {
+	t.Parallel()
+	c, err := terms().Calendar("", "", "Mon-Fri", "Asia/Seoul", []string{"# winter", "2026-12-25", "", "2027-01-01"})
+	require.NoError(t, err)
+	s := &desk.State{}
+	records, err := s.SetCalendar(c, "desk", now)
+	require.NoError(t, err)
+
+	s = applied(t, s, records)
+
+	stored := s.WorkingDays.Calendars[0]
+	require.Equal(t, []string{"2026-12-25", "2027-01-01"}, stored.Holidays)
+	require.Equal(t, "desk", stored.By)
+	require.Equal(t, now.UTC(), stored.At)
+	require.Zero(t, applied(t, s, []desk.Record{{Key: "working-days"}}).WorkingDays)
+}

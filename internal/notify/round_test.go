@@ -273,3 +273,44 @@ func TestALowerThresholdIsBackdatedAfterAFailoverToo(t *testing.T) {
 	w.restart()
 	w.expect(time.Minute, "due by the flag stuck raised time_in_status backdated")
 }
+
+func TestANewWriterDoesNotClearWhatWasClearedBeforeCompaction(t *testing.T) {
+	w := enabled(t)
+	w.promise(w.event("D-1", "CREATED", 0), 0)
+	w.expect(time.Hour, "D-1 stuck raised time_in_status", "D-1 overdue raised promise_passed")
+	w.event("D-1", "DELIVERED", 0)
+
+	w.restart()
+	require.NoError(t, w.state.Restore("stuck/D-1", nil))
+	require.NoError(t, w.state.Restore("of-a-later-release/D-1", nil))
+
+	w.expect(time.Second, "D-1 overdue cleared closed")
+}
+
+func TestOneKindThatLastsDoesNotHideAnother(t *testing.T) {
+	w := enabled(t)
+	w.promise(w.event("D-1", "CREATED", 0), time.Hour)
+
+	w.expect(40*time.Minute, "D-1 stuck raised time_in_status")
+	w.expect(30*time.Minute, "D-1 overdue raised promise_passed")
+}
+
+func TestAChangedThresholdBackdatesNoOtherKind(t *testing.T) {
+	w := enabled(t)
+	w.promise(w.event("D-1", "CREATED", 0), 15*time.Minute)
+	w.rules.stuck = 25 * time.Minute
+
+	w.expect(20*time.Minute, "D-1 overdue raised promise_passed")
+}
+
+func TestAPromiseThatIsRestoredIsNews(t *testing.T) {
+	w := enabled(t)
+	w.promise(w.event("D-1", "DELIVERING", 0), 10*time.Minute)
+	w.expect(time.Minute)
+	w.promise(w.event("D-1", "DELIVERING", 0), time.Hour)
+	w.expect(19 * time.Minute)
+
+	w.promise(w.event("D-1", "DELIVERING", 0), -10*time.Minute)
+
+	w.expect(time.Second, "D-1 overdue raised promise_passed")
+}

@@ -215,3 +215,19 @@ func TestEachOverrideCounts(t *testing.T) {
 	require.Equal(t, 0, s.Reconcile(t, "", "--partial").Code)
 	require.Equal(t, 0, s.Reconcile(t, clitest.ExportHeader, "--apply", "--remove-missing", "--allow-mass-close").Code)
 }
+
+// The two zones are six hours apart, so at any time of day at least one of them gives another result than UTC.
+func TestTheTimeZoneDecidesOnWhichDayADeliveryHasClosed(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "1")
+	clitest.Send(t, s.Address, clitest.Event("D-1", "DELIVERED", time.Hour))
+	row := clitest.WithFields(clitest.ExportRow("D-1", "DELIVERED", 5*time.Hour), timeAgo(5*time.Hour))
+	export := "delivery_id,status,occurred_at,closed_at\n" + row
+
+	twoDays := s.Reconcile(t, export, "--as-of=now", "--output=json", midnightAgo(2*time.Hour))
+	oneDay := s.Reconcile(t, export, "--as-of=now", "--output=json", midnightAgo(8*time.Hour))
+
+	require.Equal(t, map[string]string{"D-1": "other_closed_at event_time"}, clitest.Causes(t, twoDays))
+	require.Zero(t, oneDay.Code, oneDay.Stdout)
+}

@@ -1,9 +1,12 @@
 package reconcile
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/processors"
 )
 
 func TestEachDifferenceHasItsCauseAndItsCorrection(t *testing.T) {
@@ -150,10 +153,12 @@ func TestWhatIsNoDifference(t *testing.T) {
 		"an outcome that no row has":   {events: older + "11*a CANCELLED 12:00", rows: older},
 		"older than the endings":       {rows: "a DELIVERED 10:00-40d"},
 		"unknown, and not dated":       {rows: "a DELIVERED updated_at=10:00"},
-		"an empty cell":                {events: "a CREATED 10:00 region=seoul promised_by=21:00", rows: "a CREATED 10:00"},
-		"an attribute without counts":  {events: "a CREATED 10:00", rows: "a CREATED 10:00 order_id=O-1"},
-		"an older row of the same ID":  {events: "a ASSIGNED 11:00", rows: "a ASSIGNED 11:00; a CREATED 10:00"},
-		"the same unknown status":      {events: "a AT_HUB 11:00", rows: "a at_hub 11:00"},
+		"an empty cell": {
+			events: "a CREATED 10:00 region=seoul promised_by=21:00", rows: "a CREATED 10:00",
+		},
+		"an attribute without counts": {events: "a CREATED 10:00", rows: "a CREATED 10:00 order_id=O-1"},
+		"an older row of the same ID": {events: "a ASSIGNED 11:00", rows: "a ASSIGNED 11:00; a CREATED 10:00"},
+		"the same unknown status":     {events: "a AT_HUB 11:00", rows: "a at_hub 11:00"},
 		"a promise without seconds": {
 			events: "a CREATED 10:00 promised_by=21:00:59", rows: "a CREATED 10:00 promised_by=21:00",
 		},
@@ -212,5 +217,70 @@ func TestADifferenceShowsBothValues(t *testing.T) {
 
 		require.Len(t, differences, 1, detail)
 		require.Equal(t, detail, differences[0].Detail)
+	}
+}
+
+// The first export has corrected a delivery that was picked up at 10:00. Midnight is at 15:00.
+func TestALaterExportReplacesOnlyAClosingTimeThatWasEstimated(t *testing.T) {
+	for name, c := range map[string]struct{ first, flags, found, state string }{
+		"undated":           {"a DELIVERED updated_at=17:00", "", "other_closed_at event_time", "DELIVERED 16:00"},
+		"dated":             {"a DELIVERED 11:00", "", "", "DELIVERED 11:00"},
+		"closed as missing": {"", "--close-missing", "other_status closed_as_missing", "DELIVERED 16:00"},
+	} {
+		table := example{events: "a PICKED_UP 10:00", rows: c.first, flags: c.flags, zone: "Asia/Seoul"}.count(t)
+		table.apply()
+		table.rows = "a DELIVERED 16:00"
+		table.asOf = exampleTime(t, "20:01")
+
+		require.Equal(t, c.found, findings(table.report()), name)
+		table.apply()
+		require.Equal(t, c.state, table.state("a"), name)
+	}
+}
+
+func TestAnExportDoesNotUndoALaterCorrection(t *testing.T) {
+	table := example{events: "a CREATED 10:00", rows: "a PICKED_UP 11:00"}.count(t)
+	table.apply()
+	table.rows = "a CREATED 10:00"
+	table.asOf = exampleTime(t, "19:00")
+
+	table.apply()
+
+	require.Equal(t, "PICKED_UP 11:00", table.state("a"))
+	require.Equal(t, 1, table.report().Moved)
+}
+
+func TestACorrectedStepEndsTheSilenceOfADelivery(t *testing.T) {
+	table := example{events: "a CREATED 10:00", rows: "a ASSIGNED updated_at=19:00"}.count(t)
+
+	table.apply()
+
+	row := table.partitions[partitionOf("a")].Row("a")
+	require.Equal(t, exampleTime(t, "19:00").UnixNano(), processors.LastEventAt(row))
+}
+
+func TestAReportSaysWhyRowsWereNotCompared(t *testing.T) {
+	r := example{rows: "3*old DELIVERED 10:00-40d; 2*undated DELIVERED updated_at=10:00"}.count(t).report()
+	var text strings.Builder
+
+	require.NoError(t, r.Write(&text, &text, "text"))
+
+	require.Contains(t, text.String(), "3 closed rows not compared, because they may have ended too long ago")
+	require.Contains(t, text.String(), "2 closed rows not compared, because the table lacks them")
+	require.Empty(t, r.Notes)
+}
+
+func TestTheNotesOfAReport(t *testing.T) {
+	for note, x := range map[string]example{
+		"the export has no rows": {events: "a DELIVERED 10:00"},
+		`such as "a", differ by about an hour`: {
+			events: "a DELIVERED 14:00", rows: "a DELIVERED 14:00 closed_at=11:00",
+		},
+		"has changes until 2025-11-20T20:30:00Z": {rows: "a CREATED 20:30; b CREATED 10:00"},
+	} {
+		notes := x.count(t).report().Notes
+
+		require.Len(t, notes, 1, note)
+		require.Contains(t, notes[0], note)
 	}
 }

@@ -106,7 +106,8 @@ func TestEachGuardRefusesFromItsLimit(t *testing.T) {
 			example{events: "N*a CREATED 10:00", rows: "20*b CREATED 10:00"}, live, "ids", []limit{{11, 1}, {15, 14}},
 		},
 		"rows in another zone": {
-			example{events: "N*a CREATED 10:00", rows: "N*a CREATED updated_at=15:45:40"}, live, "zone", []limit{{10, 0}},
+			example{events: "N*a CREATED 10:00", rows: "N*a CREATED updated_at=15:45:40"},
+			live, "zone", []limit{{10, 0}},
 		},
 		"closings in another zone": {
 			example{events: "N*a DELIVERED 15:00", rows: "N*a DELIVERED 15:00 closed_at=01:00"},
@@ -150,7 +151,8 @@ func TestNoGuardRefusesAnOrdinaryRepair(t *testing.T) {
 		"absent, but kept":  {events: "12*a CREATED 10:00" + seoul, rows: seoul},
 		"empty and partial": {events: "12*a CREATED 10:00", flags: "--partial"},
 		"closed, but kept": {
-			events: "12*a DELIVERED 10:00 region=busan" + closed + seoul, rows: closed + seoul, flags: "--close-missing",
+			events: "12*a DELIVERED 10:00 region=busan" + closed + seoul, rows: closed + seoul,
+			flags: "--close-missing",
 		},
 		"a part of a region is absent": {
 			events: "6*a CREATED 10:00 region=seoul" + seoul, rows: seoul, flags: "--remove-missing",
@@ -194,5 +196,19 @@ func TestRowsFromTheFutureShowAZoneOnlyIfTheyAreMany(t *testing.T) {
 		require.False(t, isAheadByAZone(file, corrections.Overrides{corrections.GuardZone}))
 		file.Future--
 		require.False(t, isAheadByAZone(file, nil))
+	}
+}
+
+func TestNoGuardRefusesToUndoAnEarlierExport(t *testing.T) {
+	const right = "12*a CREATED 10:00 region=seoul promised_by=21:00"
+	for _, wrong := range []string{
+		"12*a PICKED_UP 11:00", "12*a CREATED 10:00 region=busan", "12*a CREATED 10:00 promised_by=22:00",
+	} {
+		table := example{events: right, rows: wrong}.count(t)
+		table.apply()
+		table.rows = right
+
+		require.Len(t, table.report().Differences, 12, wrong)
+		require.Empty(t, table.refusals(), wrong)
 	}
 }

@@ -43,7 +43,8 @@ func TestAVerdictHasTheLiveDeliveriesOfTheSideWithMore(t *testing.T) {
 }
 
 func TestADifferenceIsIntendedUntilTheDatabaseChangesTheStatus(t *testing.T) {
-	const closed, removed = "a ASSIGNED 10:00; a CANCELLED 12:00 by=close", "a ASSIGNED 10:00; a ASSIGNED 12:00 by=remove"
+	const closed = "a ASSIGNED 10:00; a CANCELLED 12:00 by=close"
+	const removed = "a ASSIGNED 10:00; a ASSIGNED 12:00 by=remove"
 	for name, c := range map[string]struct {
 		events, rows string
 		leftOut      int64
@@ -127,7 +128,9 @@ func TestWhatAnExportProves(t *testing.T) {
 		"no promise of a closed one":   {promised, "a DELIVERED 10:00", "on_time", counts},
 		"no promise of a failed one":   {"a FAILED 10:00 promised_by=11:00", "a FAILED 10:00", "", times},
 		"a revised promise":            {"a CREATED 09:00 promised_by=09:30;" + promised, promised, "on_time", times},
-		"no region":                    {"a CREATED 10:00 region=seoul;" + live, "a CREATED 10:00;" + live, "region", little},
+		"no region": {
+			"a CREATED 10:00 region=seoul;" + live, "a CREATED 10:00;" + live, "region", little,
+		},
 		"a promise without a closing time": {
 			promised, "a DELIVERED updated_at=10:00 promised_by=11:00", "closed on_time", times,
 		},

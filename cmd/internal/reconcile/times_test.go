@@ -88,7 +88,9 @@ func TestWhenAnExportWasTaken(t *testing.T) {
 		require.Equal(t, exampleTime(t, c.want), time.Unix(0, got).UTC(), "%+v", c)
 	}
 	for flag, reason := range map[string]string{
-		"2025-11-20T20:02:00Z": "in the future", "1970-01-01T00:00:00Z": "before 2015", "2025-11-20 18:00": "with a zone",
+		"2025-11-20T20:02:00Z": "in the future",
+		"1970-01-01T00:00:00Z": "before 2015",
+		"2025-11-20 18:00":     "with a zone",
 	} {
 		_, err := ParseAsOf(flag, now, saved)
 		require.ErrorContains(t, err, reason)

@@ -48,9 +48,11 @@ func TestWhenAFieldIsMissing(t *testing.T) {
 		"nine tenths":                {[]phase{usual, {3, 1, 9, 0}}, []string{"27 absent promised_by in 72-75"}},
 		"eight tenths":               {[]phase{usual, {3, 2, 8, 0}}, nil},
 		"an upload beside the usual": {[]phase{usual, {2, 10, 200, 0}}, nil},
-		"half had it":                {[]phase{{72, 5, 5, 0}, {12, 0, 10, 0}}, []string{"120 absent promised_by in 72-84"}},
-		"half had it, and fewer":     {[]phase{{72, 5, 5, 0}, {11, 0, 10, 0}}, nil},
-		"less than half had it":      {[]phase{{72, 4, 6, 0}, {20, 0, 10, 0}}, nil},
+		"half had it": {
+			[]phase{{72, 5, 5, 0}, {12, 0, 10, 0}}, []string{"120 absent promised_by in 72-84"},
+		},
+		"half had it, and fewer": {[]phase{{72, 5, 5, 0}, {11, 0, 10, 0}}, nil},
+		"less than half had it":  {[]phase{{72, 4, 6, 0}, {20, 0, 10, 0}}, nil},
 		"absent twice": {
 			[]phase{usual, {3, 0, 10, 0}, {5, 10, 0, 0}, {4, 0, 10, 0}, usual},
 			[]string{"30 absent promised_by in 72-75", "40 absent promised_by in 80-84"},
@@ -61,9 +63,13 @@ func TestWhenAFieldIsMissing(t *testing.T) {
 		"the start of a busy hour": {[]phase{{3, 400, 0, 0}, {1, 0, 0, 3}}, nil},
 		"one percent of a day":     {[]phase{usual, {3, 29, 0, 1}}, []string{"3 unreadable promised_by in 72-75"}},
 		"less of a day":            {[]phase{usual, {3, 30, 0, 1}}, nil},
-		"a tenth":                  {[]phase{usual, {1, 180, 0, 20}}, []string{"20 unreadable promised_by in 72-73, severe"}},
-		"less than a tenth":        {[]phase{usual, {1, 181, 0, 20}}, []string{"20 unreadable promised_by in 72-73"}},
-		"all are unreadable":       {[]phase{usual, {3, 0, 0, 10}}, []string{"30 unreadable promised_by in 72-75, severe"}},
+		"a tenth": {
+			[]phase{usual, {1, 180, 0, 20}}, []string{"20 unreadable promised_by in 72-73, severe"},
+		},
+		"less than a tenth": {[]phase{usual, {1, 181, 0, 20}}, []string{"20 unreadable promised_by in 72-73"}},
+		"all are unreadable": {
+			[]phase{usual, {3, 0, 0, 10}}, []string{"30 unreadable promised_by in 72-75, severe"},
+		},
 	} {
 		counts := newTable()
 		hour := 0

@@ -232,3 +232,42 @@ func TestABacklogThatAnOlderReleaseHasReadLeavesNoGap(t *testing.T) {
 	counts.recorder.Add(&codecs.Arrivals{Hour: resumed / 3_600_000, Events: 1800, Slots: 1, Age: 1800 * 5400, Last: resumed, Newest: resumed})
 	require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
 }
+
+func TestAGapKnowsTheLiveDeliveriesOfItsStart(t *testing.T) {
+	counts, stop := nineDays(0)
+	counts.recorder.NoteLive(500, stop)
+	counts.recorder.NoteLive(400, stop.Add(time.Minute))
+	counts.recorder.NoteLive(900, stop.Add(time.Hour))
+	counts.send(stop.Add(3*time.Hour), 0, 5)
+
+	gaps := feed.Gaps(counts.commit(), time.UTC, nil)
+
+	require.Len(t, gaps, 1)
+	require.EqualValues(t, 500, gaps[0].Live)
+}
+
+func TestTheBacklogOfAFeedWithOldEventsFillsItsGap(t *testing.T) {
+	const age = 2 * time.Hour
+	counts, stop := nineDays(age)
+	resumed := stop.Add(4 * time.Hour)
+	counts.send(resumed, age, 10)
+	require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), 1)
+
+	counts.backlog(stop.Add(-age), resumed.Add(-age), resumed)
+
+	require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil))
+}
+
+// Release 0.5.0 has stored only the mean age of each hour.
+func TestTheUsualAgeSurvivesAnUpgrade(t *testing.T) {
+	const age = 45 * time.Minute
+	counts, end := nineDays(age)
+	counts.send(end.Add(15*time.Minute), age+10*time.Minute, 10)
+	f := counts.commit()
+	for i := range f.Past {
+		f.Past[i].Last = 0
+		f.Past[i].Newest = 0
+	}
+
+	require.Equal(t, end.Add(5*time.Minute), feed.Judge(f, end.Add(15*time.Minute), nil).Until.UTC())
+}

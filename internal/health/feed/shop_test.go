@@ -84,6 +84,7 @@ func TestNewOpeningHoursWarnOnce(t *testing.T) {
 		"the second evening": {[]int{16, 16}, feed.Normal},
 		"an hour later":      {[]int{16, 17}, feed.Normal},
 		"two hours later":    {[]int{16, 18}, feed.Silent},
+		"a week later":       {[]int{16, 22, 22, 22, 22, 22, 22, 17}, feed.Normal},
 		"hours earlier":      {[]int{16, 12}, feed.Silent},
 	} {
 		f := openUntil(5*time.Minute, 20, c.closings...).commit()

@@ -7,7 +7,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/healthtest"
+	"deliverystat/internal/health/ledger"
 )
 
 const day = 24 * 60 // minutes
@@ -46,6 +48,9 @@ func TestRejectedEventsWarnFromOnePercentOfAnHourOrADay(t *testing.T) {
 		"on two days":                   {[]batch{{-3 * day, 5, 5}, {10, 96, 4}}, 9, 0.04},
 		"on one of two days":            {[]batch{{-3 * day, 5, 5}, {10, 5000, 4}}, 5, 0.5},
 		"the latest hour has the share": {[]batch{{-600, 5000, 0}, {-300, 5, 5}, {10, 96, 4}}, 9, 0.04},
+		"of a day that is long ago": {
+			[]batch{{-300, 49, 1}, {-120, 49, 1}, {10, 49, 1}, {day, 9, 0}, {2 * day, 9, 0}, {3 * day, 9, 0}}, 3, 0.02,
+		},
 		"older hours are merged": {
 			[]batch{{-600, 5000, 0}, {-400, 15, 5}, {-300, 76, 4}, {-120, 10, 0}, {10, 10, 0}}, 9, 0.09,
 		},
@@ -127,8 +132,8 @@ func TestATopicThatHasOnlyIgnoredRecordsWarnsUntilItsNextEvent(t *testing.T) {
 
 	d.Send("orders", minute(2), 0, 1)
 	require.Empty(t, d.Commit(minute(2)).Refusals)
-	d.Ignore("orders", minute(day+2), 3)
-	require.Empty(t, d.Commit(minute(day+2)).Refusals)
+	d.Ignore("orders", minute(day+3), 2)
+	require.Empty(t, d.Commit(minute(day+3)).Refusals)
 	d.Ignore("orders", minute(day+3), 1)
 	require.Equal(t, ignored, d.Commit(minute(day+3)).Refusals)
 
@@ -189,4 +194,62 @@ func TestAShiftIsOneIncidentWhileItLastsAndExpiresAfterEightDays(t *testing.T) {
 	sendShifted(d, 420, 600, -2*time.Hour)
 	require.Equal(t, since(420), d.Commit(minute(600+8*day)).Shifts)
 	require.Empty(t, d.Commit(minute(601+8*day)).Shifts)
+}
+
+func TestTheShiftOfATopicWithStartTimesLastsThirtyDaysLonger(t *testing.T) {
+	var meter ledger.Meter
+	for _, n := range []int{0, 30, 60} {
+		e := codecs.Event{OccurredAt: minute(n - 120).UnixNano(), StartsAt: minute(day).UnixNano()}
+		d := &codecs.Decoded{Outcome: codecs.IsEvent, Event: e}
+		meter.Event("orders", minute(n).UnixMilli(), ledger.Event{Decoded: d, Zoneless: true})
+		meter.Changed("orders", minute(n).UnixMilli(), &d.Event, feed.Change{Gained: feed.Gained(nil, &d.Event)})
+	}
+	m := ledger.NewMonitor(1, 8*24*time.Hour)
+	m.Add(&codecs.Tally{Activity: meter.Take()})
+	shifts := func(now, streamTime int) []codecs.Incident {
+		busy := codecs.PartitionCounts{Clock: minute(streamTime).UnixNano()}
+		idle := codecs.PartitionCounts{Clock: minute(0).UnixNano()}
+		return summarize(m, now, busy, idle).Shifts
+	}
+
+	require.Len(t, shifts(38*day, 50*day), 1)
+	require.Len(t, shifts(50*day, 38*day), 1)
+	require.Empty(t, shifts(39*day, 39*day))
+}
+
+func TestEarlierEventsThatAreReadLateDoNotHideANewOccurrence(t *testing.T) {
+	d := healthtest.New(t)
+	d.Reject("", minute(10), codecs.InvalidTime, 50)
+	d.Commit(minute(10))
+	d.Send("", minute(15), 0, 3)
+	d.Send("", minute(5), 0, 500)
+	d.Commit(minute(15))
+	d.Reject("", minute(20), codecs.InvalidTime, 3)
+
+	require.Equal(t, minute(20).UnixNano(), d.Commit(minute(20)).Refusals[0].Raised)
+}
+
+func TestTheHistoryOfEachTopicSurvivesARestartOutsideTheCheckpointRow(t *testing.T) {
+	d := healthtest.New(t, "old", "new")
+	d.Steady("old", minute(-4*day), minute(0))
+	d.Steady("new", minute(-day), minute(0))
+
+	d.Restart(minute(0))
+
+	topics := d.Commit(minute(0)).Topics
+	require.Len(t, topics, 2)
+	for _, topic := range topics {
+		require.Equal(t, topic.Source == "old", feed.Known(&topic.Feed), topic.Source)
+		require.Len(t, topic.Hours, 2)
+		require.Len(t, topic.Days, 2)
+	}
+}
+
+func TestADelayThatKeepsChangingIsNoShift(t *testing.T) {
+	d := healthtest.New(t, "orders")
+	for n := 0; n <= 180; n += 15 {
+		sendShifted(d, n, n, -time.Duration(2+n%60/15)*time.Hour)
+	}
+
+	require.Empty(t, d.Commit(minute(180)).Shifts)
 }

@@ -73,7 +73,8 @@ func TestARemovedSourceHasTheGreatestOffsetsOfItsCurrentTopic(t *testing.T) {
 	require.Equal(t, map[string]int64{"parcel": minute(20).UnixNano()}, during.EventTimes)
 	require.Empty(t, during.Removed)
 	greatest := []codecs.PartitionOffset{{Partition: 0, Next: 50}, {Partition: 1, Next: 8}}
-	require.Equal(t, []codecs.SourceOffsets{{Source: "parcel", TopicID: "current", Partitions: greatest}}, after.Removed)
+	want := []codecs.SourceOffsets{{Source: "parcel", TopicID: "current", Partitions: greatest}}
+	require.Equal(t, want, after.Removed)
 }
 
 func TestUnknownStatusesAreSummedOverThePartitions(t *testing.T) {

@@ -100,6 +100,7 @@ func TestTheManualAndTheAPIDescribeEachCause(t *testing.T) {
 			}
 			return names
 		}
+		slices.Sort(types)
 		require.ElementsMatch(t, slices.Compact(types), named(regexp.MustCompile("`([a-z_]+)`:"), "type"))
 		require.ElementsMatch(t, slices.Compact(slices.Sorted(slices.Values(reasons)))[1:], named(quoted, "reason"))
 	})
@@ -148,8 +149,8 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 		all = append(all, Of(&Facts{Counts: &codecs.Counts{}, Comparison: &r})...)
 	}
 	for _, c := range causes {
-		if c.Expiry == WithRequest {
-			continue // the tests of the API have their texts
+		if c.Expiry == WithRequest || c.Reason == "demo_limit" {
+			continue // the tests of the API and of the demo have their texts
 		}
 		filled := "^" + regexp.MustCompile(`\\\$\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(c.Text), ".+") + "$"
 		require.True(t, slices.ContainsFunc(all, func(w codecs.Warning) bool {
@@ -171,7 +172,7 @@ func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
 	}
 }
 
-// The exceptions are those of docs/reference/notifications.md, the warnings about one request, and the limit of the demo.
+// The exceptions are those of docs/reference/notifications.md, the warnings about one request, and the demo's limit.
 func TestEveryOtherCauseMayConcernAnyRow(t *testing.T) {
 	exceptions := []string{
 		"source_silent", "source_gap", "closed_inexact", "too_many_values", "unknown_value", "values_left_out",

@@ -223,3 +223,34 @@ func TestWhenIgnoredRecordsAreAWarning(t *testing.T) {
 		require.Equal(t, c.want, named(all), name)
 	}
 }
+
+func TestOnlyASilenceLeavesTheWarningOfAGap(t *testing.T) {
+	d := healthtest.New(t)
+	d.Steady("", minute(-threeDays-300), minute(-threeDays)) // without a history, its end is only an interruption
+	d.Steady("", minute(-threeDays+60), minute(0))
+	d.Steady("", minute(120), minute(180))
+	d.AddLive(minute(-threeDays-10), 20)
+	d.AddLive(minute(-10), 20)
+	f := &warnings.Facts{Counts: d.Commit(minute(180)), Now: minute(180), Cache: &warnings.Cache{}}
+
+	f.ReadUntil = readUntil(100)
+	require.Empty(t, warnings.Of(f))
+	f.ReadUntil = nil
+	all := warnings.Of(f)
+	require.Len(t, all, 1, "the first response that is not stale has the warning")
+	require.Equal(t, minute(0), all[0].EventTime)
+
+	f.Calendar = codecs.NewCalendar(time.UTC, func(date time.Time) bool { return date.Day() != f.Now.Day() })
+	require.Empty(t, warnings.Of(f), "the day is now listed as a holiday")
+}
+
+func TestARejectedRecordDoesNotDateAnInterruption(t *testing.T) {
+	d := healthtest.New(t)
+	d.Steady("", minute(-300), minute(0))
+	d.Commit(minute(0))
+	d.Reject("", minute(10), codecs.Unreadable, 1)
+
+	all := warnings.Interrupted(&warnings.Facts{Counts: d.Commit(minute(10)), Now: minute(40)})
+
+	require.Equal(t, []codecs.Interruption{{EventTime: minute(0)}}, all)
+}

@@ -17,7 +17,7 @@ func TestANotableShareOfUnknownIsAWarning(t *testing.T) {
 	for _, test := range []struct {
 		unknown, others int64
 		share           float64
-	}{{0, 0, 0}, {4, 96, 0}, {5, 95, 0.05}, {7, 93, 0.07}, {2, 8, 0}, {3, 7, 0.3}, {1, 1, 0.5}} {
+	}{{0, 0, 0}, {4, 96, 0}, {5, 95, 0.05}, {7, 93, 0.07}, {2, 8, 0}, {3, 7, 0.3}, {1, 1, 0.5}, {2, 2, 0.5}} {
 		all := warnings.Of(&warnings.Facts{
 			Counts: &codecs.Counts{All: codecs.ScopeCounts{Counts: []codecs.StatusCount{
 				{Status: "CREATED", Live: test.others}, {Status: "DELIVERED", Closed: 1000}, {Status: "UNKNOWN", Live: test.unknown},
