@@ -198,7 +198,8 @@ func visit(r *rig, s chaos.Step) {
 	target, group := r.replicas[s.Target], prefix+"latest-delivery"
 	visitor := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: "visitor"})
 	has := func(one *replica.Replica, what string, count func(context.Context, string) (int, error)) {
-		harness.Eventually(r.T, "replica "+one.Name+" has partitions "+what, func() (string, bool) {
+		often := harness.Wait{Interval: 50 * time.Millisecond} // a recovery may be short
+		often.Until(r.T, "replica "+one.Name+" has partitions "+what, func() (string, bool) {
 			n, err := count(r.T.Context(), group)
 			return fmt.Sprint(n, err), n > 0
 		})

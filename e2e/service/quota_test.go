@@ -38,7 +38,8 @@ func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
 			one, began := all[0], time.Now()
 
 			var counted, steps int64
-			harness.Eventually(t, "the counts advance step by step while writes are throttled", func() (string, bool) {
+			often := harness.Wait{Interval: harness.ShortestInterval} // the responses on the way are checked too
+			often.Until(t, "the counts advance step by step while writes are throttled", func() (string, bool) {
 				counts, err := one.Counts(t.Context(), "")
 				if err != nil {
 					return err.Error(), false

@@ -98,7 +98,8 @@ func TestOneOfTwoSourcesDies(t *testing.T) {
 	require.NoError(t, f.Replica.WipeDisk())
 	f.Start()
 	var first replica.Counts
-	harness.Eventually(t, "a response from an empty disk is not stale", func() (string, bool) {
+	often := harness.Wait{Interval: harness.ShortestInterval} // the responses on the way are checked too
+	often.Until(t, "a response from an empty disk is not stale", func() (string, bool) {
 		var err error
 		first, err = f.Replica.Counts(t.Context(), "")
 		return fmt.Sprintf("%+v, %v", first, err), err == nil && !first.AsOf.Stale

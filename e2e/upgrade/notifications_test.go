@@ -50,7 +50,7 @@ func TestARollingUpgradeAfterARollbackResumesNotifications(t *testing.T) {
 	n.ExpectNoMore()
 }
 
-// Two replicas go from the previous release to this one and back, one at a time. Notifications are open at each step, so
+// Two replicas go from an earlier release to this one and back, one at a time. Notifications are open at each step, so
 // each release clears some that the other one has raised.
 func TestARollingUpgradeAndRollbackNotifyExactlyOnce(t *testing.T) {
 	harness.BeforeRelease(t, scenario.NotifyInCI)

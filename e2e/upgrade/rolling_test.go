@@ -22,7 +22,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Two replicas go from the previous release to this one and back while a source is written. The
+// Two replicas go from an earlier release to this one and back while a source is written. The
 // same replica goes first both times, so each stage runs in each release beside the other one.
 // Every response has the live counts of its position, and the closed ones if it names closed_since.
 func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
