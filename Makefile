@@ -38,9 +38,12 @@ SUITES := board databases integrations upgrade
 
 E2E = go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 90m $(TESTFLAGS) $(E2EFLAGS)
 
-# The tests of processors/exactlyonce that need a real Kafka. The slow tier runs the others.
-EXACTLY_ONCE = $(shell grep -l '^//go:build e2e$$' processors/exactlyonce/*_test.go | \
-	xargs sed -nE 's/^func (Test[[:alnum:]_]+).*/\1/p' | paste -sd '|' -)
+# $(call TESTS_IN,FILES) selects all tests of some files, whatever their names are.
+TESTS_IN = -run '^($(or $(call TEST_NAMES,$1),$(error no tests in the files "$1")))$$'
+TEST_NAMES = $(shell grep -ho '^func Test[[:alnum:]_]*' $1 </dev/null | cut -c6- | paste -sd '|' -)
+
+# The test files of processors/exactlyonce that need a real Kafka. The slow tier runs the others.
+EXACTLY_ONCE = $(shell grep -l '^//go:build e2e$$' processors/exactlyonce/*_test.go)
 
 # Tests with a broker in memory mostly wait, so more of them run at once than there are cores.
 WAITING := -p 3 -parallel 4
@@ -60,7 +63,7 @@ TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
 BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) \
-	chaos controls check-image kubernetes
+	test-every-order chaos controls check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
@@ -128,6 +131,10 @@ test-property: ## The properties, with a random seed and more cases (CHECKS=2000
 test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow tier
 	$(MAKE) test-property CHECKS=100
 
+.PHONY: test-every-order
+test-every-order: ## Every order of arrival of up to four records; the slow tier tries three
+	go test -count=1 -v -timeout 30m $(call TESTS_IN,processors/everyorder_test.go) ./processors -records=4
+
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 	@for package in $$(go list ./...); do \
@@ -181,6 +188,10 @@ bench-endings: $(if $(BINARY),,bin/$(WITHOUT_ENDINGS)) ## What 30 million ending
 bench-notify: ## CPU time, latency and failover of notifications, with a million live deliveries (BENCHFLAGS)
 	go run ./e2e/bench notify $(BENCHFLAGS)
 
+.PHONY: bench-demo
+bench-demo: ## Time and memory of demo --topic beside demo --events, for 500,000 records (BENCHFLAGS)
+	go run ./e2e/bench/demo $(BENCHFLAGS)
+
 .PHONY: pgo
 pgo: ## Record the CPU profile for profile-guided optimization, of the input and of JSON and Avro sources (BENCHFLAGS)
 	rm -rf bin/profile
@@ -205,7 +216,7 @@ e2e-service: ## Counts, warnings, repairs, notifications and logins; the helpers
 
 .PHONY: e2e-exactlyonce
 e2e-exactlyonce: ## A failure at each step of a transaction, on a real Kafka
-	$(E2E) -parallel 8 -run '^($(EXACTLY_ONCE))$$' $(E2EFLAGS) ./processors/exactlyonce
+	$(E2E) -parallel 8 $(call TESTS_IN,$(EXACTLY_ONCE)) $(E2EFLAGS) ./processors/exactlyonce
 
 .PHONY: e2e-board
 e2e-board: $(NODE_TOOLS) ## The board in Chromium
@@ -223,6 +234,14 @@ e2e-integrations: $(NODE_TOOLS) ## Prometheus, the archive, a schema registry, g
 .PHONY: e2e-upgrade
 e2e-upgrade: $(RELEASES) ## Upgrades from earlier releases and rollbacks; their stored data; their counts of change streams
 	$(E2E) ./e2e/upgrade
+
+.PHONY: compare-releases
+compare-releases: $(filter-out bin/02ee008 bin/3375c1c,$(RELEASES)) ## The part of e2e-upgrade that compares the counts of change streams
+	$(E2E) $(call TESTS_IN,$(wildcard e2e/upgrade/differential*_test.go)) $(E2EFLAGS) ./e2e/upgrade
+
+.PHONY: upgrade outbox
+upgrade: e2e-upgrade ## Short for e2e-upgrade
+outbox: e2e-databases ## Short for e2e-databases
 
 .PHONY: capture
 capture: ## Save what a release stores as golden data (BINARY=its path, RELEASE=its name)
@@ -330,7 +349,7 @@ ci: ## What CI runs
 	.ci/run
 
 .PHONY: before-release
-before-release: ## The full suites, which take too long for CI (root; .ci/install release); skips those that passed on this commit
+before-release: ## The full suites, which take too long for CI (root; .ci/install release); skips those that passed with the same input files
 	MAKE='$(MAKE)' .ci/before-release $(BEFORE_RELEASE)
 
 # For the matrix of the release workflow.
