@@ -90,6 +90,7 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 	if changed := time.Unix(0, guess.OccurredAt); guess.Correction.Estimated && changed.Sub(guess.Correction.ClosedAt) > 1 {
 		known = changed
 	}
+	var closedAt int64
 	for _, e := range all {
 		switch {
 		case e.Correction.FromStream():
@@ -97,8 +98,11 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 				return true
 			}
 		case e.OccurredAt > guess.OccurredAt, r.isGuess(&e), e.Correction != nil && e.Correction.AsOf.After(asOf):
+		case closed && r.final(guess.Status) && e.Correction == nil && e.Status == firstStatus && e.OccurredAt == closedAt:
+			// No delivery begins at the time of a final closing, whatever the sequences are.
 		case e.Correction != nil || !r.final(guess.Status) || r.final(e.Status) || e.Status == firstStatus:
 			closed = e.Correction == nil && e.Status == guess.Status
+			closedAt = e.OccurredAt
 		}
 	}
 	for _, e := range all {
