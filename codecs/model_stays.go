@@ -95,8 +95,8 @@ func (l *Lifecycle) Stays(buffer []StatusStart, row *Row, closing Closing) []Sta
 	return append(slices.CompactFunc(events, func(a, b StatusStart) bool { return a.Status == b.Status }), current)
 }
 
-// includes reports whether an event of the history belongs to the current delivery. The opening time cannot tell: with a
-// terminal skew, an event of an earlier delivery can have a later event time.
+// includes reports whether an event of the history belongs to the current delivery. The opening time cannot tell:
+// with a terminal skew, an event of an earlier delivery can have a later event time.
 func (r *Row) includes(e *OrderKey) bool {
 	return slices.ContainsFunc(r.Timeline, func(t StatusTimes) bool {
 		return t.Status == e.Status && t.First <= e.OccurredAt

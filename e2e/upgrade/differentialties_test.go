@@ -54,7 +54,7 @@ func comparisonOfTies(t *testing.T, now time.Time) comparison {
 	t.Helper()
 	keepingTime := scenario.ExampleProfile(t, "table",
 		[]string{"occurred_at: updated_at", "deleted:", "removed: {is_deleted: [1]}"})
-	softDeleted := func(name string, records func(l *loggedTable) []kafka.Record, want, old figures, why string) comparedStream {
+	softDeleted := func(name string, records tableWriter, want, old figures, why string) comparedStream {
 		return comparedStream{
 			name: name, mapping: keepingTime, records: records(tableWithBystanders(name, now)), want: want,
 			earlier: []difference{inBoth(nil, "it lacks the key removed"), {[]string{release060}, old, why}},
@@ -84,6 +84,9 @@ func comparisonOfTies(t *testing.T, now time.Time) comparison {
 	}}
 }
 
+// tableWriter changes a table, and returns all its records in their order of arrival.
+type tableWriter func(l *loggedTable) []kafka.Record
+
 // lastChange is how long ago the rows were changed whose soft deletes keep updated_at.
 const lastChange = 40 * time.Minute
 
@@ -100,7 +103,7 @@ func softDelete(l *loggedTable) []kafka.Record {
 	return changeTool(flattenedDefault).recordsOf(l.log[before:])
 }
 
-func softDeleteAfter(status string, correction columns) func(l *loggedTable) []kafka.Record {
+func softDeleteAfter(status string, correction columns) tableWriter {
 	return func(l *loggedTable) []kafka.Record {
 		l.insert("marked", 3, "PICKED_UP", lastChange, columns{"is_deleted": 0})
 		records := changeTool(flattenedDefault).recordsOf(l.log)
