@@ -114,7 +114,7 @@ func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) string {
 		return "deliverystat has rejected " + plural.Count(int(rejected), "event") +
 			"; for the reasons, run: " + parsed.NextCommand("dead-letters list")
 	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):
-		return "the profile ignores all records; for the repair, run: " + parsed.NextCommand("warnings list")
+		return "the profile ignores all records; for the repair, run: " + parsed.NextCommand("status")
 	}
 	return ""
 }
