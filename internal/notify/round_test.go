@@ -314,3 +314,14 @@ func TestAPromiseThatIsRestoredIsNews(t *testing.T) {
 
 	w.expect(time.Second, "D-1 overdue raised promise_passed")
 }
+
+func TestADeliveryIsDueAtItsMarginAndAtItsPromise(t *testing.T) {
+	w := enabled(t)
+	w.promise(w.event("D-1", "CREATED", 0), 15*time.Minute)
+
+	atRisk := w.expect(7*time.Minute, "D-1 at_risk raised promise_near")[0]
+	overdue := w.expect(10*time.Minute, "D-1 at_risk cleared overdue", "D-1 overdue raised promise_passed")[1]
+
+	require.Equal(t, minute(5), atRisk.DueAt)
+	require.Equal(t, minute(15), overdue.DueAt)
+}

@@ -284,3 +284,28 @@ func TestTheNotesOfAReport(t *testing.T) {
 		require.Contains(t, notes[0], note)
 	}
 }
+
+func TestEachCorrectionOfARunHasItsOwnTimes(t *testing.T) {
+	table := example{
+		events: "a CREATED 09:00; a ASSIGNED 14:00; b CREATED 10:00; c DELIVERED 12:00:40",
+		rows:   "a CREATED 14:00; b ASSIGNED 16:00; c PICKED_UP 12:00; d CREATED 17:00",
+	}.count(t)
+
+	table.apply()
+
+	for id, want := range map[string]string{
+		"a": "CREATED 14:00", "b": "ASSIGNED 16:00", "c": "PICKED_UP 12:00", "d": "CREATED 17:00",
+	} {
+		require.Equal(t, want, table.state(id), id)
+	}
+}
+
+func TestWhatTheDeskHasEndedDoesNotShowThatAQueryOmitsAnOutcome(t *testing.T) {
+	for _, byHand := range []string{
+		"11*b CREATED 10:00; 11*b CANCELLED 11:00 by=close", "11*b CANCELLED 10:00; 11*b CANCELLED 11:00 by=remove",
+	} {
+		x := example{events: "old DELIVERED 09:00; a CANCELLED 12:00;" + byHand, rows: "old DELIVERED 09:00"}
+
+		require.Equal(t, "closed_only_here not_exported", findings(x.count(t).report()), byHand)
+	}
+}

@@ -18,7 +18,7 @@ func TestTheReportsOfTwoPartitionsOfASourceAddUp(t *testing.T) {
 	list.More = 3
 	var first, second, both ledger.Meter
 	first.Event("orders", stamp(40), ledger.Event{Decoded: list, Reason: codecs.Future})
-	first.Event("orders", stamp(10), ledger.Event{Decoded: occurred(10)})
+	first.Event("orders", stamp(10), ledger.Event{Decoded: occurred(10), Scheduled: true})
 	first.Event("orders", stamp(20), ledger.Event{Decoded: occurred(1)})
 	first.Ignored("orders", stamp(50))
 	first.Ignored("orders", stamp(45))
@@ -31,6 +31,7 @@ func TestTheReportsOfTwoPartitionsOfASourceAddUp(t *testing.T) {
 
 	all := both.Take()
 	require.Len(t, all, 1)
+	require.True(t, all[0].Arrivals.Scheduled)
 	require.EqualValues(t, 1, all[0].Arrivals.Late)
 	require.EqualValues(t, 1, all[0].Arrivals.Published)
 	require.Equal(t, codecs.Activity{

@@ -253,3 +253,25 @@ func TestADelayThatKeepsChangingIsNoShift(t *testing.T) {
 
 	require.Empty(t, d.Commit(minute(180)).Shifts)
 }
+
+func TestRejectedEventsStillWarnAfterABacklogOfMonths(t *testing.T) {
+	d := healthtest.New(t, "orders")
+	d.Reject("orders", minute(0), codecs.InvalidTime, 3)
+	d.Send("orders", minute(-300), 0, 1000) // so only the hour reaches the threshold
+	for hour := 1; hour <= 60*24; hour++ {
+		d.Send("orders", minute(60*hour), 0, 1)
+	}
+
+	require.Equal(t, map[string]int64{"orders invalid_time": 3}, refused(d.Commit(minute(60*day))))
+}
+
+func TestAnHourWithAnotherOffsetInterruptsAShift(t *testing.T) {
+	d := healthtest.New(t, "orders")
+
+	sendShifted(d, 0, 50, -2*time.Hour)
+	sendShifted(d, 60, 60, 0)
+	sendShifted(d, 120, 170, -2*time.Hour)
+	sendShifted(d, 180, 180, -3*time.Hour)
+
+	require.Empty(t, d.Commit(minute(180)).Shifts)
+}

@@ -32,3 +32,17 @@ func TestComparisonsDisproveOnlySomeWarnings(t *testing.T) {
 		require.Equal(t, want, got)
 	}
 }
+
+func TestOneRefusedExportDoesNotChangeTheReasonOfTheWarning(t *testing.T) {
+	var record *comparison.Record
+	for n, c := range []struct{ refused, reason string }{
+		{"", ""}, {"", "deliveries"}, {"the times differ", "deliveries"}, {"the times differ", "zone"},
+	} {
+		result := comparison.Result{ComparedAt: minute(n), Live: 100, Causes: map[string]int64{"never_seen": 50}}
+		record = comparison.Next(record, &comparison.Run{Result: result, Refused: c.refused})
+
+		_, w, _ := warnings.OfComparison(record)
+
+		require.Equal(t, c.reason, w.Reason, "run %d", n)
+	}
+}

@@ -135,4 +135,5 @@ func TestOnlyRecordedWarningsCanBeAcknowledged(t *testing.T) {
 		"profile_changed", "event_time_shifted", "field_missing", "source_silent", "source_gap",
 		"differs_from_database",
 	}, warnings.IncidentTypes())
+	require.Subset(t, warnings.Types(), []string{"events_lost", "unknown_statuses"}, "conditions have a metric too")
 }

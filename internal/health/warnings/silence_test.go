@@ -254,3 +254,10 @@ func TestARejectedRecordDoesNotDateAnInterruption(t *testing.T) {
 
 	require.Equal(t, []codecs.Interruption{{EventTime: minute(0)}}, all)
 }
+
+func TestEachUnreadSourceIsReported(t *testing.T) {
+	f := &warnings.Facts{Counts: outage(t, 30).Commit(minute(180)), Now: minute(240), ReadUntil: readUntil(100)}
+
+	want := []string{"source_unavailable partner", "source_unavailable orders"}
+	require.ElementsMatch(t, want, named(warnings.OfUnread(f)))
+}
