@@ -80,8 +80,8 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 	}
 }
 
-// The README's command adds the open deliveries to a deployment whose topic has none of them.
-func TestTheReconcileOfTheREADME(t *testing.T) {
+// The command adds the open deliveries to a deployment whose topic has none of them.
+func TestTheShortReconcileOfFirstDay(t *testing.T) {
 	harness.BeforeRelease(t, "TestReconcileNamesEachDifferenceAndCorrectsIt in cmd")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
@@ -89,7 +89,7 @@ func TestTheReconcileOfTheREADME(t *testing.T) {
 	o.CreateTopics()
 	r := o.Serve("one")
 	harness.AwaitReady(t, r)
-	command, err := guide.Examples("../../README.md", "reconcile")
+	command, err := guide.Examples("../../docs/start/first-day.md", "reconcile")
 	require.NoError(t, err)
 
 	result := o.shell(t, command[0], "PGHOST=127.0.0.1", fmt.Sprint("PGPORT=", o.database.Port), "PGUSER=postgres", "PGDATABASE=shop")

@@ -1,0 +1,90 @@
+//go:build e2e
+
+package integrations_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/external/registry"
+	"deliverystat/e2e/harness"
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/scenario"
+)
+
+func TestTheDemoNeedsOnlyThePermissionToRead(t *testing.T) {
+	harness.BeforeRelease(t, "TestTheDemoCountsAndFollowsATopicThatItOnlyReads in cmd")
+	t.Parallel()
+	s := harness.StartSecured(t, time.Hour)
+	c := scenario.NewCompany(harness.NewDeploymentOn(t, s.Cluster), "parcels")
+	records := c.World.History()
+	backlog := records[:len(records)-100]
+	c.Publish(backlog)
+	login := s.CreateUser("evaluator")
+	c.Cluster = harness.ClusterAt(s.Login)
+
+	refused := c.Run([]string{"demo", "--topic=" + c.Source}, login...)
+	require.Equal(t, 2, refused.ExitCode, refused.Stderr)
+	require.Contains(t, refused.Stderr, "ask for an ACL that allows Read on the topic")
+	require.NoError(t, s.Client.Allow(t.Context(), kafka.Permission{User: "evaluator", Operation: "Read", Kind: "Topic", Name: c.Source}))
+
+	demo := c.StartDemo(login...)
+	c.AwaitGauges(demo, c.World.Published(backlog))
+	c.Publish(records[len(backlog):])
+	c.AwaitGauges(demo, c.World.Published(records))
+	harness.AwaitNotStale(t, demo)
+}
+
+func TestTheDemoReadsAvro(t *testing.T) {
+	harness.BeforeRelease(t, "TestTheClientFileNamesTheSchemaRegistryOfTheTopic and TestASourceInAvroWaitsForItsRegistry in cmd")
+	t.Parallel()
+	r, err := registry.New(t.Context(), t.TempDir())
+	require.NoError(t, err)
+	require.NoError(t, r.Start(t.Context()))
+	t.Cleanup(func() { _ = r.Stop(t.Context()) }) // the context has ended, so this kills the registry
+	c := scenario.NewCompany(harness.NewDeployment(t), "parcels")
+	records := c.World.History()
+	var plain []registry.Record
+	for _, record := range records {
+		var payload any
+		require.NoError(t, json.Unmarshal(record.Value, &payload))
+		value, err := json.Marshal(map[string]any{"schema": connectSchema("event", payload), "payload": payload})
+		require.NoError(t, err)
+		plain = append(plain, registry.Record{Topic: c.Source, Value: value})
+	}
+	avro, err := r.ToAvro(t.Context(), plain)
+	require.NoError(t, err)
+	for i := range records {
+		records[i].Value = avro[i].Value
+	}
+	c.Publish(records)
+
+	require.Contains(t, c.Run([]string{"demo", "--topic=" + c.Source}).Stderr, "--schema-registry-url")
+	c.WriteFile("client.properties", fmt.Sprintln("schema.registry.url="+r.URL()))
+	demo := c.StartDemo("--kafka-config-file=client.properties")
+
+	c.AwaitGauges(demo, c.World.Published(records))
+	c.AwaitFewStuck(demo)
+}
+
+// connectSchema returns the Kafka Connect schema of a decoded JSON value without arrays.
+func connectSchema(name string, value any) map[string]any {
+	switch value := value.(type) {
+	case map[string]any:
+		var fields []any
+		for _, member := range slices.Sorted(maps.Keys(value)) {
+			fields = append(fields, connectSchema(member, value[member]))
+		}
+		return map[string]any{"field": name, "type": "struct", "name": "carrier." + name, "fields": fields}
+	case float64:
+		return map[string]any{"field": name, "type": "double"}
+	default:
+		return map[string]any{"field": name, "type": "string"}
+	}
+}
