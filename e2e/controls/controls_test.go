@@ -60,9 +60,9 @@ var controls = []control{
 		"TestTheLogOrTheReportOrdersAndTheTruestTimeDates", "Not equal",
 	},
 	{
-		"a row keeps an earlier delete instead of the removal that wins",
+		"a row shows another correction instead of the removal that wins",
 		[]edit{{rules + "corrections.go", "c.Status == winner.Status && c.Hash != winner.Hash", "false"}},
-		"TestAChangedIDRemovesTheFormerIDOfAMovedRow", "live: ASSIGNED 2",
+		"TestDeletesAndCorrectionsHaveTheRightResultInEveryOrder/a_removed_delivery_is_soft-deleted", `"PICKED_UP"`,
 	},
 	{
 		"a history merges a correction with the real event of its time and status",
