@@ -1,0 +1,28 @@
+package brokers_test
+
+import (
+	"log/slog"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"deliverystat/cmd/internal/brokers"
+	"deliverystat/processors/kafka"
+)
+
+// A larger cluster must not get the advice to add --allow-unsafe, even if the user has named only one of its brokers.
+func TestHasOneBrokerCountsTheWholeCluster(t *testing.T) {
+	t.Parallel()
+	for size, want := range map[int]bool{1: true, 2: false} {
+		cluster, err := kfake.NewCluster(kfake.NumBrokers(size))
+		require.NoError(t, err)
+		t.Cleanup(cluster.Close)
+		config := kafka.ClientConfig{Brokers: cluster.ListenAddrs()[:1], ClientID: "test"}
+		connected, err := brokers.Connect(t.Context(), config, slog.New(slog.DiscardHandler))
+		require.NoError(t, err)
+		t.Cleanup(connected.Close)
+
+		require.Equal(t, want, connected.HasOneBroker(), "%d brokers", size)
+	}
+}
