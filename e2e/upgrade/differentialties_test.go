@@ -19,7 +19,15 @@ import (
 func TestRereadRepairsTheTiesOfRelease060AndARollbackKeepsTheCounts(t *testing.T) {
 	harness.BeforeRelease(t, "TestAReplacementRepairsTheWrongRowsOfRelease060 in processors")
 	t.Parallel()
-	c := comparisonOfTies(t, time.Now().UTC().Truncate(time.Second))
+	now := time.Now().UTC().Truncate(time.Second)
+	c := comparisonOfTies(t, now)
+	// If the keep-alive arrives last, the row of 0.6.0 says that the soft delete has ended. The notes then prescribe remove.
+	table := tableWithBystanders("kept-alive-last", now)
+	records := softDeleteAfter("PICKED_UP", columns{"kind": "reconcile", "last_event_at": now.Add(-lastChange)})(table)
+	slices.Reverse(records[len(records)-6:])
+	c.streams = append(c.streams, comparedStream{
+		name: "kept-alive-last", mapping: c.streams[0].mapping, records: records, want: figures{"CREATED": 2},
+	})
 	d := c.start(t, release060, binaryOf(t, release060))
 	requireRightCounts := func() {
 		counts := d.count()
@@ -39,6 +47,10 @@ func TestRereadRepairsTheTiesOfRelease060AndARollbackKeepsTheCounts(t *testing.T
 	reread := d.invoke(d.Args("reread")...)
 
 	require.Zero(t, reread.ExitCode, reread.Stdout+reread.Stderr)
+	for _, row := range table.groups["marked"] {
+		removed := d.invoke(d.Args("remove", fmt.Sprint(row["delivery_id"]), "--reason=deleted")...)
+		require.Zero(t, removed.ExitCode, removed.Stdout+removed.Stderr)
+	}
 	requireRightCounts()
 	verified = d.invoke(d.Args("verify", "--from", "events")...)
 	require.Zero(t, verified.ExitCode, verified.Stdout+verified.Stderr)
