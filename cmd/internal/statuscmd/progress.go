@@ -49,16 +49,8 @@ func (w *watch) update(counted []codecs.PartitionCounts) error {
 
 // watchProgress watches the sources and the input until they have caught up, or for a few seconds. The input is last.
 func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err error) {
-	input := &watch{}
-	input.backlog, err = warningscmd.ReadBacklog(ctx, in.cluster.Client, in.topics, "")
-	if err != nil {
-		return nil, fmt.Errorf("reading the offsets of %s: %w", in.topics.Events, err)
-	}
 	counted, err := in.countedPartitions(ctx)
 	if err != nil {
-		return nil, err
-	}
-	if err := input.update(counted); err != nil {
 		return nil, err
 	}
 	sources := slices.Concat(in.settings.Names(), ledger.Sources(counted))
@@ -70,11 +62,19 @@ func (in *inspection) watchProgress(ctx context.Context) (all []*watch, err erro
 		}
 		all = append(all, w)
 	}
-	all = append(all, input)
-	if in.stopped() {
-		return all, nil
+	if err := in.awaitCaughtUp(ctx, all...); err != nil {
+		return nil, err
 	}
-	return all, in.awaitCaughtUp(ctx, all)
+	// The end of the input is read only now, because the records that have left a source may still wait in the input.
+	input := &watch{}
+	input.backlog, err = warningscmd.ReadBacklog(ctx, in.cluster.Client, in.topics, "")
+	if err != nil {
+		return nil, fmt.Errorf("reading the offsets of %s: %w", in.topics.Events, err)
+	}
+	if err := in.poll(ctx, input); err != nil {
+		return nil, err
+	}
+	return append(all, input), in.awaitCaughtUp(ctx, input)
 }
 
 func (in *inspection) countedPartitions(ctx context.Context) ([]codecs.PartitionCounts, error) {
@@ -110,7 +110,10 @@ func (w *watch) pending() bool {
 	return w.backlog != nil && w.lag > 0 && w.status.State != codecs.SourceUnassigned
 }
 
-func (in *inspection) awaitCaughtUp(ctx context.Context, all []*watch) error {
+func (in *inspection) awaitCaughtUp(ctx context.Context, all ...*watch) error {
+	if in.stopped() {
+		return nil
+	}
 	deadline := time.Now().Add(catchUpTime + 2*in.settings.CommitInterval)
 	for slices.ContainsFunc(all, (*watch).pending) && time.Now().Before(deadline) {
 		if err := kafka.Pause(ctx, pollInterval); err != nil {
