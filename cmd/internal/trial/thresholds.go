@@ -42,7 +42,7 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 	end := slices.Max(t.clocks[:])
 	usual, longest := usualWaits(waits, end)
 	// On a Sunday, parcels have waited since the last event on Friday. Meals that wait as long are stuck.
-	if silence := now.Sub(time.Unix(0, end)); longest >= longWait && silence > 0 && silence <= longWeekend {
+	if longest >= longWait && mayBeRest(time.Unix(0, end), now) {
 		end = now.UnixNano()
 		usual, longest = usualWaits(waits, end)
 	}
@@ -64,6 +64,15 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 	found := Thresholds{StuckAfter: strings.Join(pairs, ",")}
 	found.explain(time.Unix(0, beginning(waits)), time.Unix(0, end), longest, rare)
 	return found
+}
+
+// mayBeRest reports whether the silence since the last event may be a night or a weekend, rather than an outage.
+func mayBeRest(last, now time.Time) bool {
+	limit := day
+	if last.UTC().Weekday() >= time.Thursday { // a working week ends on one of these days in any time zone
+		limit = longWeekend
+	}
+	return now.After(last) && now.Sub(last) <= limit
 }
 
 // explain adds the notes for a sample that covers a period, in which the slowest status usually takes up to longest.
@@ -145,10 +154,29 @@ func usualWaits(waits [][]wait, end int64) (usual []time.Duration, longest time.
 		// The sample has stuck deliveries too. With the margin and the rounding, the second limit keeps the
 		// threshold below three times the 95th percentile.
 		lengths := finished(all)
-		single := min(percentile(lengths, 99), percentile(lengths, 95)*3/2)
-		usual[status] = max(single, sharedWait(all, end))
+		usual[status] = min(percentile(lengths, 99), percentile(lengths, 95)*3/2)
+	}
+	if slices.Max(usual) < longWait { // such deliveries end before closing time, so only an incident holds many of them
+		return usual, slices.Max(usual)
+	}
+	for status, all := range waits {
+		if len(all) >= minWaits {
+			usual[status] = max(usual[status], sharedWait(withoutOvertaken(all, usual[status]), end))
+		}
 	}
 	return usual, slices.Max(usual)
+}
+
+// withoutOvertaken leaves out the unfinished waits that began more than the usual wait before a finished one. The
+// business has not paused for those deliveries: they are stuck, or an outage has lost their events.
+func withoutOvertaken(all []wait, usual time.Duration) []wait {
+	var latest int64
+	for _, w := range all {
+		if w.to != 0 {
+			latest = max(latest, w.from)
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(w wait) bool { return w.to == 0 && w.from < latest-int64(usual) })
 }
 
 // sharedWait returns how long deliveries wait together, as over a weekend. Such waits are few, but on a Sunday they

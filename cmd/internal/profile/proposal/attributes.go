@@ -24,11 +24,13 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 	}
 	for i, hints := range [][]hint{n.order, n.store, n.region, n.service} {
 		r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
-			if codecs.Attribute(i) != codecs.OrderID && r.isConstant(f) {
+			hasOwnName := isNative(f, codecs.Attribute(i).String())
+			inNativeEvent := hasOwnName && isNative(r.delivery.field, keyID) // no other field may take its place
+			if codecs.Attribute(i) != codecs.OrderID && !inNativeEvent && r.isConstant(s, f) {
 				return false
 			}
 			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
-			return isNative(f, codecs.Attribute(i).String()) || kept(f) && !isPerson
+			return hasOwnName || (kept(f) && !isPerson)
 		}), 0.9)
 		if key := codecs.Attribute(i).String(); s.given.has(key) && !slices.Contains(s.givenFields(key), r.attributes[i].field) {
 			r.attributes[i] = choice{field: cmp.Or(s.givenFields(key)...), given: true}
@@ -53,8 +55,20 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 	}
 }
 
-// isConstant reports whether several deliveries have a single value of f. Counts by f would only repeat the total.
-func (r *roles) isConstant(f *field) bool { return len(f.values) == 1 && len(r.groups) > 1 }
+// isConstant reports whether f has one value, which most deliveries have. Counts by f would only repeat the total.
+// A field that only some deliveries have, such as service: express, divides the deliveries even with one value.
+func (r *roles) isConstant(s *Sample, f *field) bool {
+	if len(f.values) != 1 || len(r.groups) < 2 {
+		return false
+	}
+	having := 0
+	for _, rows := range r.groups {
+		if slices.ContainsFunc(rows, func(i int) bool { return s.rows[i].text(f) != "" }) {
+			having++
+		}
+	}
+	return 2*having > len(r.groups) // the sample lacks the first event of many deliveries
+}
 
 // maxCarriers is the most values that a field named courier may have as an attribute. With more values, the field
 // probably names persons rather than companies.

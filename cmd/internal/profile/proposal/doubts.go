@@ -107,7 +107,30 @@ func (w *writer) doubtID(repeats bool) {
 	case w.sample.origin.byOtherID:
 		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
 			"Does %s identify the delivery? If not, set the path of the delivery's ID.", w.path(r.delivery.path))
+	default:
+		if finer := r.finerID(w.sample); finer != nil {
+			w.askPath(keyID, "One %s can have several values of %s. Does that field identify the delivery? "+
+				"If so, set delivery_id: %[2]s.", w.path(r.delivery.path), w.path(finer.path))
+		}
 	}
+}
+
+// finerID returns a field that divides the chosen ID into several deliveries, or nil. It doubts only a name that does
+// not say what it identifies: patient.id may be the ID of someone who orders twice.
+func (r *roles) finerID(s *Sample) *field {
+	hints := vocabulary().delivery
+	if r.delivery.score(hints) > best(hints, "_id_") {
+		return nil
+	}
+	for _, c := range s.deliveries(r.status.field) {
+		f := c.field
+		isFiner := len(f.values) > len(r.delivery.values) && s.determines(f, r.delivery.field)
+		spansSteps := 2*len(f.values) <= f.n && !s.determines(f, r.status.field)
+		if isFiner && spansSteps && !holdsTimes(f) {
+			return f
+		}
+	}
+	return nil
 }
 
 var questionLine = regexp.MustCompile(`(?m)^ *# \? (.*)\n`)

@@ -6,6 +6,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -332,7 +333,13 @@ var fraction = regexp.MustCompile(`^[-+\p{Sc}\p{Zs}]*\d*([.,]\d{3})*[.,]\d*[1-9]
 // isFractional reports whether f holds quantities such as prices, which stay the same within a delivery as an ID does.
 // A text such as "1001.2" under the name of an ID is the second shipment of an order instead.
 func isFractional(f *field) bool {
-	return (f.numbers > 0 || !isNamedLikeID(f)) && slices.ContainsFunc(f.order, fraction.MatchString)
+	return (f.numbers > 0 || !isNamedLikeID(f)) && slices.ContainsFunc(f.order, isFraction)
+}
+
+func isFraction(text string) bool {
+	number, err := strconv.ParseFloat(text, 64)
+	isWhole := err == nil && number == math.Trunc(number) // as in 1.0000001E7
+	return !isWhole && fraction.MatchString(text)
 }
 
 // repeats returns how many values of f occur in several rows. differing is the ratio of distinct statuses to rows for
