@@ -121,7 +121,8 @@ func ReadProfile(name string) (*codecs.Profile, error) {
 	}
 	text, err := readSmall(name)
 	if err != nil {
-		return nil, fmt.Errorf("%q is neither a built-in profile (%s) nor a readable file: %w",
+		return nil, fmt.Errorf("%q is neither a built-in profile (%s) nor a readable file: %w; "+
+			"deliverystat profile propose derives a profile from your events",
 			name, strings.Join(codecs.BuiltinProfiles(), ", "), err)
 	}
 	p, err := codecs.ParseProfile(text)

@@ -96,7 +96,7 @@ func (t *Topic) summary(backlog mirror.Backlog, r service.Reading) string {
 	fmt.Fprintf(&b, "Caught up with %s after %s: %s. The demo keeps following the topic.\n",
 		t.Name, plural.Count(backlog.Records, "record"), plural.Count(live, "live delivery"))
 	if !backlog.Partial && !backlog.Since.IsZero() { // else a warning has the time
-		fmt.Fprintf(&b, "The topic starts at %s. Deliveries without an event since then are missing.\n",
+		fmt.Fprintf(&b, "The topic starts at %s. Deliveries without a record since then are missing.\n",
 			backlog.Since.UTC().Format(time.RFC3339))
 	}
 	misread := len(r.Counts.Rejected) > 0
@@ -104,6 +104,9 @@ func (t *Topic) summary(backlog mirror.Backlog, r service.Reading) string {
 		fmt.Fprintf(&b, "Rejected as %s: %s.\n", rejected.Reason, plural.Count(rejected.Count, "event"))
 	}
 	for _, w := range r.Warnings {
+		if w.Type == warnings.EventsRefused {
+			continue // reported above, and its advice is for a deployment
+		}
 		misread = misread || w.Type == warnings.UnknownStatuses || w.Type == warnings.EventsIgnored
 		fmt.Fprintf(&b, "Warning (%s): %s.\n", w.Type, w.Detail)
 	}

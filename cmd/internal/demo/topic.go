@@ -140,10 +140,14 @@ func (c *Command) adoptProfile(p *command.Process, proposed *proposal.Proposal, 
 	printList(p, "The demo assumes:", proposed.Assumed)
 	printList(p, "Open questions:", proposed.Questions)
 	file := c.Topic + ".yaml"
-	printList(p, "To change the profile, save it, edit it, and start again:", []string{
-		p.Parsed.NextCommand("profile propose") + " > " + file,
-		p.Parsed.NextCommand("demo") + " --profile=" + file,
-	})
+	propose := p.Parsed.NextCommand("profile propose")
+	steps := []string{propose + " > " + file}
+	if proposed.InDoubt { // the statuses and the other questions depend on the answers
+		steps = append(steps, "# Answer each ? in the file. This command then derives the rest:",
+			fmt.Sprintf("%s --profile=%[2]s > %[2]s.new && mv %[2]s.new %[2]s", propose, file))
+	}
+	steps = append(steps, p.Parsed.NextCommand("demo")+" --profile="+file)
+	printList(p, "To change the profile, save it, edit it, and start again:", steps)
 	if proposed.InDoubt {
 		return exit.With(exit.Usage, errors.New("the delivery ID or the status is in doubt, so the counts could be wrong: "+
 			"save the profile as printed above, and answer each ? in the file"))
@@ -189,7 +193,8 @@ func (c *Command) repair(p *command.Process) string {
 		first = "save the profile as printed above, and "
 	}
 	return fmt.Sprintf("To see why the newest records are rejected or have an unknown status, %srun:\n  %s\n"+
-		"Then start the demo again with a corrected --profile. The demo needs no reread.\n",
+		"Then start the demo again with a corrected --profile, or without that flag for a proposal. "+
+		"The demo needs no reread.\n",
 		first, p.Parsed.NextCommand("profile check", profile))
 }
 

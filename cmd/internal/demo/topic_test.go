@@ -207,6 +207,15 @@ func TestTheDemoAsksIfTheIDIsInDoubt(t *testing.T) {
 	require.Equal(t, 2, got.Code, got.Stderr)
 	require.Regexp(t, `Open questions:\n.*zork`, got.Stdout)
 	require.Contains(t, got.Stderr, "in doubt")
+
+	t.Chdir(t.TempDir())
+	for _, command := range []string{"profile propose", "profile propose .* --profile"} {
+		proposed := clitest.Invoke(t, printedCommand(t, got.Stdout, command)...)
+		require.Zero(t, proposed.Code, proposed.Stderr)
+		clitest.WriteFile(t, "scans.yaml", proposed.Stdout)
+	}
+	out, _ := clitest.Background(t, printedCommand(t, got.Stdout, "demo")...)
+	awaitOutput(t, out, "after 90 records: 0 live deliveries")
 }
 
 func TestMistakesWithATopicAreNamed(t *testing.T) {

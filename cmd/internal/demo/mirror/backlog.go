@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -64,7 +65,7 @@ func (m *Mirror) setBacklog(b Backlog) {
 type chunk struct {
 	records []*kafka.Record
 	size    Size
-	newest  time.Time // of the timestamps that are not in the future
+	newest  time.Time // of the timestamps up to its end that are not in the future
 }
 
 // copyBacklog copies the newest records before ends that fit.
@@ -124,6 +125,10 @@ func (m *Mirror) readBackwards(ctx context.Context, partition int32, end int64, 
 		if len(c.records) == 0 {
 			continue
 		}
+		c.newest, err = newestBefore(ctx, &log, from, c.newest)
+		if err != nil {
+			return err
+		}
 		select {
 		case to <- c:
 		case <-ctx.Done():
@@ -133,17 +138,39 @@ func (m *Mirror) readBackwards(ctx context.Context, partition int32, end int64, 
 	return nil
 }
 
+// future returns the time from which a timestamp must be wrong. It allows for a producer's clock.
+func future() time.Time { return time.Now().Add(time.Hour) }
+
+// newestBefore returns the newest timestamp before an offset, but at least known. A replay appends records with old
+// timestamps, which must not hide the newer records before them.
+func newestBefore(ctx context.Context, log *kafka.Log, offset int64, known time.Time) (_ time.Time, err error) {
+	hasNewer := func(than int64) bool {
+		first := int64(-1)
+		if err == nil {
+			first, _, err = log.OffsetAt(ctx, than+1, sarama.ReadCommitted)
+		}
+		return err == nil && first >= 0 && first < offset
+	}
+	from := max(0, known.UnixMilli())
+	to := future().UnixMilli()
+	if !hasNewer(from) || hasNewer(to) { // a timestamp from the future makes the broker's index useless
+		return known, err
+	}
+	later := sort.Search(int(to-from), func(i int) bool { return !hasNewer(from + int64(i)) })
+	return time.UnixMilli(from + int64(later)), err
+}
+
 // read returns the committed records in [from, to) of a partition. It stops early if those alone exceed the limit.
 func (m *Mirror) read(ctx context.Context, partition int32, from, to int64) (*chunk, error) {
 	c := &chunk{}
-	future := time.Now().Add(time.Hour) // allows for a producer's clock
+	wrongFrom := future()
 	for r, err := range kafka.Records(ctx, m.From.Client, m.Topic, partition, from, to) {
 		if err != nil {
 			return nil, err
 		}
 		c.records = append(c.records, r)
 		c.size = c.size.plus(sizeOf(r))
-		if r.Timestamp.After(c.newest) && r.Timestamp.Before(future) {
+		if r.Timestamp.After(c.newest) && r.Timestamp.Before(wrongFrom) {
 			c.newest = r.Timestamp
 		}
 		if c.size.shareOf(m.Limit) > 1 {

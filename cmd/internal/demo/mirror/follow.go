@@ -64,7 +64,7 @@ type openTransaction struct {
 }
 
 // checkTransactions returns an error if a hanging transaction hides the later records of a partition.
-func (m *Mirror) checkTransactions(ends *views.Probe) error {
+func (m *Mirror) checkTransactions(ends *views.Probe) (err error) {
 	for p, stable := range ends.Stable {
 		switch open := m.open[p]; {
 		case stable >= ends.High[p]:
@@ -72,8 +72,8 @@ func (m *Mirror) checkTransactions(ends *views.Probe) error {
 		case open.since.IsZero() || open.offset != stable:
 			m.open[p] = openTransaction{offset: stable, since: ends.At}
 		case ends.At.Sub(open.since) > hangingAfter:
-			return fmt.Errorf("a producer's open transaction blocks partition %d at offset %d", p, stable)
+			err = fmt.Errorf("a producer's open transaction blocks partition %d at offset %d", p, stable)
 		}
 	}
-	return nil
+	return err
 }

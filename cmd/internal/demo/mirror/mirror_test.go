@@ -174,6 +174,21 @@ func TestOddTimestampsDoNotShortenTheBacklog(t *testing.T) {
 	}
 }
 
+func TestAReplayDoesNotHideTheNewerRecordsOfItsPartition(t *testing.T) {
+	f := newFixture(t, roomy)
+	replayed := scans(0, 40)
+	for _, r := range replayed {
+		r.Partition = 0
+	}
+	f.send(kgo.TryCommit, append(scans(0, 3000), replayed...)...)
+
+	f.start()
+
+	since := f.Backlog().Since.Add(time.Second)
+	require.Greater(t, len(f.contents(f.From, since)), 700)
+	require.Equal(t, f.contents(f.From, since), f.contents(f.To, since))
+}
+
 func TestARecordWithoutATimestampGetsNone(t *testing.T) {
 	f := newFixture(t, roomy)
 	require.NoError(t, f.write(0, []*kafka.Record{{Timestamp: monday}, {}, {Timestamp: monday}}))
