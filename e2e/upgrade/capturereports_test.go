@@ -29,7 +29,7 @@ event:
 // reportAndCompare stores what releases have since 0.6.0: reports and soft deletes in rows, the verdict of a
 // comparison, and the notes of past claims.
 func reportAndCompare(d *harness.Deployment, in *installation, r *replica.Replica) {
-	at := func(hours time.Duration) string { return in.start.Add(hours * time.Hour).Format(time.RFC3339) }
+	at := func(hours int) string { return in.start.Add(time.Duration(hours) * time.Hour).Format(time.RFC3339) }
 	for _, id := range []string{"reported", "deleted", "restored", "handed-over", "differs"} {
 		d.Produce(in.happened(id, "CREATED", 0, "deleted", "N"), in.happened(id, "PICKED_UP", 1, "deleted", "N"))
 	}

@@ -89,7 +89,8 @@ func comparisonOfTies(t *testing.T, now time.Time) comparison {
 			records: moveWithDelayedDelete(tableWithBystanders("moved", now)),
 			want:    figures{"CREATED": 2, "DELIVERING": 3},
 			earlier: []difference{{
-				[]string{release040, release050, release060}, figures{"CREATED": 2, "CANCELLED": 3},
+				[]string{release040, release050, release060},
+				figures{"CREATED": 2, "CANCELLED": 3},
 				"it lets the final status of a delayed delete win over the insert of the same commit",
 			}},
 		},

@@ -48,7 +48,7 @@ func TestAnUnknownNameGetsTheSettingThatItMeans(t *testing.T) {
 		require.Contains(t, clitest.Invoke(t, strings.Fields(typed)...).Stderr, `did you mean "--`+meant+`"?`)
 	}
 	for key, meant := range map[string]string{
-		"source": "sources", "topic_prefix": "topic-prefix", "timeZone": "time-zone", "dimentions": "dimensions",
+		"source": "sources", "topic_prefix": "topic-prefix", "timeZone": "time-zone", "dimnesions": "dimensions",
 		"bootstrap.servers": "kafka-brokers",
 	} {
 		got := clitest.Invoke(t, "version", "--config="+fileWith(t, key+": x\n"))

@@ -70,14 +70,16 @@ func TestEachGuardRefusesFromItsLimit(t *testing.T) {
 		},
 		"other starts of the status": {
 			example{events: "N*a CREATED 10:00", rows: "N*a CREATED 08:07"},
-			live, "mass-change", []limit{{11, 1}, {15, 14}},
+			live, "mass-change",
+			[]limit{{11, 1}, {15, 14}},
 		},
 		"marked as removed": {
 			example{events: "N*a CREATED 10:00", rows: "N*a CREATED 10:00 removed=true"}, live, "mass-change", most,
 		},
 		"all live rows marked as removed": {
 			example{events: "N*a CREATED 10:00", rows: "N*a CREATED 10:00 removed=true"},
-			closed, "mass-change", []limit{{5, 20}},
+			closed, "mass-change",
+			[]limit{{5, 20}},
 		},
 		"absent": {
 			example{events: "N*a CREATED 10:00", flags: "--close-missing"}, live, "mass-close", halfOrATenth,
@@ -88,34 +90,41 @@ func TestEachGuardRefusesFromItsLimit(t *testing.T) {
 		},
 		"newer than every row": {
 			example{events: "N*a ASSIGNED 19:20", rows: "N*a CREATED 10:00", flags: "--close-missing"},
-			live, "mass-close", []limit{{11, 20}},
+			live, "mass-close",
+			[]limit{{11, 20}},
 		},
 		"an absent region": {
 			example{events: "N*a CREATED 10:00 region=busan; 2*b CREATED 10:00 region=ulsan", flags: "--close-missing"},
-			live, "missing-region", []limit{{5, 20}},
+			live, "missing-region",
+			[]limit{{5, 20}},
 		},
 		"an absent region of closed deliveries": {
 			example{events: "N*a DELIVERED 10:00 region=busan", flags: "--remove-missing"},
-			closed, "missing-region", []limit{{5, 20}},
+			closed, "missing-region",
+			[]limit{{5, 20}},
 		},
 		"a renamed region": {
 			example{events: "N*a CREATED 10:00 region=busan", rows: "N*a CREATED 10:00 region=pusan"},
-			live, "missing-region", []limit{{5, 20}},
+			live, "missing-region",
+			[]limit{{5, 20}},
 		},
 		"other IDs": {
 			example{events: "N*a CREATED 10:00", rows: "20*b CREATED 10:00"}, live, "ids", []limit{{11, 1}, {15, 14}},
 		},
 		"rows in another zone": {
 			example{events: "N*a CREATED 10:00", rows: "N*a CREATED updated_at=15:45:40"},
-			live, "zone", []limit{{10, 0}},
+			live, "zone",
+			[]limit{{10, 0}},
 		},
 		"closings in another zone": {
 			example{events: "N*a DELIVERED 15:00", rows: "N*a DELIVERED 15:00 closed_at=01:00"},
-			live, "zone", []limit{{10, 20}},
+			live, "zone",
+			[]limit{{10, 20}},
 		},
 		"promises in another zone": {
 			example{events: "N*a CREATED 10:00 promised_by=12:00", rows: "N*a CREATED 10:00 promised_by=21:00"},
-			live, "zone", []limit{{10, 20}},
+			live, "zone",
+			[]limit{{10, 20}},
 		},
 		"no rows": {example{events: "N*a CREATED 10:00; b DELIVERED 10:00"}, live, "empty", []limit{{1, 0}}},
 	} {

@@ -80,7 +80,8 @@ func TestADifferenceLastsOnlyIfTheDeliveryDiffersInTheSameWay(t *testing.T) {
 		"another step":     {lostStep, example{events: "3*a ASSIGNED 11:00", rows: "3*a PICKED_UP 12:00"}, false},
 		"a wrong region in the next status": {
 			example{events: "3*a CREATED 10:00", rows: "3*a CREATED 10:00 region=busan"},
-			example{events: "3*a ASSIGNED 11:00", rows: "3*a ASSIGNED 11:00 region=busan"}, true,
+			example{events: "3*a ASSIGNED 11:00", rows: "3*a ASSIGNED 11:00 region=busan"},
+			true,
 		},
 	} {
 		record := comparison.Next(nil, c.first.count(t).report().verdict())

@@ -124,12 +124,13 @@ func (c *Company) Word(status string) string { return c.word(status) }
 
 // Profile returns the right profile as YAML, for tests that do not start from a proposal.
 func (c *Company) Profile() string {
-	text := fmt.Sprintf("name: %s\nevent: {%s}\nlifecycle:\n", c.Name, c.paths)
+	var text strings.Builder
+	fmt.Fprintf(&text, "name: %s\nevent: {%s}\nlifecycle:\n", c.Name, c.paths)
 	for _, name := range c.Live {
-		text += fmt.Sprintf("  - {name: %s}\n", name)
+		fmt.Fprintf(&text, "  - {name: %s}\n", name)
 	}
 	for i, name := range c.Terminal {
-		text += fmt.Sprintf("  - {name: %s, terminal: true, successful: %t}\n", name, i == 0)
+		fmt.Fprintf(&text, "  - {name: %s, terminal: true, successful: %t}\n", name, i == 0)
 	}
-	return text
+	return text.String()
 }

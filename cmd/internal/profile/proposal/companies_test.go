@@ -134,8 +134,8 @@ func (s scenario) check(t *testing.T) {
 		daysOff = w.DaysOff
 	}
 	week := s.company.Simulate(companytest.Options{End: w.Options.End, Days: 6, Future: 7, PerDay: 200, Seed: 2})
-	for hours := time.Duration(0); hours < 7*24; hours += 5 {
-		requireFewStuck(t, week, p.StuckAfter, w.Options.End.Add(hours*time.Hour), daysOff)
+	for later := time.Duration(0); later < 7*24*time.Hour; later += 5 * time.Hour {
+		requireFewStuck(t, week, p.StuckAfter, w.Options.End.Add(later), daysOff)
 	}
 	requireSlowOnesStuck(t, week, p.StuckAfter)
 }

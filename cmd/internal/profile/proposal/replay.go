@@ -110,11 +110,12 @@ func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 	if ordered && 5*n > len(last) {
 		questions = append(questions, fmt.Sprint(n, " deliveries do not have the status of their last record. Is occurred_at the time of the status, and delivery_id that of one delivery?"))
 	}
-	comments := fmt.Sprintf("# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
+	var comments strings.Builder
+	fmt.Fprintf(&comments, "# With this profile, the sample has %d events, %d ignored and %d rejected records, and counts as\n#   %s\n", events, ignored, summary.Refused(), counted.Counts())
 	for _, question := range slices.DeleteFunc(questions, func(text string) bool { return text == "" }) {
-		comments += "# ? " + oneLine(strings.TrimSpace(question)) + "\n"
+		fmt.Fprintf(&comments, "# ? %s\n", oneLine(strings.TrimSpace(question)))
 	}
-	return replayed{len(last), comments, Settings{counted.Thresholds(s.origin.now), counted.Dimensions()}}
+	return replayed{len(last), comments.String(), Settings{counted.Thresholds(s.origin.now), counted.Dimensions()}}
 }
 
 // noteUnread counts a record that gave no row. A record with a key and no value is a tombstone. A record with a value
