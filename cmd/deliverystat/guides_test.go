@@ -304,7 +304,7 @@ func TestRunbookNotificationsBehind(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "../deploy/runbooks/DeliverystatNotificationsBehind.md")
 	a.stopFeed()
-	a.do(acmeServe + " --notify")
+	a.do(acmeServe + " --notify --notify-delay=1s")
 	a.do("export BROKERS=$DELIVERYSTAT_KAFKA_BROKERS SOURCE=my-events")
 	requireDiagnosis := func(want string) {
 		clitest.Eventually(t, "the check says "+want, func() (string, bool) {

@@ -4,5 +4,5 @@ package clitest
 
 import "time"
 
-// patience bounds a hang, so that a broken test fails within a minute. Nothing is measured.
-const patience = 50 * time.Second
+// patience bounds a hang. Some conditions depend on a timer of one minute, such as the next point of the history.
+const patience = 90 * time.Second
