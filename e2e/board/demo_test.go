@@ -30,3 +30,20 @@ func TestTheBoardOfTheDemoShowsACompanysTopic(t *testing.T) {
 		})
 	}
 }
+
+// It does not run in parallel, because a million records keep two cores busy.
+func TestTheBoardOfTheDemoSaysFromWhenALargeTopicIsCounted(t *testing.T) {
+	harness.BeforeRelease(t, "TestATopicBeyondTheLimit in cmd")
+	harness.AllowLongWaits(t)
+	c := scenario.NewCompany(harness.NewDeployment(t), "meals")
+	options := c.World.Options
+	options.PerDay = 55_000
+	c.World = c.World.Simulate(options)
+	require.Greater(t, len(c.World.History()), 1_000_000)
+	c.Publish(c.World.History())
+
+	page := openBoard(t, c.StartDemo(), "?lang=en")
+
+	require.Regexp(t, `The demo counts only the events since .*\d:\d\d`, waitText(t, page, "meanings", "Older deliveries are missing"))
+	require.NoError(t, page.Screenshot("demo-limit"))
+}

@@ -92,6 +92,7 @@ func (r *rollout) reread(flags []string, number int64) {
 }
 
 func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
+	harness.AllowLongWaits(t) // restarts are slow beside the other tests
 	t.Parallel()
 	r := newRollout(t)
 	first := r.settingsOf(firstProfile)
