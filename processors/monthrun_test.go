@@ -90,7 +90,7 @@ func (m *monthRun) operate() {
 	p := m.p
 	switch {
 	case m.reaches(m.reconciledAt):
-		p.requireAdvice(warnings.SourceGap, "run deliverystat reconcile FILE --as-of=now --apply")
+		p.requireAdvice(warnings.SourceGap, "run deliverystat reconcile FILE --as-of=now --repair")
 		p.reconcile(ownSource, m.database)
 	case m.reaches(m.reconciledAt.Add(time.Hour)):
 		p.acknowledge(warnings.SourceGap)

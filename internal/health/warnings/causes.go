@@ -83,13 +83,19 @@ const CauseInDoubt codecs.Cause = "deliveries_in_doubt"
 // CauseDemoLimit is the cause of the warning that the demo has read only the newest records of a topic.
 const CauseDemoLimit codecs.Cause = "demo_limit"
 
+// RepairCommand is the one repair from the database that is ever advised. It has no flag that could harm right
+// deliveries if the export is incomplete. Its output names such flags, with their conditions.
+const RepairCommand = "deliverystat reconcile FILE --as-of=now --repair"
+
 const (
 	acknowledge       = "deliverystat warnings acknowledge ${type}"
-	reconcile         = "deliverystat reconcile FILE --apply with a current export"
+	reconcile         = RepairCommand + " with a current export"
 	rereadOrReconcile = "run ${reread}. If that cannot count them, run " + reconcile + "${afterwards}"
-	removeDeleted     = "run deliverystat reconcile FILE --as-of=now --apply --remove-missing --allow-mass-close with a current export${afterwards}"
+	followOutput      = ", and follow its output for the deliveries that the export lacks${afterwards}"
+	removeDeleted     = "run " + reconcile + followOutput
 	// With a file that is dated only by its end, reconcile undoes no delete that is later than every row.
-	restoreDeleted      = "run deliverystat reconcile FILE --as-of=START --apply --remove-missing --allow-mass-close with a current export whose query began at the time START${afterwards}"
+	restoreDeleted = "run deliverystat reconcile FILE --as-of=START --repair " +
+		"with a current export whose query began at the time START" + followOutput
 	fixField            = "restart, and run deliverystat reread. If the events lack a usable value, fix the producer, run " + reconcile + ", then ${acknowledge}"
 	restartOtherSources = "restart those whose sources_hash in deliverystat_settings_info is wrong with the right ones, then run deliverystat reread"
 	stopOtherDeployment = "two processors have no source in common. If two deployments use these topics, their counts are being merged: " +
@@ -154,7 +160,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"and earlier events are still counted as they were read then: run deliverystat reread"},
 	{Type: ProfileChanged, Reason: CauseInDoubt, Merge: MergeCounts, DisprovedBy: comparison.CoversTimes, Text: "reread could not correct everything, " +
 		"so some deliveries may be missing, or still be counted as an earlier profile read them: " +
-		"run deliverystat reconcile FILE --as-of=now --apply --remove-missing --override=mass-close,mass-change with a current and complete export${afterwards}"},
+		"run " + RepairCommand + " with a current and complete export" + followOutput},
 
 	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
 		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
@@ -174,14 +180,14 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		"check its connector or producer, and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, run ${acknowledge}"},
 	{Type: SourceGap, Expiry: WithSilence, Reach: RowsBefore, Text: "${topic} was silent from ${from} to ${to} and has sent no backlog, and about ${count} live deliveries have had no event since, " +
 		"so live, stuck and overdue counts may be too high, and closed ones too low: have the producer send the missing events, " +
-		"or run deliverystat reconcile FILE --as-of=now --apply with a current and complete export; once the counts are repaired, or if no events are missing, run ${acknowledge}"},
+		"or run " + RepairCommand + " with a current and complete export; once the counts are repaired, or if no events are missing, run ${acknowledge}"},
 	{Type: EventsIgnored, Expiry: WithSilence, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
 		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
 		"or, if none of them is a delivery event, run ${acknowledge}"},
 
 	{Type: DiffersFromDatabase, Reason: reasonDeliveries, Expiry: WithComparison, Text: "${count} deliveries differ from the database export of ${exported} (${causes}): " +
 		"deliverystat reconcile FILE --as-of=now lists them; " +
-		"run deliverystat reconcile FILE --as-of=now ${options} with a current export that has the recently closed rows too${undoes}; " +
+		"run " + reconcile + " that has the recently closed rows too; " +
 		"the output says what to do about any that remain, and the next recorded comparison then ends this warning"},
 	{Type: DiffersFromDatabase, Reason: reasonZone, Expiry: WithComparison, Text: "two database exports in a row could not be compared, because ${refusal}; " +
 		"if the profile is wrong, correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning"},

@@ -28,17 +28,9 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 		w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonZone)}
 		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
 	}
-	options := "--apply"
-	if r.Absent > 0 {
-		options += " --remove-missing"
-	}
-	undoes := ""
-	if r.LeftOut > 0 {
-		undoes = ", which also restores what the desk has closed or removed, and what is abandoned"
-	}
 	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
 	return in, Described(w, map[string]string{
-		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "options": options, "undoes": undoes,
+		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes),
 	}), true
 }
 

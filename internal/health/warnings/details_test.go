@@ -50,17 +50,17 @@ func TestALossNeedsNoAcknowledgmentIfAScheduledComparisonCanEndIt(t *testing.T) 
 	}
 }
 
-func TestTheRepairRemovesDeliveriesOnlyIfTheExportLacksSome(t *testing.T) {
-	for absent, want := range []string{"--apply with", "--apply --remove-missing with"} {
+func TestTheRepairIsTheSameWhateverTheExportLacks(t *testing.T) {
+	for absent := range int64(2) {
 		causes := map[string]int64{"missed_event": 3, "never_seen": 4}
-		result := comparison.Result{Causes: causes, Absent: int64(absent)}
+		result := comparison.Result{Causes: causes, Absent: absent, LeftOut: absent}
 		record := &comparison.Record{Result: result, Warning: &comparison.Warning{Lasting: causes}}
 
 		_, w, _ := warnings.OfComparison(record)
 
 		require.EqualValues(t, 7, w.Count)
 		require.Contains(t, w.Detail, "(4 never_seen, 3 missed_event)")
-		require.Contains(t, w.Detail, want+" a current export that has the recently closed rows too;")
+		require.Contains(t, w.Detail, "--as-of=now --repair with a current export that has the recently closed rows too;")
 	}
 }
 
