@@ -17,6 +17,9 @@ func (a *API) appendComparison(b []byte) []byte {
 	b = appendTime(b, r.ComparedAt.UnixNano())
 	b = strconv.AppendInt(append(b, `,"comparison":{"differences":`...), r.Differences(), 10)
 	b = strconv.AppendBool(append(b, `,"overdue":`...), r.Overdue(time.Now()))
+	if r.Repaired > 0 {
+		b = strconv.AppendInt(append(b, `,"repaired":`...), r.Repaired, 10)
+	}
 	if r.LeftOut > 0 {
 		b = strconv.AppendInt(append(b, `,"left_out":`...), r.LeftOut, 10)
 	}

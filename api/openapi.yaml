@@ -1439,6 +1439,7 @@ components:
           properties:
             differences: {type: integer, minimum: 0, description: "The deliveries that differed, without those that are abandoned or that the desk has closed or removed."}
             left_out: {type: integer, minimum: 1, description: The number of those others. Absent if it is 0.}
+            repaired: {type: integer, minimum: 1, description: "The deliveries that this comparison has corrected, which are not in `differences`. Absent if it is 0."}
             overdue: {type: boolean, description: Three promised comparisons in a row are missing.}
             not_proved:
               type: array
@@ -1556,7 +1557,7 @@ components:
           type:
             type: string
             description: >-
-              `differs_from_database`: two recorded comparisons in a row have found that deliveries differ from the database, or that its times are shifted by a zone.
+              `differs_from_database`: two recorded comparisons in a row have found that deliveries differ from the database, that its times are shifted by a zone, or that its IDs have another form.
               `source_silent`: a source, or the input, has no recent events, although it usually has at this time.
               `source_gap`: a silence has ended without its backlog, and about `count` live deliveries have had no event since.
               `field_missing`: new deliveries lack the `field` that most used to have (`absent`), or its values cannot be read (`unreadable`).
@@ -1577,7 +1578,7 @@ components:
               `too_many_values`: with `by`, the dimension that `reason` names has more than 100,000 values, so it probably holds an ID; the
               response is exact and complete.
           source: {type: string, description: The affected source (`--sources`). Absent for the input itself.}
-          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `demo_limit`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unread`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
+          reason: {type: string, description: "The cause within the type: `offset_reset`, `source_removed`, `late`, `delayed`, `demo_limit`, `retention`, `topic_replaced`, `table_rebuilt`, `rows_missing`, `endings_missing`, `transaction_lost`, `table_truncated`, `delete_without_id`, `delete_without_time`, `delete_as_tombstone`, `delete_undecided`, `delete_ignored`, `id_changed`, `wrong_partition`, `key_mismatch`, `future_event`, `before_upgrade`, `profile_changed`, `deliveries_in_doubt`, `deliveries`, `zone`, `ids`, `unix_times`, `commit_time`, `absent`, `unreadable`, `not_found`, `stalled`, `unassigned`, `unread`, `unauthorized`, `sources` or `table`; the reason of dead letters; or the name of a dimension."}
           field: {type: string, description: "With `field_missing`: `promised_by`, `starts_at`, `closed_at` (only `unreadable`) or the name of a counted dimension."}
           event_time: {type: string, format: date-time, description: "With `source_silent`: the time of the newest event. Unlike `as_of.event_time`, corrections do not advance it. With `source_gap`: when the gap began. With the reason `demo_limit`: from when the demo has counted."}
           share: {type: number, minimum: 0, maximum: 1, description: The affected share of the events or of the live deliveries.}

@@ -36,9 +36,10 @@ type Command struct {
 	Partial        bool          `help:"The export has only some deliveries: do not report missing deliveries."`
 	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once for a single run. Differences then cause exit code 1 only while the warning differs_from_database is raised." placeholder:"INTERVAL"`
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
-	Apply          bool          `help:"Publish corrections, and wait until the counts include the corrections."`
-	CloseMissing   string        `help:"With --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
-	RemoveMissing  bool          `help:"With --apply, remove the live and closed deliveries that the export lacks from all counts."`
+	Repair         bool          `help:"Correct the differences, except for deliveries that are abandoned, or closed or removed by hand. With --record=INTERVAL, correct only what two runs in a row have found."`
+	Apply          bool          `help:"Make the counts equal the export. Unlike --repair, also restore deliveries that are abandoned, or closed or removed by hand."`
+	CloseMissing   string        `help:"With --repair or --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
+	RemoveMissing  bool          `help:"With --repair or --apply, remove the live and closed deliveries that the export lacks from all counts."`
 	AllowMassClose bool          `help:"Same as --override=mass-close: allow closing or removing a large share of the deliveries."`
 
 	TimeZone   string `help:"As for serve. A delivery differs if its two closing times fall on different days in this zone." default:"UTC" placeholder:"ZONE"`
@@ -69,8 +70,11 @@ func (c *Command) Check(problems *config.Problems) {
 	if c.RemoveMissing && c.CloseMissing != "" {
 		problems.Add(flag, "conflicts with --close-missing: choose one")
 	}
-	if (c.RemoveMissing || c.CloseMissing != "") && !c.Apply {
-		problems.Add(flag, "has no effect without --apply")
+	if (c.RemoveMissing || c.CloseMissing != "") && !c.Apply && !c.Repair {
+		problems.Add(flag, "has no effect without --apply or --repair")
+	}
+	if c.Repair && c.Apply {
+		problems.Add("repair", "conflicts with --apply: choose one")
 	}
 	if (c.RemoveMissing || c.CloseMissing != "") && c.Partial {
 		problems.Add(flag, "needs a complete export: remove --partial")
@@ -121,7 +125,8 @@ func (c *Command) options(p *command.Process) Options {
 	mark := c.Mark(codecs.CorrectionReconcile, defaultReason)
 	o := Options{
 		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: codecs.Zone(c.TimeZone),
-		Apply: c.Apply, RemoveMissing: c.RemoveMissing, Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
+		Apply: c.Apply, Repair: c.Repair, RemoveMissing: c.RemoveMissing,
+		Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
 	}
 	if c.AllowMassClose {
 		o.Overrides = append(o.Overrides, corrections.GuardMassClose)

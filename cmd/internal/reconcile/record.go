@@ -55,6 +55,7 @@ func (r *Report) verdict() *comparison.Run {
 	for i := range r.Differences {
 		d := &r.Differences[i]
 		if d.Corrected {
+			run.Repaired++
 			continue
 		}
 		if d.intended {

@@ -34,7 +34,7 @@ type Options struct {
 	// Partial means that the export has only some of the live deliveries.
 	Partial bool
 
-	Apply         bool
+	Apply, Repair bool
 	CloseMissing  *codecs.Status // nil leaves deliveries alone that the export lacks
 	RemoveMissing bool
 	Overrides     corrections.Overrides
@@ -106,7 +106,7 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	if err := r.findDeadLetters(ctx, report); err != nil {
 		report.Notes = append(report.Notes, "causes are incomplete: "+err.Error())
 	}
-	if !o.Apply {
+	if !o.Apply && !o.Repair {
 		return report, nil
 	}
 	return report, r.apply(ctx, report)
@@ -205,6 +205,9 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
+			if r.Repair && (difference == nil || difference.intended) {
+				continue
+			}
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
 			// This correction closes or removes a delivery that the export lacks, which says nothing about the progress
 			// of the real events. So the record gets a timestamp that does not start the eviction of other deliveries.

@@ -12,6 +12,8 @@ func (s *Service) comparisonMetrics() {
 		"Time of the database export that reconcile --record last compared with the counts. Absent until then.", nil, nil)
 	differences := prometheus.NewDesc("deliverystat_comparison_differences",
 		"Deliveries that differed in the last recorded comparison with the database. Absent until then.", nil, nil)
+	repaired := prometheus.NewDesc("deliverystat_comparison_repaired",
+		"Deliveries that the last recorded comparison with the database has corrected. Absent until then.", nil, nil)
 	overdue := prometheus.NewDesc("deliverystat_comparison_overdue",
 		"1 if three promised comparisons with the database in a row are missing. Absent until one is recorded.", nil, nil)
 	s.registry.MustRegister(prometheus.CollectorFunc(func(ch chan<- prometheus.Metric) {
@@ -27,6 +29,7 @@ func (s *Service) comparisonMetrics() {
 		if !r.ComparedAt.IsZero() {
 			ch <- prometheus.MustNewConstMetric(comparedAt, prometheus.GaugeValue, float64(r.ComparedAt.Unix()))
 			ch <- prometheus.MustNewConstMetric(differences, prometheus.GaugeValue, float64(r.Differences()))
+			ch <- prometheus.MustNewConstMetric(repaired, prometheus.GaugeValue, float64(r.Repaired))
 		}
 	}))
 }

@@ -23,7 +23,7 @@ type Record struct {
 	// ProvedAt is CleanAt for the exports that cover the times and the promises too.
 	ProvedAt time.Time `json:"proved_at,omitzero"`
 
-	// Refusal is set if the guard zone has refused the latest run. Result is then that of an earlier run.
+	// Refusal is set if a guard has refused the latest run. Result is then that of an earlier run.
 	Refusal *Refusal `json:"refusal,omitempty"`
 	// Warning is set while the warning differs_from_database holds.
 	Warning *Warning `json:"warning,omitempty"`
@@ -39,6 +39,8 @@ type Result struct {
 	Causes map[string]int64 `json:"causes,omitempty"`
 	// LeftOut counts the further differences that the desk has closed or removed, or that are abandoned.
 	LeftOut int64 `json:"left_out,omitempty"`
+	// Repaired counts the further differences that the run has corrected.
+	Repaired int64 `json:"repaired,omitempty"`
 	// Absent is how many of the differences are deliveries that the export lacks.
 	Absent int64 `json:"absent,omitempty"`
 	// NotProved names the counts that the export does not prove in full: closed, stuck, overdue, on_time, or a dimension.
@@ -56,10 +58,12 @@ const (
 	CoversTimes                  // a wrong event time or promise
 )
 
-// Refusal is a run that the guard zone has refused.
+// Refusal is a run that the guard zone or ids has refused. Either the export or the events may be at fault.
 type Refusal struct {
 	ExportTime time.Time `json:"export_time"`
 	Reason     string    `json:"reason"`
+	// OtherIDs means that the guard is ids.
+	OtherIDs bool `json:"other_ids,omitempty"`
 }
 
 // Warning is the state of the warning differs_from_database.

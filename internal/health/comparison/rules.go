@@ -23,8 +23,10 @@ type Run struct {
 	Result
 	// Keys has the differences, by cause. Two runs have the same key for a delivery that differs in the same way.
 	Keys map[string][]uint32
-	// Refused is the reason why the guard zone has refused the export, or "". Result then has only ComparedAt.
+	// Refused is the reason why a guard has refused the export, or "". Result then has only ComparedAt.
 	Refused string
+	// OtherIDs is as in Refusal.
+	OtherIDs bool
 
 	// Saved is when the export was saved, if ComparedAt is only the time of its newest row. On a quiet system, new exports repeat that time.
 	Saved    time.Time
@@ -35,7 +37,8 @@ type Run struct {
 // Threshold returns the number of differences from which the warning can hold.
 func (r *Result) Threshold() int64 { return max(minDifferences, r.Live*perMilleOfLive/1000) }
 
-func (r *Result) largeShare() bool {
+// LargeShare reports whether so many deliveries differ that the feed or the export is faulty as a whole.
+func (r *Result) LargeShare() bool {
 	n := r.Differences()
 	return n >= minLargeShare && 100*n >= largeSharePercent*r.Live
 }
@@ -80,7 +83,7 @@ func (r *Record) refuse(run *Run) {
 	if again && (r.Warning == nil || len(r.Warning.Lasting) > 0) {
 		r.Warning = &Warning{Since: run.Now}
 	}
-	r.Refusal = &Refusal{run.ComparedAt, run.Refused}
+	r.Refusal = &Refusal{run.ComparedAt, run.Refused, run.OtherIDs}
 }
 
 // warnAbout raises the warning if enough differences last. It raises the warning anew if those of a cause have more than doubled,
@@ -104,7 +107,7 @@ func (r *Record) warnAbout(lasting map[string]int64, run *Run) {
 
 // lasting counts the differences that the previous run confirms, by cause. Beyond the size of its sample, that is an estimate.
 func (run *Run) lasting(previous *Record) map[string]int64 {
-	if run.largeShare() && previous.largeShare() {
+	if run.LargeShare() && previous.LargeShare() {
 		return run.Causes
 	}
 	lasting := map[string]int64{}
