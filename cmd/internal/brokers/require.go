@@ -46,5 +46,21 @@ func (c *Cluster) ListMissingACLs(err error, d access.Deployment, printACLs stri
 	return err
 }
 
-// HasOneBroker reports whether the cluster has only one running broker.
-func (c *Cluster) HasOneBroker() bool { return len(c.Client.Brokers()) == 1 }
+// HasOneBroker reports whether the cluster has only one broker.
+func (c *Cluster) HasOneBroker() bool { return c.Size() == 1 }
+
+// Size returns the number of brokers, for advice on the replication factor. Kafka lists only the running brokers, and
+// an outage must not lead to unsafe topics. So the replicas of the existing topics count too.
+func (c *Cluster) Size() int {
+	size := len(c.Client.Brokers())
+	if size >= topics.DefaultReplicas {
+		return size
+	}
+	all, _ := c.Admin.DescribeTopics(nil) // after an error, the running brokers are all that is known
+	for _, topic := range all {
+		for _, partition := range topic.Partitions {
+			size = max(size, len(partition.Replicas))
+		}
+	}
+	return size
+}

@@ -5,7 +5,7 @@ import (
 	"deliverystat/cmd/internal/backfill"
 	"deliverystat/cmd/internal/closecmd"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/deadletters"
+	"deliverystat/cmd/internal/deadletterscmd"
 	"deliverystat/cmd/internal/demo"
 	"deliverystat/cmd/internal/leave"
 	"deliverystat/cmd/internal/outbox"
@@ -14,7 +14,7 @@ import (
 	"deliverystat/cmd/internal/reread"
 	"deliverystat/cmd/internal/rules"
 	"deliverystat/cmd/internal/serve"
-	"deliverystat/cmd/internal/simulate"
+	"deliverystat/cmd/internal/simulatecmd"
 	"deliverystat/cmd/internal/statuscmd"
 	"deliverystat/cmd/internal/topicscmd"
 	"deliverystat/cmd/internal/verify"
@@ -32,12 +32,12 @@ type Grammar struct {
 
 	Demo        demo.Command           `kong:"cmd,set='http_address=127.0.0.1:8080',set='admin_address=127.0.0.1:8081',set='notify=true',help='Run the service with an in-memory broker, on simulated deliveries or on your own topic or file.',group='Service commands',mainflags='topic events profile http-address',example='demo',example='demo --kafka-brokers=localhost:9092 --topic=my-events',example='demo --events=events.jsonl --profile=korean'"`
 	Serve       serve.Command          `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Count the deliveries in a Kafka topic and serve the counts over HTTP.',group='Service commands',mainflags='kafka-brokers topic-prefix sources profile dimensions time-zone stuck-after abandon-after api-token-file instance-id state-dir',example='serve --kafka-brokers=localhost:9092 --sources=my-events --instance-id=one'"`
-	Simulate    simulate.Command       `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
+	Simulate    simulatecmd.Command    `cmd:"" help:"Produce simulated delivery events, and optionally their expected counts." group:"Service commands" example:"simulate --kafka-brokers=localhost:9092 --events=10000 --duplicates=0.1"`
 	Topics      topicscmd.Command      `cmd:"" help:"Create or check the topics, or print their ACLs." group:"Setup commands"`
 	Status      statuscmd.Command      `kong:"cmd,set='http_address=:8080',set='admin_address=:8081',help='Say whether all is well, and what to run next. Changes nothing.',group='Diagnostic commands',example='status --kafka-brokers=localhost:9092 --sources=my-events'"`
 	Verify      verify.Command         `cmd:"" help:"Recount the deliveries, and compare with the published counts." group:"Diagnostic commands" example:"verify --kafka-brokers=localhost:9092 --from=events"`
 	Explain     verify.ExplainCommand  `cmd:"" help:"Show each event of one delivery, and the effect of the event." group:"Diagnostic commands" example:"explain D-1 --kafka-brokers=localhost:9092"`
-	DeadLetters deadletters.Command    `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
+	DeadLetters deadletterscmd.Command `cmd:"" help:"List or replay rejected records." group:"Diagnostic commands"`
 	Warnings    warningscmd.Command    `cmd:"" help:"List or acknowledge warnings about missing events, missing fields and silent sources." group:"Diagnostic commands"`
 	Rules       rules.Command          `cmd:"" help:"Show or change thresholds and working days while the service runs." group:"Operations commands"`
 	Reread      reread.Command         `cmd:"" help:"Read the sources or the input again with the current profile, and correct the deliveries that differ. This repairs a changed profile, and rejected, ignored and skipped events." group:"Operations commands" mainflags:"sources" example:"reread orders --kafka-brokers=localhost:9092 --sources=orders=orders.yaml --dry-run"`

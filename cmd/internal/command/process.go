@@ -73,7 +73,7 @@ func (p *Process) RequireCreated(cluster *brokers.Cluster, names ...string) erro
 	if exit.Code(err) != exit.Usage {
 		return err
 	}
-	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), len(cluster.Client.Brokers()))
+	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), cluster.Size())
 	return fmt.Errorf("%w; check --topic-prefix, or create the missing topics with: %s", err, create)
 }
 

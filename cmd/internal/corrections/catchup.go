@@ -5,31 +5,23 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
-	"deliverystat/cmd/internal/brokers"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
-	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )
 
-const (
-	pollInterval = 100 * time.Millisecond
-	// stallTimeout exceeds the default session timeout, after which a dead replica's partitions move.
-	stallTimeout = time.Minute
-)
-
 // CatchUp advances until the table reflects everything that the sources and the input hold now.
 func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
-	sources, err := t.sources(ctx)
+	counted, err := t.audit().CountedPartitions(ctx)
 	if err != nil {
 		return err
 	}
-	for _, source := range sources {
+	for _, source := range deployment.SourceNames(t.Sources, counted) {
 		switch err := t.AwaitSource(ctx, source); {
 		case kafkaapi.Forbidden(err):
 			return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections --sources=%s prints the ACLs", err, source))
@@ -42,7 +34,7 @@ func (t *Table) CatchUp(ctx context.Context, visit Visitor) error {
 		}
 	}
 	// The commit marker of republished events may follow that of their source's offset.
-	_, input, err := sourceprogress.Reader{Client: t.Client, Topic: t.Topics.Events, AwaitOpen: true}.Ranges(ctx)
+	_, input, err := t.StableRanges(ctx, t.Topics.Events)
 	if err != nil {
 		return err
 	}
@@ -71,22 +63,26 @@ func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, vi
 	})
 }
 
-// sources returns the configured sources, and those that the processors report.
-func (t *Table) sources(ctx context.Context) ([]string, error) {
-	counted, err := t.audit().CountedPartitions(ctx)
-	names := slices.Concat(t.Sources, ledger.Sources(counted))
-	slices.Sort(names)
-	return slices.Compact(names), err
-}
-
 func (d *Deployment) audit() *audit.Source {
 	return &audit.Source{Client: d.Client, Topics: d.Topics, Profiles: d.Profiles}
 }
 
+// StableRanges returns the offsets that a topic holds now, once its open transactions have ended.
+func (t *Table) StableRanges(ctx context.Context, topic string) (kafka.TopicIdentity, []sourceprogress.Range, error) {
+	reader := sourceprogress.Reader{Client: t.Client, Topic: topic}
+	identity, ranges, err := reader.StableRanges(ctx, func(open sourceprogress.Transaction) {
+		t.Progress.Show("waiting because %s", open)
+	})
+	if errors.As(err, new(*sourceprogress.BlockedError)) {
+		err = exit.With(exit.Unreachable, err)
+	}
+	return identity, ranges, err
+}
+
 // AwaitSource waits until everything that a source holds now is republished to the input.
 func (t *Table) AwaitSource(ctx context.Context, topic string) error {
-	source := sourceprogress.Reader{Client: t.Client, Topic: topic, Group: t.Topics.NormalizeGroup(topic), AwaitOpen: true}
-	identity, ranges, err := source.Ranges(ctx)
+	source := sourceprogress.Reader{Client: t.Client, Topic: topic, Group: t.Topics.NormalizeGroup(topic)}
+	identity, ranges, err := t.StableRanges(ctx, topic)
 	if err != nil {
 		return err
 	}
@@ -101,29 +97,26 @@ func (t *Table) AwaitSource(ctx context.Context, topic string) error {
 
 // await polls the offsets of a consumer group until they reach the target, as long as they advance.
 func (t *Table) await(ctx context.Context, group string, target []sourceprogress.Range, poll func() ([]int64, error)) error {
-	for lag, since := int64(-1), time.Now(); ; {
+	wait := sourceprogress.Wait{Timeout: sourceprogress.StallTimeout, WhileAdvancing: true}
+	lag, err := wait.Until(ctx, func() (int64, error) {
 		offsets, err := poll()
 		if err != nil {
-			return err
+			return 0, err
 		}
-		var remaining int64
-		for p, r := range target {
-			remaining += r.Lag(offsets[p])
+		lag := sourceprogress.Lag(target, offsets)
+		if lag > 0 {
+			t.Progress.Show("waiting for consumer group %s: %d records behind", group, lag)
 		}
-		switch {
-		case remaining == 0:
-			return nil
-		case remaining != lag:
-			lag, since = remaining, time.Now()
-		case time.Since(since) > stallTimeout:
-			return exit.With(exit.Unreachable, fmt.Errorf(
-				"consumer group %s has been %d records behind for %v: check that deliverystat serve is running and ready", group, lag, stallTimeout))
-		}
-		t.Progress.Show("waiting for consumer group %s: %d records behind", group, remaining)
-		if err := kafka.Pause(ctx, pollInterval); err != nil {
-			return fmt.Errorf("waiting for consumer group %s, which is %d records behind: %w", group, lag, err)
-		}
+		return lag, nil
+	})
+	if lag == 0 {
+		return err
 	}
+	if err != nil {
+		return fmt.Errorf("waiting for consumer group %s, which is %d records behind: %w", group, lag, err)
+	}
+	return exit.With(exit.Unreachable, fmt.Errorf(
+		"consumer group %s has been %d records behind for %v: check that deliverystat serve is running and ready", group, lag, wait.Timeout))
 }
 
 // AwaitProcessed waits until the published counts reflect a range of each partition of the input. Unlike
@@ -136,6 +129,6 @@ func (t *Table) AwaitProcessed(ctx context.Context, target []sourceprogress.Rang
 func (t *Table) awaitCounts(ctx context.Context, group string, target []sourceprogress.Range) error {
 	return t.await(ctx, group, target, func() ([]int64, error) {
 		counted, err := t.audit().CountedPartitions(ctx)
-		return brokers.CountedOffsets(counted, t.topicID, len(target)), err
+		return deployment.CountedOffsets(counted, t.topicID, len(target)), err
 	})
 }

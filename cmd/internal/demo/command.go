@@ -5,12 +5,13 @@ import (
 	"errors"
 	"fmt"
 
+	"deliverystat/cmd/internal/buildinfo"
+
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/cmd/internal/terminal"
-	"deliverystat/cmd/internal/version"
 	"deliverystat/codecs"
 )
 
@@ -81,7 +82,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 func (c *Command) options(p *command.Process) Options {
 	options := Options{
 		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed),
-		Out: p.Stdout, Effective: p.Parsed.Effective(), Build: version.Read().Build, Logger: p.Logger,
+		Out: p.Stdout, Effective: p.Parsed.Effective(), Build: buildinfo.Read().Build, Logger: p.Logger,
 	}
 	if p.Common.LogLevel == "info" { // the demo logs only warnings, unless debug logging is enabled
 		options.Logger = command.NewLogger(p.Stderr, &config.Common{LogFormat: p.Common.LogFormat, LogLevel: "warn"})

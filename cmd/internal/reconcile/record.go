@@ -1,7 +1,6 @@
 package reconcile
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +12,8 @@ import (
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/corrections"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
-	"deliverystat/cmd/internal/warningscmd"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
@@ -130,7 +129,7 @@ func (r *recorder) record(ctx context.Context, report *Report, o *Options) error
 		report.Notes = append(report.Notes, "the warning "+w.Type+" is acknowledged")
 		return nil
 	}
-	return errors.New(warningscmd.Line(&w))
+	return errors.New(deployment.WarningLine(&w))
 }
 
 func describeVerdict(run *comparison.Run) string {
@@ -153,14 +152,15 @@ type stored struct {
 // store commits the verdict of a run to the desk topic. The same change acknowledges the warnings that two comparisons
 // without differences have disproved.
 func (r *recorder) store(ctx context.Context, run *comparison.Run, o *Options) (result stored, err error) {
-	facts, err := warningscmd.RecordedFacts(ctx, r.cluster, r.topics, cmp.Or(o.Zone, time.UTC))
+	current, err := (&deployment.Reader{Cluster: r.cluster, Topics: r.topics, Zone: o.Zone}).Read(ctx)
 	if err != nil {
 		return result, fmt.Errorf("reading the warnings: %w", err)
 	}
 	run.Interval, run.Now = r.interval, time.Now().UTC()
 	result.state, err = r.topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
 		next := comparison.Next(state.Comparison(), run)
-		warningscmd.AddDesk(facts, state)
+		current.SetDesk(state)
+		facts := current.Facts
 		coverage, before := comparison.Disproved(state.Comparison(), next)
 		disproved := slices.DeleteFunc(warnings.Disproved(facts, coverage, before), func(in codecs.Incident) bool {
 			return state.Acknowledgment(&in) != nil

@@ -9,7 +9,6 @@ import (
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/deadletters"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
@@ -105,7 +104,7 @@ func (r *run) readDeadLetter(ctx context.Context, record *kafka.Record, l *deadl
 // transaction's dead letters may become visible later than the transaction's other records.
 func (r *run) deadLetterSpans(ctx context.Context) ([]brokers.Span, error) {
 	topic := r.table.Topics.DeadLetters
-	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
+	_, ranges, err := r.table.StableRanges(ctx, topic)
 	spans := make([]brokers.Span, len(ranges))
 	for p, retained := range ranges {
 		spans[p] = brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}

@@ -10,7 +10,6 @@ import (
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/codecs"
-	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/kafka"
 )
 
@@ -21,7 +20,7 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 		if isInput && r.collection == nil && !r.covers("") {
 			continue
 		}
-		_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: topic, AwaitOpen: true}.Ranges(ctx)
+		_, ranges, err := r.table.StableRanges(ctx, topic)
 		if errors.As(err, new(*kafka.TopicError)) {
 			r.report.Notes = append(r.report.Notes, "source "+topic+" does not exist, so only its dead letters were read")
 			continue

@@ -17,7 +17,6 @@ import (
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -209,7 +208,7 @@ func (r *run) catchUp(ctx context.Context) error {
 			return err
 		}
 	}
-	_, ranges, err := sourceprogress.Reader{Client: r.table.Client, Topic: r.accounts.input, AwaitOpen: true}.Ranges(ctx)
+	_, ranges, err := r.table.StableRanges(ctx, r.accounts.input)
 	if err != nil {
 		return err
 	}

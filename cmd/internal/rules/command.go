@@ -11,6 +11,7 @@ import (
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/desk"
@@ -241,7 +242,7 @@ func (o *changeOptions) warnOfUnknown(ctx context.Context, p *command.Process, c
 // rejects another lifecycle, because replicas ignore the thresholds of unknown statuses.
 func (o *changeOptions) terms(ctx context.Context, cluster *brokers.Cluster, zone *time.Location) (*desk.Terms, error) {
 	terms := &desk.Terms{Lifecycle: o.Lifecycle(), Zone: zone, Now: time.Now()}
-	rows, err := brokers.CheckpointRows(ctx, cluster, o.Topics().DeliveryTable)
+	rows, err := deployment.CheckpointRows(ctx, cluster, o.Topics().DeliveryTable)
 	if err != nil || len(rows) == 0 {
 		return terms, nil //nolint:nilerr // the user may not read the table
 	}

@@ -4,11 +4,12 @@ import (
 	"context"
 	"sync"
 
+	"deliverystat/cmd/internal/buildinfo"
+
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/service"
-	"deliverystat/cmd/internal/version"
 )
 
 // Command runs the service against a real Kafka.
@@ -45,7 +46,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	s, err := service.New(ctx, service.Options{
 		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
 		Client: client, Effective: p.Parsed.Effective(), CreateTopics: p.Parsed.CommandLine("topics create"),
-		PrintACLs: p.Parsed.PrintACLs(), Build: version.Read().Build, Logger: p.Logger,
+		PrintACLs: p.Parsed.PrintACLs(), Build: buildinfo.Read().Build, Logger: p.Logger,
 	})
 	if err != nil {
 		return err

@@ -44,7 +44,7 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		return 0, err
 	}
 	defer cluster.Close()
-	s.createTopics = topics.OnBrokers(s.o.CreateTopics, len(cluster.Client.Brokers()))
+	s.createTopics = topics.OnBrokers(s.o.CreateTopics, cluster.Size())
 	if err := s.checkAccess(cluster); err != nil {
 		return 0, err
 	}

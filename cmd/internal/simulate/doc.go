@@ -1,4 +1,4 @@
-// Package simulate is the command simulate, and the producer of the demo. It produces records to Kafka, from
+// Package simulate is the producer of the command simulate and of the demo. It produces records to Kafka, from
 // simulated deliveries or from a file.
 //
 // Its producer is idempotent, waits for all in-sync replicas, and by default partitions by the

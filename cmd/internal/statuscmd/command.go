@@ -11,6 +11,8 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
+	"deliverystat/codecs"
 	"deliverystat/internal/plural"
 )
 
@@ -45,6 +47,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		return err
 	}
 	in := &inspection{settings: c, topics: c.Topics(), cluster: cluster, parsed: p.Parsed, report: newReport()}
+	in.reader = &deployment.Reader{
+		Cluster: cluster, Topics: c.Topics(), Sources: c.Names(), Zone: codecs.Zone(c.TimeZone), StaleAfter: c.StaleAfter,
+	}
 	if err := in.run(ctx); err != nil {
 		return cluster.ListMissingACLs(err, c.Deployment(), p.Parsed.PrintACLs())
 	}

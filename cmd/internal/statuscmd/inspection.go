@@ -11,10 +11,8 @@ import (
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/topicscmd"
-	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
-	"deliverystat/desk/store"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/notify"
@@ -28,6 +26,7 @@ type inspection struct {
 	settings *Command
 	topics   processors.Topics
 	cluster  *brokers.Cluster
+	reader   *deployment.Reader
 	parsed   *config.Parsed
 	report   *report
 
@@ -53,7 +52,7 @@ func (in *inspection) addNotes(notes ...string) { in.report.Notes = append(in.re
 
 // checkTopics reports whether the topics exist that the other checks read.
 func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err error) {
-	result, err := topicscmd.Check(ctx, in.cluster, &in.settings.Serve)
+	result, err := deployment.CheckTopics(ctx, in.cluster, &in.settings.Serve)
 	if err != nil {
 		return false, err
 	}
@@ -109,12 +108,17 @@ func (in *inspection) checkCounting(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	facts, err := warningscmd.RecordedFacts(ctx, in.cluster, in.topics, cmp.Or(codecs.Zone(in.settings.TimeZone), time.UTC))
+	state, err := in.reader.Read(ctx)
 	if err != nil {
 		return err
 	}
-	if err := in.addDesk(ctx, facts); err != nil {
-		return err
+	in.addNotes(state.Notes...)
+	if state.Desk != nil {
+		in.report.Comparison = &lastComparison{}
+	}
+	facts := state.Facts
+	if in.stopped() { // which is a problem already, and explains why no source has a consumer
+		facts.Sources = slices.DeleteFunc(facts.Sources, func(s codecs.SourceStatus) bool { return s.State == codecs.SourceUnassigned })
 	}
 	in.checkProgress(watched, facts)
 	in.checkWarnings(facts)
@@ -143,24 +147,6 @@ func (in *inspection) checkProcessors() error {
 // stopped reports whether it is known that no processor is running.
 func (in *inspection) stopped() bool {
 	return in.report.Processors != nil && len(in.report.Processors) == 0
-}
-
-// addDesk adds the acknowledgments and the comparison. The desk topic and its ACL are optional.
-func (in *inspection) addDesk(ctx context.Context, facts *warnings.Facts) error {
-	if slices.Contains(in.missingTopics, in.topics.Desk) {
-		return nil
-	}
-	state, err := (&store.Topic{Name: in.topics.Desk}).Read(ctx, in.cluster.Client)
-	if kafkaapi.Forbidden(err) {
-		in.addNotes("acknowledgments and the last comparison are unknown without the Read permission on topic " + in.topics.Desk)
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	warningscmd.AddDesk(facts, state)
-	in.report.Comparison = &lastComparison{}
-	return nil
 }
 
 func (in *inspection) checkWarnings(facts *warnings.Facts) {
@@ -226,8 +212,8 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 	if !n.Enabled {
 		return nil
 	}
-	in.addPauses(warningscmd.Pauses(facts, in.topics.Events))
-	in.addNotes(warningscmd.GapLines(facts, in.topics.Events)...)
+	in.addPauses(deployment.Pauses(facts, in.topics.Events))
+	in.addNotes(deployment.GapLines(facts, in.topics.Events)...)
 	const enoughRecords = 1000 // to get past the transaction markers of all partitions
 	partitions, err := brokers.Last(ctx, in.cluster.Client, in.topics.Notifications, enoughRecords)
 	if kafkaapi.Forbidden(err) { // the replicas only write this topic

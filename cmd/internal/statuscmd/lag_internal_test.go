@@ -5,14 +5,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/sourceprogress"
 )
 
 func TestTheLagOfATopicIsTheSumOfItsPartitions(t *testing.T) {
 	ranges := []sourceprogress.Range{{End: 100}, {Start: 40, End: 60}, {End: 7}}
-	w := &watch{backlog: &warningscmd.Backlog{Ranges: ranges}}
+	w := &watch{backlog: &deployment.Backlog{Ranges: ranges}, consumed: true}
 	for _, poll := range []struct {
 		name      string
 		positions []int64

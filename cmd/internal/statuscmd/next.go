@@ -3,11 +3,14 @@ package statuscmd
 import (
 	"cmp"
 	"net"
+	"slices"
+	"strconv"
 	"strings"
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/topics"
 )
 
@@ -26,6 +29,9 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 	case warnings.SourceUnavailable:
 		if w.Reason == string(codecs.SourceNotFound) {
 			return in.listTopics()
+		}
+		if w.Reason == string(codecs.SourceStalled) {
+			return in.readiness()
 		}
 		return in.serve()
 	}
@@ -51,7 +57,7 @@ func (in *inspection) serve() string {
 }
 
 func (in *inspection) createTopics(args ...string) string {
-	return topics.OnBrokers(in.parsed.NextCommand("topics create", args...), len(in.cluster.Client.Brokers()))
+	return topics.OnBrokers(in.parsed.NextCommand("topics create", args...), in.cluster.Size())
 }
 
 // exportFile is the name that the manual gives an export of the database.
@@ -82,6 +88,13 @@ func (in *inspection) checkProfile(source string) string {
 func (in *inspection) listTopics() string {
 	words := []string{"kafka-topics.sh", "--bootstrap-server", strings.Join(in.settings.KafkaBrokers, ","), "--list"}
 	return config.Quoted(append(words, in.settings.ToolFlags()...)...)
+}
+
+// describeProducers returns the command that shows the producer ID of an open transaction.
+func (in *inspection) describeProducers(t sourceprogress.Transaction) string {
+	connection := []string{"kafka-transactions.sh", "--bootstrap-server", strings.Join(in.settings.KafkaBrokers, ",")}
+	action := []string{"describe-producers", "--topic", t.Topic, "--partition", strconv.Itoa(int(t.Partition))}
+	return config.Quoted(slices.Concat(connection, in.settings.ToolFlags(), action)...)
 }
 
 // readiness returns the request for the readiness of a replica on this machine.

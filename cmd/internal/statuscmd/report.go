@@ -73,6 +73,7 @@ const (
 	noProcessor         = "no_processor"
 	nothingCounted      = "nothing_counted"
 	behind              = "behind"
+	openTransaction     = "open_transaction"
 	sourceInterrupted   = "source_interrupted"
 	countDrift          = "count_drift"
 	notificationsPaused = "notifications_paused"

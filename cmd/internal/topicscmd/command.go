@@ -2,20 +2,16 @@ package topicscmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
-	"deliverystat/processors"
-	"deliverystat/processors/audit"
 	"deliverystat/processors/topics"
 )
 
@@ -49,62 +45,21 @@ func (o *commonFlags) Check(problems *config.Problems) {
 	}
 }
 
-// clusterTopics is the actual and the desired state of a deployment's topics.
-type clusterTopics struct {
-	*brokers.Cluster
-
-	specs    []topics.Spec
-	existing map[string]topics.Topic
-	missing  []string // sources
+// settings returns the flags as the settings of a replica.
+func (o *commonFlags) settings() *config.Serve {
+	return &config.Serve{
+		Naming: o.Naming, Format: o.Format, Sourcing: o.Sourcing, Safety: o.Safety, Notifications: o.Notifications,
+		Semantics: config.Semantics{Window: o.Window},
+	}
 }
 
 // connect connects, and describes the topics that exist.
-func (o *commonFlags) connect(ctx context.Context, p *command.Process) (*clusterTopics, error) {
+func (o *commonFlags) connect(ctx context.Context, p *command.Process, settings *config.Serve) (*deployment.Topics, error) {
 	cluster, err := p.Connect(ctx, "topics", &o.Kafka, o.Hasher())
 	if err != nil {
 		return nil, err
 	}
-	return o.describe(cluster)
-}
-
-func (o *commonFlags) describe(cluster *brokers.Cluster) (c *clusterTopics, err error) {
-	c = &clusterTopics{Cluster: cluster, specs: topics.WithSources(topics.Specs(o.Topics(), o.window(), o.ReplicationFactor), o.Names())}
-	if o.Notify {
-		c.specs = topics.WithNotifications(c.specs, o.Topics())
-	}
-	if c.existing, err = topics.Describe(cluster.Admin, c.specs); err != nil {
-		return nil, err
-	}
-	c.missing, err = topics.Missing(cluster.Admin, o.Names())
-	return c, err
-}
-
-// inspect returns the findings, and whether partitions were added to the input. If the table was
-// extended or deleted since, only the content of the tables shows that.
-func (o *commonFlags) inspect(ctx context.Context, c *clusterTopics) (findings []topics.Finding, added bool) {
-	names := o.Topics()
-	findings = topics.Inspect(c.specs, c.existing, o.window())
-	table, exists := c.existing[names.DeliveryTable]
-	if added = exists && table.Partitions < c.existing[names.Events].Partitions; !added { // else it is among the findings
-		ctx, cancel := context.WithTimeout(ctx, appearTimeout)
-		defer cancel()
-		err := (&audit.Source{Client: c.Client, Topics: names}).CheckPartitions(ctx)
-		switch _, added = errors.AsType[*processors.PartitionsError](err); {
-		case added:
-			findings = append(findings, topics.Finding{Topic: names.Events, Weight: topics.Broken, Text: err.Error()})
-		case err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed): // administrators need no Read permission, and serve checks it too
-			findings = append(findings, topics.Finding{
-				Topic: names.Events, Weight: topics.Warning, Text: fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err),
-			})
-		}
-	}
-	return slices.DeleteFunc(findings, func(f topics.Finding) bool { // extending the endings would not help either
-		return added && f.Topic == names.Endings && f.Weight == topics.Broken && f.Setting == "" && !f.Missing
-	}), added
-}
-
-func (o *commonFlags) window() topics.Window {
-	return topics.Window{Lateness: o.AllowedLateness, AbandonAfter: o.AbandonAfter}
+	return deployment.DescribeTopics(cluster, settings, o.ReplicationFactor)
 }
 
 // How long to wait until all brokers know new topics.
@@ -121,20 +76,20 @@ type createCommand struct {
 
 // Run implements command.Command.
 func (c *createCommand) Run(ctx context.Context, p *command.Process) error {
-	cluster, err := c.connect(ctx, p)
+	cluster, err := c.connect(ctx, p, c.settings())
 	if err != nil {
 		return err
 	}
-	plan, err := topics.Plan(cluster.specs, cluster.existing, c.Partitions, c.ReplicationFactor)
+	plan, err := topics.Plan(cluster.Specs, cluster.Existing, c.Partitions, c.ReplicationFactor)
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	findings, added := c.inspect(ctx, cluster)
+	findings, added := cluster.Inspect(ctx)
 	findings = slices.DeleteFunc(findings, func(f topics.Finding) bool { return f.Missing })
 	switch {
 	case added: // no topic under this prefix repairs that
 	case c.DryRun:
-		for _, words := range topics.Commands(plan, cluster.specs, findings, strings.Join(c.KafkaBrokers, ",")) {
+		for _, words := range topics.Commands(plan, cluster.Specs, findings, strings.Join(c.KafkaBrokers, ",")) {
 			_, _ = fmt.Fprintln(p.Stdout, config.Quoted(append(words, c.ToolFlags()...)...)) // best effort
 		}
 	default:
@@ -145,7 +100,7 @@ func (c *createCommand) Run(ctx context.Context, p *command.Process) error {
 	if note := brokers.OtherDeployment(ctx, cluster.Cluster, c.Topics(), c.Names()); note != "" {
 		c.warn(p, "%s", note)
 	}
-	for _, name := range cluster.missing {
+	for _, name := range cluster.MissingSources {
 		c.warn(p, "source %s does not exist: its owner must create it", name)
 	}
 	var wrong []string
@@ -173,7 +128,7 @@ func (c *createCommand) warn(p *command.Process, format string, args ...any) {
 
 // create creates the topics, and warns of settings that the cluster did not apply. Failing to create an
 // optional topic is only a warning, so that the ACLs of an older release suffice.
-func (c *createCommand) create(ctx context.Context, p *command.Process, cluster *clusterTopics, plan []topics.New) error {
+func (c *createCommand) create(ctx context.Context, p *command.Process, cluster *deployment.Topics, plan []topics.New) error {
 	created := make([]topics.New, 0, len(plan))
 	for _, topic := range plan {
 		err := topics.Create(cluster.Admin, topic)
@@ -187,12 +142,12 @@ func (c *createCommand) create(ctx context.Context, p *command.Process, cluster 
 			return exit.With(exit.Usage, err)
 		}
 	}
-	required := slices.DeleteFunc(slices.Clone(cluster.specs), func(spec topics.Spec) bool { return spec.Without != "" })
+	required := slices.DeleteFunc(slices.Clone(cluster.Specs), func(spec topics.Spec) bool { return spec.Without != "" })
 	now, err := appear(ctx, cluster, required, appearTimeout)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
-	if all, err := appear(ctx, cluster, cluster.specs, optionalTimeout); err == nil {
+	if all, err := appear(ctx, cluster, cluster.Specs, optionalTimeout); err == nil {
 		now = all
 	} else { // the ACLs may not allow creating or describing one
 		created = slices.DeleteFunc(created, func(topic topics.New) bool { return topic.Without != "" })
@@ -203,7 +158,7 @@ func (c *createCommand) create(ctx context.Context, p *command.Process, cluster 
 	return nil
 }
 
-func appear(ctx context.Context, cluster *clusterTopics, specs []topics.Spec, timeout time.Duration) (map[string]topics.Topic, error) {
+func appear(ctx context.Context, cluster *deployment.Topics, specs []topics.Spec, timeout time.Duration) (map[string]topics.Topic, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return topics.Appear(ctx, cluster.Admin, specs)

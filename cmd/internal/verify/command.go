@@ -10,8 +10,8 @@ import (
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
-	"deliverystat/cmd/internal/warningscmd"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/plural"
@@ -22,7 +22,7 @@ import (
 type Command struct {
 	config.Deployment
 	config.SchemaRegistry
-	warningscmd.ZoneFlag
+	config.ZoneFlag
 
 	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
 	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
@@ -78,26 +78,23 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	active, err := warningscmd.Active(ctx, cluster, &c.Deployment, c.Zone())
+	state, err := deployment.NewReader(cluster, &c.Deployment, c.Zone()).Read(ctx)
 	if err != nil {
 		return err
 	}
+	report.Notes = append(report.Notes, state.Notes...)
 	// A warning is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
 	var losses []string
-	for _, w := range active {
+	for _, w := range state.Warnings() {
 		if c.From == "events" && warnings.Describing(&w).Unread {
-			losses = append(losses, warningscmd.Line(&w))
+			losses = append(losses, deployment.WarningLine(&w))
 		} else {
-			report.Notes = append(report.Notes, warningscmd.Line(&w))
+			report.Notes = append(report.Notes, deployment.WarningLine(&w))
 		}
 	}
 	var whyEmpty string
 	if report.Deliveries.Live+report.Deliveries.Closed == 0 {
-		facts, err := warningscmd.RecordedFacts(ctx, cluster, c.Topics(), c.Zone())
-		if err != nil {
-			return err
-		}
-		whyEmpty = explainEmpty(facts.Counts, p.Parsed)
+		whyEmpty = explainEmpty(state.Facts.Counts, p.Parsed)
 	}
 	return Conclude(p.Stdout, report, losses, whyEmpty)
 }

@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/warningscmd"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/internal/health/warnings"
 )
 
@@ -46,13 +46,13 @@ func (c *ExplainCommand) Run(ctx context.Context, p *command.Process) error {
 	if err := Print(p.Stdout, x); err != nil {
 		return err
 	}
-	active, err := warningscmd.Active(ctx, cluster, &c.Deployment, time.UTC) // the two types below do not depend on the zone
+	state, err := deployment.NewReader(cluster, &c.Deployment, time.UTC).Read(ctx) // the two types below do not depend on the zone
 	if err != nil {
 		return err
 	}
-	for _, w := range active {
+	for _, w := range state.Warnings() {
 		if w.Type == warnings.EventsSkipped || w.Type == warnings.EventsLost { // the others show in the delivery's own events
-			p.Printf("note: events of this delivery may be missing: %s\n", warningscmd.Line(&w))
+			p.Printf("note: events of this delivery may be missing: %s\n", deployment.WarningLine(&w))
 		}
 	}
 	if x.Difference != "" {

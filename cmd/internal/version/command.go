@@ -1,14 +1,12 @@
 package version
 
 import (
-	"cmp"
 	"context"
 	_ "embed"
-	"runtime"
-	"runtime/debug"
+
+	"deliverystat/cmd/internal/buildinfo"
 
 	"deliverystat/cmd/internal/command"
-	"deliverystat/cmd/internal/service"
 	"deliverystat/codecs"
 )
 
@@ -31,33 +29,8 @@ func (c *Command) Run(_ context.Context, p *command.Process) error {
 		p.Printf("%s", licenses)
 		return nil
 	}
-	b := Read()
+	b := buildinfo.Read()
 	p.Printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
 		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, codecs.ZoneDatabase)
 	return nil
-}
-
-// Build describes the binary. Missing values are "unknown".
-type Build struct {
-	service.Build
-	Goka, Sarama string // their versions
-}
-
-// Read returns what the linker has recorded about the binary.
-func Read() Build {
-	known := map[string]string{} // the versions of modules by path, and the settings by key
-	if info, ok := debug.ReadBuildInfo(); ok {
-		known["main"] = info.Main.Version
-		for _, m := range info.Deps {
-			known[m.Path] = m.Version
-		}
-		for _, s := range info.Settings {
-			known[s.Key] = s.Value
-		}
-	}
-	if known["vcs.modified"] == "true" && known["vcs.revision"] != "" {
-		known["vcs.revision"] += " with changes"
-	}
-	get := func(name string) string { return cmp.Or(known[name], "unknown") }
-	return Build{service.Build{Version: get("main"), Revision: get("vcs.revision"), GoVersion: runtime.Version()}, get("github.com/lovoo/goka"), get("github.com/IBM/sarama")}
 }

@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/health/warnings"
@@ -17,7 +18,7 @@ import (
 
 // Command shows and acknowledges the incidents that the processors have recorded.
 type Command struct {
-	List        listCommand        `cmd:"" help:"List the recorded warnings, acknowledged or not, and the reasons why notifications are paused. Transient warnings are only in /v1/counts." example:"warnings list --kafka-brokers=localhost:9092"`
+	List        listCommand        `cmd:"" help:"List the warnings, acknowledged or not, and the reasons why notifications are paused or not safe." example:"warnings list --kafka-brokers=localhost:9092"`
 	Acknowledge acknowledgeCommand `cmd:"" help:"Remove a recorded warning from responses until its cause recurs." example:"warnings acknowledge events_lost --note=republished --kafka-brokers=localhost:9092"`
 }
 
@@ -26,7 +27,7 @@ const warningsTimeout = time.Minute
 
 type listCommand struct {
 	command.DeskFlags
-	ZoneFlag
+	config.ZoneFlag
 }
 
 // Check implements config.Checker.
@@ -39,26 +40,24 @@ func (c *listCommand) Check(problems *config.Problems) {
 func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	ctx, cancel := context.WithTimeout(ctx, warningsTimeout)
 	defer cancel()
-	topic, cluster, err := c.OpenDesk(ctx, p)
+	_, cluster, err := c.OpenDesk(ctx, p)
 	if err != nil {
 		return err
 	}
-	facts, err := RecordedFacts(ctx, cluster, c.Topics(), c.Zone())
+	state, err := deployment.NewReader(cluster, &c.Deployment, c.Zone()).Read(ctx)
 	if err != nil {
 		return err
 	}
-	state, err := topic.Read(ctx, cluster.Client)
-	if err != nil {
-		return err
+	for _, note := range state.Notes {
+		p.Printf("note: %s\n", note)
 	}
-	AddDesk(facts, state)
-	incidents := warnings.Incidents(facts)
-	lines := incidentLines(facts, incidents, state)
+	incidents := warnings.Incidents(state.Facts)
+	lines := incidentLines(state.Facts, incidents, cmp.Or(state.Desk, &desk.State{}))
 	if len(lines) == 0 {
 		lines = []string{"no recorded warnings"}
 	}
 	printLines(p, lines)
-	printLines(p, stateLines(facts, c.Topics().Events, cluster.Require(c.Topics().Notifications) == nil))
+	printLines(p, stateLines(state, c.Topics().Events, cluster.Require(c.Topics().Notifications) == nil))
 	printRewind(p, incidents, c.Topics().Events)
 	return nil
 }
@@ -78,7 +77,7 @@ func printRewind(p *command.Process, incidents []codecs.Incident, input string) 
 
 type acknowledgeCommand struct {
 	command.DeskFlags
-	ZoneFlag
+	config.ZoneFlag
 
 	Type  string `arg:"" help:"differs_from_database, events_refused, events_skipped, events_lost, events_misplaced, profile_changed, event_time_shifted, stream_time_ahead, field_missing, source_silent, source_gap or events_ignored."`
 	Topic string `arg:"" optional:"" help:"Only the warnings about this source, or the input (default: all)."`
@@ -108,14 +107,15 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	if err != nil {
 		return err
 	}
-	facts, err := RecordedFacts(ctx, cluster, c.Topics(), c.Zone())
+	current, err := deployment.NewReader(cluster, &c.Deployment, c.Zone()).Read(ctx)
 	if err != nil {
 		return err
 	}
+	facts := current.Facts
 	var chosen []codecs.Incident
 	var interrupted []codecs.Interruption
 	state, err := topic.Change(ctx, &desk.State{}, func(state *desk.State) ([]desk.Record, error) {
-		AddDesk(facts, state)
+		current.SetDesk(state)
 		interrupted = warnings.Interrupted(facts)
 		chosen = slices.DeleteFunc(warnings.IncidentsOf(facts, c.Type), func(in codecs.Incident) bool {
 			return c.Topic != "" && c.Topic != cmp.Or(in.Source, c.Topics().Events) || state.Acknowledgment(&in) != nil
@@ -147,28 +147,4 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 	}
 	printLines(p, lines)
 	return nil
-}
-
-// incidentLines returns one line for each warning about some of the incidents of facts.
-func incidentLines(facts *warnings.Facts, incidents []codecs.Incident, state *desk.State) []string {
-	grouped := map[*desk.Acknowledgment][]codecs.Incident{}
-	for _, in := range incidents {
-		a := state.Acknowledgment(&in)
-		grouped[a] = append(grouped[a], in)
-	}
-	var lines []string
-	for a, group := range grouped {
-		status := "active"
-		if a != nil {
-			status = fmt.Sprintf("acknowledged by %s at %s", codecs.Printable(a.By), a.At.Format(time.RFC3339))
-			if a.Note != "" {
-				status += fmt.Sprintf(", %q", a.Note)
-			}
-		}
-		for _, warning := range warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) }) {
-			lines = append(lines, fmt.Sprintf("warning %s (%s): %s", warning.Type, status, codecs.Printable(warning.Detail)))
-		}
-	}
-	slices.Sort(lines)
-	return lines
 }

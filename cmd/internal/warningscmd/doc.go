@@ -1,3 +1,2 @@
-// Package warningscmd is the commands warnings list and warnings acknowledge. It also reads the recorded
-// warnings for verify and explain.
+// Package warningscmd is the commands warnings list and warnings acknowledge.
 package warningscmd

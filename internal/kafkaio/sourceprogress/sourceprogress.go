@@ -19,8 +19,6 @@ import (
 type Reader struct {
 	Client       sarama.Client
 	Topic, Group string
-	// AwaitOpen makes Ranges wait for open transactions; see [kafka.Log].
-	AwaitOpen bool
 	// AnyCommit makes Committed accept offsets that no processor has committed.
 	AnyCommit bool
 	// NoRetry is for callers that poll. Otherwise a request is retried as Sarama's admin client
@@ -35,14 +33,21 @@ type Range struct{ Start, End int64 }
 // Lag returns how many offsets of the range are left for a consumer whose next offset is next.
 func (r Range) Lag(next int64) int64 { return max(0, r.End-max(next, r.Start)) }
 
+// Lag returns the sum of the lags of all partitions.
+func Lag(ranges []Range, next []int64) (lag int64) {
+	for p, r := range ranges {
+		lag += r.Lag(next[p])
+	}
+	return lag
+}
+
 // Ranges returns the topic's identity and the range of each partition. It needs Read on the
 // topic. The error is a [*kafka.TopicError] if the topic does not exist.
 func (r Reader) Ranges(ctx context.Context) (kafka.TopicIdentity, []Range, error) {
 	topic, err := kafka.DescribeTopic(r.Client, r.Topic)
 	ranges := make([]Range, topic.Partitions)
 	for p := 0; p < len(ranges) && err == nil; p++ {
-		log := kafka.Log{Client: r.Client, Topic: r.Topic, Partition: int32(p), AwaitOpen: r.AwaitOpen}
-		ranges[p].Start, ranges[p].End, err = log.VisibleBounds(ctx, 0)
+		ranges[p].Start, ranges[p].End, err = r.log(int32(p)).VisibleBounds(ctx, 0)
 	}
 	return topic, ranges, err
 }

@@ -1,4 +1,4 @@
-package warningscmd
+package deployment
 
 import (
 	"cmp"
@@ -7,31 +7,12 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/command"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/notify"
 )
 
 // notableBacklog is the age of an unread record from which the processors are behind.
 const notableBacklog = 5 * time.Minute
-
-// stateLines returns what is no recorded warning, but explains why the counts or the notifications stand still. notifying
-// means that the deployment has the topics of the notifications.
-func stateLines(facts *warnings.Facts, input string, notifying bool) (lines []string) {
-	for _, w := range warnings.OfUnread(facts) {
-		lines = append(lines, Line(&w))
-	}
-	for _, in := range warnings.Interrupted(facts) {
-		lines = append(lines, "interrupted: topic "+cmp.Or(in.Source, input)+" has had no event since "+in.EventTime.Format(time.RFC3339)+": check its producer")
-	}
-	if !notifying {
-		return lines
-	}
-	for _, pause := range Pauses(facts, input) {
-		lines = append(lines, "pause "+string(pause.Cause)+": "+pause.String())
-	}
-	return append(lines, GapLines(facts, input)...)
-}
 
 // recentGaps is how long most deliveries stay live without an event.
 const recentGaps = 7 * 24 * time.Hour
@@ -80,10 +61,4 @@ func Pauses(facts *warnings.Facts, input string) (all []notify.Pause) {
 		all = append(all, notify.Pause{Cause: notify.ProfileChanged})
 	}
 	return all
-}
-
-func printLines(p *command.Process, lines []string) {
-	for _, line := range lines {
-		p.Printf("%s\n", line)
-	}
 }

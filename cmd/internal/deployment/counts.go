@@ -1,4 +1,4 @@
-package warningscmd
+package deployment
 
 import (
 	"context"

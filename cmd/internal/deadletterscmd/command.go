@@ -1,4 +1,5 @@
-package deadletters
+// Package deadletterscmd is the commands dead-letters list and dead-letters replay.
+package deadletterscmd
 
 import (
 	"context"
@@ -12,6 +13,8 @@ import (
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
+	"deliverystat/cmd/internal/deadletters"
+	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
 	"deliverystat/codecs"
 	"deliverystat/processors/audit"
@@ -34,13 +37,13 @@ type filterFlags struct {
 	Partition  int32    `help:"Only this input partition; -1 for all." default:"-1" group:"Dead-letter filters"`
 	Limit      int      `help:"Maximum number of records, oldest first; 0 for all." default:"0" group:"Dead-letter filters"`
 
-	filter Filter // set by Check
+	filter deadletters.Filter // set by Check
 }
 
 // Check implements config.Checker.
 func (o *filterFlags) Check(problems *config.Problems) {
 	o.Deployment.Check(problems)
-	o.filter = Filter{Key: o.Key, DeliveryID: o.DeliveryID, Partition: o.Partition}
+	o.filter = deadletters.Filter{Key: o.Key, DeliveryID: o.DeliveryID, Partition: o.Partition}
 	for _, reason := range o.Reason {
 		o.filter.Reasons = append(o.filter.Reasons, codecs.Reason(reason))
 		if !slices.Contains(codecs.Reasons(), codecs.Reason(reason)) {
@@ -57,7 +60,7 @@ func (o *filterFlags) Check(problems *config.Problems) {
 
 // forEach calls visit with each dead letter that the flags select. It stops after visit has returned true
 // --limit times.
-func (o *filterFlags) forEach(deadLetters iter.Seq2[*Letter, error], visit func(*Letter) (bool, error)) error {
+func (o *filterFlags) forEach(deadLetters iter.Seq2[*deadletters.Letter, error], visit func(*deadletters.Letter) (bool, error)) error {
 	visited := 0
 	for l, err := range deadLetters {
 		if err != nil {
@@ -93,10 +96,10 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	printer := NewTable(p.Stdout)
-	err = c.forEach(Read(ctx, cluster.Client, topic, c.filter.Since), func(l *Letter) (bool, error) {
+	printer := deadletters.NewTable(p.Stdout)
+	err = c.forEach(deadletters.Read(ctx, cluster.Client, topic, c.filter.Since), func(l *deadletters.Letter) (bool, error) {
 		if c.Output == "json" {
-			return true, PrintJSON(p.Stdout, l)
+			return true, deadletters.PrintJSON(p.Stdout, l)
 		}
 		return true, printer.Print(l)
 	})
@@ -110,7 +113,7 @@ type replayCommand struct {
 	filterFlags
 
 	From       string `help:"Replay the records in this file, an edited output of list --output=json; - for standard input." placeholder:"FILE|-"`
-	AcceptLate bool   `help:"Replay late events too, and have the late events counted. A late event can revive a delivery that has ended, so prefer reconcile --apply."`
+	AcceptLate bool   `help:"Replay late events too, and have the late events counted. A late event can revive a delivery that has ended, so prefer reconcile --repair."`
 	DryRun     bool   `help:"Print the records, and send nothing."`
 }
 
@@ -126,7 +129,7 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	replay := &Replay{
+	replay := &deadletters.Replay{
 		Topics: append([]string{names.Events}, c.Names()...), AcceptLate: c.AcceptLate, Decoder: decoder, Lifecycle: c.Lifecycle(),
 	}
 	if replay.Sources, err = serve.SourceDecoders(); err != nil {
@@ -143,20 +146,20 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	if deadLetters == nil {
 		if !c.AcceptLate {
-			rows, _ := brokers.CheckpointRows(ctx, cluster, names.DeliveryTable) // a replay needs no access to the table
+			rows, _ := deployment.CheckpointRows(ctx, cluster, names.DeliveryTable) // a replay needs no access to the table
 			for _, row := range rows {
 				replay.Books = append(replay.Books, row.Rejected)
 			}
 		}
-		deadLetters = Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
+		deadLetters = deadletters.Read(ctx, cluster.Client, names.DeadLetters, c.filter.Since)
 	}
-	printer := NewTable(p.Stdout)
+	printer := deadletters.NewTable(p.Stdout)
 	if !c.DryRun {
 		if err := replay.Connect(ctx, cluster.Config); err != nil {
 			return exit.With(exit.Unreachable, err)
 		}
 	}
-	err = c.forEach(deadLetters, func(l *Letter) (bool, error) {
+	err = c.forEach(deadLetters, func(l *deadletters.Letter) (bool, error) {
 		chosen, err := replay.Offer(ctx, l)
 		if chosen && c.DryRun {
 			err = printer.Print(l)
@@ -173,8 +176,8 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 }
 
 // readAsTable makes replay decode events like the processors, with the settings stored in the table.
-func (c *replayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *Replay) error {
-	rows, err := brokers.CheckpointRows(ctx, cluster, c.Topics().DeliveryTable)
+func (c *replayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluster, replay *deadletters.Replay) error {
+	rows, err := deployment.CheckpointRows(ctx, cluster, c.Topics().DeliveryTable)
 	if err != nil || len(rows) == 0 {
 		return err
 	}
@@ -188,7 +191,7 @@ func (c *replayCommand) readAsTable(ctx context.Context, cluster *brokers.Cluste
 }
 
 // corrected reads --from; nil without that flag.
-func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*Letter, error], error) {
+func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*deadletters.Letter, error], error) {
 	if c.From == "" {
 		return nil, nil //nolint:nilnil // the topic is read instead
 	}
@@ -200,11 +203,11 @@ func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*Letter, error], erro
 		defer func() { _ = file.Close() }() // only read from
 		in = file
 	}
-	deadLetters, err := Parse(in)
+	deadLetters, err := deadletters.Parse(in)
 	if err != nil {
 		return nil, fmt.Errorf("--from=%s: %w", c.From, err)
 	}
-	return func(yield func(*Letter, error) bool) {
+	return func(yield func(*deadletters.Letter, error) bool) {
 		for _, l := range deadLetters {
 			if !yield(l, nil) {
 				return
@@ -213,7 +216,7 @@ func (c *replayCommand) corrected(in io.Reader) (iter.Seq2[*Letter, error], erro
 	}, nil
 }
 
-func (c *replayCommand) conclude(p *command.Process, replay *Replay) error {
+func (c *replayCommand) conclude(p *command.Process, replay *deadletters.Replay) error {
 	did := "sent"
 	if c.DryRun {
 		did = "would be sent"

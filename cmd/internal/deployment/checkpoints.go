@@ -1,16 +1,17 @@
-package brokers
+package deployment
 
 import (
 	"context"
 	"fmt"
 	"slices"
 
+	"deliverystat/cmd/internal/brokers"
 	"deliverystat/codecs"
 	"deliverystat/processors/audit"
 )
 
 // CheckpointRows returns the checkpoint rows of those partitions of a delivery table that have one.
-func CheckpointRows(ctx context.Context, cluster *Cluster, table string) ([]*codecs.Progress, error) {
+func CheckpointRows(ctx context.Context, cluster *brokers.Cluster, table string) ([]*codecs.Progress, error) {
 	if err := cluster.Require(table); err != nil {
 		return nil, err
 	}

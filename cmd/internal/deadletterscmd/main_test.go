@@ -1,4 +1,4 @@
-package deadletters_test
+package deadletterscmd_test
 
 import (
 	"testing"

@@ -1,4 +1,5 @@
-package simulate
+// Package simulatecmd is the command simulate.
+package simulatecmd
 
 import (
 	"cmp"
@@ -13,6 +14,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/simulate"
 	"deliverystat/cmd/internal/terminal"
 	"deliverystat/processors/simulator"
 )
@@ -80,14 +82,14 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	producer, err := NewProducer(cluster.Config, topic, nil)
+	producer, err := simulate.NewProducer(cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
 	if terminal.Is(p.Stderr) {
-		defer Progress(p.Stderr, c.Events, producer.Sent)()
+		defer simulate.Progress(p.Stderr, c.Events, producer.Sent)()
 	}
-	err = Produce(ctx, simulated.Next, producer, c.Rate)
+	err = simulate.Produce(ctx, simulated.Next, producer, c.Rate)
 	if err = errors.Join(err, producer.Close()); err != nil {
 		return fmt.Errorf("stopped after %d of %d events: %w", producer.Sent(), c.Events, err)
 	}

@@ -1,4 +1,4 @@
-package warningscmd
+package deployment
 
 import (
 	"context"
@@ -6,17 +6,13 @@ import (
 	"sync"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
-	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
 // progress finds out how far the counts reflect the input and the sources. It probes each topic at most once.
 type progress struct {
-	client  sarama.Client
-	topics  processors.Topics
+	reader  *Reader
 	counted []codecs.PartitionCounts
 	now     time.Time
 
@@ -50,7 +46,7 @@ func (p *progress) probe(ctx context.Context, source string) time.Time {
 // ACLs or errors hide the records, so that a dead feed still has its warning.
 func (p *progress) oldestUnread(ctx context.Context, source string) time.Time {
 	oldest := p.now
-	backlog, err := ReadBacklog(ctx, p.client, p.topics, source)
+	backlog, err := p.reader.ReadBacklog(ctx, source)
 	if err != nil {
 		return oldest
 	}
@@ -62,7 +58,7 @@ func (p *progress) oldestUnread(ctx context.Context, source string) time.Time {
 		if r.Lag(next[i]) == 0 {
 			continue
 		}
-		pull, stop := iter.Pull2(kafka.Records(ctx, p.client, backlog.Reader.Topic, int32(i), max(next[i], r.Start), r.End))
+		pull, stop := iter.Pull2(kafka.Records(ctx, backlog.Reader.Client, backlog.Reader.Topic, int32(i), max(next[i], r.Start), r.End))
 		first, err, found := pull()
 		stop()
 		if found && err == nil && first.Timestamp.Before(oldest) {

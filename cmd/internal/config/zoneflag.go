@@ -1,10 +1,9 @@
-package warningscmd
+package config
 
 import (
 	"cmp"
 	"time"
 
-	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 )
 
@@ -14,7 +13,7 @@ type ZoneFlag struct {
 }
 
 // CheckZone adds the problem of the flag, if it has one.
-func (f *ZoneFlag) CheckZone(problems *config.Problems) { config.CheckTimeZone(f.TimeZone, problems) }
+func (f *ZoneFlag) CheckZone(problems *Problems) { CheckTimeZone(f.TimeZone, problems) }
 
 // Zone returns the zone of a flag that has been checked.
 func (f *ZoneFlag) Zone() *time.Location { return cmp.Or(codecs.Zone(f.TimeZone), time.UTC) }
