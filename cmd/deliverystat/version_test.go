@@ -4,10 +4,9 @@ import (
 	"regexp"
 	"testing"
 
-	"deliverystat/cmd/internal/buildinfo"
-
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/buildinfo"
 	"deliverystat/cmd/internal/clitest"
 )
 

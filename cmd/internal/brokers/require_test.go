@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"testing"
 
+	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
@@ -25,4 +26,29 @@ func TestHasOneBrokerCountsTheWholeCluster(t *testing.T) {
 
 		require.Equal(t, want, connected.HasOneBroker(), "%d brokers", size)
 	}
+}
+
+// withStoppedBrokers describes a topic whose other two replicas are on stopped brokers.
+type withStoppedBrokers struct{ sarama.ClusterAdmin }
+
+func (withStoppedBrokers) DescribeTopics([]string) ([]*sarama.TopicMetadata, error) {
+	return []*sarama.TopicMetadata{
+		{Name: "orders", Partitions: []*sarama.PartitionMetadata{{Replicas: []int32{0, 1, 2}, Isr: []int32{0}}}},
+		{Name: "scratch", Partitions: []*sarama.PartitionMetadata{{Replicas: []int32{0}, Isr: []int32{0}}}},
+	}, nil
+}
+
+func TestAnOutageDoesNotShrinkTheCluster(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	config := kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}
+	connected, err := brokers.Connect(t.Context(), config, slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	t.Cleanup(connected.Close)
+	connected.Admin = withStoppedBrokers{connected.Admin}
+
+	require.Equal(t, 3, connected.Size())
+	require.False(t, connected.HasOneBroker())
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"deliverystat/cmd/internal/buildinfo"
-
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"

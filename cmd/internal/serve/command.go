@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"deliverystat/cmd/internal/buildinfo"
-
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"

@@ -5,7 +5,6 @@ import (
 	_ "embed"
 
 	"deliverystat/cmd/internal/buildinfo"
-
 	"deliverystat/cmd/internal/command"
 	"deliverystat/codecs"
 )
