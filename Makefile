@@ -9,9 +9,9 @@ MAKEFLAGS += --no-builtin-rules
 
 # Tools are pinned here and in .ci/helm, not in go.mod, whose dependencies are those of the
 # binary: golangci-lint alone would add hundreds.
-GOLANGCI_LINT := go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GOLANGCI_LINT := GOGC=200 .ci/tool golangci-lint github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.12.2
 GOVULNCHECK   := go run golang.org/x/vuln/cmd/govulncheck@v1.9.0
-ACTIONLINT    := go run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
+ACTIONLINT    := .ci/tool actionlint github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 MYSQLD        := e2e/external/install mysqld mysql-server=8.4 mysql-client=8.4
 NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 
