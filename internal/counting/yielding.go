@@ -93,7 +93,9 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 		// the database row may have been filtered out, or closed long ago.
 		// Example: such a delete at 10:00 yields to CREATED at 10:30. Alone, it leaves a row that is in no count.
 		unknown := len(before) == 0 && c.DeletedRow == codecs.DeletedKey
-		if moved || closed || removed || (unknown && len(events) > 0) {
+		alreadyEnded := closed || removed
+		precedesFirstEvent := unknown && len(events) > 0
+		if moved || alreadyEnded || precedesFirstEvent {
 			// The event of a delete that yields is stored only if identify would take another event for it.
 			if slices.ContainsFunc(h.events, func(e codecs.OrderKey) bool { return sameStoredEvent(&e, &key) }) {
 				h.events = append(h.events, key)

@@ -92,13 +92,14 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 	}
 	var closedAt int64
 	for _, e := range all {
+		beginsAtClosing := closed && e.Correction == nil && e.Status == firstStatus && e.OccurredAt == closedAt
 		switch {
 		case e.Correction.FromStream():
 			if guess.OccurredAt < e.OccurredAt && e.OccurredAt <= asOf.UnixNano() {
 				return true
 			}
 		case e.OccurredAt > guess.OccurredAt, r.isGuess(&e), e.Correction != nil && e.Correction.AsOf.After(asOf):
-		case closed && r.final(guess.Status) && e.Correction == nil && e.Status == firstStatus && e.OccurredAt == closedAt:
+		case beginsAtClosing && r.final(guess.Status):
 			// No delivery begins at the time of a final closing, whatever the sequences are.
 		case e.Correction != nil || !r.final(guess.Status) || r.final(e.Status) || e.Status == firstStatus:
 			closed = e.Correction == nil && e.Status == guess.Status

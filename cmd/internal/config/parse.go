@@ -171,8 +171,8 @@ func (p *parse) openFile(ctx *kong.Context) error {
 const argsOnly = "argsonly"
 
 // resolve finds a value for a flag that the arguments do not give.
-func (p *parse) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
-	if flag.Tag.Has(argsOnly) {
+func (p *parse) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
+	if flag.Tag.Has(argsOnly) || isUnusedConnection(ctx, flag) {
 		return nil, nil //nolint:nilnil // see below
 	}
 	if value := p.env[variable(flag.Name)]; value != "" {
@@ -186,6 +186,17 @@ func (p *parse) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, er
 		}
 	}
 	return nil, nil //nolint:nilnil // this is how kong learns that the resolver has no value
+}
+
+// isUnusedConnection reports whether a flag configures the cluster of a [TopicReader] that was given no topic. The
+// variables and the configuration file may be those of a real deployment, and must not stop such a command.
+func isUnusedConnection(ctx *kong.Context, flag *kong.Flag) bool {
+	if !strings.HasPrefix(flag.Name, "kafka-") || ctx.Selected() == nil {
+		return false
+	}
+	_, isTopicReader := reflect.TypeAssert[TopicReader](ctx.Selected().Target.Addr())
+	namesTopic := func(argument *kong.Path) bool { return argument.Flag != nil && argument.Flag.Name == "topic" }
+	return isTopicReader && !slices.ContainsFunc(ctx.Path, namesTopic)
 }
 
 func (p *parse) unknownVariables() []string {

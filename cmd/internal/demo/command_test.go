@@ -212,3 +212,15 @@ func TestDemoSimulatesUnderAProfileWithTheSameStatuses(t *testing.T) {
 	require.Contains(t, body, `"배차완료"`)
 	require.Equal(t, 0, stop().Code)
 }
+
+func TestConnectionVariablesMatterOnlyWithATopic(t *testing.T) {
+	t.Parallel()
+	env := []string{"DELIVERYSTAT_KAFKA_TLS_ENABLE=maybe", "DELIVERYSTAT_KAFKA_BROKERS=" + clitest.FreeAddress(t)}
+
+	withFile := clitest.InvokeWith(t, env, "demo", "--events=absent.jsonl")
+	require.Contains(t, withFile.Stderr, "absent.jsonl", "the command has run")
+
+	withTopic := clitest.InvokeWith(t, env, "demo", "--topic=orders")
+	require.Equal(t, 2, withTopic.Code)
+	require.Contains(t, withTopic.Stderr, "DELIVERYSTAT_KAFKA_TLS_ENABLE")
+}

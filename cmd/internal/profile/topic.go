@@ -2,6 +2,7 @@ package profile
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/profile/topicsample"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
 )
 
 // TopicSample holds the flags that take a sample from a topic.
@@ -39,6 +41,13 @@ func (c *TopicSample) open(ctx context.Context, p *command.Process, command stri
 	cluster, err := p.Connect(ctx, command, &c.Kafka, kafka.Murmur2)
 	if err != nil {
 		return nil, err
+	}
+	missing, err := topics.Missing(cluster.Admin, []string{c.Topic})
+	if err != nil {
+		return nil, err
+	}
+	if len(missing) > 0 {
+		return nil, fmt.Errorf("topic %s does not exist: check --topic and --kafka-brokers", c.Topic)
 	}
 	return topicsample.Open(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
 }
