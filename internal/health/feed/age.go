@@ -2,6 +2,7 @@ package feed
 
 import (
 	"slices"
+	"time"
 
 	"deliverystat/codecs"
 )
@@ -54,14 +55,25 @@ func (b *baseline) completeUntil(f *codecs.Feed) int64 {
 // not err towards a high age, or notifications would be sent ahead of a backlog. So it does not use the mean age,
 // which a few late events raise.
 func (b *baseline) usualAge() int64 {
-	step := day // the age can depend on the time of day, as when devices upload at night
+	age, _ := b.medianAge(b.ageStep(), 0)
+	return age
+}
+
+// ageStep is a day if possible, because the age can depend on the time of day, as when devices upload at night.
+func (b *baseline) ageStep() int64 {
 	if len(b.periods) == 0 {
-		step = hour
+		return hour
 	}
+	return day
+}
+
+// medianAge returns the median age of the newest event of earlier hours that have at least so many events.
+func (b *baseline) medianAge(step, minEvents int64) (age int64, found bool) {
 	var ages []int64
 	for at := b.end - step; at/hour >= b.base; at -= step {
 		h := b.hourOf(at)
 		switch {
+		case h.events < minEvents:
 		case h.newest != 0:
 			ages = append(ages, h.last-h.newest)
 		case h.last == 0 && h.events > 0: // release 0.5.0 has stored only the mean
@@ -69,8 +81,23 @@ func (b *baseline) usualAge() int64 {
 		}
 	}
 	if len(ages) == 0 {
-		return 0
+		return 0, false
 	}
 	slices.Sort(ages)
-	return ages[(len(ages)-1)/2]
+	return ages[(len(ages)-1)/2], true
+}
+
+// Lag returns how far a feed is always behind, and whether the feed is busy on most days. Quiet hours do not count: if
+// only a few late phones report at night, no current events are on their way.
+func Lag(f *codecs.Feed) (lag time.Duration, busy bool) {
+	const quietOf = 4 // a quiet hour has less than a quarter of the mean
+	var b baseline
+	b.fill(f, f.Last)
+	minEvents := b.events / max(1, b.active) / quietOf
+	age, found := b.medianAge(b.ageStep(), minEvents)
+	if !found {
+		age, _ = b.medianAge(hour, minEvents)
+	}
+	present := f.Last - (f.Newest - f.Unproved) // it is lower as soon as the producer has become faster
+	return time.Duration(nanos(max(0, min(age, present)))), b.regularlyBusy()
 }

@@ -19,7 +19,7 @@
 //  4. Is the next event due within minutes (busy.go)? Then the topic is awaited, and after 25 minutes interrupted
 //     (status.go).
 //  5. Has the topic paused at this time of day recently? Then the topic has new opening hours, and questions 3 and 4
-//     leave out the closed hours (hours.go).
+//     leave out the closed hours (hours.go). Once such a pause has repeated, it hides no events (repeats.go).
 package feed
 
 import "time"

@@ -13,6 +13,7 @@ type Gap struct {
 	Began    int64     // as [codecs.Feed.Current] was during the silence; before From if a part of the backlog has arrived
 	Silent   bool      // the feed was silent, and not only interrupted
 	Live     int64     // the live deliveries when it began, or 0 if that is unknown
+	Repeats  bool      // the feed has paused like this on other days too, so it was presumably closed
 
 	outage bool // a part of a backlog shows that the feed was not closed
 }
@@ -35,6 +36,7 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 			continue
 		}
 		gap.Began = began
+		gap.Repeats = !gap.outage && whole.repeats(pause, to)
 		if gap.Silent {
 			gap.Silent = !whole.isNewClosing(pause, to)
 		}

@@ -5,7 +5,8 @@ import "time"
 // The baseline needs two weeks to learn new opening hours. Until then, the first pause under the new hours serves as
 // their pattern: a pause that was unusual, and that no backlog followed. When the feed stops at about the same time
 // again, no events are expected during the hours of that pause. Nothing waits for the feed then, and there is no
-// warning. But the events still count as possibly missing, because an outage can repeat too.
+// warning. But the events still count as possibly missing, because an outage can repeat too. That ends once the
+// pattern is established (repeats.go).
 
 const (
 	// sameTime includes the hour by which daylight saving time moves a closing.
@@ -15,7 +16,10 @@ const (
 )
 
 // closedHours is a pause that is taken to repeat with a period.
-type closedHours struct{ from, to, period int64 }
+type closedHours struct {
+	from, to, period int64
+	resumed          int64 // the end of the whole pause
+}
 
 func (c closedHours) contains(at int64) bool {
 	return at >= c.from && (at-c.from)%c.period < c.to-c.from
@@ -33,7 +37,9 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 	}
 	allowing := s.judge(stop)
 	notAwaited := status.Awaited && !allowing.Awaited // the wait would have covered the first minutes
-	allowing.Missing = allowing.Missing || status.Missing || notAwaited
+	if (status.Missing || notAwaited) && !s.closesAsBefore() {
+		allowing.Missing = true
+	}
 	return allowing
 }
 
@@ -50,12 +56,12 @@ func (s *stretch) recentlyClosed(stop int64) (all []closedHours) {
 		if !unusual || gap.outage {
 			continue
 		}
-		daily := closedHours{from, from + (to-from)%day, day}
+		daily := closedHours{from, from + (to-from)%day, day, to}
 		if !s.reopened(daily, stop) {
 			all = append(all, daily)
 		}
 		if sinceThen >= week {
-			all = append(all, closedHours{from, to, week})
+			all = append(all, closedHours{from, to, week, to})
 		}
 	}
 	return all

@@ -36,6 +36,16 @@ func Live(samples []codecs.LastEvents) (live int64) {
 	return live
 }
 
+// LiveBefore estimates how many live deliveries have had no event since a time.
+func LiveBefore(samples []codecs.LastEvents, at time.Time) (live int64) {
+	for i := range samples {
+		s := &samples[i]
+		earlier, _ := slices.BinarySearch(s.Minutes, (at.UnixMilli()+minute-1)/minute)
+		live += s.Live * int64(earlier) / int64(max(1, len(s.Minutes)))
+	}
+	return live
+}
+
 // A clear share is a tenth, and at least MinEvents deliveries.
 const clearShareOf = 10
 
