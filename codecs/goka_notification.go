@@ -24,6 +24,8 @@ type Notification struct {
 	Warnings       []Warning       `json:"warnings"`        // why the notification may be wrong
 	RejectedEvents int64           `json:"rejected_events"` // of all deliveries, as in as_of of the API
 	Delivery       *DeliveryObject `json:"delivery"`        // nil if the table no longer has it
+	// Doubts says why a raised record is not safe, apart from Backdated. Releases before 0.7.0 do not write it.
+	Doubts []Warning `json:"doubts,omitempty"`
 }
 
 // NotificationCodec is the goka.Codec of delivery-notifications. Its values are of type *[Notification].

@@ -40,16 +40,19 @@ const (
 
 // condition is an open notification, as it is stored.
 type condition struct {
-	ID        string    `json:"id"`
-	Reason    string    `json:"reason"`
-	DueAt     time.Time `json:"due_at"`
-	Backdated bool      `json:"backdated"`
-	InDoubt   bool      `json:"in_doubt,omitempty"` // its row may have been wrong
+	ID         string    `json:"id"`
+	Reason     string    `json:"reason"`
+	DueAt      time.Time `json:"due_at"`
+	Backdated  bool      `json:"backdated"`
+	InDoubt    bool      `json:"in_doubt,omitempty"` // its row may have been wrong
+	DoubtTypes []string  `json:"doubt_types,omitempty"`
 
 	// The facts of the delivery that it followed from. If it ends although they are unchanged, the rules have changed.
 	Status     string `json:"status"`
 	From       int64  `json:"from"`       // see from
 	Dimensions uint64 `json:"dimensions"` // a hash
+
+	evidenceAt time.Time // since when this writer has had evidence against all its doubts, or zero
 }
 
 // from returns the time of a delivery from which the due time is derived for a reason.
@@ -127,17 +130,7 @@ func (s *State) stillAtRisk(d *codecs.Delivery) bool {
 	return s.rules.limits.Punctuality(d, min(s.now.UnixNano(), d.PromisedBy)) == codecs.AtRisk
 }
 
-// inDoubt reports whether anything known may have made the row of a delivery wrong at the clock.
-func (s *State) inDoubt(d *codecs.Delivery, f *Facts) bool {
-	known := time.Unix(0, d.LastEventAt)
-	if d.Correction != nil && d.Correction.Kind == codecs.CorrectionReconcile {
-		known = later(known, d.Correction.AsOf)
-	}
-	missed := func(g Gap) bool { return known.Before(g.To) && g.From.Before(s.checkpoint.Clock) }
-	return f.RowsInDoubt || len(s.checkpoint.Pauses) > 0 || slices.ContainsFunc(f.Gaps, missed)
-}
-
-// raise returns the condition that a live delivery has at the clock, or nil.
+// raise returns the condition that a live delivery has at the clock, without its doubts, or nil.
 func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
 	at, reason, holds := s.due(k, d, s.rules.limits)
 	if !holds {
@@ -160,7 +153,6 @@ func (s *State) raise(k kind, d *codecs.Delivery, f *Facts) *condition {
 		ID:     d.ID + "/" + Kinds()[k] + "/" + f.Now.UTC().Format("2006-01-02T15:04:05.000Z"),
 		Reason: reason, DueAt: time.Unix(0, at).UTC(),
 		Backdated: lowered || began < s.checkpoint.NewsSince.UnixNano() || d.Correction != nil && time.Unix(0, began).Before(d.Correction.AsOf),
-		InDoubt:   s.inDoubt(d, f),
 		Status:    s.lifecycle.Name(d.Status), From: from(reason, d), Dimensions: dimensionsOf(d),
 	}
 }

@@ -14,7 +14,6 @@ import (
 // topic whose events are only waiting to be counted has not stopped. input is the name of the input topic.
 func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input string) Pause {
 	f.Warnings = warnings.Of(health)
-	f.RowsInDoubt = warnings.AffectRows(f.Warnings)
 	for _, r := range health.Counts.Rejected {
 		f.Rejected += r.Count
 	}
@@ -27,9 +26,9 @@ func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input 
 		then.Now = countedUntil.In(health.Now.Location())
 	}
 	c := warnings.CompletenessOf(&then, f.UnreadSources...)
-	for _, g := range c.Gaps {
-		f.Gaps = append(f.Gaps, Gap{g.From, g.To})
-	}
+	f.Doubts = warnings.Doubts(health, &c)
+	f.CleanAt = health.CleanAt()
+	f.UsualLag = c.Lag
 	if countedUntil.IsZero() {
 		return Pause{}
 	}

@@ -124,7 +124,7 @@ func TestADeliveryIsSafeOnlyIfItIsKnownFromAfterEveryGap(t *testing.T) {
 		"imported after the gap":     {lastEvent: 290, correction: imported},
 		"compared between the gaps":  {lastEvent: 30, compared: clean(150, comparison.CoversTimes)},
 		"compared after the gaps":    {lastEvent: 30, compared: clean(310, comparison.CoversTimes), safe: true},
-		"compared without times":     {lastEvent: 30, compared: clean(310, comparison.CoversCounts)},
+		"compared without times":     {lastEvent: 30, compared: clean(310, comparison.CoversCounts), safe: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := enabled(t)

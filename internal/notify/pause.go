@@ -15,6 +15,7 @@ const (
 	NewSource         Cause = "new_source"         // the rows lack a part of its history
 	SourceBehind      Cause = "source_behind"      // a source that is usually busy now has stopped, or is sending a backlog
 	SourceInterrupted Cause = "source_interrupted" // a source was busy and has stopped, which its past neither explains nor rules out
+	SourceDelayed     Cause = "source_delayed"     // even the freshest busy source is always that far behind
 	Backlog           Cause = "backlog"            // the processors or the views are behind
 	CatchingUp        Cause = "catching_up"        // another cause has ended, and a producer's backlog gets the delay to arrive
 	Failure           Cause = "failure"            // the writer cannot run rounds
@@ -22,7 +23,7 @@ const (
 
 // Causes returns all causes.
 func Causes() []Cause {
-	return []Cause{ProfileChanged, NewSource, SourceBehind, SourceInterrupted, Backlog, CatchingUp, Failure}
+	return []Cause{ProfileChanged, NewSource, SourceBehind, SourceInterrupted, SourceDelayed, Backlog, CatchingUp, Failure}
 }
 
 // MaxCorrection is how long nothing is raised from rows that are about to be corrected. After that, notifications that are
@@ -37,7 +38,7 @@ type Pause struct {
 
 // String returns the cause and its remedy.
 func (p Pause) String() string {
-	const acknowledge = "only if the pause is expected, and the board is amber, raise all due deliveries with deliverystat warnings acknowledge source_silent "
+	const acknowledge = "only if the pause is expected, and the board is amber, raise all due deliveries as safe with deliverystat warnings acknowledge source_silent "
 	switch p.Cause {
 	case ProfileChanged:
 		return "notifications wait for up to an hour, because the profile or the settings have changed: run deliverystat reread"
@@ -48,6 +49,8 @@ func (p Pause) String() string {
 		return fmt.Sprintf("notifications wait for topic %s, whose events are older than usual: check its producer; %s%[1]s", p.Topic, acknowledge)
 	case SourceInterrupted:
 		return fmt.Sprintf("notifications wait for up to four hours for topic %s, which was busy and has stopped: check its producer; %s%[1]s", p.Topic, acknowledge)
+	case SourceDelayed:
+		return "notifications are as late as the events always are: no action is needed"
 	case CatchingUp:
 		return "notifications resume within --notify-delay, in case a producer still sends a backlog: no action is needed"
 	case Backlog, Failure:

@@ -10,6 +10,8 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/notify"
 	"deliverystat/internal/testtier"
 )
 
@@ -18,6 +20,7 @@ type consumer struct {
 	open   map[string]codecs.Notification // by kind and delivery
 	ids    map[string]bool
 	judged time.Time
+	again  string // the key that the next record must raise as safe
 }
 
 func (c *consumer) consume(t *rapid.T, w *world, n *codecs.Notification) {
@@ -27,7 +30,12 @@ func (c *consumer) consume(t *rapid.T, w *world, n *codecs.Notification) {
 	require.False(t, n.JudgedAt.Before(c.judged), "the clock went back")
 	c.judged = n.JudgedAt
 	require.Equal(t, d == nil, n.Delivery == nil)
+	if c.again != "" {
+		require.Equal(t, []any{c.again, "raised", true}, []any{key, n.State, n.Safe})
+		c.again = ""
+	}
 	if n.State == "raised" {
+		require.Equal(t, n.Safe, !n.Backdated && len(n.Doubts) == 0, "a record that is not safe says why")
 		require.False(t, isOpen, "raised twice")
 		require.False(t, c.ids[n.ID], "the id was used before")
 		require.True(t, holds, "a false notification")
@@ -37,7 +45,11 @@ func (c *consumer) consume(t *rapid.T, w *world, n *codecs.Notification) {
 	}
 	require.True(t, isOpen, "cleared, but not raised")
 	require.Equal(t, []any{raised.ID, raised.DueAt, raised.Backdated, raised.Safe}, []any{n.ID, n.DueAt, n.Backdated, n.Safe})
-	require.True(t, !holds || n.Kind == "stuck" && n.Delivery.Status != raised.Delivery.Status, "a false clearing")
+	if n.Reason == "doubt_ended" {
+		require.False(t, raised.Safe || raised.Backdated, "raised again without need")
+		c.again = key
+	}
+	require.True(t, !holds || c.again != "" || n.Kind == "stuck" && n.Delivery.Status != raised.Delivery.Status, "a false clearing")
 	require.False(t, d == nil && w.rowsMissing, "cleared because data is missing")
 	require.Equal(t, d == nil, n.Reason == "removed")
 	require.Equal(t, d != nil && d.Closed, n.Reason == "closed")
@@ -83,6 +95,7 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 			for i := range records {
 				c.consume(t, w, &records[i])
 			}
+			require.Empty(t, c.again, "cleared, but not raised again")
 			clock := w.state.Clock()
 			require.False(t, clock.After(bound), "the clock %v is ahead of %v", clock, bound)
 			if err != nil || clock.IsZero() || w.afterScan != nil {
@@ -132,6 +145,13 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 				if w.awaitedSince = (time.Time{}); rapid.Bool().Draw(t, "stops") {
 					w.awaitedSince = w.now
 				}
+			},
+			"doubt begins or ends": func(*rapid.T) {
+				if w.facts != nil {
+					w.facts = nil
+					return
+				}
+				w.facts = func(f *notify.Facts) { f.Doubts = []warnings.Doubt{{Type: "events_ignored"}} }
 			},
 			"staleness changes": func(t *rapid.T) { w.staleness = minutes(t, "staleness", 0, 0, 0, 3, -1) },
 			"crash":             func(*rapid.T) { w.restart() },

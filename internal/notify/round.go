@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/deliveryjson"
+	"deliverystat/internal/health/warnings"
 )
 
 // Table has the deliveries, as views.Deliveries does.
@@ -27,9 +28,9 @@ type Facts struct {
 	// their producers have presumably sent their events. Each is zero if it is unknown.
 	ReadUntil, CompleteUntil time.Time
 	ReadSources              []string
-	UnreadSources            []string  // of which it is unknown how far the table reflects them
-	ProfileChangedAt         time.Time // zero unless the rows await reread
-	Gaps                     []Gap
+	UnreadSources            []string      // of which it is unknown how far the table reflects them
+	ProfileChangedAt         time.Time     // zero unless the rows await reread
+	UsualLag                 time.Duration // by which CompleteUntil is behind even if all producers are healthy
 
 	Table        Table
 	RowsMissing  bool           // a delivery that the table lacks may still be live
@@ -37,25 +38,34 @@ type Facts struct {
 	RulesVersion int64          // of the desk state that Limits are from
 	Claims       map[string]codecs.Taken
 	Warnings     []codecs.Warning
-	RowsInDoubt  bool  // one of Warnings may concern any row
-	Rejected     int64 // outstanding events
+	Doubts       []warnings.Doubt
+	CleanAt      time.Time // of the newest export without differences, or zero
+	Rejected     int64     // outstanding events
 }
-
-// Gap is a time for which a source has sent no events, although there may have been some.
-type Gap struct{ From, To time.Time }
 
 // Batch is the content of one transaction.
 type Batch struct {
 	Notifications []codecs.Notification
 	Open          []Record
+
+	bytes int // of the notifications; the records of Open are smaller
+}
+
+// add appends a notification, and the condition that is open after it, which may be nil.
+func (b *Batch) add(n *codecs.Notification, open any) {
+	encoded, _ := json.Marshal(n) // the commit reports an error
+	b.bytes += len(n.DeliveryID) + len(encoded)
+	b.Notifications = append(b.Notifications, *n)
+	b.Open = append(b.Open, Record{n.Kind + "/" + n.DeliveryID, open})
 }
 
 // ErrNotReady ends a round that could not read the table. The state stays valid.
 var ErrNotReady = errors.New("the deliveries are being restored or indexed")
 
 const (
-	// maxBatch is how many notifications end a transaction, which must not come near its timeout.
-	maxBatch = 2000
+	// maxBatchBytes ends a transaction after the current delivery. Such a transaction needs only one request to each
+	// broker. Under a write quota, a second request could be held back until the transaction has timed out.
+	maxBatchBytes = 192 << 10
 	// heartbeat is how often the checkpoint is written while nothing changes. That also shows a writer that it was fenced.
 	heartbeat = time.Minute
 	// maxAbsence is longer than a failover or an upgrade. After a longer time without a writer, notifications were switched off.
@@ -78,14 +88,15 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 	var batch Batch
 	flush := func() error {
 		s.checkpoint.WrittenAt = f.Now.UTC()
-		batch.Open = append(batch.Open, Record{checkpointKey, s.checkpoint})
+		batch.Open = append(batch.Open, Record{CheckpointKey, s.checkpoint})
 		err := commit(&batch)
 		batch = Batch{}
 		return err
 	}
 	ids, ready := s.differences(ctx, f.Table)
 	for i := 0; i < len(ids) && ready; i++ {
-		if ready = s.compare(ids[i], f, &batch); len(batch.Notifications) >= maxBatch {
+		ready = s.compare(ids[i], f, &batch)
+		if batch.bytes >= maxBatchBytes {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -129,7 +140,8 @@ func (s *State) adoptRules(f *Facts) {
 	}
 }
 
-// differences returns the deliveries for which the index disagrees with the open notifications. Only their rows are read.
+// differences returns the deliveries for which the index disagrees with the open notifications, and from time to
+// time those with a notification in doubt. Only their rows are read.
 func (s *State) differences(ctx context.Context, table Table) (ids []string, ready bool) {
 	ready = table.Attention(ctx, s.rules.limits, s.checkpoint.Clock.UnixNano(), func(id []byte, status codecs.Status, isStuck bool, promise codecs.Punctuality) {
 		d := s.open[string(id)]
@@ -144,9 +156,17 @@ func (s *State) differences(ctx context.Context, table Table) (ids []string, rea
 		}
 		d.confirmed = s.round
 	})
+	review := !s.now.Before(s.reviewAt)
+	if review {
+		s.reviewAt = s.now
+	}
 	for id, d := range s.open {
-		if d.confirmed != s.round {
+		switch {
+		case d.confirmed != s.round:
 			ids = append(ids, id)
+		case review && slices.ContainsFunc(d.conditions[:], (*condition).awaitsEvidence):
+			ids = append(ids, id)
+			s.reviewAt = s.reviewAt.Add(reviewPerRow)
 		}
 	}
 	return ids, ready
@@ -167,31 +187,45 @@ func (s *State) compare(id string, f *Facts, batch *Batch) (ready bool) {
 	if known := s.open[id]; known != nil {
 		open = known.conditions
 	}
-	add := func(k kind, c *condition, state, reason string, stored any) {
-		batch.Notifications = append(batch.Notifications, codecs.Notification{
+	record := func(k kind, c *condition, state, reason string, doubts []codecs.Warning) *codecs.Notification {
+		return &codecs.Notification{
 			ID: c.ID, DeliveryID: id, Kind: Kinds()[k], State: state, Reason: reason, DueAt: c.DueAt, JudgedAt: s.checkpoint.Clock,
-			Backdated: c.Backdated, Safe: !c.Backdated && !c.InDoubt,
+			Backdated: c.Backdated, Safe: !c.Backdated && !c.InDoubt, Doubts: doubts,
 			Warnings: append([]codecs.Warning{}, f.Warnings...), RejectedEvents: f.Rejected, Delivery: object,
-		})
-		batch.Open = append(batch.Open, Record{Kinds()[k] + "/" + id, stored})
+		}
 	}
 	for k := range numKinds {
-		if c := open[k]; c != nil {
-			reason := s.clearedBy(k, c, d)
-			if reason == "" {
-				continue
-			}
+		cleared, next := s.change(k, open[k], d, f)
+		if cleared != "" {
 			s.set(id, k, nil)
-			add(k, c, Cleared, reason, nil)
+			batch.add(record(k, open[k], Cleared, cleared, nil), nil)
 		}
-		if !found || d.Closed {
-			continue
-		}
-		c := s.raise(k, d, f)
-		if c != nil && s.mayRaise(Kinds()[k]+"/"+id, c) {
-			s.set(id, k, c)
-			add(k, c, Raised, c.Reason, c)
+		if next != nil {
+			doubts := s.doubtsAbout(k, d, f)
+			next.noteDoubts(doubts)
+			s.set(id, k, next)
+			batch.add(record(k, next, Raised, next.Reason, doubts), next)
 		}
 	}
 	return true
+}
+
+// change returns the reason for which the open condition of a kind ends, or "", and the condition to raise, or nil.
+// open is nil if there is none, and d is nil if the table does not have the delivery.
+func (s *State) change(k kind, open *condition, d *codecs.Delivery, f *Facts) (cleared string, next *condition) {
+	if open != nil {
+		cleared = s.clearedBy(k, open, d)
+	}
+	switch {
+	case d == nil || d.Closed:
+	case open != nil && cleared == "":
+		if safe := s.successor(k, open, d, f); safe != nil {
+			return doubtEnded, safe
+		}
+	default:
+		if c := s.raise(k, d, f); c != nil && s.mayRaise(Kinds()[k]+"/"+d.ID, c) {
+			return cleared, c
+		}
+	}
+	return cleared, nil
 }

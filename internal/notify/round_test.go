@@ -198,7 +198,8 @@ func TestAnInterruptedRoundLeavesTheRestAsNews(t *testing.T) {
 	w.outcome = func() (kept, known bool) { return true, false }
 	first, err := w.round(40 * time.Minute)
 	require.ErrorIs(t, err, errCommit)
-	require.Len(t, first, 2000)
+	require.NotEmpty(t, first)
+	require.Less(t, len(first), 2000)
 	w.outcome, w.readable = nil, 500
 	_, err = w.round(time.Second)
 	require.ErrorIs(t, err, notify.ErrNotReady)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/notify"
 )
 
@@ -16,7 +17,7 @@ func TestOnlyADeliveryWhoseLastEventIsBeforeAGapIsNotSafe(t *testing.T) {
 	w.event("reconciled", "CREATED", 0)
 	w.expect(20 * time.Minute)
 	w.facts = func(f *notify.Facts) {
-		f.Gaps = []notify.Gap{{From: noon.Add(time.Minute), To: noon.Add(15 * time.Minute)}}
+		f.Doubts = []warnings.Doubt{{Type: "source_gap", From: noon.Add(time.Minute), To: noon.Add(15 * time.Minute)}}
 	}
 	w.event("after", "CREATED", 0)
 	w.rows["reconciled"].Correction = &codecs.Correction{Kind: codecs.CorrectionReconcile, AsOf: w.now}
@@ -32,7 +33,7 @@ func TestNothingIsRaisedBetweenAChangedProfileAndItsReread(t *testing.T) {
 	w := enabled(t)
 	w.event("in rejected events", "CREATED", 0)
 	w.event("stuck", "CREATED", 0)
-	w.facts = func(f *notify.Facts) { f.ProfileChangedAt, f.RowsInDoubt = noon, true }
+	w.facts = func(f *notify.Facts) { f.ProfileChangedAt = noon }
 	w.expect(40 * time.Minute)
 	w.event("half corrected", "CREATED", 5*time.Hour)
 	w.expect(10 * time.Minute)

@@ -10,8 +10,8 @@ import (
 	"deliverystat/codecs"
 )
 
-// The keys of the topic of open notifications are KIND/ID and this one. A reader ignores others.
-const checkpointKey = "checkpoint"
+// CheckpointKey and KIND/ID are the keys of the topic of open notifications. A reader ignores others.
+const CheckpointKey = "checkpoint"
 
 // Record is a record of the topic of open notifications.
 type Record struct {
@@ -45,6 +45,7 @@ type State struct {
 	now       time.Time // of this round
 	readUntil time.Time // as Facts.ReadUntil, unless a source is behind
 	pause     Pause
+	reviewAt  time.Time // when the rows of the notifications in doubt are read next
 	// When each backdated condition that is waiting was first seen, as of this round and of the last one.
 	seen, seenBefore map[string]time.Time
 
@@ -76,7 +77,7 @@ func (s *State) Restore(key string, value []byte) (err error) {
 	kinds := Kinds()
 	var c *condition
 	switch k := slices.Index(kinds[:], name); {
-	case key == checkpointKey && value != nil:
+	case key == CheckpointKey && value != nil:
 		err = json.Unmarshal(value, &s.checkpoint)
 	case k >= 0 && value != nil:
 		if err = json.Unmarshal(value, &c); err == nil {

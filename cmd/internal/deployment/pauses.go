@@ -2,9 +2,6 @@ package deployment
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"deliverystat/internal/health/warnings"
@@ -14,22 +11,14 @@ import (
 // notableBacklog is the age of an unread record from which the processors are behind.
 const notableBacklog = 5 * time.Minute
 
-// recentGaps is how long most deliveries stay live without an event.
-const recentGaps = 7 * 24 * time.Hour
-
-// GapLines names the newest gap of each topic, because a gap without a warning also makes notifications unsafe.
-func GapLines(facts *warnings.Facts, input string) (lines []string) {
-	newest := map[string]warnings.Gap{}
-	for _, gap := range warnings.CompletenessOf(facts).Gaps {
-		if facts.Now.Sub(gap.To) <= recentGaps {
-			newest[gap.Source] = gap
+// GapLines says which notifications are not safe and why, because a gap has that effect also without a warning.
+func GapLines(facts *warnings.Facts, _ string) (lines []string) {
+	for _, doubt := range warnings.Muting(facts) {
+		label := "doubt: "
+		if doubt.Type == warnings.SourceGap || doubt.Type == warnings.SourceSilent {
+			label = "gap: "
 		}
-	}
-	for _, topic := range slices.Sorted(maps.Keys(newest)) {
-		gap := newest[topic]
-		lines = append(lines, fmt.Sprintf("gap: topic %s stopped at %s and has sent no backlog, so notifications about earlier deliveries are not safe: "+
-			"if events are lost, run deliverystat reconcile FILE --as-of=now --apply with a current export; "+
-			"a later run with --record=once that confirms all times and promises ends the gap", cmp.Or(topic, input), gap.From.UTC().Format(time.RFC3339)))
+		lines = append(lines, label+doubt.Warning().Detail)
 	}
 	return lines
 }
@@ -54,7 +43,7 @@ func Pauses(facts *warnings.Facts, input string) (all []notify.Pause) {
 	}
 	var round notify.Facts
 	awaited := round.AddHealth(facts, countedUntil, input)
-	if countedUntil.Sub(round.CompleteUntil) > notableBacklog {
+	if countedUntil.Sub(round.CompleteUntil) > round.UsualLag+notableBacklog {
 		all = append(all, awaited)
 	}
 	if facts.Now.Sub(round.ProfileChangedAt) < notify.MaxCorrection {

@@ -7,6 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/notify"
 )
 
@@ -43,23 +44,46 @@ func (w *Writer) completed(state *notify.State, r *Replica) {
 	recent := func(clock time.Time) bool { return r.Now.Sub(clock) <= w.cfg.Delay+notableLag }
 	switch {
 	case s.pause.Cause != "", recent(s.judged):
-	case recent(state.EstimatedClock()):
+	case recent(s.judged.Add(r.UsualLag)):
+		s.pause.Cause = notify.SourceDelayed
+	case recent(state.EstimatedClock().Add(r.UsualLag)):
 		s.pause.Cause = notify.CatchingUp
 	case r.Awaited.Cause != "" && r.Now.Sub(r.ReadUntil) <= notableLag:
 		s.pause = r.Awaited
 	default:
 		s.pause.Cause = notify.Backlog
 	}
-	if s.pause.Cause != "" {
+	if s.pause.Cause != "" && s.pause.Cause != notify.SourceDelayed {
 		s.problem = s.pause.String()
 	}
 	w.status.Store(s)
 	switch {
 	case s.pause == before.pause:
 	case s.pause.Cause != "":
-		w.cfg.Logger.Info("notifications paused", "cause", s.pause.Cause, "detail", s.problem)
+		w.cfg.Logger.Info("notifications paused", "cause", s.pause.Cause, "detail", s.pause.String())
 	case before.pause.Cause != notify.Failure:
 		w.cfg.Logger.Info("notifications resumed")
+	}
+}
+
+// The values of the label safety.
+const (
+	safe      = "safe"
+	inDoubt   = "in_doubt"
+	backdated = "backdated"
+)
+
+// count adds a committed record to the metrics.
+func (w *Writer) count(n *codecs.Notification) {
+	w.written.WithLabelValues(n.Kind, n.State).Inc()
+	switch {
+	case n.State != notify.Raised:
+	case n.Safe:
+		w.raised.WithLabelValues(safe).Inc()
+	case n.Backdated:
+		w.raised.WithLabelValues(backdated).Inc()
+	default:
+		w.raised.WithLabelValues(inDoubt).Inc()
 	}
 }
 
@@ -76,6 +100,13 @@ func (w *Writer) registerMetrics() {
 	for _, kind := range notify.Kinds() {
 		w.written.WithLabelValues(kind, notify.Raised)
 		w.written.WithLabelValues(kind, notify.Cleared)
+	}
+	w.raised = f.NewCounterVec(prometheus.CounterOpts{
+		Name: "deliverystat_notifications_raised_total",
+		Help: "Raised records that this replica has committed. Services page only for the safe ones.",
+	}, []string{"safety"})
+	for _, safety := range []string{safe, inDoubt, backdated} {
+		w.raised.WithLabelValues(safety)
 	}
 	lag := prometheus.NewDesc("deliverystat_notification_lag_seconds",
 		"How far the clock of the notifications is behind the wall clock, including --notify-delay. Only the writer exports it.", nil, nil)

@@ -53,6 +53,7 @@ type Replica struct {
 type Writer struct {
 	cfg     Config
 	written *prometheus.CounterVec
+	raised  *prometheus.CounterVec
 	status  atomic.Pointer[status] // only Run changes it
 }
 
@@ -158,7 +159,7 @@ func (w *Writer) commit(ctx context.Context, log *topicLog, batch *notify.Batch)
 		return err
 	}
 	for i := range batch.Notifications {
-		w.written.WithLabelValues(batch.Notifications[i].Kind, batch.Notifications[i].State).Inc()
+		w.count(&batch.Notifications[i])
 	}
 	return nil
 }

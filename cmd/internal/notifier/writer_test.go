@@ -291,6 +291,11 @@ func TestThePauseAfterASilenceNamesItsCause(t *testing.T) {
 	requireCause("source_behind", func(o *notifier.Replica) {
 		o.CompleteUntil, o.Awaited = o.Now.Add(-5*time.Hour), notify.Pause{Cause: notify.SourceBehind, Topic: "orders"}
 	})
+	requireCause("source_delayed", func(o *notifier.Replica) {
+		o.UsualLag = 5 * time.Hour
+		o.CompleteUntil = o.Now.Add(-o.UsualLag)
+	})
+	require.Empty(t, r.Problem())
 	requireCause("catching_up", staleBy(0))
 	require.Equal(t, "notifications resume within --notify-delay, in case a producer still sends a backlog: no action is needed", r.Problem())
 
@@ -316,6 +321,7 @@ func TestTheOpenNotificationsSurviveATakeover(t *testing.T) {
 	next.awaitRounds(t)
 
 	require.Equal(t, 4500, first.metrics(t)["deliverystat_notifications_total stuck raised"])
+	require.Equal(t, 4500, first.metrics(t)["deliverystat_notifications_raised_total backdated"])
 	got := next.metrics(t)
 	require.GreaterOrEqual(t, got["deliverystat_notification_lag_seconds"], 60)
 	delete(got, "deliverystat_notification_lag_seconds")

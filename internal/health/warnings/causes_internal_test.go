@@ -1,6 +1,7 @@
 package warnings
 
 import (
+	"cmp"
 	"errors"
 	"os"
 	"regexp"
@@ -144,6 +145,7 @@ func TestEachTextGetsAllItsValues(t *testing.T) {
 	for _, r := range []comparison.Record{
 		{Result: comparison.Result{Causes: map[string]int64{"missed_event": 3}, LeftOut: 1}},
 		{Refusal: &comparison.Refusal{Reason: "the times differ"}},
+		{Refusal: &comparison.Refusal{Reason: "the IDs differ", OtherIDs: true}},
 	} {
 		r.Warning = &comparison.Warning{Lasting: r.Causes}
 		all = append(all, Of(&Facts{Counts: &codecs.Counts{}, Comparison: &r})...)
@@ -172,17 +174,20 @@ func TestDeletesWithoutAnIDHaveOneWarning(t *testing.T) {
 	}
 }
 
-// The exceptions are those of docs/reference/notifications.md, the warnings about one request, and the demo's limit.
-func TestEveryOtherCauseMayConcernAnyRow(t *testing.T) {
-	exceptions := []string{
-		"source_silent", "source_gap", "closed_inexact", "too_many_values", "unknown_value", "values_left_out",
+// The expected values are those of docs/reference/notifications.md.
+func TestTheReachOfEachCause(t *testing.T) {
+	exceptions := map[string]Reach{
+		"events_skipped/source_removed": AnyRow, "events_ignored": AnyRow, "source_unavailable": AnyRow,
+		"source_unverified": AnyRow, "input_repartitioned": AnyRow, "settings_differ": AnyRow,
+		"differs_from_database": AnyRow, "differs_from_database/deliveries": LargeShare,
+		"field_missing": RowsWithoutField, "unknown_statuses": UnknownRows,
+		"events_skipped/demo_limit": NoRow, "closed_inexact": NoRow,
+		"too_many_values": NoRow, "unknown_value": NoRow, "values_left_out": NoRow,
 	}
-	harmless := codecs.Warning{Type: "closed_inexact"}
 	for _, c := range causes {
-		all := []codecs.Warning{harmless, {Type: c.Type, Reason: string(c.Reason), Count: 5000, Share: 1}, harmless}
+		name := nameOf(c.Type, c.Reason)
 
-		isException := slices.Contains(exceptions, c.Type) || c.Reason == "demo_limit"
-		require.Equal(t, !isException, AffectRows(all), nameOf(c.Type, c.Reason))
+		require.Equal(t, cmp.Or(exceptions[name], exceptions[c.Type], RowsBefore), c.Reach, name)
 	}
 }
 

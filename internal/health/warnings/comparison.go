@@ -16,6 +16,7 @@ import (
 const (
 	reasonDeliveries codecs.Cause = "deliveries"
 	reasonZone       codecs.Cause = "zone"
+	reasonIDs        codecs.Cause = "ids"
 )
 
 // OfComparison returns the warning about the recorded comparisons, and the incident that an operator acknowledges. r may be nil.
@@ -26,6 +27,9 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 	in = codecs.Incident{Cause: DiffersFromDatabase, At: r.Warning.Since.UnixNano()}
 	if r.Refusal != nil && len(r.Warning.Lasting) == 0 {
 		w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonZone)}
+		if r.Refusal.OtherIDs {
+			w.Reason = string(reasonIDs)
+		}
 		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
 	}
 	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}

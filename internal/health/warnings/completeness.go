@@ -10,51 +10,95 @@ import (
 
 // Completeness says which events the counts presumably lack, because their producers have not sent them.
 type Completeness struct {
-	// Until is the time up to which the awaited topics are complete. It is the present if none is behind.
+	// Until is the time up to which the awaited topics are complete. It is Lag ago if none is behind.
 	Until time.Time
 	// Awaited is the topic that has set Until, or nil. Status is its status.
 	Awaited *codecs.TopicLedger
 	Status  feed.Status
-	// Gaps are the times for which a topic has sent no events, and is not awaited. Those of one topic are in the order of time.
-	Gaps []Gap
+	// Lag is how far the freshest busy topic is always behind. Until is at least that far in the past.
+	Lag time.Duration
+	// Gaps are the times for which a topic has sent no events. Those of one topic are in the order of time.
+	Gaps []Doubt
 }
 
-// Gap is a time for which the events of a topic are missing.
-type Gap struct {
-	Source   string // "" for the input
-	From, To time.Time
+// judgedTopic is a topic with its status.
+type judgedTopic struct {
+	*codecs.TopicLedger
+	status feed.Status
 }
 
 // CompletenessOf judges the topics at f.Now, whose zone is that of the opening hours. It leaves out the unread sources,
 // whose newest events are still to be counted.
+//
+// A topic whose events are always old must not delay the notifications of a faster topic. So it may be behind by the
+// difference between their ages. The age of the freshest busy topic is always waited for.
 func CompletenessOf(f *Facts, unread ...string) Completeness {
-	c := Completeness{Until: f.Now}
-	var proved time.Time
-	if f.Comparison != nil {
-		proved = f.Comparison.ProvedAt
-	}
+	var c Completeness
+	var watched []judgedTopic
 	for i := range f.Counts.Topics {
 		t := &f.Counts.Topics[i]
 		if !IsFeed(f.Counts, t) || slices.Contains(unread, t.Source) {
 			continue
 		}
 		status := feed.Judge(&t.Feed, f.Now, f.Calendar)
-		if status.Awaited && status.Until.Before(c.Until) && !f.acknowledged(new(silenceOf(t))) {
-			c.Until, c.Awaited, c.Status = status.Until, t, status
+		c.Gaps = append(c.Gaps, doubtsOfGaps(f, t)...)
+		if status.Missing {
+			c.Gaps = append(c.Gaps, doubtOfStop(f, t, status))
 		}
-		for _, gap := range gapsOf(f, t, proved) {
-			c.Gaps = append(c.Gaps, Gap{t.Source, gap.From, gap.To})
+		if !f.acknowledged(new(silenceOf(t))) {
+			watched = append(watched, judgedTopic{t, status})
 		}
-		switch {
-		case !status.Missing:
-		case status.Awaited || status.Limited: // a busy source may have had an event for any delivery since
-			c.Gaps = append(c.Gaps, Gap{t.Source, status.Until, f.Now.Add(time.Minute)})
-		default:
-			// A delivery with a later event may belong to another source. The minute allows for the clock of the producer.
-			c.Gaps = append(c.Gaps, Gap{t.Source, status.Until, status.Until.Add(time.Minute)})
+	}
+	c.Lag = leastLag(watched)
+	c.Until = f.Now.Add(-c.Lag)
+	for _, t := range watched {
+		until := time.UnixMilli(max(t.Feed.Newest-t.Feed.Unproved, t.status.Until.Add(-c.Lag).UnixMilli()))
+		if t.status.Awaited && until.Before(c.Until) {
+			c.Until = until
+			c.Awaited = t.TopicLedger
+			c.Status = t.status
 		}
 	}
 	return c
+}
+
+// leastLag returns the lag of the freshest busy topic, or 0 if none is busy.
+func leastLag(topics []judgedTopic) time.Duration {
+	var lags []time.Duration
+	for _, t := range topics {
+		if lag, busy := feed.Lag(&t.Feed); busy || t.status.Awaited {
+			lags = append(lags, lag)
+		}
+	}
+	if len(lags) == 0 {
+		return 0
+	}
+	return slices.Min(lags)
+}
+
+func doubtsOfGaps(f *Facts, t *codecs.TopicLedger) (all []Doubt) {
+	for _, gap := range gapsOf(f, t) {
+		d := Doubt{Type: SourceGap, Source: t.Source, From: gap.From, To: gap.To, incident: incidentOfGap(t, &gap)}
+		d.Acknowledged = f.acknowledged(&d.incident)
+		_, warns := gapWarns(f, &gap)
+		hasWarning := warns && !d.Acknowledged
+		if hasWarning || !gap.Repeats {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// doubtOfStop returns the doubt about a topic that has stopped. A busy topic may have had an event for any delivery
+// since, so its doubt has no end.
+func doubtOfStop(f *Facts, t *codecs.TopicLedger, status feed.Status) Doubt {
+	d := Doubt{Type: SourceSilent, Source: t.Source, From: status.Until, incident: silenceOf(t)}
+	d.Acknowledged = f.acknowledged(&d.incident)
+	if !status.Awaited && !status.Limited {
+		// A delivery with a later event may belong to another source. The minute allows for the clock of the producer.
+		d.To = status.Until.Add(time.Minute)
+	}
+	return d
 }
 
 // AwaitsReread returns the newest unacknowledged incident of a changed profile, or false if there is none.
@@ -65,9 +109,4 @@ func AwaitsReread(f *Facts) (newest codecs.Incident, found bool) {
 		}
 	}
 	return newest, found
-}
-
-// AffectRows reports whether one of the warnings may concern the row of any delivery.
-func AffectRows(all []codecs.Warning) bool {
-	return slices.ContainsFunc(all, func(w codecs.Warning) bool { return Describing(&w).Reach == AnyRow })
 }

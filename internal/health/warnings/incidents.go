@@ -21,7 +21,7 @@ func Incidents(f *Facts) []codecs.Incident {
 }
 
 // IncidentsOf returns the incidents in f that raise a warning of one of the types. An interruption counts as a silence,
-// and a gap counts also below the threshold of its warning.
+// and a gap counts also without a warning.
 func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 	all := slices.DeleteFunc(ofRecords(f), func(in codecs.Incident) bool { return !slices.Contains(types, CauseOf(&in).Type) })
 	for in, w := range ofState(f) {
@@ -33,7 +33,7 @@ func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 		all = append(all, f.Cache.feeds(f).presentStops(f)...)
 	}
 	if slices.Contains(types, SourceGap) {
-		all = append(all, f.Cache.feeds(f).gapsBelowThreshold...)
+		all = append(all, f.Cache.feeds(f).gapsWithoutWarning...)
 	}
 	return all
 }
@@ -105,13 +105,18 @@ func OfIncidents(f *Facts, incidents []codecs.Incident) []codecs.Warning {
 	var all []codecs.Warning
 	for len(rest) > 0 {
 		first, n := &rest[0], 0
-		w := codecs.Warning{Type: CauseOf(first).Type, Source: first.Source, Reason: string(first.Cause), Field: first.Field}
+		w := warningOf(first)
 		for ; n < len(rest) && rest[n].Source == first.Source && rest[n].Cause == first.Cause && rest[n].Field == first.Field; n++ {
 			w.Count += rest[n].Count
 		}
 		all, rest = append(all, Described(w, incidentValues(f, &w, rest[:n]))), rest[n:]
 	}
 	return all
+}
+
+// warningOf returns the warning of a stored incident, without its count and its detail.
+func warningOf(in *codecs.Incident) codecs.Warning {
+	return codecs.Warning{Type: CauseOf(in).Type, Source: in.Source, Reason: string(in.Cause), Field: in.Field}
 }
 
 // incidentValues returns what the text of w may say about its incidents, which have one topic and cause.

@@ -34,9 +34,9 @@ type stoppedFeeds struct {
 	interrupted []*codecs.TopicLedger
 	unread      []*codecs.TopicLedger // they seem to have stopped, but have not been read far enough to tell
 
-	// gapsBelowThreshold have too few waiting deliveries for a warning. That number can rise again, because it is
-	// estimated, and because a late source adds deliveries with old events.
-	gapsBelowThreshold []codecs.Incident
+	// gapsWithoutWarning were only interruptions, or have too few waiting deliveries. That number can rise again,
+	// because it is estimated, and because a late source adds deliveries with old events.
+	gapsWithoutWarning []codecs.Incident
 	// unreadGaps cannot be judged until their topics have been read further.
 	unreadGaps []codecs.Incident
 }
@@ -105,27 +105,22 @@ func (s *stoppedFeeds) addIgnored(t *codecs.TopicLedger) {
 	s.found = append(s.found, found{silenceOf(t), Described(codecs.Warning{Type: EventsIgnored, Source: t.Source, Share: 1}, nil)})
 }
 
-// addGaps uses the incident that each silence had, because an expected silence leaves no gap.
 func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
-	var disproved time.Time
-	if f.Comparison != nil {
-		disproved = f.Comparison.CleanAt
-	}
-	for _, gap := range gapsOf(f, t, disproved) {
-		if !gap.Silent || gap.Began >= t.Feed.Current { // the latter means that the silence has not ended
+	for _, gap := range gapsOf(f, t) {
+		if gap.Began >= t.Feed.Current { // the silence has not ended
 			continue
 		}
-		incident := codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began}
-		waiting, clearShare := gap.Waiting(f.Counts.LastEvents)
+		incident := incidentOfGap(t, &gap)
+		waiting, warns := gapWarns(f, &gap)
 		if f.readUntil(t).Before(gap.To) { // the partition that is ahead in a backlog has pauses that the others will fill
 			s.unreadGaps = append(s.unreadGaps, incident)
-			if clearShare && !slices.Contains(s.unread, t) {
+			if warns && !slices.Contains(s.unread, t) {
 				s.unread = append(s.unread, t)
 			}
 			continue
 		}
-		if !clearShare {
-			s.gapsBelowThreshold = append(s.gapsBelowThreshold, incident)
+		if !warns {
+			s.gapsWithoutWarning = append(s.gapsWithoutWarning, incident)
 			continue
 		}
 		w := codecs.Warning{Type: SourceGap, Source: t.Source, Count: waiting, EventTime: gap.From.UTC()}
@@ -136,9 +131,23 @@ func (s *stoppedFeeds) addGaps(f *Facts, t *codecs.TopicLedger) {
 	}
 }
 
-// gapsOf returns the gaps of a topic that end after a time.
-func gapsOf(f *Facts, t *codecs.TopicLedger, after time.Time) []feed.Gap {
-	return slices.DeleteFunc(slices.Clone(f.Cache.gaps(f, t)), func(gap feed.Gap) bool { return gap.To.Before(after) })
+// gapsOf returns the gaps of a topic, without those that a comparison or the opening hours explain. The first silence
+// under new opening hours remains, because a warning must not end merely because its fault has happened again.
+func gapsOf(f *Facts, t *codecs.TopicLedger) []feed.Gap {
+	return slices.DeleteFunc(slices.Clone(f.Cache.gaps(f, t)), func(gap feed.Gap) bool {
+		return gap.To.Before(f.CleanAt()) || gap.Repeats && !gap.Silent
+	})
+}
+
+// gapWarns returns how many deliveries have had no event since a gap began, and whether that is a warning.
+func gapWarns(f *Facts, gap *feed.Gap) (waiting int64, warns bool) {
+	waiting, clearShare := gap.Waiting(f.Counts.LastEvents)
+	return waiting, gap.Silent && clearShare
+}
+
+// incidentOfGap returns the incident that the silence had, because an expected silence leaves no gap.
+func incidentOfGap(t *codecs.TopicLedger, gap *feed.Gap) codecs.Incident {
+	return codecs.Incident{Cause: SourceSilent, Source: t.Source, At: gap.Began}
 }
 
 // silenceOf returns the incident that an operator acknowledges if a topic is interrupted or silent.

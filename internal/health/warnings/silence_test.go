@@ -92,7 +92,7 @@ func TestEventsAreCompleteUpToTheEarliestStopThatIsNotAcknowledged(t *testing.T)
 	require.Len(t, both.Gaps, 2)
 	for i, from := range []int{0, 10} {
 		require.Equal(t, minute(from), both.Gaps[i].From.UTC())
-		require.True(t, both.Gaps[i].To.After(f.Now), "any delivery may have had an event since")
+		require.Zero(t, both.Gaps[i].To, "any delivery may have had an event since")
 	}
 	require.Equal(t, minute(10), warnings.CompletenessOf(f, "old").Until.UTC(), "an unread source is not judged")
 

@@ -2,7 +2,8 @@
 // cause and the fix. The API, the board, the gauge, the log and the commands all show the result of [Of].
 //
 // A warning is either a condition, which clears automatically, or is made of incidents, which the
-// processors record and an operator can acknowledge. causes.go describes each. The package does no I/O.
+// processors record and an operator can acknowledge. causes.go describes each. [Doubts] says which deliveries
+// the same causes concern, for the notifications. The package does no I/O.
 package warnings
 
 import (
@@ -74,11 +75,18 @@ func (f *Facts) readUntil(t *codecs.TopicLedger) time.Time {
 // Of returns the warnings in a stable order. Their texts change only when the facts do, since they
 // are part of entity tags.
 func Of(f *Facts) []codecs.Warning {
-	all := Recorded(f, func(in *codecs.Incident) bool {
-		// The closed window stays in the wrong place for as long as stream time is ahead.
-		stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
-		return stillAhead || !f.acknowledged(in)
-	})
+	return append(Recorded(f, f.active), ofConditions(f)...)
+}
+
+// active reports whether no acknowledgment of an incident is in force.
+func (f *Facts) active(in *codecs.Incident) bool {
+	// The closed window stays in the wrong place for as long as stream time is ahead.
+	stillAhead := in.Cause == codecs.CauseFutureEvent && in.At > f.Now.UnixNano()
+	return stillAhead || !f.acknowledged(in)
+}
+
+// ofConditions returns the warnings that cannot be acknowledged.
+func ofConditions(f *Facts) (all []codecs.Warning) {
 	if w, ok := ofDifferentSources(f); ok {
 		all = append(all, w)
 	}
