@@ -199,7 +199,7 @@ func (r *Replay) LeftOut() string {
 		}
 	}
 	add(r.Settled, "already replayed")
-	add(r.Late, "late (deliverystat reconcile --apply corrects their deliveries)")
+	add(r.Late, "late (deliverystat reconcile --repair corrects their deliveries)")
 	add(r.Replacements, "replacements (deliverystat reread sends those that are still needed)")
 	add(r.Incomplete, "truncated because of their size")
 	add(r.Elsewhere, "from other topics (list them in --sources)")

@@ -11,16 +11,12 @@ import (
 // notableBacklog is the age of an unread record from which the processors are behind.
 const notableBacklog = 5 * time.Minute
 
-// GapLines says which notifications are not safe and why, because a gap has that effect also without a warning.
-func GapLines(facts *warnings.Facts, _ string) (lines []string) {
-	for _, doubt := range warnings.Muting(facts) {
-		label := "doubt: "
-		if doubt.Type == warnings.SourceGap || doubt.Type == warnings.SourceSilent {
-			label = "gap: "
-		}
-		lines = append(lines, label+doubt.Warning().Detail)
+// DoubtLine says which notifications are not safe and why. A gap has that effect also without a warning.
+func DoubtLine(doubt *warnings.Doubt) string {
+	if doubt.Type == warnings.SourceGap || doubt.Type == warnings.SourceSilent {
+		return "gap: " + doubt.Warning().Detail
 	}
-	return lines
+	return "doubt: " + doubt.Warning().Detail
 }
 
 // Pauses returns what holds the notifications back, as far as Kafka shows it.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -198,4 +199,24 @@ func TestDriftLeadsToVerify(t *testing.T) {
 	got := d.runAsPrinted(found.Command)
 	require.Equal(t, 1, got.Code)
 	require.Contains(t, got.Stdout, "CREATED")
+}
+
+func TestMutedPagingIsNamedAndEndsAsPrinted(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	junk := clitest.Record{Value: "test"}
+	d, _ := install(t, append(twoLive(), junk, junk, junk), "notify: true")
+	acknowledge := regexp.MustCompile(`are not safe, because .* run (deliverystat warnings acknowledge .*)`)
+	var advice []string
+	clitest.Eventually(t, "status names the remedy", func() (string, bool) {
+		printed := d.invoke("status").Stdout
+		advice = acknowledge.FindStringSubmatch(printed)
+		return printed, advice != nil
+	})
+	require.Contains(t, d.invoke("warnings", "list").Stdout, advice[0])
+
+	require.Regexp(t, "paging: .* are raised again as safe", d.runAsPrinted(advice[1]+" "+d.config()).Stdout)
+
+	d.await()
+	require.Equal(t, "[]", gjson.Get(d.invoke("status", "--output=json").Stdout, "notifications.doubts").Raw)
 }

@@ -15,7 +15,6 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/notify"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
@@ -196,42 +195,15 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 	if record == nil {
 		return
 	}
-	in.report.Comparison = &lastComparison{Differences: record.Differences(), Overdue: record.Overdue(facts.Now)}
+	in.report.Comparison = &lastComparison{
+		Differences: record.Differences(), Repaired: record.Repaired, LeftOut: record.LeftOut, NotProved: record.NotProved,
+		Overdue: record.Overdue(facts.Now),
+	}
 	if !record.ComparedAt.IsZero() {
 		in.report.Comparison.ComparedAt = new(record.ComparedAt.UTC())
 	}
 	if in.report.Comparison.Overdue {
 		in.addProblem(comparisonOverdue, "three promised comparisons with the database are missing: repair the job, or record a current export yourself",
 			in.reconcile("--record="+record.Interval().String()))
-	}
-}
-
-func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Facts) error {
-	n := &in.report.Notifications
-	n.Enabled = in.settings.Notify && in.cluster.Require(in.topics.Notifications) == nil
-	if !n.Enabled {
-		return nil
-	}
-	in.addPauses(deployment.Pauses(facts, in.topics.Events))
-	in.addNotes(deployment.GapLines(facts, in.topics.Events)...)
-	const enoughRecords = 1000 // to get past the transaction markers of all partitions
-	partitions, err := brokers.Last(ctx, in.cluster.Client, in.topics.Notifications, enoughRecords)
-	if kafkaapi.Forbidden(err) { // the replicas only write this topic
-		return nil
-	}
-	for _, r := range slices.Concat(partitions...) {
-		if n.LastWritten == nil || r.Timestamp.After(*n.LastWritten) {
-			n.LastWritten = new(r.Timestamp.UTC())
-		}
-	}
-	return err
-}
-
-func (in *inspection) addPauses(pauses []notify.Pause) {
-	for _, pause := range pauses {
-		in.report.Notifications.Pauses = append(in.report.Notifications.Pauses, string(pause.Cause))
-		if pause.Cause == notify.SourceBehind { // the other causes are problems already
-			in.addProblem(notificationsPaused, pause.String(), in.reconcile())
-		}
 	}
 }

@@ -41,7 +41,7 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 	case repair == warnings.RereadOffsets:
 		return in.parsed.NextCommand("reread", in.eventsTopic(w.Source))
 	default:
-		return in.reconcile()
+		return in.reconcile("--repair")
 	}
 }
 

@@ -24,7 +24,7 @@ func printReport(p *command.Process, r *report, now time.Time) {
 		p.Printf("problem: %s\n    run: %s\n", problem.Detail, problem.Command)
 	}
 	if slices.ContainsFunc(r.Problems, func(p problem) bool { return strings.Contains(p.Command, exportFile) }) {
-		p.Printf("\n%s is a current export of your database, as in docs/troubleshooting/counts-differ.md.\n", exportFile)
+		p.Printf("\n%s is a current export of your database, as in docs/how-to/compare-with-the-database.md.\n", exportFile)
 	}
 	if r.OK {
 		p.Printf("All is well.\n")
@@ -96,6 +96,12 @@ func describeNotifications(n notifications, now time.Time) string {
 	if len(n.Pauses) > 0 {
 		text = "paused by " + strings.Join(n.Pauses, ", ")
 	}
+	if n.Stalled {
+		text = "stalled"
+	}
+	if len(n.Doubts) > 0 {
+		text += ", not all safe because of " + strings.Join(n.Doubts, " and ")
+	}
 	if n.LastWritten != nil {
 		text += ", last written " + ago(*n.LastWritten, now)
 	}
@@ -112,6 +118,15 @@ func describeComparison(c *lastComparison, now time.Time) string {
 	verdict := "no differences"
 	if c.Differences > 0 {
 		verdict = plural.Count(c.Differences, "difference")
+	}
+	if c.Repaired > 0 {
+		verdict += "; " + plural.Thousands(c.Repaired) + " repaired"
+	}
+	if c.LeftOut > 0 {
+		verdict += "; " + plural.Thousands(c.LeftOut) + " left out as abandoned or ended by hand"
+	}
+	if len(c.NotProved) > 0 {
+		verdict += "; not proved: " + strings.Join(c.NotProved, ", ")
 	}
 	return "compared " + ago(*c.ComparedAt, now) + ": " + verdict
 }

@@ -9,6 +9,8 @@ import (
 
 	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/health/healthtest"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/notify"
 )
@@ -17,8 +19,11 @@ import (
 func offlineInspection(t *testing.T) *inspection {
 	t.Helper()
 	var grammar struct {
-		Status    Command  `cmd:""`
-		Reconcile struct{} `cmd:""`
+		Status      Command  `cmd:""`
+		Reconcile   struct{} `cmd:""`
+		DeadLetters struct {
+			List struct{} `cmd:""`
+		} `cmd:""`
 	}
 	parsed, err := config.Parse(&grammar, config.Invocation{Args: []string{"status"}, Env: []string{"DELIVERYSTAT_KAFKA_BROKERS=a:1"}},
 		kong.Vars{"http_address": ":8080", "admin_address": ":8081"})
@@ -93,4 +98,52 @@ func TestOnlyASourceThatIsBehindIsReportedAsNotificationsPaused(t *testing.T) {
 			require.Equal(t, causes, in.report.Notifications.Pauses)
 		})
 	}
+}
+
+func TestAWriterWithoutProgressForFiveMinutesIsAProblem(t *testing.T) {
+	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	in := offlineInspection(t)
+	in.report.Notifications.Enabled = true
+
+	in.checkWriter(time.Time{}, now)
+	in.checkWriter(now.Add(-5*time.Minute), now)
+	require.Empty(t, in.report.Problems)
+	require.Len(t, in.report.Notes, 1)
+
+	in.checkWriter(now.Add(-6*time.Minute), now)
+	require.Len(t, in.report.Problems, 1)
+	require.Equal(t, "notifications_stalled", in.report.Problems[0].Type)
+	require.Contains(t, in.report.Problems[0].Detail, "last made progress 6 min ago")
+	require.Equal(t, "stalled", describeNotifications(in.report.Notifications, now))
+}
+
+func TestADoubtAboutMostDeliveriesIsAProblem(t *testing.T) {
+	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	for earlier, problems := range map[int]int{30: 0, 70: 1} {
+		d := healthtest.New(t, "orders")
+		d.Reject("orders", now.Add(-3*time.Hour), codecs.Unreadable, 3)
+		d.Send("orders", now.Add(-time.Minute), 0, 5)
+		d.AddLive(now.Add(-5*time.Hour), earlier)
+		d.AddLive(now.Add(-time.Minute), 100-earlier)
+		in := offlineInspection(t)
+		in.report.Notifications.Enabled = true
+
+		in.addDoubts(&warnings.Facts{Counts: d.Commit(now), Now: now})
+
+		require.Len(t, in.report.Problems, problems, "%d%% precede the rejected records", earlier)
+		require.Len(t, in.report.Notes, 1-problems)
+		require.Equal(t, "on, not all safe because of events_refused", describeNotifications(in.report.Notifications, now))
+	}
+}
+
+func TestAComparisonClaimsNoMoreThanItProved(t *testing.T) {
+	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	result := comparison.Result{ComparedAt: now.Add(-3 * time.Minute), Repaired: 2, LeftOut: 39, NotProved: []string{"stuck", "overdue"}}
+	in := offlineInspection(t)
+
+	in.checkComparison(&warnings.Facts{Comparison: &comparison.Record{Result: result}, Now: now})
+
+	require.Equal(t, "compared 3 min ago: no differences; 2 repaired; 39 left out as abandoned or ended by hand; not proved: stuck, overdue",
+		describeComparison(in.report.Comparison, now))
+	require.Equal(t, "deliverystat reconcile export.csv --as-of=now --repair", in.commandFor(&codecs.Warning{Type: "differs_from_database"}))
 }

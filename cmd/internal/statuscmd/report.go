@@ -25,7 +25,7 @@ type report struct {
 func newReport() *report {
 	return &report{
 		Sources: []topicProgress{}, Rejected: []rejected{}, Warnings: []codecs.Warning{}, Problems: []problem{}, Notes: []string{},
-		Notifications: notifications{Pauses: []string{}},
+		Notifications: notifications{Pauses: []string{}, Doubts: []string{}},
 	}
 }
 
@@ -50,12 +50,17 @@ type rejected struct {
 type notifications struct {
 	Enabled     bool       `json:"enabled"`
 	Pauses      []string   `json:"pauses"`
+	Doubts      []string   `json:"doubts"`
+	Stalled     bool       `json:"stalled"`
 	LastWritten *time.Time `json:"last_written_at"`
 }
 
 type lastComparison struct {
 	ComparedAt  *time.Time `json:"compared_at"`
 	Differences int64      `json:"differences"`
+	Repaired    int64      `json:"repaired,omitempty"`
+	LeftOut     int64      `json:"left_out,omitempty"`
+	NotProved   []string   `json:"not_proved,omitempty"`
 	Overdue     bool       `json:"overdue"`
 }
 
@@ -68,14 +73,16 @@ type problem struct {
 
 // The types of problems that are no warnings.
 const (
-	topicsMissing       = "topics_missing"
-	topicMisconfigured  = "topic_misconfigured"
-	noProcessor         = "no_processor"
-	nothingCounted      = "nothing_counted"
-	behind              = "behind"
-	openTransaction     = "open_transaction"
-	sourceInterrupted   = "source_interrupted"
-	countDrift          = "count_drift"
-	notificationsPaused = "notifications_paused"
-	comparisonOverdue   = "comparison_overdue"
+	topicsMissing        = "topics_missing"
+	topicMisconfigured   = "topic_misconfigured"
+	noProcessor          = "no_processor"
+	nothingCounted       = "nothing_counted"
+	behind               = "behind"
+	openTransaction      = "open_transaction"
+	sourceInterrupted    = "source_interrupted"
+	countDrift           = "count_drift"
+	notificationsPaused  = "notifications_paused"
+	notificationsUnsafe  = "notifications_unsafe"
+	notificationsStalled = "notifications_stalled"
+	comparisonOverdue    = "comparison_overdue"
 )

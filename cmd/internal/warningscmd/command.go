@@ -145,6 +145,10 @@ func (c *acknowledgeCommand) Run(ctx context.Context, p *command.Process) error 
 			lines = append(lines, "acknowledged the gap of topic "+cmp.Or(in.Source, c.Topics().Events)+" that began at "+began)
 		}
 	}
+	effect := warnings.EffectOfAcknowledging(facts, chosen)
+	if effect != "" && cluster.Require(c.Topics().Notifications) == nil {
+		lines = append(lines, "paging: "+effect)
+	}
 	printLines(p, lines)
 	return nil
 }

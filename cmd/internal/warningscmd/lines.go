@@ -55,7 +55,10 @@ func stateLines(state *deployment.State, input string, notifying bool) (lines []
 	for _, pause := range deployment.Pauses(facts, input) {
 		lines = append(lines, "pause "+string(pause.Cause)+": "+pause.String())
 	}
-	return append(lines, deployment.GapLines(facts, input)...)
+	for _, doubt := range warnings.Muting(facts) {
+		lines = append(lines, deployment.DoubtLine(&doubt))
+	}
+	return lines
 }
 
 func printLines(p *command.Process, lines []string) {
