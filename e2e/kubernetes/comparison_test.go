@@ -10,9 +10,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -78,26 +76,6 @@ func (l *lab) liveRows() (rows []string) {
 		}
 		parameters.Set("cursor", page.Next)
 	}
-}
-
-// pushClient builds an image of this machine's copies of a database client, and of the programs that the chart requires.
-func (l *lab) pushClient(client string) (image string) {
-	l.t.Helper()
-	root := filepath.Join(l.dir, "image-of-"+filepath.Base(client))
-	for _, name := range []string{client, "sh", "date", "cat"} {
-		program, err := exec.LookPath(name)
-		require.NoError(l.t, err)
-		l.run("install", "-D", program, filepath.Join(root, "bin", filepath.Base(name)))
-		libraries, _, _ := try("ldd", program) // fails for a static program
-		for _, library := range regexp.MustCompile(`/\S+`).FindAllString(libraries, -1) {
-			l.run("install", "-D", library, filepath.Join(root, library))
-		}
-	}
-	image = registry + "/" + filepath.Base(client) + ":1"
-	l.run("tar", "--create", "--file", root+".tar", "--directory", root, ".")
-	l.run("crane", "append", "--oci-empty-base", "--new_layer", root+".tar", "--new_tag", image)
-	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--env", "PATH=/bin", "--tag", image, image)
-	return image
 }
 
 // scheduleComparison adds a comparison with d to the release, once a minute.

@@ -30,7 +30,7 @@ func TestFromTheFirstDayToPrometheus(t *testing.T) {
 	s.store("OLD-", 70, 48*time.Hour) // older than the topic
 	s.deliver("D-", 700)
 	l.pushImages()
-	l.run("crane", "tag", registry+"/deliverystat:test", chartVersion(l))
+	l.run("crane", "tag", testImage, chartVersion(l))
 	chartPath, err := filepath.Abs(chart)
 	require.NoError(t, err)
 	psql, err := filepath.Glob("/usr/lib/postgresql/*/bin/psql")
@@ -68,6 +68,7 @@ func TestFromTheFirstDayToPrometheus(t *testing.T) {
 	for cluster, counts := range live {
 		requireDashboards(p, cluster, counts)
 	}
+	requireRepairs(r, p, s)
 	requirePendingPodsAreMissed(p)
 }
 
@@ -132,7 +133,12 @@ func total(counts map[string]float64) (sum float64) {
 func compareAsPrinted(r *reader, p *prometheus) {
 	r.t.Helper()
 	r.follow(kubernetesPage, "database-secret")
-	r.add("values.yaml", r.example(kubernetesPage, "comparison"))
+	// As large as a cloud provider's bundle, and too large for an environment variable.
+	r.add("bundle.pem", strings.Repeat("#\n", 100_000))
+	r.kubectl("create", "secret", "generic", "database-ca", "--from-file="+filepath.Join(r.folder, "bundle.pem"))
+	values := r.example(kubernetesPage, "comparison")
+	require.Contains(r.t, values, "  client:\n")
+	r.add("values.yaml", strings.Replace(values, "  client:\n", "  client:\n    caSecret: database-ca\n", 1))
 	r.follow(kubernetesPage, "upgrade")
 	require.Contains(r.t, r.follow(kubernetesPage, "first-comparison"), " 0 different")
 
@@ -142,7 +148,34 @@ func compareAsPrinted(r *reader, p *prometheus) {
 	clean := fmt.Sprintf("count by (cluster) (deliverystat_comparison_differences == 0 and deliverystat_comparison_timestamp_seconds >= %d)", advanced)
 	p.await(clean, []string{"cluster"}, map[string]float64{"production": 3})
 	r.kubectl("patch", "cronjob", release+"-database-comparison", "--patch", `{"spec":{"suspend":true}}`)
+	r.kubectl("wait", "--for=condition=complete", "jobs", "--all", "--timeout=3m")
 	r.repeat("../../deploy/runbooks/README.md", "status")
+}
+
+// requireRepairs loses events, and requires that the second run of the CronJob restores the counts of the database.
+func requireRepairs(r *reader, p *prometheus, s *shop) {
+	r.t.Helper()
+	const lost = 3 // a step, a closing, and all events of a delivery
+	s.sql(`UPDATE deliveries SET status = 'ASSIGNED' WHERE delivery_id = 'D-350';
+		UPDATE deliveries SET status = 'DELIVERED', closed_at = now() - interval '1 minute' WHERE delivery_id = 'D-352';
+		UPDATE deliveries SET status_changed_at = now() - interval '1 minute', updated_at = now() - interval '1 minute'
+			WHERE delivery_id IN ('D-350', 'D-352');`)
+	s.store("LOST-", 1, 5*time.Minute)
+	requireRun := func(job string, differences, repaired float64) {
+		r.kubectl("create", "job", "--from=cronjob/"+release+"-database-comparison", job)
+		r.kubectl("wait", "--for=condition=complete", "job/"+job, "--timeout=3m")
+		r.t.Log(r.kubectl("logs", "job/"+job, "--container=reconcile"))
+		p.await("max(deliverystat_comparison_differences)", nil, map[string]float64{"": differences})
+		p.await("max(deliverystat_comparison_repaired)", nil, map[string]float64{"": repaired})
+	}
+
+	requireRun("finds", lost, 0)
+	requireRun("repairs", 0, lost)
+
+	queries := p.panelQueries("production")
+	p.await(queries["Deliveries/Live by status/A"], []string{"status"}, s.live("%"))
+	p.await(queries["Service health/Comparison with the database/B"], nil, map[string]float64{"": lost})
+	requireStatus(r, s.live("%"))
 }
 
 // requireDashboards runs every query of both dashboards for one of the two clusters.

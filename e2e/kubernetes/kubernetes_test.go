@@ -59,15 +59,15 @@ func TestADayInKubernetes(t *testing.T) {
 	}
 	day("install the previous release", 3, func(t *testing.T) {
 		l.installPrevious()
-		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat:previous"}, 3), images())
+		require.Equal(t, slices.Repeat([]string{previousImage}, 3), images())
 	})
 	day("upgrade from it", 3, func(t *testing.T) {
 		claims := func() string { return l.kubectl("get", "pvc", "--output", "jsonpath={.items[*].metadata.uid}") }
 		before := claims()
 		l.deliverystat("topics", "create", "--replication-factor=1", "--allow-unsafe")
 		// --reuse-values also keeps the old chart's defaults, which lack every newer value.
-		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+os.Getenv(envDigest), "--wait", "--timeout", "5m")
-		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat@" + os.Getenv(envDigest)}, 3), images())
+		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest, "--wait", "--timeout", "5m")
+		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat@" + l.digest}, 3), images())
 		require.Equal(t, before, claims(), "the state stores are kept")
 		l.install()
 		for i := range 3 {

@@ -43,6 +43,7 @@ type lab struct {
 	dir     string
 	brokers string
 	profile string // the file of the installed profile; "" for the built-in one
+	digest  string // of the image of this revision
 	client  *client
 }
 
@@ -55,30 +56,12 @@ func newLab(t *testing.T) *lab {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	l.brokers = cluster.Addresses()
-	l.run(filepath.Join(l.dir, "previous", "ko-app", "deliverystat"), "topics", "create", "--kafka-brokers="+l.brokers, "--partitions=8", "--replication-factor=1", "--allow-unsafe")
+	l.run(l.previousBinary(), "topics", "create", "--kafka-brokers="+l.brokers, "--partitions=8", "--replication-factor=1", "--allow-unsafe")
 	l.run("kubectl", "create", "namespace", namespace)
 	t.Cleanup(func() { l.removeNamespace(namespace) })
 	l.restrict(namespace)
 	l.client = newClient(t, l.dir)
 	return l
-}
-
-// pushImages fills the registry with the images of this revision and of the previous release, and with that of the pod sandbox.
-func (l *lab) pushImages() {
-	l.t.Helper()
-	l.run("crane", "push", "--index", filepath.Join(l.dir, "image", "layout"), registry+"/deliverystat:test")
-	pause, err := exec.LookPath("pause")
-	require.NoError(l.t, err)
-	l.run("tar", "--create", "--file", filepath.Join(l.dir, "pause.tar"), "--directory", filepath.Dir(pause), "pause")
-	l.run("crane", "append", "--oci-empty-base", "--new_layer", filepath.Join(l.dir, "pause.tar"), "--new_tag", registry+"/pause:1")
-	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--entrypoint", "/pause", "--user", "65535:65535",
-		"--tag", registry+"/pause:1", registry+"/pause:1")
-	// Like the released image: the static binary on an empty base, as user 65532.
-	previous := filepath.Join(l.dir, "previous")
-	l.run("tar", "--create", "--file", previous+".tar", "--directory", previous, "ko-app")
-	l.run("crane", "append", "--oci-empty-base", "--new_layer", previous+".tar", "--new_tag", registry+"/deliverystat:previous")
-	l.run("crane", "mutate", "--set-platform", "linux/amd64", "--entrypoint", "/ko-app/deliverystat", "--user", "65532:65532",
-		"--tag", registry+"/deliverystat:previous", registry+"/deliverystat:previous")
 }
 
 // restrict makes a namespace refuse pods that violate the "restricted" Pod Security Standard.
@@ -157,7 +140,7 @@ func (l *lab) deliverystat(args ...string) {
 // install installs or upgrades the release, and waits until all pods are ready.
 func (l *lab) install(values ...string) {
 	l.t.Helper()
-	l.installChart(chart, append([]string{"image.digest=" + os.Getenv(envDigest)}, values...)...)
+	l.installChart(chart, append([]string{"image.digest=" + l.digest}, values...)...)
 }
 
 // installPrevious is install with the chart and image of the previous release.

@@ -16,10 +16,9 @@ import (
 	"deliverystat/e2e/external/broker"
 )
 
-// Set for the tests, which run in the namespaces of the cluster.
 const (
-	envDir    = "DELIVERYSTAT_KUBERNETES_DIR" // of the cluster's files
-	envDigest = "DELIVERYSTAT_KUBERNETES_IMAGE"
+	envDir    = "DELIVERYSTAT_KUBERNETES_DIR" // of the cluster's files; set only in the namespaces of the cluster
+	envBinary = "E2E_BINARY"                  // a binary to test in place of the release image
 )
 
 func TestMain(m *testing.M) {
@@ -51,13 +50,8 @@ func enter(ctx context.Context) (err error) {
 		}
 		err = errors.Join(err, os.RemoveAll(dir))
 	}()
-	// What is tested, as an image for the pods and as a program beside them.
-	digest, err := output(ctx, "env", "ARCHITECTURES="+runtime.GOARCH, "../../deploy/image/build", filepath.Join(dir, "image"))
-	if err != nil {
-		return err
-	}
 	bin := filepath.Join(dir, "bin") + string(filepath.Separator)
-	if _, err := output(ctx, "env", "CGO_ENABLED=0", "go", "build", "-trimpath", "-o", bin, "../../cmd/deliverystat", "./pause", "./dbclient"); err != nil {
+	if err := build(ctx, bin, filepath.Join(dir, "image")); err != nil {
 		return err
 	}
 	if _, err := output(ctx, "./previous", filepath.Join(dir, "previous")); err != nil {
@@ -68,12 +62,28 @@ func enter(ctx context.Context) (err error) {
 		return fmt.Errorf("finding this program: %w", err)
 	}
 	cmd := exec.CommandContext(ctx, "./cluster", append([]string{programs, dir, self}, os.Args[1:]...)...)
-	cmd.Env = append(os.Environ(), envDir+"="+dir, envDigest+"="+digest, "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(os.Environ(), envDir+"="+dir, "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("running the cluster: %w", err)
 	}
 	return nil
+}
+
+// build puts the programs of the tests into the folder bin, and the release image into the folder image.
+func build(ctx context.Context, bin, image string) error {
+	if _, err := output(ctx, "go", "build", "-o", bin, "./pause", "./dbclient"); err != nil {
+		return err
+	}
+	if binary := os.Getenv(envBinary); binary != "" {
+		_, err := output(ctx, "cp", binary, filepath.Join(bin, "deliverystat"))
+		return err
+	}
+	if _, err := output(ctx, "go", "build", "-o", bin, "../../cmd/deliverystat"); err != nil {
+		return err
+	}
+	_, err := output(ctx, "env", "ARCHITECTURES="+runtime.GOARCH, "../../deploy/image/build", image)
+	return err
 }
 
 // output runs a program and returns what it printed.

@@ -4,7 +4,6 @@ package kubernetes_test
 
 import (
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -23,10 +22,9 @@ func TestAKeptKafkaTopicCanBeReleased(t *testing.T) {
 	}
 	values := "--set=config.kafka-brokers=kafka:9092,config.events-topic=orders,strimzi.enabled=true,strimzi.cluster=main," +
 		"persistence.enabled=false,nodeSelector.no=node" // no pod needs to run
-	const declared = "topicName: orders\n"
-	helm("install", release, filepath.Join(l.dir, "previous", "deploy", "helm", "deliverystat"), values)
-	helm("upgrade", release, chart, "--reuse-values")
-	require.Contains(t, helm("get", "manifest", release), declared, "--reuse-values keeps the former default")
+	const declared = `topicName: "orders"`
+	helm("install", release, chart, values, "--set=strimzi.input=true") // the default of the older charts
+	require.Contains(t, helm("get", "manifest", release), declared)
 
 	helm("upgrade", release, chart, values)
 
