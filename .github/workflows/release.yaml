@@ -1,6 +1,6 @@
 # A tag vX.Y.Z makes a release: the image with its SBOM, the chart that installs
-# it, and the binary for those who administer. All are signed with where they
-# were built, which `gh attestation verify` shows.
+# it, and the binary for those who administer. Where GitHub offers attestations, all are
+# signed with where they were built, which `gh attestation verify` shows.
 name: release
 
 on:
@@ -74,7 +74,10 @@ jobs:
   publish:
     needs: [checks, before-release]
     runs-on: ubuntu-24.04
-    timeout-minutes: 30
+    timeout-minutes: 90 # three optimized builds without a cache, on the two cores of a private repository's runner
+    env:
+      # Other repositories have attestations only with GitHub Enterprise Cloud. There, set the variable ATTEST to true.
+      ATTEST: ${{ !github.event.repository.private || vars.ATTEST == 'true' }}
     permissions:
       contents: write # the release
       packages: write # the image
@@ -100,14 +103,17 @@ jobs:
           crane push bin/image/layout "$image:${GITHUB_REF_NAME#v}"
           { echo "image=$image"; echo "digest=$(cat bin/image/digest)"; } >>"$GITHUB_OUTPUT"
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
+        if: env.ATTEST == 'true'
         with:
           subject-name: ${{ steps.push.outputs.image }}
           subject-digest: ${{ steps.push.outputs.digest }}
           push-to-registry: true
           create-storage-record: false
       - uses: actions/attest@1e69f48acb82d1966a394da916b4c1698aa569d6 # v4.2.2
+        if: env.ATTEST == 'true'
         with:
           subject-path: bin/release/*
       - env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes bin/release/*
+          PRERELEASE: ${{ contains(github.ref_name, '-') }}
+        run: gh release create "$GITHUB_REF_NAME" --prerelease="$PRERELEASE" --verify-tag --generate-notes bin/release/*
