@@ -19,12 +19,16 @@ type panel struct {
 			Unit       string
 			Thresholds struct{ Steps []any }
 		}
+		Overrides []struct {
+			Matcher    struct{ Options string }
+			Properties json.RawMessage
+		}
 	}
 	Options struct {
 		Legend struct{ ShowLegend bool }
 	}
 	GridPos struct{ X, Y, W, H int }
-	Targets []struct{ Expr, RefID, LegendFormat string }
+	Targets []struct{ Expr, RefID, LegendFormat, Format string }
 	Panels  []panel
 }
 
@@ -59,6 +63,26 @@ func TestPanelsCanBeRead(t *testing.T) {
 		}
 		require.Positive(t, kinds["timeseries"]*kinds["stat"], file)
 	}
+}
+
+// A table has its names in text columns, to which Grafana would apply the panel's unit, noValue and mappings.
+func TestPanelsDoNotFormatNamesAsNumbers(t *testing.T) {
+	const verbatim = `[{"id":"unit","value":"string"},{"id":"noValue","value":""},{"id":"mappings"}]`
+	tables := 0
+	for _, text := range deployed(t, "grafana/*.json") {
+		for _, p := range panels(t, text) {
+			if p.Targets[0].Format != "table" {
+				continue
+			}
+			tables++
+			byType := map[string]string{}
+			for _, override := range p.FieldConfig.Overrides {
+				byType[override.Matcher.Options] = string(override.Properties)
+			}
+			require.JSONEq(t, verbatim, byType["string"], p.Title)
+		}
+	}
+	require.Positive(t, tables)
 }
 
 // One selector without the cluster would mix production and staging.

@@ -36,6 +36,9 @@ type displayed struct {
 
 const grey = "#8e8e8e"
 
+// comparisonPanel is empty without a recorded comparison. TestTheDashboardShowsTheComparison has such data.
+const comparisonPanel = "Comparison with the database"
+
 // The views of render, which variables follow.
 const deliveriesView, healthView = "deliverystat.json?namespace=", "deliverystat-health.json?namespace="
 
@@ -161,7 +164,7 @@ scrape_configs:
 		replayed, end := p.replay(t, at, copyOf{"every15s", "", 15, 1}, copyOf{"every60s", "", 60, 1})
 		for view, panels := range replayed.render(t, end, deliveriesView+"every15s", deliveriesView+"every60s", healthView+"every15s", healthView+"every60s") {
 			for title, values := range panels {
-				if strings.HasPrefix(title, "link: ") {
+				if strings.HasPrefix(title, "link: ") || title == comparisonPanel {
 					continue
 				}
 				require.True(t, slices.ContainsFunc(values, func(v displayed) bool { return v.Value != nil }), "%s: %s", view, title)

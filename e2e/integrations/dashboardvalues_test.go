@@ -325,7 +325,7 @@ func TestTheDashboardShowsTheComparison(t *testing.T) {
 	}
 	at := time.Now().Truncate(time.Second)
 	var samples strings.Builder
-	var views []string
+	views := []string{healthView + "warned"}
 	for namespace, c := range cases {
 		views = append(views, deliveriesView+namespace)
 		for replica := range 2 {
@@ -338,6 +338,7 @@ func TestTheDashboardShowsTheComparison(t *testing.T) {
 			if c.age > 0 {
 				add("comparison_timestamp_seconds", "", at.Add(-c.age).Unix())
 				add("comparison_differences", "", c.differences)
+				add("comparison_repaired", "", 4)
 				add("comparison_overdue", "", c.overdue)
 			}
 		}
@@ -352,4 +353,5 @@ func TestTheDashboardShowsTheComparison(t *testing.T) {
 		}
 		require.Equal(t, c.want, shown, namespace)
 	}
+	require.Equal(t, []string{"different: 10", "repaired: 4"}, valuesOf(rendered[healthView+"warned"][comparisonPanel]))
 }

@@ -269,6 +269,9 @@ func (p *prometheus) requirePanelsHaveData() {
 	chosen := strings.NewReplacer("$__rate_interval", "5m", "$cluster", "", "$namespace", "north|south", "$job", "deliverystat", "$instance", ".*")
 	asked := 0
 	for _, panel := range dashboard.Panels {
+		if panel.Title == comparisonPanel {
+			continue
+		}
 		for _, target := range panel.Targets {
 			expr := chosen.Replace(target.Expr)
 			require.NotRegexp(p.t, `\$\w`, expr, panel.Title)

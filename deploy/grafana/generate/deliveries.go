@@ -55,6 +55,7 @@ func wall(meanings map[string][]meaning) []cog.Builder[dashboard.Panel] {
 			WithTarget(table(worstRegions())).Transformations(rowsOf("Value", true, "region", "summary")).ReduceOptions(everyRow().Limit(8)).
 			Unit(units.PercentUnit).Thresholds(stuckShare()).TextMode(common.BigValueTextModeName).JustifyMode(common.BigValueJustifyModeAuto).
 			Orientation(common.VizOrientationHorizontal).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(30)).
+			OverrideByFieldType("string", verbatim()).
 			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(9).Height(9),
 		bars("Stuck by status", "Live deliveries that are over a stuck threshold, by their latest status.", labelled(stuck)).
 			NamePlacement(common.BarGaugeNamePlacementLeft).Text(large(18).ValueSize(26)).Span(10).Height(9),

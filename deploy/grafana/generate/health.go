@@ -123,4 +123,15 @@ func addHealthRows(b *dashboard.DashboardBuilder) {
 		lines("Goroutines", "Continuous growth indicates a leak.", units.Short, 8,
 			"max by (namespace, job, instance) (go_goroutines{"+replicas+"})", "{{instance}}"),
 	)
+	addRow(b, "Repairs and notifications",
+		lines("Comparison with the database",
+			"Deliveries that the last comparison has left different, and those that it has repaired. Empty without reconcile --record.",
+			units.Short, 12,
+			"max by (namespace, job) (deliverystat_comparison_differences{"+installs+"})", "different",
+			"max by (namespace, job) (deliverystat_comparison_repaired{"+installs+"})", "repaired").AxisSoftMax(1),
+		stacked("Notifications by safety",
+			"Notifications raised in the preceding hour. Services page only on the safe ones. Empty without --notify.",
+			units.Short, 12,
+			"sum by (namespace, job, safety) (increase(deliverystat_notifications_raised_total{"+installs+"}[1h]))", "{{safety}}"),
+	)
 }

@@ -107,6 +107,16 @@ func rowsOf(sortBy string, descending bool, names ...string) []dashboard.DataTra
 	}
 }
 
+// verbatim keeps the names in a table as they are spelled. Grafana applies a panel's defaults to text too,
+// also in links: the region 11 would become 1100%, and an empty one "unknown".
+func verbatim() []dashboard.DynamicConfigValue {
+	return []dashboard.DynamicConfigValue{
+		{Id: "unit", Value: "string"},
+		{Id: "noValue", Value: ""},
+		{Id: "mappings"}, // no value removes the defaults, whereas a list is appended to them
+	}
+}
+
 // everyRow shows each row of a table, up to the maximum number of statuses.
 func everyRow() *common.ReduceDataOptionsBuilder {
 	return common.NewReduceDataOptionsBuilder().Values(true).Calcs([]string{}).Limit(256)
@@ -117,7 +127,7 @@ func gauges(title, description, expr string) *gauge.PanelBuilder {
 	return gauge.NewPanelBuilder().Title(title).Description(description).Datasource(source()).Unit(units.LocaleFormat).Min(0).
 		Span(24).Height(6).NoValue("unknown").ReduceOptions(everyRow()).ShowThresholdMarkers(false).Orientation(common.VizOrientationAuto).
 		ColorScheme(byThreshold()).Thresholds(steps(unknown, threshold{0, "blue"})).
-		Transformations(rowsOf("rank", false, "status_label")).WithTarget(table(expr))
+		Transformations(rowsOf("rank", false, "status_label")).OverrideByFieldType("string", verbatim()).WithTarget(table(expr))
 }
 
 // bars is gauges as horizontal bars.
@@ -126,7 +136,7 @@ func bars(title, description, expr string) *bargauge.PanelBuilder {
 		Span(8).Height(8).NoValue("unknown").ReduceOptions(everyRow()).
 		Orientation(common.VizOrientationHorizontal).DisplayMode(common.BarGaugeDisplayModeBasic).
 		ColorScheme(byThreshold()).Thresholds(steps(unknown, threshold{0, "blue"})).
-		Transformations(rowsOf("rank", false, "status_label")).WithTarget(table(expr))
+		Transformations(rowsOf("rank", false, "status_label")).OverrideByFieldType("string", verbatim()).WithTarget(table(expr))
 }
 
 // states shows the state of each replica over time.

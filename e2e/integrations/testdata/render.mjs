@@ -16,8 +16,13 @@ const [prometheus, time, ...views] = process.argv.slice(2), theme = grafana.crea
 
 const transformers = new Map(Object.values(grafana.standardTransformers).map((t) => [t.id, t]));
 grafana.standardTransformersRegistry.setInit(() => [...transformers.values()].map((t) => ({ id: t.id, name: t.id, transformation: async () => t })));
-grafana.standardFieldConfigEditorRegistry.setInit(() => ["unit", "min", "max", "decimals", "noValue", "color", "thresholds", "mappings", "links"].map((id) =>
-  ({ id, path: id, name: id, process: (value) => value, shouldApply: (field) => field.type === "number" })));
+// As in Grafana's getAllStandardFieldConfigs, which the library lacks: most defaults of a panel apply to text too.
+const option = (shouldApply) => (id) => ({ id, path: id, name: id, process: (value) => value, shouldApply });
+grafana.standardFieldConfigEditorRegistry.setInit(() => [
+  ...["min", "max", "decimals"].map(option((field) => field.type === "number")),
+  ...["mappings"].map(option((field) => field.type !== "time")),
+  ...["unit", "noValue", "color", "thresholds", "links"].map(option(() => true)),
+]);
 
 async function request(path, parameters) {
   const answer = await (await fetch(`${prometheus}/api/v1/${path}`, { method: "POST", body: new URLSearchParams(parameters) })).json();
@@ -54,6 +59,12 @@ const expand = (url, variables, row) => url.replace(/\$\{([\w.]+)(?::(\w+))?\}/g
   return format === "percentencode" ? encodeURIComponent(value) : value;
 });
 
+/** Returns a field of a row as a link gets it: formatted for display. */
+function cell(frame, rowIndex, name) {
+  const shown = grafana.getFieldDisplayValuesProxy({ frame, rowIndex })[name];
+  return shown ? grafana.formattedValueToString(shown) : "";
+}
+
 /** Adds the variables whose values are extracted from the result of a query. */
 async function derive(dashboard, variables) {
   for (const { name, query, regex } of dashboard.templating.list.filter((v) => v.query?.startsWith?.("query_result("))) {
@@ -70,7 +81,7 @@ async function display(panel, variables) {
   if (data.length === 0 && panel.type === "timeseries") return [{ text: "No data", value: null }]; // it draws no line
   const reduceOptions = panel.options.reduceOptions ?? { calcs: ["last"] }; // of a graph, its right end
   return grafana.getFieldDisplayValues({ ...common, data, reduceOptions }).map(({ display: shown, field, view, rowIndex }) => ({
-    link: field.links?.map(({ url }) => expand(url, variables, (name) => view.get(rowIndex)[name] ?? ""))[0],
+    link: field.links?.map(({ url }) => expand(url, variables, (name) => cell(view.dataFrame, rowIndex, name)))[0],
     name: shown.title?.trim() ?? "", text: grafana.formattedValueToString(shown), color: colors.get(hex(shown.color)) ?? shown.color,
     value: data.length > 0 ? shown.numeric : null,
   }));
