@@ -71,20 +71,21 @@ func deployed(t *testing.T, pattern string) map[string]string {
 // alertCases returns, for each alert, how many promtool cases expect it to fire and to be silent.
 func alertCases(t *testing.T) (firing, silent map[string]int) {
 	t.Helper()
-	var file, daily struct {
-		Tests []struct {
-			Queries []struct {
-				Expr    string
-				Samples []any `yaml:"exp_samples"`
-			} `yaml:"promql_expr_test"`
-		}
+	type alertTest struct {
+		Queries []struct {
+			Expr    string
+			Samples []any `yaml:"exp_samples"`
+		} `yaml:"promql_expr_test"`
 	}
-	files := deployed(t, "prometheus/*_test.yaml")
-	require.NoError(t, yaml.Unmarshal([]byte(files["alerts_test.yaml"]), &file))
-	require.NoError(t, yaml.Unmarshal([]byte(files["daily_test.yaml"]), &daily))
+	var tests []alertTest
+	for name, text := range deployed(t, "prometheus/*_test.yaml") {
+		var file struct{ Tests []alertTest }
+		require.NoError(t, yaml.Unmarshal([]byte(text), &file), name)
+		tests = append(tests, file.Tests...)
+	}
 	firing, silent = map[string]int{}, map[string]int{}
 	selector := regexp.MustCompile(`^ALERTS\{alertname="(\w+)"(?:,alertstate="firing")?\}$`)
-	for _, test := range append(file.Tests, daily.Tests...) {
+	for _, test := range tests {
 		for _, q := range test.Queries {
 			switch m := selector.FindStringSubmatch(q.Expr); {
 			case m == nil:
@@ -150,6 +151,20 @@ func TestRunbookVariablesAreInTheLegend(t *testing.T) {
 	}
 }
 
+// Any other flag can make right deliveries wrong, so only the output of the command may suggest one.
+func TestPagesPrintOneRepair(t *testing.T) {
+	command := regexp.MustCompile("deliverystat reconcile [^-][^`\n]*")
+	printed := map[string]bool{}
+	for _, pattern := range []string{"*.md", "runbooks/*.md"} {
+		for _, page := range deployed(t, pattern) {
+			for _, found := range command.FindAllString(page, -1) {
+				printed[found] = true
+			}
+		}
+	}
+	require.Equal(t, map[string]bool{"deliverystat reconcile export.csv --as-of=now --repair": true}, printed)
+}
+
 var fenced = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
 
 // Every command in a runbook exists, flags included.
@@ -157,13 +172,13 @@ func TestRunbookCommandsExist(t *testing.T) {
 	testtier.Slow(t)
 	settings := filepath.Join(t.TempDir(), "deliverystat.yaml")
 	require.NoError(t, os.WriteFile(settings, []byte("kafka-brokers: a:1\ndrain-delay: 5s\n"), 0o600))
+	env := []string{"DELIVERYSTAT_CONFIG=" + settings}
 	seen := 0
 	for name, text := range deployed(t, "runbooks/*.md") {
 		for _, block := range fenced.FindAllStringSubmatch(text, -1) {
 			for line := range strings.Lines(block[2]) {
-				var env []string
 				if _, inPod, ok := strings.Cut(line, " -- "); ok {
-					line, env = inPod, []string{"DELIVERYSTAT_CONFIG=" + settings}
+					line = inPod
 				}
 				args := strings.Fields(strings.NewReplacer("$BROKERS", "a:1", "$DEAD", "one").Replace(line))
 				if block[1] != "sh" || args[0] != "deliverystat" {
