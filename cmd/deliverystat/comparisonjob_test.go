@@ -112,15 +112,19 @@ func TestAFailedQueryStopsTheComparisonJob(t *testing.T) {
 	require.Equal(t, 3, failed.ExitCode())
 }
 
-func TestNoSettingMakesTheComparisonJobApply(t *testing.T) {
+func TestNoSettingMakesTheComparisonJobDoMoreThanRepair(t *testing.T) {
 	p := newComparisonPod(t)
 	settings := filepath.Join(p.dir, "config", "deliverystat.yaml")
 	shared, err := os.ReadFile(settings)
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(settings, append(shared, "apply: true\n"...), 0o600))
+	require.NoError(t, os.WriteFile(settings, append(shared, "apply: true\nremove-missing: true\n"...), 0o600))
 	require.NoError(t, p.export(t, "true"))
 
-	require.False(t, p.parse(t, "DELIVERYSTAT_APPLY=true").Reconcile.Apply)
+	c := p.parse(t, "DELIVERYSTAT_APPLY=true", "DELIVERYSTAT_REMOVE_MISSING=true").Reconcile
+
+	require.True(t, c.Repair)
+	require.False(t, c.Apply)
+	require.False(t, c.RemoveMissing)
 }
 
 func TestOnlyItsOwnPolicySelectsTheComparisonJob(t *testing.T) {

@@ -75,7 +75,8 @@ class ChartTest(unittest.TestCase):
                 kept[kind] += [container[field] for field in ("securityContext", "args", "volumeMounts")]
                 if kind != "Pod":  # which has gained podLabels and variables
                     env = [v for v in container["env"] if v["name"] != "DELIVERYSTAT_CONFIG"]  # which only repeats --config
-                    kept[kind] += [pod["metadata"]["labels"], env, container.get("envFrom")]
+                    labels = {name: value for name, value in pod["metadata"]["labels"].items() if name != "helm.sh/chart"}
+                    kept[kind] += [labels, env, container.get("envFrom")]
             return kept
 
         with tarfile.open(HERE / "testdata/02ee008.tgz") as archive:
@@ -149,6 +150,53 @@ class ChartTest(unittest.TestCase):
         self.assertEqual(("kafka:9092", False, "korean"), (got["kafka-brokers"], got["notify"], got["profile"]))
         self.assertEqual(["orders", "parcels=/etc/deliverystat/profiles/partner.yaml", "old=built-in"], got["sources"])
 
+    def test_the_file_keeps_the_text_of_its_values(self):
+        words = "269284719283746512 2027. 007 no Y OFF True 0x1F 0o17 1_000 1e3 1.50 .5 +1 -0 12:30 2027-01-01 42 0.01".split()
+        words += ["no-1", "a:9092", "on 2 off", "서울 1"]
+        plain = "".join(f"setting-{i}: {word} # no 1\n" for i, word in enumerate(words))
+        lists = f"flow: [{','.join(words)}]\nblock:\n" + "".join(f"- {word}\n" for word in words)
+        others = 'escaped: ["\\n\\u0031 1", 01]\nfirst: &n1 010\nsecond: *n1\ntagged: !!int 07\nempty:\nfolded: >2-\n  1\n  no\n'
+        for name, file in {
+            "YAML": "%YAML 1.1\n---\n" + plain + lists + others,
+            "from Windows": "\ufeff" + (plain + lists).replace("\n", "\r\n"),
+            "JSON": '{"api-jwt-audience":269284719283746512,"api-jwt-read-groups":[1.0,true]}',
+        }.items():
+            with self.subTest(name):
+                want = yaml.load(file, yaml.BaseLoader)  # every value as text, as the binary reads it
+                got = yaml.load(render(configFile=file)["ConfigMap", "deliverystat"]["data"]["deliverystat.yaml"], yaml.BaseLoader)
+                self.assertEqual(want, {setting: got[setting] for setting in want})
+
+    def test_the_templates_read_the_file_as_the_pods_do(self):
+        file = 'topic-prefix: 2027.\ndesk-topic: 007\nsources: [010]\nnotify: "false"\nstandby: on\n'
+        objects = render(configFile=file, strimzi={"enabled": True, "cluster": "main"})
+        self.assertEqual((False, True), (settings(objects)["notify"], settings(objects)["standby"]))
+        self.assertEqual("007", objects["KafkaTopic", "007"]["spec"]["topicName"])
+        acls = objects["KafkaUser", "deliverystat"]["spec"]["authorization"]["acls"]
+        self.assertLessEqual({"007", "010", "2027.delivery-events"}, {acl["resource"]["name"] for acl in acls})
+
+    def test_a_number_that_helm_has_rounded_is_refused(self):
+        exact = {"api-jwt-audience": "269284719283746512", "api-jwt-read-groups": [2**53 - 1]}
+        self.assertEqual(exact, {name: value for name, value in settings(render(DEFAULT, config=exact)).items() if name in exact})
+        with self.assertRaises(subprocess.CalledProcessError) as refusal:
+            render(DEFAULT, config={"api-jwt-read-groups": [2**53 + 1]})
+        self.assertIn("config.api-jwt-read-groups", refusal.exception.stderr)
+
+    def test_the_notes_name_the_lines_of_the_file_that_have_no_effect(self):
+        for file, want in {
+            "# settings\n---\nkafka-brokers: a:1\n---\n# notify: true\n": [],
+            "kafka-brokers: a:1\r\n---\r\nnotify: true\r\nsources:\r\n- a\r\n": [
+                "has another YAML document, whose settings are ignored: notify, sources"
+            ],
+            "kafka-brokers: a:1\nstuck-after: 1h\nstuck-after: 2h\n": ["sets stuck-after more than once"],
+        }.items():
+            with self.subTest(file):
+                self.assertEqual(want, re.findall(r"WARNING: configFile ([^.]*)", self.notes(configFile=file)))
+
+    def test_the_notes_say_if_the_business_hours_are_still_those_of_seoul(self):
+        for hours, want in (({}, ["Europe/Berlin"]), ({"businessHours": "hour() > 6"}, [])):
+            notes = self.notes(configFile="time-zone: Europe/Berlin", monitoring={"enabled": True} | hours)
+            self.assertEqual(want, re.findall(r"in Seoul, but time-zone is (\S+)\.", notes))
+
     def test_a_file_that_the_pods_could_not_use_is_refused_with_the_fix(self):
         for file, fix in {
             "profile: acme.yaml": r"add --set-file='profiles.acme\.yaml=acme.yaml'",
@@ -216,6 +264,24 @@ class ChartTest(unittest.TestCase):
             for o in (*objects.values(), *pods(objects).values()):
                 for value in o["metadata"]["labels"].values():
                     self.assertRegex(value, re.compile(r"^[a-z0-9]([-_.a-z0-9]{0,61}[a-z0-9])?$", re.IGNORECASE))
+
+    def test_a_new_revision_of_the_chart_changes_no_pod(self):
+        chart = shutil.copytree(CHART, self.work / "chart")
+        about = yaml.safe_load((CHART / "Chart.yaml").read_text())
+        (chart / "Chart.yaml").write_text(yaml.safe_dump(about | {"version": about["version"] + "+0123456789ab"}))
+        self.assertEqual(pods(render(EVERYTHING)), pods(render(EVERYTHING, chart=chart)))
+
+    def test_failed_jobs_expire_and_do_not_degrade_the_application(self):
+        jobs = {name: o for (kind, name), o in render(EVERYTHING).items() if kind == "CronJob"}
+        hours = {name: job["spec"]["jobTemplate"]["spec"]["ttlSecondsAfterFinished"] / 3600 for name, job in jobs.items()}
+        self.assertEqual({COMPARISON: 2, "deliverystat-summaries-archive": 25}, hours)
+        for job in jobs.values():
+            self.assertEqual({"argocd.argoproj.io/ignore-healthcheck": "true"}, job["metadata"]["annotations"])
+
+    def test_every_object_fits_the_annotation_of_client_side_apply(self):
+        for key, o in render(EVERYTHING).items():
+            text = re.sub("[<>&]", r"\\u0000", json.dumps(o))  # kubectl escapes these characters
+            self.assertLess(len(text), 0.9 * 256 * 1024, key)
 
     def test_every_pod_can_be_pulled_and_scheduled(self):
         nodes = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": []}}
@@ -298,6 +364,13 @@ class ChartTest(unittest.TestCase):
             with self.subTest(name), self.assertRaises(subprocess.CalledProcessError):
                 render(POSTGRES, **values)
 
+    def test_only_its_own_value_makes_the_comparison_repair(self):
+        least = {"query": "SELECT 1", "client": {"image": "postgres", "command": ["psql"]}}
+        objects = render(DEFAULT, comparison=least, extraEnv=[{"name": "DELIVERYSTAT_REPAIR", "value": "true"}])
+        reconcile = pods(objects)["comparison"]["spec"]["containers"][0]
+        self.assertEqual(["--record=15m", "--apply=false"], reconcile["args"][3:])
+        self.assertEqual(["false"], [v["value"] for v in reconcile["env"] if v["name"] == "DELIVERYSTAT_REPAIR"])
+
     def test_the_query_stays_text(self):
         query = "  SELECT '$(HOME) $$ `id` {{ .Release.Name }}', \"배달\" <> '\\n'\n\t-- ---\n---\n"
         self.assertEqual(query, render(POSTGRES, comparison={"query": query})["ConfigMap", COMPARISON]["data"]["query.sql"])
@@ -307,7 +380,7 @@ class ChartTest(unittest.TestCase):
         spec = pods(objects)["comparison"]["spec"]
         self.assertEqual(["renew-token", "export"], names(spec["initContainers"]))
         client, reconcile = spec["initContainers"][1], spec["containers"][0]
-        self.assertEqual(["config", "comparison", "export", "client-tmp", "database"], names(client["volumeMounts"]))
+        self.assertEqual(["config", "comparison", "export", "client-tmp", "database", "database-ca"], names(client["volumeMounts"]))
         self.assertEqual([{"secretRef": {"name": "orders-database"}}], client["envFrom"])
         self.assertEqual(reconcile["securityContext"], client["securityContext"])
         self.assertEqual([{"configMapRef": {"name": "proxy"}}], reconcile["envFrom"])

@@ -152,7 +152,6 @@ spec:
         app.kubernetes.io/instance: deliverystat
         app.kubernetes.io/version: "0.7.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.7.0-dev
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
       annotations:

@@ -143,7 +143,6 @@ spec:
         app.kubernetes.io/instance: deliverystat
         app.kubernetes.io/version: "0.7.0-dev"
         app.kubernetes.io/managed-by: Helm
-        helm.sh/chart: deliverystat-0.7.0-dev
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
       annotations:
@@ -254,6 +253,8 @@ metadata:
     app.kubernetes.io/version: "0.7.0-dev"
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: deliverystat-0.7.0-dev
+  annotations:
+    argocd.argoproj.io/ignore-healthcheck: "true"
 spec:
   schedule: "30 0 * * *"
   timeZone: Etc/UTC # as its days are
@@ -265,6 +266,8 @@ spec:
     spec:
       backoffLimit: 2
       activeDeadlineSeconds: 21600 # one that hangs does not hold up the next
+      # KubeJobFailed fires while a failed Job exists. The log of a daily run stays until the next run.
+      ttlSecondsAfterFinished: 90000
       template:
         metadata:
           labels: # not those of the replicas, since no Service is to find it

@@ -1,4 +1,5 @@
 # -- Name of the objects. Defaults to the release name, which a parent chart may use too. Do not change it after the installation.
+# Set it if the names of two releases in a namespace share their first 32 characters, which is all that the name of a CronJob keeps.
 fullnameOverride: ""
 
 # -- Number of replicas that own partitions. Two survive one failure; three also keep a spare during a rollout.
@@ -21,6 +22,7 @@ configFile: ""
 
 # -- Flags of `serve` without the leading hyphens, such as `kafka-brokers: kafka:9092` (required without `configFile` or `kafka.configSecret`).
 # Flags that the chart sets (addresses, its Secrets, roles, instance-id, state-dir) are rejected. A change triggers a rolling restart.
+# Quote text that looks like a number or a Boolean, such as `"007"`. `configFile` needs no such quotes.
 config:
   kafka-brokers: ""
   # -- How long a terminating pod keeps serving while load balancers remove it. At most 15s.
@@ -160,7 +162,7 @@ podSecurityContext: {}
 # -- The same for the deliverystat container.
 securityContext: {}
 
-# -- The `extra` values also apply to jobs.
+# -- The `extra` values also apply to jobs, but not to the comparison's database client.
 extraEnv: []
 extraEnvFrom: []
 extraVolumes: []
@@ -211,12 +213,15 @@ comparison:
   # -- Query that exports the deliveries from your database, for a CronJob that runs `reconcile --record`. The client reads it
   # unchanged from standard input. Empty disables the job. See `examples/compare-postgres.yaml` and `examples/compare-mysql.yaml`.
   query: ""
+  # -- Correct the differences that two runs in a row have found (`reconcile --repair`). Recommended.
+  repair: false
   # -- Time between two runs, which sets both the schedule and `--record`: minutes that divide an hour, hours that divide a day, or `1d`.
   # `once` suspends the CronJob, and a run that you start promises no further one.
   interval: 15m
   # -- Time of one run in UTC. The other runs follow at the interval.
   at: "00:00"
   # -- Longest lag of the read replica that the client queries. The export is dated that long before the start of the query.
+  # A longer lag shows as differences.
   replicaLag: 0s
   client:
     # -- Image with your database client, `sh`, `date` and `cat`. It runs with the chart's security contexts.
@@ -225,9 +230,11 @@ comparison:
     command: []
     # -- Secret for the client only. Its keys become environment variables, and files in `/etc/database`.
     secret: ""
+    # -- Secret with the database's CA certificates. Its keys become files in `/etc/database-ca`. Unlike those of `secret`, they may exceed 128 KiB.
+    caSecret: ""
     # -- Environment variables of the client, such as `PGHOST`.
     env: {}
-  # -- Flags of `reconcile` without the leading hyphens: `zone`, `file-profile`, `in-flight`, `override`, `timeout`, `output`.
+  # -- Flags of `reconcile` without the leading hyphens: `zone` (for times without one), `file-profile`, `in-flight`, `override`, `timeout`, `output`.
   flags: {}
   # -- Egress rules for the database. Required if `networkPolicy.egress` is set, whose rules the job gets too.
   egress: []
@@ -248,7 +255,7 @@ monitoring:
   # -- Value of the label `cluster`, if the series have that label where the rules are evaluated: in a central ruler, or after relabeling.
   # Leave it empty if each cluster's Prometheus evaluates them, and adds `cluster` as an external label.
   cluster: ""
-  # -- PromQL condition, in UTC, for when events are expected from a topic without a usable past. The default is 09:00 to 21:00 in Seoul.
+  # -- PromQL condition, in UTC, for when events are expected from a topic with less than two days of history. The default is 09:00 to 21:00 in Seoul.
   businessHours: hour() < 12
   # -- Source topics that never raise `DeliverystatInputSilent`. Responses still have the warning `source_silent`.
   silentSources: []
@@ -275,7 +282,7 @@ monitoring:
   dashboardLabels: {grafana_dashboard: "1"}
 
 strimzi:
-  # -- Create KafkaTopics and a KafkaUser. Requires Strimzi 0.49 or later.
+  # -- Create KafkaTopics and a KafkaUser, also for `config.notify`. Requires Strimzi 0.49 or later.
   enabled: false
   # -- Name of the Kafka resource.
   cluster: ""

@@ -1,4 +1,4 @@
-# Compares the counts with MySQL every 15 minutes. The user needs only SELECT on the table.
+# Compares the counts with MySQL every 15 minutes, and repairs them. The user needs only SELECT on the table.
 #
 #   printf '[client]\nuser=deliverystat\npassword="…"\n' > my.cnf
 #   kubectl --namespace=delivery create secret generic orders-database --from-file=my.cnf
@@ -6,6 +6,7 @@ config:
   kafka-brokers: my-kafka:9092
 comparison:
   interval: 15m
+  repair: true
   client:
     image: mysql:8.4
     command:
@@ -20,6 +21,7 @@ comparison:
     secret: orders-database
   # MySQL prints times without a zone. TIMESTAMP columns are in the zone of the session, and DATETIME columns in that of your application.
   flags: {zone: UTC}
+  # Above 100,000 deliveries a day, set interval to 1h, and replace 8 DAY by 25 HOUR.
   query: |
     SELECT delivery_id, status, status_changed_at AS occurred_at, updated_at, closed_at, promised_by, starts_at, region,
       deleted_at IS NOT NULL AS removed

@@ -56,16 +56,18 @@ archive:
   serviceAccountAnnotations: {eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/books}
 comparison:
   interval: 1h
+  repair: true
   at: "00:20"
   replicaLag: 2m
   client:
     image: postgres:17-alpine
-    command: [psql, --no-psqlrc, --no-password, --quiet, --csv, --set=ON_ERROR_STOP=1]
+    command: [psql, -X, --no-password, --quiet, --csv, --set=ON_ERROR_STOP=1]
     secret: orders-database
-    env: {PGHOST: orders-replica.shop, PGDATABASE: shop, PGSSLMODE: verify-full, PGSSLROOTCERT: /etc/database/ca.crt}
+    caSecret: orders-ca
+    env: {PGHOST: orders-replica.shop, PGDATABASE: shop, PGSSLMODE: verify-full, PGSSLROOTCERT: /etc/database-ca/ca.crt}
   query: |
-    SELECT delivery_id, status, status_changed_at AS occurred_at, closed_at, region, service FROM deliveries
-    WHERE status <> 'DONE' OR closed_at > now() - interval '8 days'
+    SELECT delivery_id, status, status_changed_at AS occurred_at, updated_at, closed_at, region, service FROM deliveries
+    WHERE status <> 'DONE' OR updated_at > now() - interval '25 hours'
   flags: {in-flight: 30s}
   egress:
     - ports: [{port: 5432}]

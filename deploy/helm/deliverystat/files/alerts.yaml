@@ -77,7 +77,7 @@ groups:
           description: "{{ with $labels.source }}Source {{ . }}{{ else }}The input{{ end }} has no recent events, although it usually has at this time. Check the producers."
           runbook_url: https://deliverystat.example/runbooks/DeliverystatInputSilent.md
       - alert: DeliverystatInputSilent
-        # For a topic without a usable past, which has no gauge deliverystat_source_silent.
+        # For a topic with less than two days of history, which has no gauge deliverystat_source_silent.
         # Ignored records do not count as events, and a topic whose lag stands still is
         # another alert. With sources, each is judged alone; source!~ exempts some.
         expr: |
@@ -321,6 +321,25 @@ groups:
             {{- else }} The writer is failing. Its check notifications in /readyz has the cause and the fix.
             {{- end }}{{ end }}
           runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsBehind.md
+      - alert: DeliverystatNotificationsUnsafe
+        # The latest notifications must be in doubt, so the alert ends with the cause, and not with a quiet night.
+        # The first alternative suits a busy company. The second suits one with a few notifications a day,
+        # and requires three different hours, so that one burst does not fire.
+        expr: |
+          last_over_time(job:deliverystat_notifications_in_doubt:ratio_rate1h[1d]) > 0.5 and (
+            sum by (cluster, namespace, job) (increase(deliverystat_notifications_raised_total{safety="in_doubt"}[1h])) >= 5
+            or (
+              sum by (cluster, namespace, job) (increase(deliverystat_notifications_raised_total{safety="in_doubt"}[1d]))
+                > sum by (cluster, namespace, job) (increase(deliverystat_notifications_raised_total{safety="safe"}[1d]))
+              and count_over_time((job:deliverystat_notifications_in_doubt:ratio_rate1h > 0.5)[1d:1h]) >= 3
+            )
+          )
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: Most notifications of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are not safe to page on
+          description: Services that act only on safe notifications miss stuck and overdue deliveries. deliverystat status names the cause and the remedy.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatNotificationsUnsafe.md
       - alert: DeliverystatArchiveBehind
         # Finished jobs export no metrics, so this uses kube-state-metrics. A job
         # that has never succeeded is measured from its creation.
@@ -358,3 +377,17 @@ groups:
           summary: "{{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.cronjob }} has never succeeded"
           description: Its first run started over an hour ago, and no run has recorded a comparison with the database.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatComparisonNeverRecorded.md
+      - alert: DeliverystatManyRepairs
+        # A lost event needs at most one repair, so a feed that loses 0.1 % stays far below 0.5 %. The minimum of 10
+        # keeps chance from firing in a small company. Repairs follow their losses by up to two runs, and so can fall
+        # into a quiet night or weekend: hence the mean of the week. "for" outlasts the window, and so a single mishap.
+        expr: |
+          avg_over_time(job:deliverystat_repairs:rate[6h]) * 6 * 3600 > 10
+            and avg_over_time(job:deliverystat_repairs:rate[6h]) > 0.005 * avg_over_time(job:deliverystat_feed_events:rate1h[6h])
+            and avg_over_time(job:deliverystat_repairs:rate[6h]) > 0.005 * avg_over_time(job:deliverystat_feed_events:rate1h[7d])
+        for: 8h
+        labels: {severity: warning}
+        annotations:
+          summary: Counts of {{ with $labels.cluster }}{{ . }}/{{ end }}{{ with $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} keep needing repairs from the database
+          description: The comparison repairs about {{ $value | printf "%.0f" }} deliveries in 6 hours, over 0.5 % of the events. A producer or the profile probably loses events.
+          runbook_url: https://deliverystat.example/runbooks/DeliverystatManyRepairs.md

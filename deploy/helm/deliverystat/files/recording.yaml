@@ -30,6 +30,24 @@ groups:
         expr: |
           sum by (cluster, namespace, job) (rate(deliverystat_http_request_duration_seconds_count{code=~"5.."}[5m]))
             / sum by (cluster, namespace, job) (rate(deliverystat_http_request_duration_seconds_count[5m]))
+      # The feed's own events. A shared topic can have many more records, which the profile ignores.
+      - record: job:deliverystat_feed_events:rate1h
+        expr: sum by (cluster, namespace, job) (rate(deliverystat_events_total{result!~"ignored|reread"}[1h]))
+      - record: job:deliverystat_comparison_timestamp_seconds:max
+        expr: max by (cluster, namespace, job) (deliverystat_comparison_timestamp_seconds)
+      # No metric has the interval of the job. 25 hours always include a run of a nightly job.
+      - record: job:deliverystat_comparisons:rate25h
+        expr: changes(job:deliverystat_comparison_timestamp_seconds:max[25h]) / (25 * 3600)
+      # Repairs per second. The gauge keeps the number of the last run, so it counts only for three intervals.
+      - record: job:deliverystat_repairs:rate
+        expr: |
+          max by (cluster, namespace, job) (deliverystat_comparison_repaired) * job:deliverystat_comparisons:rate25h
+            * ((time() - job:deliverystat_comparison_timestamp_seconds:max) * job:deliverystat_comparisons:rate25h < bool 3)
+      # Absent after an hour without notifications. Backdated ones do not count, because an import raises many.
+      - record: job:deliverystat_notifications_in_doubt:ratio_rate1h
+        expr: |
+          sum by (cluster, namespace, job) (rate(deliverystat_notifications_raised_total{safety="in_doubt"}[1h]))
+            / (sum by (cluster, namespace, job) (rate(deliverystat_notifications_raised_total{safety!="backdated"}[1h])) > 0)
       # 09:00 to 21:00 in Seoul, every day; Prometheus uses UTC. Set your own hours
       # here: the series must exist only while events are expected.
       - record: deliverystat:business_hours

@@ -23,10 +23,15 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- include "deliverystat.baseName" . | trunc 34 | trimSuffix "-" }}-summaries-archive
 {{- end }}
 
-{{- define "deliverystat.labels" -}}
+{{- /* Pods lack the chart's version. Flux can change that version with every commit, which would restart them. */ -}}
+{{- define "deliverystat.podLabels" -}}
 {{ include "deliverystat.selector" . }}
 app.kubernetes.io/version: {{ include "deliverystat.labelValue" .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{- define "deliverystat.labels" -}}
+{{ include "deliverystat.podLabels" . }}
 helm.sh/chart: {{ include "deliverystat.labelValue" (printf "%s-%s" .Chart.Name .Chart.Version) }}
 {{- end }}
 
@@ -165,6 +170,11 @@ initContainers: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{- /* After one failed run, Argo CD would call the whole application Degraded. The alerts report failing jobs instead. */ -}}
+{{- define "deliverystat.cronJobAnnotations" -}}
+argocd.argoproj.io/ignore-healthcheck: "true"
+{{- end }}
+
 {{- /* The spec of pods that run to completion. They get only the node affinity: an anti-affinity
 that keeps one replica on each node would leave no node for them. */ -}}
 {{- define "deliverystat.jobPod" -}}
@@ -270,7 +280,7 @@ api-tls: {{ . | quote }}
 {{- with $root -}}
 metadata:
   labels:
-    {{- include "deliverystat.labels" . | nindent 4 }}
+    {{- include "deliverystat.podLabels" . | nindent 4 }}
     app.kubernetes.io/component: {{ $.component }}
     {{- if $.serves }}
     deliverystat/api: "true"

@@ -2,22 +2,14 @@
 {{- define "deliverystat.settings" -}}
 {{- $settings := include "deliverystat.fileSettings" . | fromYaml -}}
 {{- range $name, $value := .Values.config }}
+{{- range kindIs "slice" $value | ternary $value (list $value) }}
+{{- /* Helm holds numbers as floats, which are exact only below 2^53. */ -}}
+{{- if and (not (kindIs "string" .)) (ge (float64 .) 9007199254740992.0) }}
+{{- fail (printf "config.%s has a number that Helm would round: put it in quotes, or use --set-string" $name) }}
+{{- end }}
+{{- end }}
 {{- /* An empty kafka-brokers is the default of values.yaml, and no choice of the user. */ -}}
 {{- if or $value (ne $name "kafka-brokers") }}{{ $_ := set $settings $name $value }}{{ end }}
-{{- end }}
-{{- toYaml $settings -}}
-{{- end }}
-
-{{- define "deliverystat.fileSettings" -}}
-{{- $settings := .Values.configFile | default "{}" | fromYaml -}}
-{{- with $settings.Error }}
-{{- fail (print "configFile must be the text of a YAML file, as --set-file=configFile=deliverystat.yaml passes it: " .) }}
-{{- end }}
-{{- range $name, $value := $settings }}
-{{- /* The templates look settings up by their full names, so they would miss a nested one. */ -}}
-{{- if kindIs "map" $value }}
-{{- fail (printf "configFile has settings nested under %s: write each with its full name, such as kafka-brokers" $name) }}
-{{- end }}
 {{- end }}
 {{- toYaml $settings -}}
 {{- end }}

@@ -5,6 +5,7 @@ kind: CronJob
 metadata:
   name: {{ $name }} # the alert looks for the end of it
   labels: {{- include "deliverystat.labels" . | nindent 4 }}
+  annotations: {{- include "deliverystat.cronJobAnnotations" . | nindent 4 }}
 spec:
   schedule: {{ .Values.archive.schedule | quote }}
   timeZone: Etc/UTC # as its days are
@@ -16,6 +17,8 @@ spec:
     spec:
       backoffLimit: 2
       activeDeadlineSeconds: 21600 # one that hangs does not hold up the next
+      # KubeJobFailed fires while a failed Job exists. The log of a daily run stays until the next run.
+      ttlSecondsAfterFinished: 90000
       template:
         metadata:
           labels: # not those of the replicas, since no Service is to find it

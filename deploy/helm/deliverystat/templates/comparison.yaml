@@ -11,6 +11,7 @@ kind: CronJob
 metadata:
   name: {{ $name }} # the alert looks for the end of it
   labels: {{- include "deliverystat.labels" . | nindent 4 }}
+  annotations: {{- include "deliverystat.cronJobAnnotations" . | nindent 4 }}
 spec:
   schedule: {{ include "deliverystat.schedule" (dict "seconds" $seconds "at" ($c.at | default "00:00")) | quote }}
   timeZone: Etc/UTC # which has no daylight saving time, so all intervals are equal
@@ -23,6 +24,8 @@ spec:
     spec:
       backoffLimit: 0 # a retry would confirm differences too soon, and add load to a database in trouble
       activeDeadlineSeconds: {{ max $seconds 600 }} # a run that hangs must not block all later ones
+      # KubeJobFailed fires while a failed Job exists. The log of a run stays until an hour after the next run.
+      ttlSecondsAfterFinished: {{ add $seconds 3600 }}
       template:
         metadata:
           labels:
@@ -35,7 +38,7 @@ spec:
           serviceAccountName: {{ $name }}
           {{- omit (include "deliverystat.jobPod" . | fromYaml) "initContainers" | toYaml | nindent 10 }}
           initContainers:
-            {{- /* Sidecars come first, because the client may connect through one. */}}
+            {{- /* Sidecars come first, because the client may need one to reach the network. */}}
             {{- with .Values.extraInitContainers }}{{ toYaml . | nindent 12 }}{{ end }}
             - name: export # has the credentials of the database, and none of Kafka
               image: {{ $c.client.image | quote }}
@@ -66,6 +69,9 @@ spec:
                 {{- if $c.client.secret }}
                 - {name: database, mountPath: /etc/database, readOnly: true}
                 {{- end }}
+                {{- if $c.client.caSecret }}
+                - {name: database-ca, mountPath: /etc/database-ca, readOnly: true}
+                {{- end }}
           containers:
             - name: reconcile
               image: {{ include "deliverystat.image" . | quote }}
@@ -82,9 +88,16 @@ spec:
                 {{- end }}
                 - --record={{ $interval }}
                 - --apply=false # an argument overrides every variable and setting
+                {{- if $c.repair }}
+                - --repair
+                - --remove-missing=false
+                {{- end }}
               env:
                 {{- /* A variable would override the time in the file. An empty one counts as unset. */}}
-                {{- include "deliverystat.env" (dict "root" . "resources" $resources "own" (dict "DELIVERYSTAT_AS_OF" "")) | nindent 16 }}
+                {{- $own := dict "DELIVERYSTAT_AS_OF" "" }}
+                {{- /* Not an argument, which the image of a release without --repair would refuse. */}}
+                {{- if not $c.repair }}{{ $_ := set $own "DELIVERYSTAT_REPAIR" "false" }}{{ end }}
+                {{- include "deliverystat.env" (dict "root" . "resources" $resources "own" $own) | nindent 16 }}
               {{- with .Values.extraEnvFrom }}
               envFrom: {{- toYaml . | nindent 16 }}
               {{- end }}
@@ -104,6 +117,10 @@ spec:
               emptyDir: {}
             {{- with $c.client.secret }}
             - name: database
+              secret: {secretName: {{ . | quote }}, defaultMode: 0440}
+            {{- end }}
+            {{- with $c.client.caSecret }}
+            - name: database-ca
               secret: {secretName: {{ . | quote }}, defaultMode: 0440}
             {{- end }}
 ---

@@ -66,9 +66,9 @@ metadata:
   labels:
     {{- include "deliverystat.labels" . | nindent 4 }}
     {{- with .Values.monitoring.dashboardLabels }}{{ toYaml . | nindent 4 }}{{ end }}
-data:
+data: # without indentation, because client-side apply copies the object into an annotation of at most 256 KiB
   deliverystat.json: |
-    {{- .Files.Get "files/deliverystat.json" | replace "http://localhost:8080" $board | replace `"prometheus"` $type | nindent 4 }}
+    {{- .Files.Get "files/deliverystat.json" | replace "http://localhost:8080" $board | replace `"prometheus"` $type | mustFromJson | toRawJson | nindent 4 }}
   deliverystat-health.json: |
-    {{- .Files.Get "files/deliverystat-health.json" | replace `"prometheus"` $type | nindent 4 }}
+    {{- .Files.Get "files/deliverystat-health.json" | replace `"prometheus"` $type | mustFromJson | toRawJson | nindent 4 }}
 {{- end }}

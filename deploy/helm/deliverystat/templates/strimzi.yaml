@@ -33,7 +33,7 @@
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaTopic
 metadata:
-  name: {{ .name | lower | replace "_" "-" }}
+  name: {{ .name | lower | replace "_" "-" | quote }}
   namespace: {{ $namespace }}
   labels:
     {{- include "deliverystat.labels" $ | nindent 4 }}
@@ -45,7 +45,7 @@ metadata:
     argocd.argoproj.io/compare-options: IgnoreExtraneous # a kept topic does not leave the application OutOfSync
     kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
-  topicName: {{ .name }}
+  topicName: {{ .name | quote }}
   partitions: {{ .partitions }}
   replicas: {{ $s.replicas }}
   config:
@@ -73,7 +73,7 @@ spec:
   authorization:
     type: simple
     acls: # what `deliverystat topics acls` lists, also for the role corrections
-      - resource: {type: topic, name: {{ $input }}, patternType: literal}
+      - resource: {type: topic, name: {{ $input | quote }}, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       {{- range list "latest-delivery-table" "delivery-endings" "status-tallies" "count-per-status-table" "delivery-events-dead-letter" }}
       - resource: {type: topic, name: {{ $prefix }}{{ . }}, patternType: literal}
@@ -82,7 +82,7 @@ spec:
       - resource: {type: topic, name: {{ $prefix }}delivery-summaries, patternType: literal}
         operations: [Write, {{ if .Values.archive.to }}Read, {{ end }}DescribeConfigs]
       {{- range list $desk $history }}
-      - resource: {type: topic, name: {{ . }}, patternType: literal}
+      - resource: {type: topic, name: {{ . | quote }}, patternType: literal}
         operations: [Read, Write, DescribeConfigs]
       {{- end }}
       - resource: {type: transactionalId, name: {{ $desk }}/, patternType: prefix}
@@ -96,7 +96,7 @@ spec:
         operations: [Write]
       {{- end }}
       {{- range $sources }}
-      - resource: {type: topic, name: {{ . }}, patternType: literal}
+      - resource: {type: topic, name: {{ . | quote }}, patternType: literal}
         operations: [Read]
       {{- end }}
       {{- $groups := list "latest-delivery" "count-per-status" -}}
