@@ -1860,7 +1860,7 @@ spec:
             $labels.namespace }}{{ . }}/{{ end }}{{ $labels.job }} are behind
         expr: |
           max by (cluster, namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
-            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause=~"source_interrupted|catching_up"} == 1
+            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause=~"source_interrupted|source_delayed|catching_up"} == 1
             or label_replace(
               group by (cluster, namespace, job) (deliverystat_notification_delay_seconds) unless on (cluster, namespace, job) deliverystat_notification_lag_seconds,
               "writer", "missing", "", ""

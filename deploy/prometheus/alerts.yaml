@@ -296,12 +296,13 @@ groups:
       - alert: DeliverystatNotificationsBehind
         # A new source that has been busy only briefly holds the clock back for up to 20 minutes.
         # An interruption that the past does not confirm may be an early closing, and ends by itself.
+        # A source that is always behind by the same time is healthy.
         # After any pause, the clock needs the delay to catch up, and the delay may be longer than this alert waits.
         # Every processor with --notify exports the delay, and only the writer the lag.
         # A rollout that adds the flag has no writer until it reaches the owner of the counts.
         expr: |
           max by (cluster, namespace, job) (deliverystat_notification_lag_seconds - deliverystat_notification_delay_seconds) > 21 * 60
-            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause=~"source_interrupted|catching_up"} == 1
+            unless on (cluster, namespace, job) deliverystat_notifications_paused{cause=~"source_interrupted|source_delayed|catching_up"} == 1
             or label_replace(
               group by (cluster, namespace, job) (deliverystat_notification_delay_seconds) unless on (cluster, namespace, job) deliverystat_notification_lag_seconds,
               "writer", "missing", "", ""

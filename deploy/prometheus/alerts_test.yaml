@@ -900,6 +900,9 @@ tests:
       - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="acknowledged",instance="a"}', values: '7200x40'}
       - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="acknowledged",instance="a"}', values: '25200+60x40'}
       - {series: 'deliverystat_notifications_paused{namespace="shop",job="acknowledged",instance="a",cause="catching_up"}', values: '1x40'}
+      - {series: 'deliverystat_notification_delay_seconds{namespace="shop",job="always-behind",instance="a"}', values: '60x40'}
+      - {series: 'deliverystat_notification_lag_seconds{namespace="shop",job="always-behind",instance="a"}', values: '3600x40'}
+      - {series: 'deliverystat_notifications_paused{namespace="shop",job="always-behind",instance="a",cause="source_delayed"}', values: '1x40'}
     alert_rule_test:
       - alertname: DeliverystatNotificationsBehind
         eval_time: 32m
