@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // Timestamps decide a record's retention, and whether a consumer accepts its event time. A local clock
@@ -68,7 +70,7 @@ func (p *producer) setClock(ctx context.Context, from, to time.Time) {
 			return err
 		}
 		for _, state := range r.TransactionStates { // there is only one
-			if err := asError(state.ErrorCode); err != nil {
+			if err := kafkaapi.ErrorOf(state.ErrorCode); err != nil {
 				return err
 			}
 			if state.TransactionStartTime > 0 {

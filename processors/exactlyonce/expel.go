@@ -8,6 +8,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
@@ -68,5 +69,5 @@ func initProducerID(coordinator *sarama.Broker, id string) error {
 	if err != nil {
 		return err
 	}
-	return asError(response.Err)
+	return kafkaapi.ErrorOf(response.Err)
 }

@@ -168,7 +168,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 			if block == nil {
 				return nil, fmt.Errorf("%s/%d: %w", w.topic, w.partition, sarama.ErrIncompleteResponse)
 			}
-			switch err := asError(block.Err); {
+			switch err := kafkaapi.ErrorOf(block.Err); {
 			case err == nil:
 				if w.isTable {
 					if block.Offset <= w.storedOffset { // else the new rows would be mistaken for the complete table

@@ -76,7 +76,7 @@ func (p *producer) init(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := asError(r.Err); err != nil {
+		if err := kafkaapi.ErrorOf(r.Err); err != nil {
 			return err
 		}
 		p.id, p.producerEpoch = r.ProducerID, r.ProducerEpoch
@@ -191,7 +191,7 @@ func (p *producer) addPartitions(ctx context.Context, writers []*partitionWriter
 		for topic, results := range r.Errors {
 			for _, result := range results {
 				// ErrOperationNotAttempted only reflects another partition's error.
-				if err := asError(result.Err); err != nil && !errors.Is(err, sarama.ErrOperationNotAttempted) {
+				if err := kafkaapi.ErrorOf(result.Err); err != nil && !errors.Is(err, sarama.ErrOperationNotAttempted) {
 					return fmt.Errorf("%s/%d: %w", topic, result.Partition, err)
 				}
 			}
@@ -209,7 +209,7 @@ func (p *producer) addGroup(ctx context.Context, group string) error {
 		if err != nil {
 			return err
 		}
-		return asError(r.Err)
+		return kafkaapi.ErrorOf(r.Err)
 	})
 }
 
@@ -227,7 +227,7 @@ func (p *producer) commitOffsets(ctx context.Context, t *transaction, meta *sara
 		}
 		for topic, results := range r.Topics {
 			for _, result := range results {
-				if err := asError(result.Err); err != nil {
+				if err := kafkaapi.ErrorOf(result.Err); err != nil {
 					return fmt.Errorf("%s/%d: %w", topic, result.Partition, err)
 				}
 			}
@@ -244,7 +244,7 @@ func (p *producer) end(ctx context.Context, commit bool) error {
 		if err != nil {
 			return err
 		}
-		return asError(r.Err)
+		return kafkaapi.ErrorOf(r.Err)
 	})
 }
 
@@ -289,13 +289,6 @@ func (p *producer) retry(ctx context.Context, find func() (*sarama.Broker, error
 func (p *producer) dropConnection(b *sarama.Broker) {
 	p.responseLost = true
 	_ = b.Close() // reconnecting reports any lasting error
-}
-
-func asError(code sarama.KError) error {
-	if code == sarama.ErrNoError {
-		return nil
-	}
-	return code
 }
 
 // next advances the sequence number of a partition by n records, wrapping to 0.

@@ -6,6 +6,28 @@ import (
 	"github.com/IBM/sarama"
 )
 
+// ErrorOf returns the error code of a response as an error, or nil if the code means success.
+func ErrorOf(code sarama.KError) error {
+	switch code {
+	case sarama.ErrNoError:
+		return nil
+	case sarama.ErrProducerFenced:
+		return producerFencedError{}
+	default:
+		return code
+	}
+}
+
+// producerFencedError names error 90, which Sarama prints as unknown.
+type producerFencedError struct{}
+
+func (producerFencedError) Error() string {
+	return "kafka server: the transaction has timed out, or another producer has taken over its transactional ID " +
+		"(PRODUCER_FENCED)"
+}
+
+func (producerFencedError) Unwrap() error { return sarama.ErrProducerFenced }
+
 // Retriable reports whether a failed request may succeed if it is sent again: a broker or
 // coordinator is down, moving or starting, or the previous transaction is being completed.
 func Retriable(err error) bool {

@@ -137,7 +137,7 @@ func (p *Transactional) produceTo(leader *sarama.Broker, partitions []topicParti
 		case kafkaapi.Retriable(block.Err):
 			err = at.wrap(block.Err)
 		default:
-			return at.wrap(block.Err)
+			return at.wrap(kafkaapi.ErrorOf(block.Err))
 		}
 	}
 	return err

@@ -87,7 +87,7 @@ func (p *Transactional) nextEpoch(ctx context.Context) error {
 			return disconnect(coordinator, err)
 		}
 		if response.Err != sarama.ErrNoError {
-			return response.Err
+			return kafkaapi.ErrorOf(response.Err)
 		}
 		p.producerID, p.epoch = response.ProducerID, response.ProducerEpoch
 		p.sequences, p.endLost = map[topicPartition]int32{}, false
@@ -112,7 +112,7 @@ func (p *Transactional) addPartitions(ctx context.Context, pending pendingBatche
 			for _, result := range results {
 				// ErrOperationNotAttempted means that another partition has the cause.
 				if result.Err != sarama.ErrNoError && result.Err != sarama.ErrOperationNotAttempted {
-					return topicPartition{topic, result.Partition}.wrap(result.Err)
+					return topicPartition{topic, result.Partition}.wrap(kafkaapi.ErrorOf(result.Err))
 				}
 			}
 		}
@@ -132,7 +132,7 @@ func (p *Transactional) end(ctx context.Context, commit bool) error {
 			return disconnect(coordinator, err)
 		}
 		if response.Err != sarama.ErrNoError {
-			return response.Err
+			return kafkaapi.ErrorOf(response.Err)
 		}
 		return nil
 	})

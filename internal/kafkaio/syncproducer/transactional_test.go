@@ -152,7 +152,9 @@ func TestAFencedProducerCannotCommit(t *testing.T) {
 
 	next := fence(t, cluster)
 
-	require.ErrorIs(t, previous.Commit(t.Context()), sarama.ErrProducerFenced)
+	err := previous.Commit(t.Context())
+	require.ErrorIs(t, err, sarama.ErrProducerFenced)
+	require.ErrorContains(t, err, "PRODUCER_FENCED")
 	commit(t, next, tombstones("next"))
 	requireTombstones(t, next.Client, "next")
 }
