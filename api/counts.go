@@ -69,9 +69,6 @@ func (a *API) queryCounts(r *http.Request, spec querySpec) (*codecs.Counts, quer
 	if len(errs) > 0 {
 		return nil, q, invalid(errs...)
 	}
-	if a.refresh(r, &q) {
-		snapshot = a.completeCounts()
-	}
 	return snapshot, q, a.rowsProblem(&q)
 }
 
@@ -84,16 +81,19 @@ func partitionsOf(snapshot *codecs.Counts) int {
 }
 
 // readCounts returns a snapshot that satisfies q: the given one, or a later one if q waits for a
-// position.
+// position or limits the staleness.
 func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*codecs.Counts, *problemError) {
 	if snapshot != nil && q.hasPosition && !snapshot.Position.Reaches(q.position) {
-		err := a.await(r.Context(), q.wait, func(ctx context.Context) (err error) {
+		err := a.await(r.Context(), a.positionTimeout(q.wait), func(ctx context.Context) (err error) {
 			snapshot, err = a.options.Counts.Wait(ctx, q.position)
 			return err
 		})
 		if err != nil {
 			return nil, notReached(q)
 		}
+	}
+	if a.refresh(r, &q) {
+		snapshot = a.completeCounts()
 	}
 	return snapshot, countsProblem(snapshot, &q)
 }
@@ -131,6 +131,17 @@ func (a *API) respondCounts(w http.ResponseWriter, r *http.Request, newest *code
 	return nil
 }
 
+// positionTimeout returns how long a request with the parameter wait may wait for its min_position. At low traffic, the
+// processors hold an event back for up to one interval, which must not use up a short wait. A wait of two intervals
+// has room for that already.
+func (a *API) positionTimeout(wait time.Duration) time.Duration {
+	interval := a.options.SmallCommitInterval
+	if wait == 0 || wait >= 2*interval {
+		return wait
+	}
+	return min(wait+interval, 2*interval)
+}
+
 // await calls wait with a context that ends after timeout, when the client disconnects, or when the API
 // drains.
 func (a *API) await(ctx context.Context, timeout time.Duration, wait func(context.Context) error) error {
@@ -147,6 +158,7 @@ func notReached(q query) *problemError {
 }
 
 // refresh lets the replica catch up with the max_staleness of q. If it returns true, earlier reads may be too old for q.
+// It must follow the wait for min_position, during which the staleness may grow.
 func (a *API) refresh(r *http.Request, q *query) (readAgain bool) {
 	if q.maxStaleness < 0 || a.options.Refresh == nil {
 		return false

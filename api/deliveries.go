@@ -27,8 +27,7 @@ func (a *API) getDelivery(w http.ResponseWriter, r *http.Request) *problemError 
 	if len(errs) > 0 {
 		return invalid(errs...)
 	}
-	refreshed := a.refresh(r, &q)
-	if ready && (q.hasPosition || refreshed) {
+	if ready && (q.hasPosition || q.maxStaleness >= 0) {
 		if problem := a.awaitRows(r, &q); problem != nil {
 			return problem
 		}

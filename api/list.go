@@ -32,7 +32,6 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if snapshot := a.completeCounts(); q.closedSince != 0 && snapshot != nil && snapshot.Window != nil && q.closedSince < snapshot.Window.Since {
 		return windowProblem(snapshot.Window, q.closedSince)
 	}
-	a.refresh(r, &q)
 	if problem := a.awaitRows(r, &q); problem != nil {
 		return problem
 	}
@@ -125,17 +124,17 @@ func (a *API) claims() map[string]codecs.Taken {
 	return a.options.Desk.Taken()
 }
 
-// awaitRows waits until the delivery table reaches the min_position of q.
+// awaitRows waits until the delivery table reaches the min_position of q, and then for the max_staleness of q.
 func (a *API) awaitRows(r *http.Request, q *query) *problemError {
-	if !q.hasPosition {
-		return nil
+	if q.hasPosition {
+		err := a.await(r.Context(), a.positionTimeout(q.wait), func(ctx context.Context) error {
+			return a.options.Deliveries.Wait(ctx, q.position)
+		})
+		if err != nil {
+			return notReached(*q)
+		}
 	}
-	err := a.await(r.Context(), q.wait, func(ctx context.Context) error {
-		return a.options.Deliveries.Wait(ctx, q.position)
-	})
-	if err != nil {
-		return notReached(*q)
-	}
+	a.refresh(r, q)
 	return nil
 }
 

@@ -40,6 +40,8 @@ type Options struct {
 	// Refresh is called with the max_staleness of a request, before the views are read. It may wait for newer end offsets
 	// or for the next commit. nil: never.
 	Refresh func(ctx context.Context, maxStaleness time.Duration)
+	// SmallCommitInterval should be that of the processors. It extends a short wait for min_position.
+	SmallCommitInterval time.Duration
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result

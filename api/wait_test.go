@@ -65,6 +65,41 @@ func TestWaitingForAPosition(t *testing.T) {
 	}
 }
 
+func TestAShortWaitOutlastsASmallCommit(t *testing.T) {
+	loadValidator()
+	for wait, timeout := range map[string]time.Duration{
+		"0s": 0, "100ms": 1100 * time.Millisecond, "1500ms": 2 * time.Second, "2s": 2 * time.Second, "3s": 3 * time.Second,
+	} {
+		for _, path := range []string{"/v1/counts", "/v1/deliveries", "/v1/deliveries/D-1"} {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t)
+				w.options.SmallCommitInterval = time.Second
+				start := time.Now()
+				requireProblem(t, get(t, w.api(t), path+"?min_position=2:18&wait="+wait), "position-not-reached")
+				require.Equal(t, timeout, time.Since(start), "%s with wait=%s", path, wait)
+			})
+		}
+	}
+}
+
+func TestTheRefreshFollowsTheWaitForAPosition(t *testing.T) {
+	loadValidator()
+	for _, path := range []string{"/v1/counts", "/v1/deliveries", "/v1/deliveries/D-1"} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t)
+			w.moveAfter(time.Second, 18)
+			start := time.Now()
+			var refreshed []time.Duration
+			w.options.Refresh = func(context.Context, time.Duration) { refreshed = append(refreshed, time.Since(start)) }
+
+			response := get(t, w.api(t), path+"?min_position=2:18&wait=2s&max_staleness=1s")
+
+			require.Equal(t, http.StatusOK, response.StatusCode, path)
+			require.Equal(t, []time.Duration{time.Second}, refreshed, path)
+		})
+	}
+}
+
 func TestADeliveryIsNotAbsentWhereAReplicaLosesItsTableMeanwhile(t *testing.T) {
 	loadValidator()
 	synctest.Test(t, func(t *testing.T) {

@@ -39,3 +39,16 @@ func TestASteadyLowRateIsCommittedOnceASecond(t *testing.T) {
 	const atOnce, withoutEvents = 10, 3
 	require.LessOrEqual(t, commits()-before, atOnce+withoutEvents+int(time.Since(began)/time.Second)+1)
 }
+
+// A slow machine only makes the request longer.
+func TestAShortWaitLastsUntilAfterTheNextSmallCommit(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	s := clitest.ServeFor(t, "2")
+	began := time.Now()
+
+	_, body := clitest.Get(t, "http://"+s.HTTP+"/v1/counts?min_position=0:100&wait=1ms")
+
+	require.Contains(t, body, "position-not-reached")
+	require.Greater(t, time.Since(began), time.Second)
+}

@@ -156,6 +156,7 @@ func (s *Service) readers() (err error) {
 		Desk: s.desk, OpenToAll: s.o.OpenToAll, AllowedOrigins: s.o.APIAllowedOrigins, PublicOrigin: s.o.APIPublicOrigin,
 		Tokens: tokens, SignIn: signIn, SignInHeader: s.o.APIJWTHeader, Registerer: s.registry, Logger: s.log,
 	}
+	_, options.SmallCommitInterval = s.o.CommitIntervals()
 	if d := s.views.Deliveries; d != nil {
 		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
 		options.RowsPosition, options.Closer = d.Position, closer{s}
