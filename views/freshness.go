@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -38,8 +39,8 @@ type FreshnessConfig struct {
 	Interval      time.Duration // between probes; default 200ms
 	SettleTimeout time.Duration // for the checks that follow one probe; default 2s
 	Logger        *slog.Logger
-	// IdleInterval, if it is longer than Interval, is the time between probes while the positions are at the end of the log and
-	// nothing changes. See [Replica.Refresh].
+	// IdleInterval, if it is longer than Interval, is the time between probes while the positions keep up with the log.
+	// Each move of the first position causes one more probe. See [Replica.Refresh].
 	IdleInterval time.Duration
 }
 
@@ -83,32 +84,64 @@ func (f *Freshness) Run(ctx context.Context) (err error) {
 	return nil
 }
 
-// probe records the end offsets, and checks for gaps after the positions that have not moved.
+// probe records the end offsets, and compares the positions of the views with them.
 func (f *Freshness) probe(ctx context.Context) error {
-	p, err := f.cfg.Log.Probe(ctx)
-	if err != nil {
-		f.schedule.activate(activeAfterChange)
+	if err := f.recordEnds(ctx); err != nil {
 		return err
 	}
-	before, positions := f.history.Load(), f.cfg.Positions()
-	if !before.idle(p, positions) {
-		f.schedule.activate(activeAfterChange)
-	}
-	f.history.Store(before.with(&observation{Probe: p}))
+	f.settle(ctx, f.cfg.Positions())
+	return nil
+}
 
+func (f *Freshness) recordEnds(ctx context.Context) error {
+	p, err := f.cfg.Log.Probe(ctx)
+	if err != nil {
+		f.schedule.activate(activeAfterTrouble)
+		return err
+	}
+	f.history.Store(f.history.Load().with(&observation{Probe: p}))
+	return nil
+}
+
+// settle looks for gaps between the positions and the newest end offsets. It activates the schedule if a position
+// is still behind.
+func (f *Freshness) settle(ctx context.Context, positions []codecs.Position) {
+	f.findGaps(ctx, positions)
+	behind := func(p codecs.Position) bool { return f.schedule.behind(f.history.Load().age(p, time.Now())) }
+	if len(positions) == 0 || slices.ContainsFunc(positions, behind) {
+		f.schedule.activate(activeAfterTrouble)
+	}
+}
+
+func (f *Freshness) findGaps(ctx context.Context, positions []codecs.Position) {
+	queries := f.gaps.queries(f.history.Load(), positions, time.Now())
+	var peeked map[rangeQuery]int64
+	if log, ok := f.cfg.Log.(peeker); ok {
+		peeked = log.peek(queries)
+	}
 	ctx, cancel := context.WithTimeout(ctx, f.cfg.SettleTimeout)
 	defer cancel()
-	for _, q := range f.gaps.queries(f.history.Load(), positions, time.Now()) {
+	for _, q := range queries {
+		if visible, ok := peeked[q]; ok {
+			f.recordVisibleEnd(q, visible)
+			continue
+		}
+		if !q.stationary {
+			continue
+		}
 		visible, err := f.cfg.Log.VisibleEnd(ctx, q.partition, q.from, q.end)
 		if err != nil {
 			f.gaps.failed(q, time.Now())
 			f.cfg.Logger.Debug("failed to check for unread records at the end of the input", "partition", q.partition, "err", err)
 			continue
 		}
-		f.gaps.succeeded(q, visible)
-		f.history.Store(f.history.Load().withGap(q.partition, gap{visible, q.end}))
+		f.recordVisibleEnd(q, visible)
 	}
-	return nil
+}
+
+func (f *Freshness) recordVisibleEnd(q rangeQuery, visible int64) {
+	f.gaps.succeeded(q, visible)
+	f.history.Store(f.history.Load().withGap(q.partition, gap{visible, q.end}))
 }
 
 // Of returns the lag and staleness of the partitions that p names, without blocking. Lag is the

@@ -18,11 +18,13 @@ type partitionOffset struct {
 type rangeQuery struct {
 	partition int32
 	from, end int64
+	// stationary means that the position has not moved since the previous probe. Only then is the range worth requests
+	// of its own, because a moving position will pass the end offsets of older probes.
+	stationary bool
 }
 
-// gapFinder selects the ranges to check for committed records: those between the end offset and a position
-// that has not moved since the previous probe. A moving position needs no check, because it will pass the
-// end offsets of older probes. It is not safe for concurrent use.
+// gapFinder selects the ranges to check for committed records: those between a position and the end offset.
+// It is not safe for concurrent use.
 type gapFinder struct {
 	positions map[partitionOffset]bool      // at the last probe
 	unread    map[partitionOffset]bool      // a committed record is known to follow
@@ -49,11 +51,11 @@ func (s *gapFinder) queries(e *endHistory, positions []codecs.Position, now time
 			// Keep the results for this offset while a position is at it.
 			unread[from], retryAt[from] = s.unread[from], s.retryAt[from]
 			end, stationary := e.newest().Stable[i], s.positions[partitionOffset{int32(i), next}]
-			if !stationary || unread[from] || queried[from] || from.offset >= end || now.Before(retryAt[from]) {
+			if unread[from] || queried[from] || from.offset >= end || now.Before(retryAt[from]) {
 				continue
 			}
 			queried[from] = true
-			out = append(out, rangeQuery{int32(i), from.offset, end})
+			out = append(out, rangeQuery{int32(i), from.offset, end, stationary})
 		}
 	}
 	s.positions, s.unread, s.retryAt = current, unread, retryAt

@@ -176,17 +176,6 @@ func (e *endHistory) lag(partition int, p codecs.Position) (int64, bool) {
 	}
 }
 
-// idle reports whether p has the end offsets of the previous probe, and all positions have reached them. e may be nil.
-func (e *endHistory) idle(p *Probe, positions []codecs.Position) bool {
-	if e == nil || len(positions) == 0 {
-		return false
-	}
-	previous := e.newest()
-	unchanged := p.TopicID == e.topicID && slices.Equal(p.High, previous.High) && slices.Equal(p.Stable, previous.Stable)
-	behind := func(at codecs.Position) bool { return e.reached(at) != previous }
-	return unchanged && !slices.ContainsFunc(positions, behind)
-}
-
 // pastGaps returns p with each offset moved past the gap that contains it. e may be nil.
 func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
 	if e != nil {

@@ -176,6 +176,28 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 }
 
 // A new leader returns neither records nor an error until it knows that they are committed.
+func TestOneFetchFindsTheMarkersOfAllPartitions(t *testing.T) {
+	t.Parallel()
+	k := newBroker(t, 1)
+	position := codecs.Position{TopicID: k.create(t, "in", 3), Next: []int64{1, 2, 1}}
+	k.commit(t, "in", 0, event("a"))
+	k.commit(t, "in", 1, event("b"), event("c"))
+	k.commit(t, "in", 2, event("d"), event("unread"), event("unread"))
+	var fetches atomic.Int32
+	k.ControlKey(kmsg.Fetch.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		fetches.Add(1)
+		return nil, nil, false
+	})
+	f := views.NewFreshness(views.FreshnessConfig{
+		Log: newLog(t, k.config()), Positions: func() []codecs.Position { return []codecs.Position{position} },
+	})
+
+	require.NoError(t, f.ProbeOnce(t.Context()))
+
+	require.Equal(t, []views.PartitionEnd{{Lag: 0}, {Lag: 0}, {Lag: 2}}, f.Ends(position))
+	require.EqualValues(t, 1, fetches.Load())
+}
+
 func TestKafkaLogWaitsForANewLeader(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)

@@ -28,6 +28,8 @@ type KafkaLog struct {
 	id      string
 	leaders []int32 // by partition
 	stable  []int64 // last stable offsets of the last probe
+
+	peekDenied bool // by the ACLs; more attempts would flood the authorizer log of the brokers
 }
 
 // NewKafkaLog returns the Log of a topic. It connects on first use, so the brokers may still be down.

@@ -11,16 +11,21 @@ import (
 )
 
 const (
-	// activeAfterChange covers the probes that follow an event: of the source, of its group, and of the marker in the input.
-	activeAfterChange = 2 * time.Second
+	// activeAfterTrouble covers the probes that prove a recovery: of the source, of its group, and of the input.
+	activeAfterTrouble = 2 * time.Second
 	// activeAfterRequest is longer than the pauses of a client that polls with a small max_staleness.
 	activeAfterRequest = time.Minute
 	// refreshPoll is about the time of a probe. Hundreds of requests may poll at once, for up to two seconds.
 	refreshPoll = 5 * time.Millisecond
 )
 
-// probeSchedule decides when the input and the sources are probed: at each interval while anything changes, and
-// otherwise at each idleInterval. Fewer probes only make the reported staleness larger, so it remains a proven bound.
+// probeSchedule decides when the input and the sources are probed, which is normally at most once per interval:
+//
+//   - At each multiple of idleInterval. Small commits begin at the same moments, so they reach these end offsets.
+//   - After each commit, to prove how much of the sources and of the input the commit has reached.
+//   - At each interval while the schedule is active: during trouble, and for clients with a small max_staleness.
+//
+// Fewer probes only make the reported staleness larger, so it remains a proven bound.
 // All topics share the schedule, because the staleness of a source also depends on the probes of the input.
 type probeSchedule struct {
 	interval     time.Duration
@@ -28,77 +33,104 @@ type probeSchedule struct {
 	positions    func() []codecs.Position // of the views
 
 	mu          sync.Mutex
-	seen        []codecs.Position
 	activeSince time.Time
 	activeUntil time.Time
-	activated   chan struct{} // closed and replaced when the schedule becomes active
+	hurried     codecs.Position // the last argument of hurry
+	woken       chan struct{}   // closed and replaced when a probe must not wait for the interval
 }
 
 func newProbeSchedule(cfg *FreshnessConfig) *probeSchedule {
 	return &probeSchedule{
-		interval: cfg.Interval, idleInterval: cfg.IdleInterval, positions: cfg.Positions, activated: make(chan struct{}),
+		interval: cfg.Interval, idleInterval: cfg.IdleInterval, positions: cfg.Positions, woken: make(chan struct{}),
 	}
+}
+
+// moment is a time, and the position that the counts had then.
+type moment struct {
+	time     time.Time
+	position codecs.Position
+}
+
+func (s *probeSchedule) now() moment {
+	m := moment{time: time.Now()}
+	// One commit moves the views at different times. The first view is that of the counts, which normally move last.
+	if positions := s.positions(); len(positions) > 0 {
+		m.position = positions[0]
+	}
+	return m
 }
 
 // run calls probe at once and then whenever it is due, until probe returns true or ctx ends.
 func (s *probeSchedule) run(ctx context.Context, probe func() (done bool)) {
-	var last time.Time
+	var last moment
 	for ctx.Err() == nil {
-		began := time.Now()
-		due, activated := s.check(last, began)
+		now := s.now()
+		due, woken := s.check(last, now)
 		if due {
-			last = began
+			last = now
 			if probe() {
 				return
 			}
 		}
 		select {
 		case <-ctx.Done():
-		case <-activated:
-		case <-time.After(backoff.Aligned(began, s.interval)):
+		case <-woken:
+		case <-time.After(backoff.Aligned(now.time, s.interval)):
 		}
 	}
 }
 
-// check reports whether a probe is due. If the schedule is idle, it also returns a channel that announces the end of that.
-func (s *probeSchedule) check(last, now time.Time) (due bool, activated <-chan struct{}) {
+// check reports whether a probe is due. It also returns a channel that announces when to check again at once.
+func (s *probeSchedule) check(last, now moment) (due bool, woken <-chan struct{}) {
 	if s.idleInterval <= s.interval {
 		return true, nil
 	}
-	positions := s.positions()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !slices.EqualFunc(positions, s.seen, samePosition) {
-		s.seen = positions
-		s.extend(now, activeAfterChange)
-	}
-	if now.Before(s.activeUntil) {
-		return true, nil
-	}
-	return !now.Truncate(s.idleInterval).Equal(last.Truncate(s.idleInterval)), s.activated
+	active := now.time.Before(s.activeUntil)
+	committed := !samePosition(last.position, now.position)
+	idleIntervalBegan := !now.time.Truncate(s.idleInterval).Equal(last.time.Truncate(s.idleInterval))
+	return active || committed || idleIntervalBegan, s.woken
 }
 
 func samePosition(a, b codecs.Position) bool {
 	return a.TopicID == b.TopicID && slices.Equal(a.Next, b.Next)
 }
 
-// activate keeps the schedule active for at least d, and returns when the last idle time ended.
+// behind reports whether a position is older at a probe than the wait for a small commit can explain.
+func (s *probeSchedule) behind(age codecs.Age) bool {
+	return !age.Known || age.Staleness > 2*s.idleInterval
+}
+
+// activate keeps the schedule active for at least d, and returns since when it has been active.
 func (s *probeSchedule) activate(d time.Duration) (since time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.extend(time.Now(), d)
-	return s.activeSince
-}
-
-func (s *probeSchedule) extend(now time.Time, d time.Duration) {
+	now := time.Now()
 	if !now.Before(s.activeUntil) {
 		s.activeSince = now
-		close(s.activated)
-		s.activated = make(chan struct{})
+		s.wake()
 	}
 	if until := now.Add(d); until.After(s.activeUntil) {
 		s.activeUntil = until
 	}
+	return s.activeSince
+}
+
+// hurry starts the probes for a position at once. All requests that wait at that position share these probes.
+func (s *probeSchedule) hurry(position codecs.Position) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !samePosition(s.hurried, position) {
+		s.hurried = position
+		s.wake()
+	}
+}
+
+// wake requires s.mu.
+func (s *probeSchedule) wake() {
+	close(s.woken)
+	s.woken = make(chan struct{})
 }
 
 // Refresh prepares the replica for a request that accepts a staleness of at most maxStaleness. Read the views after the call.
@@ -108,8 +140,9 @@ func (s *probeSchedule) extend(now time.Time, d time.Duration) {
 // probe or commit. Refresh does not wait if low traffic cannot explain the staleness.
 func (r *Replica) Refresh(ctx context.Context, maxStaleness time.Duration) {
 	s := r.Freshness.schedule
-	// An event waits for up to one idle interval, and its proof takes a few probes more.
-	healthy := 3 * s.idleInterval
+	// An event waits for up to one idle interval, and the last probe before the event may be another one earlier.
+	// The rest is for the processing.
+	healthy := 4 * s.idleInterval
 	if s.idleInterval <= s.interval || maxStaleness >= healthy {
 		return
 	}
@@ -125,6 +158,10 @@ func (r *Replica) Refresh(ctx context.Context, maxStaleness time.Duration) {
 			return true
 		}
 		staleness := r.Sources.Of(counts.Position).Staleness
-		return staleness <= enough || staleness >= healthy
+		if staleness <= enough || staleness >= healthy {
+			return true
+		}
+		s.hurry(counts.Position)
+		return false
 	})
 }

@@ -103,7 +103,7 @@ func TestAnyTroubleIsProbedFiveTimesASecond(t *testing.T) {
 	}
 }
 
-func TestACountedEventEndsTheIdleProbes(t *testing.T) {
+func TestACommitIsProbedAtTheNextInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startIdle(t)
 		r.after(200*time.Millisecond, 10, func() {})
@@ -115,6 +115,69 @@ func TestACountedEventEndsTheIdleProbes(t *testing.T) {
 
 		require.Equal(t, []int64{4, 9}, f.Sources[0].Position.Next)
 		require.Equal(t, 50*time.Millisecond, f.Staleness)
+	})
+}
+
+// steadyTraffic sends ten events a second to the source. Each whole second begins a commit, which takes 50 ms.
+func (r *idleReplica) steadyTraffic(ctx context.Context) {
+	var inCommit int64
+	for kafka.Pause(ctx, 10*time.Millisecond) == nil {
+		r.mu.Lock()
+		switch ms := time.Now().UnixMilli() % 1000; {
+		case ms%100 == 30:
+			r.ends = []int64{4, r.ends[1] + 1}
+		case ms == 0:
+			inCommit = r.ends[1]
+		case ms == 50:
+			r.committed = []int64{4, inCommit}
+			r.stable = 4 + inCommit
+			r.high = r.stable
+			r.count(r.stable)
+		}
+		r.mu.Unlock()
+	}
+}
+
+func startSteady(t *testing.T) *idleReplica {
+	t.Helper()
+	r := startIdle(t)
+	var running sync.WaitGroup
+	running.Go(func() { r.steadyTraffic(t.Context()) })
+	t.Cleanup(running.Wait)
+	<-time.After(5 * time.Second)
+	return r
+}
+
+func (r *idleReplica) staleness() time.Duration {
+	return r.sources.Of(r.replica.Counts.Snapshot().Position).Staleness
+}
+
+func TestASmallCommitCostsOneProbe(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startSteady(t)
+		require.InDelta(t, 2, r.probesPerSecond(), 0.01, "one more than without events")
+
+		var highest time.Duration
+		for range 100 {
+			<-time.After(10 * time.Millisecond)
+			highest = max(highest, r.staleness())
+		}
+		require.Equal(t, 1200*time.Millisecond, highest)
+	})
+}
+
+func TestWaitingRequestsShareAProbeRightAfterTheCommit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startSteady(t)
+		r.probes.Store(0)
+		var requests sync.WaitGroup
+		for range 100 {
+			requests.Go(func() { r.replica.Refresh(t.Context(), 300*time.Millisecond) })
+		}
+		requests.Wait()
+
+		require.LessOrEqual(t, r.staleness(), 60*time.Millisecond)
+		require.LessOrEqual(t, r.probes.Load(), int64(2*4), "two at the arrival, one at the second and one after the commit")
 	})
 }
 
@@ -146,7 +209,7 @@ func TestASmallMaxStalenessIsMetOnIdleTopics(t *testing.T) {
 }
 
 func TestOnlyTheFirstRequestsWaitForAFailingProbe(t *testing.T) {
-	for smallCommitInterval, waited := range map[time.Duration]time.Duration{time.Second: 2100 * time.Millisecond, 0: time.Second} {
+	for smallCommitInterval, waited := range map[time.Duration]time.Duration{time.Second: 3100 * time.Millisecond, 0: time.Second} {
 		for constructor, replica := range constructedReplicas(t, smallCommitInterval) {
 			synctest.Test(t, func(t *testing.T) {
 				r := startIdleFrom(t, replica)

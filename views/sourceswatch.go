@@ -88,7 +88,7 @@ func (e *sourceSnapshot) of(p codecs.Position, skipped int64, now time.Time) (f 
 type sourceWatch struct {
 	log        sourceLog
 	input      *Freshness
-	ends       *Freshness // of the source
+	ends       *Freshness // of the source; only probe drives it
 	stallAfter time.Duration
 	skipped    func() int64
 	snapshot   atomic.Pointer[sourceSnapshot]
@@ -105,10 +105,7 @@ func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter ti
 		advanced: map[int32]time.Time{}, open: map[int32]openTransaction{},
 	}
 	w.snapshot.Store(pendingSnapshot(topic))
-	w.ends = NewFreshness(FreshnessConfig{
-		Log: log, Interval: input.cfg.Interval, Logger: input.cfg.Logger.With("topic", topic),
-		Positions: func() []codecs.Position { return []codecs.Position{w.snapshot.Load().committed} },
-	})
+	w.ends = NewFreshness(FreshnessConfig{Log: log, Logger: input.cfg.Logger.With("topic", topic)})
 	w.ends.schedule = input.schedule
 	return w
 }
@@ -136,7 +133,7 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 		}
 		failing = err != nil
 		if failing || next.status.State != codecs.SourceConsuming {
-			w.ends.schedule.activate(activeAfterChange) // so that the recovery shows at once
+			w.ends.schedule.activate(activeAfterTrouble) // so that the recovery shows at once
 		}
 		return !wanted()
 	})
@@ -157,7 +154,7 @@ func (w *sourceWatch) probe(ctx context.Context) (sourceSnapshot, error) {
 		// A handover from before a rewind has offsets beyond records that the input did not have yet.
 		e.handovers, e.skipped = nil, skipped
 	}
-	if err := w.ends.probe(ctx); err != nil {
+	if err := w.ends.recordEnds(ctx); err != nil {
 		return e, err
 	}
 	e.ends = w.ends.history.Load()
@@ -167,6 +164,8 @@ func (w *sourceWatch) probe(ctx context.Context) (sourceSnapshot, error) {
 		return e, err
 	}
 	e.committed = codecs.Position{TopicID: source.TopicID, Next: next}
+	w.ends.settle(ctx, []codecs.Position{e.committed})
+	e.ends = w.ends.history.Load()
 	stalled := w.stalled(&e, before)
 	if len(foreign) > 0 {
 		e.status.State, e.status.Partitions = codecs.SourceUnassigned, foreign
