@@ -186,7 +186,7 @@ var controls = []control{
 	{
 		"a transaction has no group metadata",
 		[]edit{{
-			runtime + "producer.go",
+			"internal/kafkaio/txn/producer.go",
 			"GenerationID: meta.GenerationID, MemberID: meta.MemberID, GroupInstanceID: meta.GroupInstanceID", "GenerationID: -1",
 		}},
 		"TestOnFakeBroker/a_zombie_that_has_written_nothing_yet_is_fenced/with_events", "goes back",

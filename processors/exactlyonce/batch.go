@@ -99,7 +99,7 @@ func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
 		ahead = max(ahead, r.TimestampDelta)
 	}
 	return &sarama.RecordBatch{
-		Version: 2, CompressionLevel: sarama.CompressionLevelDefault, IsTransactional: true,
+		Version: 2, CompressionLevel: sarama.CompressionLevelDefault,
 		FirstTimestamp: now, MaxTimestamp: now.Add(ahead), LastOffsetDelta: int32(len(records) - 1), Records: records,
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
-
-	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // Timestamps decide a record's retention, and whether a consumer accepts its event time. A local clock
@@ -64,21 +62,10 @@ func (c *brokerClock) set(from, to, brokers time.Time) {
 func (p *producer) setClock(ctx context.Context, from, to time.Time) {
 	before := p.clock.difference
 	p.clock.measured = to // also on failure, so that the next transaction is not delayed too
-	err := p.coordinate(ctx, func(b *sarama.Broker) error {
-		r, err := b.DescribeTransactions(&sarama.DescribeTransactionsRequest{TransactionalIDs: []string{p.txn}})
-		if err != nil {
-			return err
-		}
-		for _, state := range r.TransactionStates { // there is only one
-			if err := kafkaapi.ErrorOf(state.ErrorCode); err != nil {
-				return err
-			}
-			if state.TransactionStartTime > 0 {
-				p.clock.set(from, to, time.UnixMilli(state.TransactionStartTime))
-			}
-		}
-		return nil
-	})
+	began, err := p.txn.StartTime(ctx)
+	if !began.IsZero() {
+		p.clock.set(from, to, began)
+	}
 	switch difference := p.clock.difference; {
 	case errors.Is(err, sarama.ErrUnsupportedVersion):
 	case err != nil:

@@ -11,6 +11,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaio/txn"
 	"deliverystat/processors/kafka"
 )
 
@@ -197,13 +198,7 @@ func (a *Attempt) fence(stalled []openTransaction, filter func(transactionalIDs 
 		return
 	}
 	for _, id := range gone {
-		coordinator, err := a.cluster.TransactionCoordinator(id)
-		if err != nil {
-			log.Warn("failed to find transaction coordinator", "transactional_id", id, "err", err)
-			continue
-		}
-		// ErrConcurrentTransactions means that the abort has begun.
-		if err := initProducerID(coordinator, id); err != nil && !errors.Is(err, sarama.ErrConcurrentTransactions) {
+		if err := txn.StartFencing(a.cluster, id); err != nil {
 			log.Warn("failed to fence the open transaction of a dead or unresponsive member", "transactional_id", id, "err", err)
 			continue
 		}

@@ -53,13 +53,6 @@ func (p *pacer) pause(now time.Time) time.Duration {
 	return max(0, p.until.Sub(now))
 }
 
-// wasThrottled reports whether a broker has ever demanded a pause.
-func (p *pacer) wasThrottled() bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.total > 0
-}
-
 // committed adapts the budget to a commit that succeeded.
 func (p *pacer) committed(now time.Time, l load, took time.Duration) {
 	p.mu.Lock()

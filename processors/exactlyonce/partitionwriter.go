@@ -5,15 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
-	"time"
 	"unsafe"
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/backoff"
-	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/processors/kafka"
+	"deliverystat/internal/kafkaio/txn"
 	"deliverystat/processors/tablestore"
 )
 
@@ -78,44 +74,35 @@ func bytesOf(s string) []byte {
 // table partition. A retried batch keeps its sequence numbers, so it is written once.
 func (p *producer) produce(ctx context.Context, writers []*partitionWriter) (map[topicPartition]int64, error) {
 	offsets := map[topicPartition]int64{}
-	retry := backoff.Exponential{Min: 10 * time.Millisecond, Max: 500 * time.Millisecond}
-	for len(writers) > 0 {
-		retriable, err := p.round(ctx, writers, offsets)
-		if err != nil {
+	round := func() (retriable, err error) {
+		if retriable, err = p.round(ctx, writers, offsets); err != nil {
 			return nil, err
 		}
 		p.cfg.crash("mid-produce")
-		writers = slices.DeleteFunc(writers, func(w *partitionWriter) bool { return w.batch == nil && len(w.rows)+len(w.records) == 0 })
-		if retriable == nil {
-			retry.Reset()
-			continue
+		writers = slices.DeleteFunc(writers, (*partitionWriter).done)
+		return retriable, nil
+	}
+	for len(writers) > 0 {
+		if err := p.txn.RetryProduce(ctx, round); err != nil {
+			return nil, err
 		}
-		if kafka.Pause(ctx, retry.Next()) != nil {
-			return nil, fmt.Errorf("retries timed out: %w", retriable)
-		}
-		_ = p.client.RefreshMetadata(topicsOf(writers)...) // the next round reports any lasting error
 	}
 	return offsets, nil
 }
 
-func topicsOf(writers []*partitionWriter) []string {
-	topics := make([]string, len(writers))
-	for i, w := range writers {
-		topics[i] = w.topic
+func (w *partitionWriter) done() bool { return w.batch == nil && len(w.rows)+len(w.records) == 0 }
+
+func partitionsByTopic(writers []*partitionWriter) map[string][]int32 {
+	partitions := map[string][]int32{}
+	for _, w := range writers {
+		partitions[w.topic] = append(partitions[w.topic], w.partition)
 	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
+	return partitions
 }
 
 // round sends or resends one batch per writer, up to requestBytes. After a retriable error, another round may succeed.
 func (p *producer) round(ctx context.Context, writers []*partitionWriter, offsets map[topicPartition]int64) (retriable, err error) {
-	type request struct {
-		*sarama.ProduceRequest
-		writers  []*partitionWriter
-		response *sarama.ProduceResponse
-		err      error
-	}
-	requests := map[*sarama.Broker]*request{}
+	batches := make([]txn.Batch, 0, len(writers))
 	size := 0
 	for _, w := range writers {
 		if size >= p.cfg.requestBytes {
@@ -126,68 +113,31 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 				return nil, err
 			}
 			w.batch.Codec = p.cfg.Client.Compression.Codec()
-			w.batch.ProducerID, w.batch.ProducerEpoch = p.id, p.producerEpoch
-			w.batch.FirstSequence = p.next(w.topicPartition, len(w.batch.Records))
+			p.txn.Sequence(w.topic, w.partition, w.batch)
 		}
 		size += w.size
-		leader, err := p.client.Leader(w.topic, w.partition)
-		if err != nil {
-			retriable = err
-			continue
-		}
-		r := requests[leader]
-		if r == nil {
-			r = &request{ProduceRequest: &sarama.ProduceRequest{
-				Version: 9, TransactionalID: &p.txn, RequiredAcks: sarama.WaitForAll, Timeout: int32(p.cfg.CommitTimeout / time.Millisecond),
-			}}
-			requests[leader] = r
-		}
-		r.AddBatch(w.topic, w.partition, w.batch)
-		r.writers = append(r.writers, w)
+		batches = append(batches, txn.Batch{Topic: w.topic, Partition: w.partition, Records: w.batch})
 	}
-	var sent sync.WaitGroup
-	for leader, r := range requests {
-		sent.Go(func() { r.response, r.err = leader.Produce(r.ProduceRequest) })
-	}
-	sent.Wait()
-	for leader, r := range requests {
-		if r.err != nil {
-			p.dropConnection(leader)
-			retriable = r.err
-		} else if pause := r.response.ThrottleTime; pause > 0 && p.cfg.pacer.throttle(time.Now(), pause) {
-			p.cfg.Logger.Warn("writes are throttled by a Kafka quota; raise producer_byte_rate or request_percentage to catch up faster",
-				"client_id", p.cfg.Client.ClientID, "broker", leader.ID(), "pause", pause)
-		}
-	}
-	for _, r := range requests {
-		if r.err != nil {
-			continue
-		}
-		for _, w := range r.writers {
-			block := r.response.GetBlock(w.topic, w.partition)
-			if block == nil {
-				return nil, fmt.Errorf("%s/%d: %w", w.topic, w.partition, sarama.ErrIncompleteResponse)
-			}
-			switch err := kafkaapi.ErrorOf(block.Err); {
-			case err == nil:
-				if w.isTable {
-					if block.Offset <= w.storedOffset { // else the new rows would be mistaken for the complete table
-						return nil, at("topic", fmt.Errorf("%s/%d ends before the previously written offset %d: the topic was recreated, or the brokers lost records",
-							w.topic, w.partition, w.storedOffset))
-					}
-					offsets[w.topicPartition] = block.Offset + int64(w.batch.LastOffsetDelta)
+	for i, result := range p.txn.Produce(batches) {
+		switch w := writers[i]; {
+		case result.Err == nil:
+			if w.isTable {
+				if result.Offset <= w.storedOffset { // else the new rows would be mistaken for the complete table
+					return nil, at("topic", fmt.Errorf("%s/%d ends before the previously written offset %d: "+
+						"the topic was recreated, or the brokers lost records", w.topic, w.partition, w.storedOffset))
 				}
-				w.acknowledged()
-			case errors.Is(err, sarama.ErrInvalidTimestamp) && w.batch.MaxTimestamp.After(w.batch.FirstTimestamp):
-				// The topic has a stricter timestamp limit. Nothing was written, so the sequence numbers are still free.
-				p.clock.maxAhead = 0
-				w.batch = restamped(w.batch, p.clock.now())
-				retriable = fmt.Errorf("%s/%d: %w", w.topic, w.partition, err)
-			case kafkaapi.Retriable(err):
-				retriable = fmt.Errorf("%s/%d: %w", w.topic, w.partition, err)
-			default:
-				return nil, fmt.Errorf("%s/%d: %w", w.topic, w.partition, err)
+				offsets[w.topicPartition] = result.Offset + int64(w.batch.LastOffsetDelta)
 			}
+			w.acknowledged()
+		case errors.Is(result.Err, sarama.ErrInvalidTimestamp) && w.batch.MaxTimestamp.After(w.batch.FirstTimestamp):
+			// The topic has a stricter timestamp limit. Nothing was written, so the sequence numbers are still free.
+			p.clock.maxAhead = 0
+			w.batch = restamped(w.batch, p.clock.now())
+			retriable = result.Err
+		case result.Retriable:
+			retriable = result.Err
+		default:
+			return nil, result.Err
 		}
 	}
 	return retriable, ctx.Err()

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"math"
 	"net"
 	"strconv"
 	"sync/atomic"
@@ -110,24 +109,15 @@ func TestALateCommitDoesNotEndTheNextTransaction(t *testing.T) {
 	t.Cleanup(func() { p.discard(nil) })
 	meta := &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1}
 	epoch := partitionEpoch{partition: newOwnedPartition(1, 10, emptyStore(t)), rows: []tablestore.Change{{Key: "a", Value: []byte("1")}}}
-	first := p.producerEpoch
+	first := p.txn.Identity().Epoch
 
 	for i, losses := range []int32{0, 1, 0, 0} {
 		dialer.losses.Store(losses)
 		offsets, err := p.commit(&transaction{epochs: []partitionEpoch{epoch}}, meta)
 		require.NoError(t, err)
 		require.Equal(t, map[topicPartition]int64{{w.table(), 1}: int64(2 * i)}, offsets, "behind a row and a marker each")
-		require.Equal(t, i > 1, p.producerEpoch > first, "transaction %d", i)
+		require.Equal(t, i > 1, p.txn.Identity().Epoch > first, "transaction %d", i)
 	}
-}
-
-// After the maximum sequence number comes 0, as brokers expect.
-func TestSequenceNumbersWrapAround(t *testing.T) {
-	at := topicPartition{"t", 0}
-	p := &producer{sequences: map[topicPartition]int32{at: math.MaxInt32 - 1}}
-	require.Equal(t, int32(math.MaxInt32-1), p.next(at, 3))
-	require.Equal(t, int32(1), p.next(at, 5))
-	require.Equal(t, int32(6), p.next(at, 1))
 }
 
 // late is a dialer whose connections take each request a while later.
@@ -244,7 +234,7 @@ func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
 				response.ErrorCode = kerr.ProducerFenced.Code
 				return response, nil, test.fenced
 			})
-			id := p.id
+			id := p.txn.Identity().ID
 			epoch := partitionEpoch{partition: newOwnedPartition(1, 10, emptyStore(t)), rows: test.rows}
 
 			offsets, err := p.commit(&transaction{epochs: []partitionEpoch{epoch}}, &sarama.ConsumerGroupMetadata{GroupID: w.Group, GenerationID: -1})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/kafkaio/txn"
 	"deliverystat/processors/kafka"
 )
 
@@ -26,8 +27,16 @@ func Fence(ctx context.Context, c kafka.ClientConfig, topic, transactionalID str
 	if err != nil {
 		return nil, err
 	}
-	p := &Transactional{Client: client, transactionalID: transactionalID, producerID: -1, epoch: -1}
-	if err := p.nextEpoch(ctx); err != nil {
+	spare, err := sarama.NewClient(c.Brokers, s)
+	if err != nil {
+		return nil, fmt.Errorf("connecting to Kafka: %w", errors.Join(err, client.Close()))
+	}
+	p := &Transactional{Client: client, spare: spare}
+	p.txn, err = txn.Open(ctx, txn.Config{
+		ID: transactionalID, Client: client, Spare: spare,
+		Timeout: transactionTimeout, ReplicationTimeout: replicationTimeout, RetryFor: transactionTimeout,
+	})
+	if err != nil {
 		p.Close()
 		return nil, fmt.Errorf("opening producer %s: %w", transactionalID, err)
 	}

@@ -3,13 +3,11 @@ package syncproducer
 import (
 	"errors"
 	"fmt"
-	"math"
-	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/kafkaio/txn"
 )
 
 // maxRecordBatchBytes keeps a batch of several records well below the default max.message.bytes of 1 MiB.
@@ -23,10 +21,6 @@ type topicPartition struct {
 	partition int32
 }
 
-func (at topicPartition) wrap(err error) error {
-	return fmt.Errorf("%s/%d: %w", at.topic, at.partition, err)
-}
-
 // recordBatch has consecutive messages of one partition. A retry keeps the sequence numbers, so the batch is written once.
 type recordBatch struct {
 	sarama.RecordBatch
@@ -38,7 +32,7 @@ type recordBatch struct {
 // pendingBatches has the unacknowledged batches of each partition, in order. No list is empty.
 type pendingBatches map[topicPartition][]*recordBatch
 
-// batches assigns a partition and a sequence number to each message.
+// batches assigns a partition and a batch to each message.
 func (p *Transactional) batches(messages []*sarama.ProducerMessage) (pendingBatches, error) {
 	pending := pendingBatches{}
 	for _, m := range messages {
@@ -48,13 +42,12 @@ func (p *Transactional) batches(messages []*sarama.ProducerMessage) (pendingBatc
 		at := topicPartition{m.Topic, m.Partition}
 		queue := pending[at]
 		if len(queue) == 0 || queue[len(queue)-1].bytes+m.ByteSize(2) > maxRecordBatchBytes {
-			queue = append(queue, p.newBatch(at))
+			queue = append(queue, p.newBatch())
 			pending[at] = queue
 		}
 		if err := queue[len(queue)-1].add(m); err != nil {
-			return nil, at.wrap(err)
+			return nil, fmt.Errorf("%s/%d: %w", at.topic, at.partition, err)
 		}
-		p.sequences[at] = (p.sequences[at] + 1) & math.MaxInt32 // Kafka wraps sequence numbers to 0
 	}
 	return pending, nil
 }
@@ -68,12 +61,11 @@ func (p *Transactional) assignPartition(m *sarama.ProducerMessage) error {
 	return err
 }
 
-func (p *Transactional) newBatch(at topicPartition) *recordBatch {
+func (p *Transactional) newBatch() *recordBatch {
 	config, now := &p.Client.Config().Producer, time.Now()
 	return &recordBatch{RecordBatch: sarama.RecordBatch{
 		Version: 2, Codec: config.Compression, CompressionLevel: config.CompressionLevel,
 		FirstTimestamp: now, MaxTimestamp: now,
-		IsTransactional: true, ProducerID: p.producerID, ProducerEpoch: p.epoch, FirstSequence: p.sequences[at],
 	}}
 }
 
@@ -97,50 +89,23 @@ func encode(e sarama.Encoder) ([]byte, error) {
 	return e.Encode()
 }
 
-// produce sends the first batch of each partition, in one request per leader, and removes the acknowledged batches.
-func (p *Transactional) produce(pending pendingBatches) error {
-	byLeader := map[*sarama.Broker][]topicPartition{}
-	for at := range pending {
-		leader, err := p.Client.Leader(at.topic, at.partition)
-		if err != nil {
-			return at.wrap(err)
-		}
-		byLeader[leader] = append(byLeader[leader], at)
+// produce sends the first batch of each partition, and removes the acknowledged batches.
+func (p *Transactional) produce(pending pendingBatches) (retriable, err error) {
+	batches := make([]txn.Batch, 0, len(pending))
+	for at, queue := range pending {
+		batches = append(batches, txn.Batch{Topic: at.topic, Partition: at.partition, Records: &queue[0].RecordBatch})
 	}
-	for leader, partitions := range byLeader {
-		if err := p.produceTo(leader, partitions, pending); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (p *Transactional) produceTo(leader *sarama.Broker, partitions []topicPartition, pending pendingBatches) error {
-	request := &sarama.ProduceRequest{
-		Version: 9, TransactionalID: &p.transactionalID,
-		RequiredAcks: sarama.WaitForAll, Timeout: int32(replicationTimeout / time.Millisecond),
-	}
-	for _, at := range partitions {
-		request.AddBatch(at.topic, at.partition, &pending[at][0].RecordBatch)
-	}
-	response, err := leader.Produce(request)
-	if err != nil {
-		p.abortable = false
-		return disconnect(leader, err)
-	}
-	for _, at := range partitions {
-		switch block := response.GetBlock(at.topic, at.partition); {
-		case block == nil:
-			err = at.wrap(sarama.ErrIncompleteResponse)
-		case block.Err == sarama.ErrNoError:
-			pending.acknowledge(at, block.Offset)
-		case kafkaapi.Retriable(block.Err):
-			err = at.wrap(block.Err)
+	for i, result := range p.txn.Produce(batches) {
+		switch {
+		case result.Err == nil:
+			pending.acknowledge(topicPartition{batches[i].Topic, batches[i].Partition}, result.Offset)
+		case result.Retriable:
+			retriable = result.Err
 		default:
-			return at.wrap(kafkaapi.ErrorOf(block.Err))
+			return nil, result.Err
 		}
 	}
-	return err
+	return retriable, nil
 }
 
 // acknowledge removes the first batch of a partition, which was written at an offset.
@@ -154,12 +119,10 @@ func (pending pendingBatches) acknowledge(at topicPartition, offset int64) {
 	}
 }
 
-func (pending pendingBatches) topics() []string {
-	var topics []string
+func (pending pendingBatches) partitionsByTopic() map[string][]int32 {
+	partitions := map[string][]int32{}
 	for at := range pending {
-		if !slices.Contains(topics, at.topic) {
-			topics = append(topics, at.topic)
-		}
+		partitions[at.topic] = append(partitions[at.topic], at.partition)
 	}
-	return topics
+	return partitions
 }

@@ -136,7 +136,6 @@ func TestATransactionWaitsForAllInSyncReplicas(t *testing.T) {
 func TestAnAbortedTransactionIsNotVisible(t *testing.T) {
 	t.Parallel()
 	cluster := newCluster(t)
-	dropRequest(cluster, kmsg.Produce) // a successful retry must not prevent the abort
 	p := fence(t, cluster)
 	require.NoError(t, p.Write(t.Context(), tombstones("aborted")))
 	require.NoError(t, p.Abort(t.Context()))
@@ -292,4 +291,44 @@ func TestRetriesEndWithTheContextAndReturnTheBrokersError(t *testing.T) {
 	rejectBatches(cluster, sarama.ErrNotEnoughReplicas, cancel)
 
 	require.ErrorIs(t, fence(t, cluster).Write(ctx, tombstones("a")), sarama.ErrNotEnoughReplicas)
+}
+
+func TestAnExpiredTransactionalIDIsRenewed(t *testing.T) {
+	t.Parallel()
+	cluster := newCluster(t)
+	p := fence(t, cluster)
+	commit(t, p, tombstones("a"))
+	cluster.ControlKey(kmsg.AddPartitionsToTxn.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		response := r.ResponseKind().(*kmsg.AddPartitionsToTxnResponse)
+		response.Topics = []kmsg.AddPartitionsToTxnResponseTopic{{
+			Topic: topic,
+			Partitions: []kmsg.AddPartitionsToTxnResponseTopicPartition{
+				{Partition: 1, ErrorCode: int16(sarama.ErrOperationNotAttempted)},
+				{Partition: 0, ErrorCode: int16(sarama.ErrInvalidProducerIDMapping)},
+			},
+		}}
+		return response, nil, true
+	})
+
+	commit(t, p, tombstones("b"))
+
+	requireTombstones(t, p.Client, "a", "b")
+}
+
+func TestAQuotaDelaysTheNextTransactionAndNotTheCommit(t *testing.T) {
+	t.Parallel()
+	cluster := newCluster(t)
+	cluster.ControlKey(kmsg.Produce.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		response := r.ResponseKind().(*kmsg.ProduceResponse)
+		response.ThrottleMillis = 60_000 // longer than the transaction timeout
+		response.Topics = []kmsg.ProduceResponseTopic{{Topic: topic, Partitions: []kmsg.ProduceResponseTopicPartition{{}}}}
+		return response, nil, true
+	})
+	p := fence(t, cluster)
+
+	commit(t, p, tombstones("a"))
+
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.ErrorIs(t, p.Write(ctx, tombstones("b")), context.Canceled)
 }
