@@ -3,7 +3,6 @@ package codecs
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tidwall/gjson"
@@ -11,6 +10,7 @@ import (
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/internal/changeevent"
+	"deliverystat/internal/novalue"
 )
 
 // The setting removed says which records remove their delivery: those with a flag, a time that is set, or no new row.
@@ -54,9 +54,7 @@ func (s *scope) findMark() (state markState) {
 
 // isSet reports whether v is more than what a column holds until it is set: null, false, or an empty, zero or endless time.
 func isSet(v jsonvalue.Value) bool {
-	const zeroBit = "aa==" // MySQL's BIT(1), in base64
-	isFalse := slices.Contains([]string{"false", "f", "n", "no", "null", zeroBit}, strings.ToLower(v.Text))
-	return !v.Absent() && !isFalse && !isUnset(v) && !strings.HasPrefix(v.Text, "9999-")
+	return !v.Absent() && !isUnset(v) && !novalue.IsUnset(v.Text)
 }
 
 // has reports whether the event or an object around it has a member at p, even if that is null.

@@ -52,7 +52,7 @@ func (r Refusal) String() string {
 		return fmt.Sprintf("%s not counted: %s. Then, or at once for a backfill or a source's history of deliveries that ended long ago, run %s",
 			events, r.Reason.Remedy(), acknowledge)
 	}
-	return fmt.Sprintf("%s not counted: %s; then run %s. If that cannot count them, run deliverystat reconcile FILE --apply with a current export, then %s",
+	return fmt.Sprintf("%s not counted: %s; then run %s. If that cannot count them, run deliverystat reconcile FILE --as-of=now --repair with a current export, then %s",
 		events, r.Reason.Remedy(), reread, acknowledge)
 }
 
@@ -83,7 +83,7 @@ func (r Reason) Remedy() string {
 		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
 	case TooLate:
 		return "the event times are so old that the table may have forgotten the deliveries: if a clock or the date format is wrong, fix the producer or the profile; " +
-			"after that, or after a backlog, run deliverystat reconcile FILE --apply with a current export"
+			"after that, or after a backlog, run deliverystat reconcile FILE --as-of=now --repair with a current export"
 	case AllIgnored:
 	}
 	return "see deliverystat dead-letters list"

@@ -173,7 +173,7 @@ func TestABacklogThatArrivesTooLateIsOutstandingUnderItsSource(t *testing.T) {
 	p.run()
 	c := p.count(backlog...)
 	require.Equal(t, []string{"orders/late 5"}, warned(c))
-	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile FILE --apply")
+	require.Contains(t, c.Refusals[0].String(), "deliverystat reconcile FILE --as-of=now --repair")
 }
 
 func TestAReplayThatComesTooLateKeepsAWarning(t *testing.T) {

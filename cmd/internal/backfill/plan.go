@@ -21,6 +21,8 @@ type plan struct {
 	deliveries []delivery // ordered by ID until decide is called
 	index      *corrections.Index
 	texts      *corrections.TextCheck
+	paddings   corrections.Paddings
+	absent     map[string]corrections.Unmatched // the table's deliveries with a live status that the file lacks
 	report     Report
 }
 
@@ -79,6 +81,8 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 		p.index.Add(p.deliveries[i].rows[0].ID(), int32(i))
 	}
 	p.texts = corrections.NewTextCheck(file, p.index)
+	p.paddings = corrections.Paddings{}
+	p.absent = map[string]corrections.Unmatched{}
 	return p
 }
 
@@ -88,8 +92,16 @@ func keyOf(r *corrections.Row) codecs.OrderKey {
 
 // visit implements corrections.Visitor.
 func (p *plan) visit(id string, _ int32, row *codecs.Row) {
-	if i, found := p.texts.Find(id, row); found {
+	p.paddings.Add(row)
+	i, found := p.texts.Find(id, row)
+	switch {
+	case found:
 		p.deliveries[i].known = keep(row)
+	case row == nil || p.settings.Lifecycle.Terminal(row.Winner.Status):
+		delete(p.absent, id)
+	default:
+		id = strings.Clone(id)
+		p.absent[id] = corrections.Unmatched{ID: id, Status: row.Winner.Status, At: row.Winner.OccurredAt}
 	}
 }
 
@@ -225,6 +237,7 @@ func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*correctio
 			for _, row := range rows {
 				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
 				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && (d.hasNewer || d.retained)}
+				p.paddings.Restore(&r.Event)
 				if r.Correction = mark; !yield(r) {
 					return
 				}

@@ -26,6 +26,7 @@ type Report struct {
 	removed   []corrections.Row // likewise
 	undated   int               // deliveries with one row, which is closed and has only updated_at
 	notes     []string
+	warning   string
 
 	settings        *processors.Settings
 	dryRun, running bool
@@ -69,6 +70,7 @@ func (r *Report) Write(w io.Writer) error {
 	}
 	fmt.Fprintf(&b, "%d deliveries: %d live, %d closed, %d abandoned\n", r.Live+r.Closed+len(r.abandoned), r.Live, r.Closed, len(r.abandoned))
 	const reconcile = "pass a current export of the database to deliverystat reconcile --apply --as-of=now"
+	const repair = "pass a current export of the database to deliverystat reconcile --as-of=now --repair"
 	if len(r.late) > 0 {
 		why := fmt.Sprintf("been evicted, which happens after %v (--allowed-lateness)", r.settings.Lateness)
 		if r.settings.HasEndings() {
@@ -87,10 +89,13 @@ func (r *Report) Write(w io.Writer) error {
 		fmt.Fprintf(&b, "\nThese statuses are not in the lifecycle and count as UNKNOWN. Add them to the profile.\n%s", &r.Unknown)
 	}
 	if r.undated > 0 {
-		fmt.Fprintf(&b, "note: %d deliveries have one row, and close at its updated_at, without a promise; if a rating can move that, add the column closed_at, or %s\n", r.undated, reconcile)
+		fmt.Fprintf(&b, "note: %d deliveries have one row, and close at its updated_at, without a promise; if a rating can move that, add the column closed_at, or %s\n", r.undated, repair)
 	}
 	for _, note := range r.notes {
 		fmt.Fprintf(&b, "note: %s\n", note)
+	}
+	if r.warning != "" {
+		fmt.Fprintf(&b, "warning: %s\n", r.warning)
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

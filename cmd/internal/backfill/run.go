@@ -42,6 +42,7 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 		return nil, err
 	}
 	p.report.notes = slices.Concat(file.Notes, table.Notes)
+	p.warnOfOtherIDs()
 	p.decide(table.StreamTimes(), table.PartitionOf, o.AcceptLate, time.Now())
 	if o.DryRun {
 		return &p.report, table.CheckWritable()

@@ -9,18 +9,37 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
 
+// Arrivals has, by delivery ID, the earliest event time among the events that reached Kafka after some time.
+type Arrivals map[string]int64
+
+// Include reports whether the delivery's event with the time at may be one of the arrivals.
+func (a Arrivals) Include(id string, at int64) bool {
+	earliest, found := a[id]
+	return found && earliest <= at
+}
+
+// Add adds an event.
+func (a Arrivals) Add(id string, at int64) {
+	if !a.Include(id, at) {
+		a[id] = at
+	}
+}
+
 // ChangedSince returns those of some deliveries that an event has changed which reached Kafka after a time.
 //
 // The timestamp of a record may be its event time, so its place decides: it has arrived after the time if it follows a record
 // that is stamped later. The row must have been written since then too, because a duplicate or an ignored record changes nothing.
-func (t *Table) ChangedSince(ctx context.Context, since time.Time, ids []string) (map[string]bool, error) {
-	tail := &logTails{client: t.Client, since: since, first: map[topicPartition]int64{}}
+func (t *Table) ChangedSince(
+	ctx context.Context, since time.Time, ids []string, decoders []*codecs.Decoder,
+) (Arrivals, error) {
+	tail := &logTails{client: t.Client, since: since, decoders: decoders, first: map[topicPartition]int64{}}
 	wanted := map[int32]map[string]bool{}
 	for _, id := range ids {
 		p := t.PartitionOf(id)
@@ -29,7 +48,7 @@ func (t *Table) ChangedSince(ctx context.Context, since time.Time, ids []string)
 		}
 		wanted[p][id] = true
 	}
-	changed := map[string]bool{}
+	changed := Arrivals{}
 	for p, ids := range wanted {
 		written := map[string]string{} // IDs by their key in the input
 		err := tail.read(ctx, topicPartition{t.Topics.DeliveryTable, p}, func(r *kafka.Record) error {
@@ -55,9 +74,10 @@ type topicPartition struct {
 
 // logTails knows which records of partitions have arrived after a time.
 type logTails struct {
-	client sarama.Client
-	since  time.Time
-	first  map[topicPartition]int64
+	client   sarama.Client
+	since    time.Time
+	decoders []*codecs.Decoder // one of them reads the input
+	first    map[topicPartition]int64
 }
 
 // noRecord is the start of a tail without records.
@@ -101,7 +121,7 @@ func (l *logTails) read(ctx context.Context, at topicPartition, visit func(*kafk
 }
 
 // findEvents adds those of the IDs to found that have an event of a producer in the tail of a partition of the input.
-func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found map[string]bool) error {
+func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKey map[string]string, found Arrivals) error {
 	return l.read(ctx, input, func(r *kafka.Record) error {
 		id, wanted := idsByKey[string(r.Key)]
 		if !wanted || replacement.Is(r.Value) || table.Header(r, HeaderCorrection) != nil || table.Header(r, processors.HeaderReread) != nil {
@@ -109,10 +129,21 @@ func (l *logTails) findEvents(ctx context.Context, input topicPartition, idsByKe
 		}
 		recent, err := l.hasOriginal(ctx, r)
 		if recent {
-			found[id] = true
+			found.Add(id, l.eventTime(r))
 		}
 		return err
 	})
+}
+
+// eventTime returns the event time of a record of the input, or codecs.None, which precedes every event.
+func (l *logTails) eventTime(r *kafka.Record) int64 {
+	record := codecs.Record{Key: string(r.Key), Value: r.Value, Timestamp: processors.RecordTime(r.Timestamp)}
+	for _, decoder := range l.decoders {
+		if d := decode(decoder.AnyKey(), record); d.Outcome == codecs.IsEvent {
+			return d.Event.OccurredAt
+		}
+	}
+	return codecs.None
 }
 
 // hasOriginal reports whether a record of the input was also in the tail of its source, if it has one. A backlog is republished

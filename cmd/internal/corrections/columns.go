@@ -27,8 +27,9 @@ const (
 	columnUpdatedAt = columnAttributes + column(codecs.NumAttributes)
 	columnClosedAt  = columnUpdatedAt + 1
 	columnRemoved   = columnUpdatedAt + 2
-	columnDeletedAt = columnUpdatedAt + 3 // this and the next two are only reported
-	numColumns      = columnUpdatedAt + 6
+	columnChangedAt = columnUpdatedAt + 3 // status_changed_at, or a similar name
+	columnDeletedAt = columnUpdatedAt + 4 // this and the next two are only reported
+	numColumns      = columnUpdatedAt + 7
 )
 
 func columnNames() (names [numColumns]string) {
@@ -36,7 +37,9 @@ func columnNames() (names [numColumns]string) {
 	for a := range codecs.NumAttributes {
 		names[columnAttributes+column(a)] = a.String()
 	}
-	copy(names[columnUpdatedAt:], []string{"updated_at", "closed_at", "removed", "deleted_at", "deleted", "is_deleted"})
+	copy(names[columnUpdatedAt:], []string{
+		"updated_at", "closed_at", "removed", "status_changed_at", "deleted_at", "deleted", "is_deleted",
+	})
 	return names
 }
 
@@ -85,6 +88,10 @@ func (c *columns) named(name string) meaning {
 	found.column = column(slices.IndexFunc(c.names[:], func(native string) bool { return samples.Fold(native) == found.folded }))
 	if m := timeName.FindStringSubmatch(found.folded); m != nil && found.folded != "status" && found.folded != "state" {
 		found.anyStatus, found.subject = m[1] != "", m[2]
+		isStatusColumn := strings.HasSuffix(found.folded, "status") || strings.HasSuffix(found.folded, "state")
+		if strings.HasPrefix(m[1], "stat") && !isStatusColumn {
+			found.column = columnChangedAt
+		}
 	}
 	if len(c.byName) < maxNames {
 		c.byName[strings.Clone(name)] = found
@@ -94,7 +101,17 @@ func (c *columns) named(name string) meaning {
 
 func (c *columns) has(i column) bool { return c.values[i].Exists() }
 
-// native returns the row with the native name of each field, and updated_at in place of a missing occurred_at.
+// time returns the row's main time by the native names.
+func (c *columns) time() gjson.Result {
+	for _, i := range []column{columnOccurredAt, columnUpdatedAt, columnChangedAt} {
+		if c.has(i) {
+			return c.values[i]
+		}
+	}
+	return gjson.Result{}
+}
+
+// native returns the row with the native name of each field, and another time in place of a missing occurred_at.
 func (c *columns) native() []byte {
 	if !c.object.IsObject() {
 		return []byte(c.object.Raw)
@@ -102,8 +119,8 @@ func (c *columns) native() []byte {
 	b := []byte(strings.TrimSuffix(strings.TrimSpace(c.object.Raw), "}")) // later members win, also over a null
 	for i := range columnUpdatedAt {
 		v := c.values[i]
-		if i == columnOccurredAt && !v.Exists() {
-			v = c.values[columnUpdatedAt]
+		if i == columnOccurredAt {
+			v = c.time()
 		}
 		if v.Exists() && !c.exact[i] {
 			b = append(append(append(append(b, `,"`...), c.names[i]...), `":`...), v.Raw...)

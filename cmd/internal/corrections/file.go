@@ -22,7 +22,7 @@ const MaxRows = 50_000_000
 type File struct {
 	Rows    []Row
 	Invalid Problems
-	Future  int      // those of the invalid rows whose time is in the future
+	Future  int      // rows whose time is in the future, which are not in Rows
 	Ignored int      // rows that the profile excludes, and tombstones
 	Notes   []string // how the file was read
 	// HasHeader means that the file is a table, which has a header even without rows.
@@ -31,6 +31,13 @@ type File struct {
 	TwoIDs *Refusal
 	// Unread has, by delivery ID, the optional columns of an export whose value could not be read.
 	Unread map[string][]string
+	// Timeless has, by delivery ID, the status of an export's rows without a usable time. They are not in Rows.
+	Timeless map[string]codecs.Status
+	// Ambiguous has the IDs of an export's rows whose time may be an hour later, because daylight saving ended.
+	Ambiguous map[string]bool
+	// LoneOccurredAt means that only the name occurred_at dates the statuses. Without another time beside it, that
+	// column may be a renamed updated_at.
+	LoneOccurredAt bool
 
 	damaged map[string]int32 // see TextCheck
 }

@@ -23,7 +23,7 @@ type FileFlags struct {
 	FileProfile string `help:"Profile of the file's columns (default: --profile)." placeholder:"FILE|NAME"`
 	Zone        string `help:"Time zone of the file's times that have no zone, such as Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
 
-	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks; for reconcile also age, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
+	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks; for reconcile also age, backwards, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
 }
 
 // CheckFile validates the flags. Commands call it from their own Check.

@@ -10,11 +10,12 @@ import (
 // Guard is the name of a check that rejects a file which is probably wrong.
 type Guard string
 
-// The guards. The last six are those of reconcile alone.
+// The guards. The last seven are those of reconcile alone.
 const (
 	GuardIDs           Guard = "ids"
 	GuardQuestionMarks Guard = "question-marks"
 	GuardAge           Guard = "age"
+	GuardBackwards     Guard = "backwards"
 	GuardEmpty         Guard = "empty"
 	GuardZone          Guard = "zone"
 	GuardMassChange    Guard = "mass-change"
@@ -24,7 +25,10 @@ const (
 
 // Guards returns all guards.
 func Guards() []Guard {
-	return []Guard{GuardIDs, GuardQuestionMarks, GuardAge, GuardEmpty, GuardZone, GuardMassChange, GuardMassClose, GuardMissingRegion}
+	return []Guard{
+		GuardIDs, GuardQuestionMarks,
+		GuardAge, GuardBackwards, GuardEmpty, GuardZone, GuardMassChange, GuardMassClose, GuardMissingRegion,
+	}
 }
 
 // Refusal is the error of a guard.

@@ -14,6 +14,7 @@ import (
 	"deliverystat/cmd/internal/samples"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/novalue"
 	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
@@ -35,6 +36,10 @@ type rowReader struct {
 	dropped  Problems              // promised_by or starts_at that is invalid
 	reopened map[codecs.Status]int // live rows that have a closed_at
 	unused   int                   // rows with a schedule that the table cannot keep
+
+	timeless     timelessRows
+	zone         *time.Location // of times without one; nil unless it has a name
+	hasAmbiguous bool           // a time is in a repeated hour of that zone
 
 	readable   [numColumns]bool  // an optional column has had a value
 	unreadable [numColumns]error // the first that could not be read
@@ -68,7 +73,12 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 	}
 	p := format.Profile
 	f := &rowReader{
-		File: &File{Unread: map[string][]string{}, damaged: map[string]int32{}}, settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
+		File: &File{
+			Unread: map[string][]string{}, Timeless: map[string]codecs.Status{}, Ambiguous: map[string]bool{},
+			LoneOccurredAt: true, damaged: map[string]int32{},
+		},
+		zone:     codecs.Zone(cmp.Or(format.Zone, p.Zone())),
+		settings: s, format: format, timeField: samples.Fold(p.TimeField()), columns: newColumns(),
 		reopened: map[codecs.Status]int{},
 		own:      decoder(p, format.Zone), native: decoder(p.Native(), format.Zone), utc: decoder(p.Native(), "UTC"),
 	}
@@ -88,6 +98,11 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 	}
 	f.Rows, f.Notes = slices.Concat(append(f.full, f.Rows)...), notes
 	f.preferMapped()
+	f.acceptTimeless()
+	if f.hasAmbiguous {
+		f.Notes = append(f.Notes, "times in the hour that the end of daylight saving repeats are not proved: "+
+			"export times in UTC, or with their offset")
+	}
 	if zone := f.format.Profile.Zone(); f.zoneless && f.format.Zone == "" && zone != "" {
 		f.Notes = append(f.Notes, "times without a zone were read in "+zone+", the zone of the profile; --zone names another")
 	}
@@ -112,6 +127,7 @@ func (f *rowReader) finish(notes []string) (*File, error) {
 
 // add decodes a record, which may hold several events. aliased is as in batch.
 func (f *rowReader) add(r *samples.Record, aliased bool) {
+	f.timeless.endsCutOff = false
 	if r.TooLong {
 		f.Invalid.addFault(r.Place.Line(), "the row exceeds %d bytes", samples.MaxRecord)
 		return
@@ -132,16 +148,17 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 		case d.Outcome == codecs.IsEvent:
 			f.checkID(d.Event.DeliveryID, r.Place.Line())
 		}
-		if f.validate(r, d) {
+		if f.validate(r, element.Value, d) {
 			var completed uint8
 			if !native {
 				completed = f.complete(d)
 			}
 			f.checkSchedule(d, r.Place.Line())
 			updated := f.updated(&d.Event, native, aliased)
-			if updated && !aliased {
-				updated = !f.takeStatusTime(&d.Event)
+			if updated {
+				updated = !f.takeStatusTime(&d.Event, aliased)
 			}
+			f.LoneOccurredAt = f.LoneOccurredAt && f.hasOnlyOccurredAt(native)
 			f.keep(d, r.Place.Line(), updated, completed)
 		}
 	})
@@ -268,10 +285,12 @@ func decode(d *codecs.Decoder, r codecs.Record) (out codecs.Decoded) {
 	return out
 }
 
-// validate reports whether d is a valid event, and accounts for it otherwise.
-func (f *rowReader) validate(r *samples.Record, d *codecs.Decoded) bool {
+// validate reports whether d, the decoded value of a row, is a valid event, and accounts for it otherwise.
+func (f *rowReader) validate(r *samples.Record, value []byte, d *codecs.Decoded) bool {
 	line := r.Place.Line()
-	switch verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false); {
+	verdict := f.settings.ValidateEvent(d, time.Now().UnixNano(), false)
+	f.noteTimeless(r, value, verdict.Reason)
+	switch {
 	case verdict.Result == processors.Ignored, f.isCleanup(d.Event.Correction):
 		f.Ignored++
 	case verdict.Reason == codecs.Future:
@@ -320,6 +339,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 	row.Updated, row.Removed = updated, removed || e.Correction != nil && e.Correction.Kind == codecs.CorrectionRemove // a delete in a change stream
 	f.readClosedAt(&row, e)
 	f.checkOptional(d, &row)
+	f.dropAmbiguousTimes(&row, e)
 	f.Rows, f.completed = append(f.Rows, row), append(f.completed, completed)
 	if !row.Removed && looksDamaged(row.text) {
 		for _, text := range append(e.Attributes[:], e.DeliveryID, e.RawStatus) {
@@ -333,7 +353,7 @@ func (f *rowReader) keep(d *codecs.Decoded, line int64, updated bool, completed 
 // readClosedAt reads the column closed_at. A live row may have one because its delivery was reopened, but a wrong alias looks the same.
 func (f *rowReader) readClosedAt(row *Row, e *codecs.Event) {
 	v := f.columns.values[columnClosedAt]
-	if v.String() == "" {
+	if novalue.IsUnset(v.String()) {
 		return
 	}
 	at := f.time(v, e)
@@ -379,9 +399,10 @@ func (f *rowReader) noteUnread(row *Row, i column, why string) {
 
 // flag reads a Boolean as database clients print it. A time, as in deleted_at, is true.
 func (f *rowReader) flag(v gjson.Result, e *codecs.Event) (value, valid bool) {
-	switch strings.ToLower(v.String()) {
-	case "", "false", "f", "0", "0.0", "no", "n":
+	if novalue.IsUnset(v.String()) {
 		return false, true
+	}
+	switch strings.ToLower(v.String()) {
 	case "true", "t", "1", "1.0", "yes", "y":
 		return true, true
 	}

@@ -18,7 +18,7 @@ var timeName = regexp.MustCompile(`^(?:date|time)?(?:last|current|delivery)?` +
 func (f *rowReader) updated(e *codecs.Event, native, aliased bool) bool {
 	switch {
 	case native:
-		return aliased || !f.columns.has(columnOccurredAt)
+		return aliased || !f.columns.has(columnOccurredAt) && f.columns.has(columnUpdatedAt)
 	case f.format.Import: // its rows are events, unless the name of their time says otherwise
 		return aliased && f.timeField == "occurredat" || strings.HasPrefix(f.timeField, "updat") || strings.Contains(f.timeField, "modif")
 	}
@@ -41,15 +41,25 @@ func (f *rowReader) datesStatus(v gjson.Result, e *codecs.Event, aliased, nested
 	return found
 }
 
-// takeStatusTime gives a live row of an export the time in its column occurred_at, and reports whether it has one. The profile
-// of a change stream reads another column, which does not say since when the delivery has its status.
-func (f *rowReader) takeStatusTime(e *codecs.Event) bool {
-	if f.format.Import || f.settings.Lifecycle.Terminal(e.Status) || !f.columns.has(columnOccurredAt) {
+// takeStatusTime gives a live row of an export the time in its column occurred_at or status_changed_at, and reports
+// whether it has one. The decoder has read another column, which does not say since when the delivery has its status.
+func (f *rowReader) takeStatusTime(e *codecs.Event, aliased bool) bool {
+	from := columnChangedAt
+	if f.columns.has(columnOccurredAt) && !aliased {
+		from = columnOccurredAt
+	}
+	if f.format.Import || f.settings.Lifecycle.Terminal(e.Status) || !f.columns.has(from) {
 		return false
 	}
-	at := f.time(f.columns.values[columnOccurredAt], e)
+	at := f.time(f.columns.values[from], e)
 	if at != 0 {
 		e.OccurredAt = at
 	}
 	return at != 0
+}
+
+// hasOnlyOccurredAt reports whether the row has no time of a change besides occurred_at. native is as for updated.
+func (f *rowReader) hasOnlyOccurredAt(native bool) bool {
+	readsOccurredAt := native || f.timeField == "occurredat"
+	return readsOccurredAt && !f.columns.has(columnUpdatedAt) && !f.columns.has(columnChangedAt)
 }

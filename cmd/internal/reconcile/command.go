@@ -34,13 +34,13 @@ type Command struct {
 	AsOf           string        `help:"When the export's query began: an RFC 3339 time, a duration ago, or now. For a file, now is when the file was saved (default: the newest row's time)." placeholder:"TIME"`
 	InFlight       time.Duration `help:"How long an event may need to reach Kafka. Differences are reported only after this wait." default:"10s"`
 	Partial        bool          `help:"The export has only some deliveries: do not report missing deliveries."`
-	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once for a single run. Differences then cause exit code 1 only while the warning differs_from_database is raised." placeholder:"INTERVAL"`
+	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once. Exit code 1 then means the warning differs_from_database." placeholder:"INTERVAL"`
 	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
-	Repair         bool          `help:"Correct the differences, except for deliveries that are abandoned, or closed or removed by hand. With --record=INTERVAL, correct only what two runs in a row have found."`
-	Apply          bool          `help:"Make the counts equal the export. Unlike --repair, also restore deliveries that are abandoned, or closed or removed by hand."`
-	CloseMissing   string        `help:"With --repair or --apply, give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
-	RemoveMissing  bool          `help:"With --repair or --apply, remove the live and closed deliveries that the export lacks from all counts."`
-	AllowMassClose bool          `help:"Same as --override=mass-close: allow closing or removing a large share of the deliveries."`
+	Repair         bool          `help:"Correct what lost or wrong events have caused. With --record, only if two runs in a row find it."`
+	Apply          bool          `help:"Correct every difference: also revive abandoned deliveries, and undo close and remove."`
+	CloseMissing   string        `help:"Give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
+	RemoveMissing  bool          `help:"Remove the live and closed deliveries that the export lacks."`
+	AllowMassClose bool          `help:"Same as --override=mass-close."`
 
 	TimeZone   string `help:"As for serve. A delivery differs if its two closing times fall on different days in this zone." default:"UTC" placeholder:"ZONE"`
 	StuckAfter string `help:"As for serve. Two start times of a status differ if only one of the times makes the delivery stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
@@ -94,16 +94,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return err
 		}
-		export, err := c.readExport(ctx, p, table)
-		if recorder != nil && export != nil && isAheadByAZone(export, o.Overrides) {
-			reason := fmt.Sprintf("the times of %d rows are in the future: check the time zone of the export (--zone)", export.Future)
-			return recorder.recordWrongZone(ctx, cmp.Or(o.AsOf, o.Saved), reason, err)
-		}
-		if err != nil {
-			return err
-		}
-		o.Finished = cmp.Or(o.Finished, time.Now())
-		report, err := Run(ctx, table, export, o)
+		report, err := c.compare(ctx, p, table, &o)
 		o.Progress.Clear()
 		switch {
 		case report == nil && recorder != nil:
@@ -125,7 +116,7 @@ func (c *Command) options(p *command.Process) Options {
 	mark := c.Mark(codecs.CorrectionReconcile, defaultReason)
 	o := Options{
 		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: codecs.Zone(c.TimeZone),
-		Apply: c.Apply, Repair: c.Repair, RemoveMissing: c.RemoveMissing,
+		Apply: c.Apply, Repair: c.Repair, Records: c.Record != "", RemoveMissing: c.RemoveMissing,
 		Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
 	}
 	if c.AllowMassClose {
@@ -167,6 +158,7 @@ func (c *Command) addTableOptions(ctx context.Context, o *Options, table *correc
 		return fmt.Errorf("reading the thresholds: %w", err)
 	}
 	o.Limits = state.InForce(lifecycle, defaults, time.Now()).Limits
+	o.Previous = state.Comparison()
 	c.addProfiles(o, lifecycle)
 	return nil
 }
@@ -182,15 +174,23 @@ func (c *Command) openRecorder(ctx context.Context, p *command.Process) (r *reco
 	return r, err
 }
 
-func (c *Command) readExport(ctx context.Context, p *command.Process, table *corrections.Table) (*corrections.File, error) {
+// compare reads the export, and calls Run unless the export is invalid.
+func (c *Command) compare(ctx context.Context, p *command.Process, table *corrections.Table, o *Options) (*Report, error) {
 	settings := *table.Settings
 	settings.OrderBy = processors.ByEventTime // an export needs no sequence
 	export, err := c.ReadFile(ctx, p, c.Profile, false, &settings, &table.Deployment)
-	if err == nil && export.Invalid.Count > 0 {
-		err = exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: fix the causes above, or exclude such rows from the export",
-			plural.Count(export.Invalid.Count, "invalid row")))
+	if err != nil {
+		return nil, err
 	}
-	return export, err
+	if err := o.Overrides.Check(checkFuture(export)); err != nil {
+		return nil, &refusedError{err, cmp.Or(o.AsOf, o.Saved)}
+	}
+	if export.Invalid.Count > 0 {
+		return nil, exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: "+
+			"fix the causes above", plural.Count(export.Invalid.Count, "invalid row")))
+	}
+	o.Finished = cmp.Or(o.Finished, time.Now())
+	return Run(ctx, table, export, *o)
 }
 
 // addProfiles sets what o needs from the profiles of the input and the sources. Errors are ignored: without

@@ -37,7 +37,7 @@ func TestReconcileComparesClosingsAndAttributes(t *testing.T) {
 	got := s.Reconcile(t, undated, "--as-of=now", "--apply")
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
 	require.Regexp(t, `\nnot proved by this export: 1 closings up to its oldest closed row \(.*\); the closing times of 4 deliveries .*; `+
-		`the closing times of 1 rows that the table lacks.*; counts by region \(no column was read as that: export one AS region\)\n`, got.Stdout)
+		`the closing times of 1 rows that deliverystat lacks.*; counts by region \(no column was read as that: export one AS region\)\n`, got.Stdout)
 	s.AwaitCounts(t, map[string]int{"CREATED": 2, "DELIVERED": 3, "CANCELLED": 1})
 
 	got = s.Reconcile(t, full, "--as-of=now", "--output=json", midnightAgo(5*time.Hour))

@@ -114,7 +114,7 @@ func TestReconcileReadsTheRegionUnderAnyProfile(t *testing.T) {
 		for _, export := range []string{"delivery_id,status,occurred_at,region\na,CREATED," + at + ",11\n", row + `"REGION":"11"}`, row + `"region":11}`} {
 			got := s.Reconcile(t, export, "--as-of=now", "--output=json", profile)
 
-			require.Equal(t, `region "11", here "seoul"`, gjson.Get(got.Stdout, "differences.0.detail").Str, mapping+export+got.Stdout+got.Stderr)
+			require.Equal(t, `region "11", deliverystat "seoul"`, gjson.Get(got.Stdout, "differences.0.detail").Str, mapping+export+got.Stdout+got.Stderr)
 		}
 		got := s.Reconcile(t, row+`"region":{"code":11}}`, profile)
 		require.Equal(t, 2, got.Code, mapping+got.Stdout)

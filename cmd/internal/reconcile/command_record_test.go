@@ -38,11 +38,15 @@ func awaitWarnings(t *testing.T, s *clitest.Served, want string) {
 	awaitMember(t, s, "/v1/counts", "warnings.#.type", want)
 }
 
-// printedRepair returns the flags of the command with --apply in the first warning.
+// printedRepair returns the flags of the repair in the first warning.
 func printedRepair(t *testing.T, s *clitest.Served) []string {
 	t.Helper()
-	detail := member(t, s, "/v1/counts", "warnings.0.detail")
-	found := regexp.MustCompile(`run deliverystat reconcile FILE((?: --\S+)+)`).FindStringSubmatch(detail)
+	return repairIn(t, member(t, s, "/v1/counts", "warnings.0.detail"))
+}
+
+func repairIn(t *testing.T, detail string) []string {
+	t.Helper()
+	found := regexp.MustCompile(`deliverystat reconcile FILE((?: --\S+)* --repair(?: --\S+)*)`).FindStringSubmatch(detail)
 	require.NotNil(t, found, detail)
 	return strings.Fields(found[1])
 }
@@ -71,8 +75,7 @@ func TestLastingDifferencesWarnUntilTheyAreRepaired(t *testing.T) {
 		require.Contains(t, metrics, "\n"+line+"\n")
 	}
 
-	got := s.Reconcile(t, export, printedRepair(t, s)...)
-	require.Zero(t, got.Code, got.Stdout+got.Stderr)
+	require.Equal(t, []string{"--remove-missing"}, s.FollowRepair(t, export, printedRepair(t, s)...))
 	record(t, s, export, 0)
 	awaitWarnings(t, s, "")
 	s.AwaitCounts(t, map[string]int{"CREATED": 10, "DELIVERED": 2})
@@ -177,7 +180,7 @@ func TestARecentClosedRowWithoutItsClosingTimeAsksForThatColumn(t *testing.T) {
 
 	got := s.Reconcile(t, "delivery_id,status,updated_at\n"+rows, "--as-of=now")
 
-	require.Contains(t, got.Stdout, "\n1 closed rows not compared, because the table lacks them and the export has no closing time: add the column closed_at\n")
+	require.Contains(t, got.Stdout, "\n1 closed rows not compared, because deliverystat lacks them and the export has no closing time: add the column closed_at\n")
 }
 
 func TestMissedRunsAreNoWarning(t *testing.T) {
@@ -211,13 +214,13 @@ func TestTwoCleanComparisonsEndTheWarningThatTheyDisprove(t *testing.T) {
 	record(t, s, whole, 0)
 	clitest.SendTo(t, broker, "orders", change("gone", "CREATED"), clitest.Record{Value: `{"op":"t","source":{"table":"deliveries"},"before":null,"after":null}`})
 	awaitWarnings(t, s, `["events_lost"]`)
-	require.Contains(t, member(t, s, "/v1/counts", "warnings.0.detail"), "export; two recorded comparisons without differences then end this warning")
+	require.Contains(t, member(t, s, "/v1/counts", "warnings.0.detail"), "two recorded comparisons without differences then end this warning")
 	isActive := func() bool {
 		return strings.Contains(clitest.Invoke(t, "warnings", "list", s.Broker).Stdout, "events_lost (active)")
 	}
 
 	record(t, s, whole, 0)
-	require.Zero(t, s.Reconcile(t, whole, printedRepair(t, s)...).Code)
+	s.FollowRepair(t, whole, printedRepair(t, s)...)
 	record(t, s, whole, 0)
 	require.True(t, isActive(), "after one clean comparison")
 	record(t, s, live, 0)

@@ -39,8 +39,8 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 		"ghost": "live_only_here missed_event",
 	}, clitest.Causes(t, got))
 	text := clitest.Columns(s.Reconcile(t, export).Stdout)
-	require.Contains(t, text, "STATUS|EXPORT|TABLE|MOVED|DIFFERENCE\nCREATED|2|4|0|+2\nASSIGNED|3|1|+1|-3\n")
-	require.Contains(t, text, "2 equal, 2 moved after the export, 7 different: 3 missing here, 1 live only here, 3 in another status\n")
+	require.Contains(t, text, "STATUS|EXPORT|DELIVERYSTAT|MOVED|DIFFERENCE\nCREATED|2|4|0|+2\nASSIGNED|3|1|+1|-3\n")
+	require.Contains(t, text, "2 equal, 2 moved after the export, 7 different: 3 missing in deliverystat, 1 live only in deliverystat, 3 in another status\n")
 	require.Contains(t, text, "\nbehind|other_status|PICKED_UP|CREATED|missed_event\n")
 
 	got = s.Reconcile(t, export, "--apply")
@@ -61,7 +61,7 @@ func TestReconcileNamesEachDifferenceAndCorrectsIt(t *testing.T) {
 	require.Equal(t, 0, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "0 corrected, 0 remaining")
 	position, _, _ := strings.Cut(before[strings.Index(before, `"position":"`)+12:], `"`)
-	require.Contains(t, s.Reconcile(t, export).Stdout, "table at position "+position+"\n")
+	require.Contains(t, s.Reconcile(t, export).Stdout, "deliverystat at position "+position+"\n")
 
 	verified := clitest.Invoke(t, "verify", s.Broker, "--from=events")
 	require.Equal(t, 0, verified.Code, verified.Stdout+verified.Stderr)
@@ -89,8 +89,8 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		code   int
 		says   string
 	}{
-		"no output":     {"", 2, "the export is empty, but the table has 13 live deliveries"},
-		"only a header": {clitest.ExportHeader, 2, "the export is empty, but the table has 13 live deliveries"},
+		"no output":     {"", 2, "the export is empty, but deliverystat has 13 live deliveries"},
+		"only a header": {clitest.ExportHeader, 2, "would close 13 of 13 live deliveries, so the export may be empty"},
 		"cut off":       {clitest.ExportHeader + last, 2, "would close 12 of 13 live deliveries"},
 		"too old":       {clitest.ExportHeader + clitest.ExportRow("x", "CREATED", 2*clitest.Day), 2, "the export is too old"},
 		"leading zeros": {clitest.ExportHeader + clitest.ExportRow("11", "CREATED", time.Hour), 2, `line 2 has the delivery ID "11", but the table has "0011"`},
@@ -149,7 +149,7 @@ func reconcileAnUpdatedRow(t *testing.T, version codecs.Rules, ended, period tim
 	got := s.Reconcile(t, "delivery_id,status,updated_at\n"+rated+clitest.ExportRow("odd", "on_hold", time.Minute), "--apply")
 
 	require.Equal(t, 0, got.Code, got.Stderr)
-	require.Contains(t, got.Stdout, "not proved by this export: the closing times of 1 rows that the table lacks")
+	require.Contains(t, got.Stdout, "not proved by this export: the closing times of 1 rows that deliverystat lacks")
 	s.AwaitCounts(t, map[string]int{"UNKNOWN": 1})
 	got = s.Reconcile(t, clitest.ExportHeader+rated+clitest.ExportRow("odd", "COMPLETED", time.Second), "--output=json")
 	require.Equal(t, map[string]string{"rated": "missing never_seen", "odd": "other_status unknown_status"}, clitest.Causes(t, got))

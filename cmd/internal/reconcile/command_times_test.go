@@ -50,6 +50,7 @@ func TestReconcileProvesAndRepairsTheStuckCounts(t *testing.T) {
 		clitest.Event("tracked", "DELIVERING", 3*time.Hour), clitest.Event("tracked", "DELIVERING", 2*time.Minute))
 	rows := clitest.ExportRow("early", "PICKED_UP", 5*time.Minute) + clitest.ExportRow("slightly-early", "PICKED_UP", 10*time.Minute) +
 		clitest.ExportRow("late", "PICKED_UP", 5*time.Hour) + clitest.ExportRow("phone", "PICKED_UP", 15*time.Minute) + clitest.ExportRow("tracked", "DELIVERING", 2*time.Minute)
+	export := "delivery_id,status,status_changed_at\n" + rows
 	stuck := func() string { return member(t, s, "/v1/deliveries?stuck=true&order=id", "deliveries.#.delivery_id") }
 	s.AwaitCounts(t, map[string]int{"PICKED_UP": 4, "DELIVERING": 1})
 
@@ -57,18 +58,18 @@ func TestReconcileProvesAndRepairsTheStuckCounts(t *testing.T) {
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
 	require.Contains(t, got.Stdout, "not proved by this export: the stuck counts of 5 live deliveries")
 
-	got = s.Reconcile(t, clitest.ExportHeader+rows, "--as-of=now", "--output=json")
+	got = s.Reconcile(t, export, "--as-of=now", "--output=json")
 	require.Equal(t, map[string]string{
 		"early": "other_since status_time", "slightly-early": "other_since status_time", "late": "other_since status_time",
 	}, clitest.Causes(t, got))
 	require.Len(t, gjson.Get(got.Stdout, "not_proved").Array(), 2, "phone and tracked")
-	require.NotContains(t, clitest.Causes(t, s.Reconcile(t, clitest.ExportHeader+rows, "--as-of=now", "--output=json", "--stuck-after=2h")), "slightly-early")
+	require.NotContains(t, clitest.Causes(t, s.Reconcile(t, export, "--as-of=now", "--output=json", "--stuck-after=2h")), "slightly-early")
 	require.ElementsMatch(t, []any{"early", "slightly-early", "tracked"}, gjson.Parse(stuck()).Value())
 
-	got = s.Reconcile(t, clitest.ExportHeader+rows, "--as-of=now", "--apply")
+	got = s.Reconcile(t, export, "--as-of=now", "--apply")
 	require.Zero(t, got.Code, got.Stdout+got.Stderr)
 	clitest.Eventually(t, "the stuck deliveries are those of the export", func() (string, bool) { return stuck(), stuck() == `["late","tracked"]` })
-	require.Contains(t, s.Reconcile(t, clitest.ExportHeader+rows, "--as-of=now", "--apply").Stdout, "0 corrected, 0 remaining")
+	require.Contains(t, s.Reconcile(t, export, "--as-of=now", "--apply").Stdout, "0 corrected, 0 remaining")
 	s.RequireVerified(t)
 }
 

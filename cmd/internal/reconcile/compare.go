@@ -78,7 +78,7 @@ func (c *comparer) retained(at int64) bool {
 // reaches reports whether the endings reach back to this time, also after the corrections have advanced stream time.
 func (c *comparer) reaches(at int64) bool {
 	period := c.settings.RememberEndings
-	return c.settings.HasEndings() && at > c.reach && at+int64(period)-margin(period) > max(c.eventTime, c.asOf, c.newest)
+	return c.settings.HasEndings() && at > c.reach && at+int64(period)-margin(period) > max(c.eventTime, c.asOf, c.latest)
 }
 
 // known reports whether a delivery that ended at this time certainly has a row or an ending, provided that the closing
@@ -166,13 +166,22 @@ func (c *comparer) compare(d *delivery) (verdict, processors.RowState) {
 		return difference, st
 	}
 	switch later := c.laterChange(d, st); {
-	case later == equal:
+	case later == equal, c.onlyRepeated(d, difference):
 		return difference, st
 	case difference == sameCounts:
 		return equal, st
 	default:
 		return later, st
 	}
+}
+
+// onlyRepeated reports whether the table had its differing status before the export, so that the later events have
+// only repeated that status, as a tracker does.
+func (c *comparer) onlyRepeated(d *delivery, difference verdict) bool {
+	concernsStatus := difference == otherStatus || difference == liveOnlyHere
+	repeatedByEvent := d.repeated && d.correctedAsOf == 0 && !d.deleted && d.status != codecs.Unknown
+	beganBeforeExport := d.since <= c.snapshot-int64(c.inFlight) && !c.afterExport.Include(d.id, d.since)
+	return concernsStatus && repeatedByEvent && beganBeforeExport
 }
 
 // laterChange decides whether a recent change in the table explains a difference. The result is moved if the export
@@ -209,7 +218,8 @@ func (c *comparer) laterChange(d *delivery, st processors.RowState) verdict {
 	case d.export == nil && c.finished && d.opened > max(c.newest, c.asOf-int64(c.inFlight)):
 		return tooRecent
 	}
-	changedLater := c.changedLater[d.id] && (d.correctedAsOf == 0 || d.deleted)
+	_, arrivedLater := c.afterExport[d.id]
+	changedLater := arrivedLater && (d.correctedAsOf == 0 || d.deleted)
 	if changedLater && !c.missedFinal(d) {
 		return tooRecent
 	}
@@ -238,10 +248,9 @@ func (c *comparer) missedClosing(d *delivery) bool {
 // Example: if all exported times are whole minutes, an event at 10:00:40 and a row at 10:00 give 0.
 func (c *comparer) order(d *delivery) int {
 	final := c.settings.Lifecycle.Final
-	exportIsClosed := c.settings.Lifecycle.Terminal(d.export.Status)
 	switch {
-	case !counting.Legacy(c.settings.Rules) && exportIsClosed && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt):
-		return 1 // the ID was used again
+	case c.usedAgain(d):
+		return 1
 	case c.replacesClosing(d) && d.export.OccurredAt > max(c.reuse.ReusableAfter(d.closedAt), d.occurredAt):
 		return -1 // the row may be a new delivery with the same ID, whose sequence numbers begin again
 	case final(d.export.Status) && !final(d.status):
@@ -259,6 +268,12 @@ func (c *comparer) order(d *delivery) int {
 		return -1
 	}
 	return 0
+}
+
+// usedAgain reports whether the exported row is closed, and the table has a later delivery with the same ID.
+func (c *comparer) usedAgain(d *delivery) bool {
+	exportIsClosed := c.settings.Lifecycle.Terminal(d.export.Status)
+	return !counting.Legacy(c.settings.Rules) && exportIsClosed && d.opened > c.reuse.ReusableAfter(d.export.OccurredAt)
 }
 
 // replacesClosing reports whether the table has a terminal status, and the export has another status. The result is

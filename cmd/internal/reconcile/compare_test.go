@@ -86,6 +86,18 @@ func TestEachDifferenceHasItsCauseAndItsCorrection(t *testing.T) {
 			events: "a DELIVERED 00:10", rows: "a DELIVERED updated_at=00:10 closed_at=23:50-1d",
 			found: "other_closed_at event_time", corrected: "DELIVERED 23:50",
 		},
+		"closed on the day before, without closed_at": {
+			events: "a DELIVERED 00:10", rows: "a DELIVERED 23:50-1d",
+			found: "other_closed_at event_time", corrected: "DELIVERED 23:50",
+		},
+		"last updated on the day before": {
+			events: "a DELIVERED 00:10", rows: "a DELIVERED updated_at=23:50-1d",
+			found: "other_closed_at event_time", corrected: "DELIVERED 23:50",
+		},
+		"a resent event": {
+			events: "a DELIVERED 10:00; a ASSIGNED 12:00" + current, rows: "a DELIVERED updated_at=10:00" + current,
+			found: "other_status newer_event", corrected: "DELIVERED 10:00",
+		},
 		"closed hours earlier on the same day": {
 			events: "a DELIVERED 14:00", rows: "a DELIVERED 14:00 closed_at=11:00", corrected: "DELIVERED 11:00",
 		},
@@ -202,14 +214,14 @@ func TestTheCountsOfAReportAddUp(t *testing.T) {
 
 func TestADifferenceShowsBothValues(t *testing.T) {
 	for detail, x := range map[string]example{
-		`region "busan", here "seoul"`: {events: "a CREATED 10:00 region=seoul", rows: "a CREATED 10:00 region=busan"},
-		"since 2025-11-20T08:00:00Z, here 2025-11-20T10:00:00Z": {
+		`region "busan", deliverystat "seoul"`: {events: "a CREATED 10:00 region=seoul", rows: "a CREATED 10:00 region=busan"},
+		"since 2025-11-20T08:00:00Z, deliverystat 2025-11-20T10:00:00Z": {
 			events: "a CREATED 10:00; a CREATED 11:00", rows: "a CREATED 08:00",
 		},
-		`closed at 2025-11-19T23:00:00Z, here 2025-11-20T10:00:00Z; region "busan", here ""`: {
+		`closed at 2025-11-19T23:00:00Z, deliverystat 2025-11-20T10:00:00Z; region "busan", deliverystat ""`: {
 			events: "a DELIVERED 10:00; a DELIVERED 11:00", rows: "a DELIVERED 12:00 closed_at=23:00-1d region=busan",
 		},
-		"promised_by 2025-11-20T22:00:00Z, here 2025-11-20T21:00:00Z": {
+		"promised_by 2025-11-20T22:00:00Z, deliverystat 2025-11-20T21:00:00Z": {
 			events: "a CREATED 10:00 promised_by=21:00", rows: "a CREATED 10:00 promised_by=22:00",
 		},
 	} {
@@ -266,7 +278,7 @@ func TestAReportSaysWhyRowsWereNotCompared(t *testing.T) {
 	require.NoError(t, r.Write(&text, &text, "text"))
 
 	require.Contains(t, text.String(), "3 closed rows not compared, because they may have ended too long ago")
-	require.Contains(t, text.String(), "2 closed rows not compared, because the table lacks them")
+	require.Contains(t, text.String(), "2 closed rows not compared, because deliverystat lacks them")
 	require.Empty(t, r.Notes)
 }
 

@@ -11,90 +11,12 @@ import (
 	"deliverystat/processors"
 )
 
-// The likely causes of a difference. The last four cannot be corrected.
-const (
-	causeNeverSeen     = "never_seen"
-	causeAbandoned     = "abandoned"
-	causeMissedEvent   = "missed_event"
-	causeDeadLetter    = "dead_letter"
-	causeClosedByHand  = "closed_by_hand"
-	causeClosedMissing = "closed_as_missing"
-	causeRemoved       = "removed"
-	causeMarked        = "marked_removed"
-	causeNotExported   = "not_exported"
-	causeEventTime     = "event_time"
-	causeAttributes    = "event_attributes"
-	causeSchedule      = "event_schedule"
-	causeSince         = "status_time"
-	causeOldSemantics  = "old_semantics"
-	causeNewerEvent    = "newer_event"
-	causeFinalStatus   = "final_status"
-	causeUnknownStatus = "unknown_status"
-)
-
-// cause returns the likely cause of a difference, as far as the table shows.
-func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string {
-	closing := v == otherClosing || v == sameCounts
-	switch {
-	case (d.marked != nil || closing) && counting.Legacy(c.settings.Rules):
-		return causeOldSemantics
-	case d.marked != nil:
-		return causeMarked
-	case v == closedOnlyHere:
-		return causeNotExported
-	case d.export == nil:
-		return causeMissedEvent
-	case v == otherAttributes:
-		return causeAttributes
-	case v == otherSchedule:
-		return causeSchedule
-	case v == otherSince:
-		return causeSince
-	case closing && d.realOther > d.export.OccurredAt+c.tolerance():
-		return causeNewerEvent
-	case closing:
-		return causeEventTime
-	case d.export.Status == codecs.Unknown:
-		return causeUnknownStatus
-	case st.Forgotten && !c.settings.Lifecycle.Terminal(d.export.Status) && c.abandoned(max(d.export.OccurredAt, scheduleOf(d.export)[startsAt]), c.eventTime):
-		return causeAbandoned
-	case st.Forgotten:
-		return causeNeverSeen
-	case d.status == d.export.Status && !st.Removed:
-		return causeAbandoned
-	// Neither a correction nor a delete counts as a newer event. If the export still has a deleted row, the database
-	// has only moved the row, for example to another partition of the database table.
-	case d.correctedAsOf == 0 && d.origin != byDelete && c.order(d) > 0:
-		return causeNewerEvent
-	case c.replace(d, st, nil) == nil:
-		return causeFinalStatus
-	case st.Removed:
-		return causeRemoved
-	case d.origin == byHand:
-		return causeClosedByHand
-	case d.origin == byMissing:
-		return causeClosedMissing
-	case v == missing:
-		return causeAbandoned
-	}
-	return causeMissedEvent
-}
-
-// abandoned reports whether a live delivery whose last event is at last is abandoned at a time.
-func (c *comparer) abandoned(last, at int64) bool {
-	return c.settings.AbandonAfter > 0 && last+int64(c.settings.AbandonAfter) < at
-}
-
 // correct returns the events that remove a difference, in the order in which the events must be published. closeAs is
 // the status for live deliveries that the export lacks; with nil, such deliveries are not closed. mark labels the
 // events as corrections.
 func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Correction) []codecs.Event {
 	v, st := c.compare(d)
-	if !v.correctable() {
-		return nil
-	}
-	switch c.cause(d, v, st) {
-	case causeOldSemantics, causeNewerEvent, causeFinalStatus, causeUnknownStatus:
+	if !v.correctable() || isUncorrectable(c.cause(d, v, st)) {
 		return nil
 	}
 	if d.export == nil {
@@ -111,7 +33,7 @@ func (c *comparer) correct(d *delivery, closeAs *codecs.Status, mark *codecs.Cor
 	}
 	events := c.replace(d, st, mark)
 	switch e := events[len(events)-1]; {
-	case !c.nearlyAbandoned(e.Status, e.OccurredAt):
+	case c.repairs, !c.nearlyAbandoned(e.Status, e.OccurredAt):
 		return append(c.replacePromise(d, mark), events...)
 	case c.replacesClosing(d): // on its own, the repeat would start a new delivery
 		return append(events, c.repeat(e))
@@ -134,7 +56,7 @@ func removalMark(mark codecs.Correction) codecs.Correction {
 // replace returns the events that give a delivery its exported status. The last event has that status. replace
 // returns nil if the table's status is final and cannot be replaced.
 func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Correction) []codecs.Event {
-	e := d.export.Event()
+	e := c.exportedEvent(d)
 	e.Correction = mark
 	e.Sequenced = e.Sequenced || c.settings.OrderBy == processors.BySequence
 	terminal, closedAt := c.settings.Lifecycle.Terminal(e.Status), c.closingTime(d)
@@ -177,7 +99,8 @@ func (c *comparer) replace(d *delivery, st processors.RowState, mark *codecs.Cor
 	isMarkedClosing := last >= 0 && mark != nil && terminal
 	if isMarkedClosing && c.mustStateClosing(d, &events[last], closedAt) {
 		stated := *mark
-		datedByEvent := d.realStatus == e.Status && closedAt == d.realAt
+		// An estimate yields to a real event with the same outcome, so it could not move that event's closing.
+		datedByEvent := d.realStatus == e.Status && closedAt <= d.realAt
 		stated.ClosedAt, stated.Estimated = time.Unix(0, closedAt), d.export.ClosedAt == 0 && !datedByEvent
 		events[last].Correction = &stated
 	}
@@ -263,10 +186,13 @@ func (c *comparer) undelete(d *delivery, e codecs.Event) (events []codecs.Event)
 // delivery. A repeat is a correction that confirms the status at a recent time. The other corrections of this run may
 // already advance stream time far enough to abandon the delivery.
 func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event {
+	if c.repairs {
+		return nil
+	}
 	if v, _ := c.compare(d); v != equal || !c.nearlyAbandoned(d.status, max(d.newest, d.schedule[startsAt])) {
 		return nil
 	}
-	e := d.export.Event()
+	e := c.exportedEvent(d)
 	e.Correction, e.Sequence, e.Sequenced = mark, d.sequence, d.sequenced
 	e.PromisedBy, e.StartsAt, e.OccurredAt = 0, 0, max(e.OccurredAt, d.realAt) // the table's times may be more precise
 	c.stateLastEvent(&e, d.lastEvent)

@@ -23,11 +23,13 @@ import (
 //
 // events and rows are lists such as "a CREATED 10:00; b DELIVERED 23:50-1d region=seoul": an ID, a status,
 // occurred_at, and more fields. "23:50-1d" is on the day before. The ID "20*a" stands for 20 deliveries.
-// An event with by=close or by=remove is the correction of that command.
+// An event with by=close or by=remove is the correction of that command. arrived is when it reached Kafka.
+// "·" stands for a blank.
 type example struct {
 	events, rows string
-	flags        string // some of --partial, --remove-missing and --close-missing
-	zone         string // --time-zone
+	flags        string // some of --repair, --record, --override, --partial, --remove-missing and --close-missing
+	zone         string // --time-zone and --zone
+	csv          string // the export, in place of rows
 }
 
 // exampleStuckAfter is the threshold of PICKED_UP.
@@ -61,7 +63,7 @@ func exampleRecords(t *testing.T, list string) (records []map[string]string) {
 				if strings.Contains(value, ":") {
 					value = exampleTime(t, value).Format(time.RFC3339)
 				}
-				fields[name] = value
+				fields[name] = strings.ReplaceAll(value, "·", " ")
 			}
 			records = append(records, fields)
 		}
@@ -105,23 +107,30 @@ func (x example) count(t *testing.T) *exampleTable {
 		example: x, t: t, settings: s, decoder: decoder, asOf: exampleTime(t, "20:00"),
 		partitions: [2]*processors.Replay{processors.NewReplay(s), processors.NewReplay(s)},
 	}
-	for _, fields := range exampleRecords(t, x.events) {
-		value, err := json.Marshal(fields)
-		require.NoError(t, err)
-		var d codecs.Decoded
-		decoder.Decode(&codecs.Record{Key: fields["delivery_id"], Value: value}, &d)
-		require.Equal(t, codecs.IsEvent, d.Outcome, d.Detail)
-		if kind := fields["by"]; kind != "" {
-			at := time.Unix(0, d.Event.OccurredAt)
-			d.Event.Correction = &codecs.Correction{Kind: kind, By: "desk", Reason: "test", AsOf: at}
-		}
-		table.publish(partitionOf(d.Event.DeliveryID), &d.Event)
-	}
+	table.send(x.events)
 	for p, clock := range []string{"20:01", "19:30"} {
 		at := exampleTime(t, clock).UnixNano()
 		table.publish(int32(p), &codecs.Event{DeliveryID: otherTraffic, Status: s.Lifecycle.First(), OccurredAt: at})
 	}
 	return table
+}
+
+// send counts a list of events.
+func (x *exampleTable) send(events string) {
+	t := x.t
+	t.Helper()
+	for _, fields := range exampleRecords(t, events) {
+		value, err := json.Marshal(fields)
+		require.NoError(t, err)
+		var d codecs.Decoded
+		x.decoder.Decode(&codecs.Record{Key: fields["delivery_id"], Value: value}, &d)
+		require.Equal(t, codecs.IsEvent, d.Outcome, d.Detail)
+		if kind := fields["by"]; kind != "" {
+			at := time.Unix(0, d.Event.OccurredAt)
+			d.Event.Correction = &codecs.Correction{Kind: kind, By: "desk", Reason: "test", AsOf: at}
+		}
+		x.publish(partitionOf(d.Event.DeliveryID), &d.Event)
+	}
 }
 
 func partitionOf(id string) int32 { return int32(id[len(id)-1] % 2) }
@@ -146,8 +155,9 @@ func (x *exampleTable) readExport() *corrections.File {
 		require.NoError(x.t, json.NewEncoder(&lines).Encode(fields))
 	}
 	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
-	reader := samples.NewReader(strings.NewReader(lines.String()))
-	file, err := corrections.ReadFile(x.t.Context(), reader, corrections.Format{Profile: profile}, x.settings, nil, nil)
+	reader := samples.NewReader(strings.NewReader(x.csv + lines.String()))
+	format := corrections.Format{Profile: profile, Zone: x.zone}
+	file, err := corrections.ReadFile(x.t.Context(), reader, format, x.settings, nil, nil)
 	require.NoError(x.t, err)
 	require.Empty(x.t, file.Invalid.String())
 	return file
@@ -156,6 +166,9 @@ func (x *exampleTable) readExport() *corrections.File {
 func (x *exampleTable) options() *Options {
 	pickedUp, _ := x.settings.Lifecycle.Parse("PICKED_UP")
 	o := &Options{
+		AsOf:          x.asOf,
+		Repair:        strings.Contains(x.flags, "--repair"),
+		Records:       strings.Contains(x.flags, "--record"),
 		Partial:       strings.Contains(x.flags, "--partial"),
 		RemoveMissing: strings.Contains(x.flags, "--remove-missing"),
 		Zone:          codecs.Zone(cmp.Or(x.zone, "UTC")),
@@ -165,6 +178,11 @@ func (x *exampleTable) options() *Options {
 		cancelled, _ := x.settings.Lifecycle.Parse("CANCELLED")
 		o.CloseMissing = &cancelled
 	}
+	for _, guard := range corrections.Guards() {
+		if strings.Contains(x.flags, "--override="+string(guard)) {
+			o.Overrides = append(o.Overrides, guard)
+		}
+	}
 	return o
 }
 
@@ -172,10 +190,9 @@ func (x *exampleTable) comparer() *comparer {
 	x.t.Helper()
 	o := x.options()
 	l := newLedger(x.settings, x.readExport())
-	l.partial = o.Partial
-	l.removeMissing = o.RemoveMissing
-	l.zone = o.Zone
-	l.limits = o.Limits
+	l.configure(o)
+	l.afterExport = x.arrivals(x.asOf.UnixNano())
+	l.afterNewest = x.arrivals(l.newest)
 	var times corrections.StreamTimes
 	for p, replay := range x.partitions {
 		times = append(times, replay.StreamTime())
@@ -190,6 +207,20 @@ func (x *exampleTable) comparer() *comparer {
 		l.visitEnding(row.ID(), p, x.partitions[p].Ending(row.ID()))
 	}
 	return newComparer(l, times, x.asOf.UnixNano(), inFlight)
+}
+
+// arrivals returns the events whose field arrived is after a time.
+func (x *exampleTable) arrivals(after int64) corrections.Arrivals {
+	all := corrections.Arrivals{}
+	for _, fields := range exampleRecords(x.t, x.events) {
+		occurred, err := time.Parse(time.RFC3339, fields["occurred_at"])
+		require.NoError(x.t, err)
+		arrived, err := time.Parse(time.RFC3339, fields["arrived"])
+		if err == nil && arrived.UnixNano() > after {
+			all.Add(fields["delivery_id"], occurred.UnixNano())
+		}
+	}
+	return all
 }
 
 func (x *exampleTable) report() *Report {

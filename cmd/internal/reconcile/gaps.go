@@ -12,6 +12,7 @@ import (
 
 // The names of the counts in the API field as_of.comparison.not_proved. That field can also name dimensions.
 const (
+	liveCounts    = "live"
 	closedCounts  = "closed"
 	stuckCounts   = "stuck"
 	overdueCounts = "overdue"
@@ -19,11 +20,14 @@ const (
 )
 
 const (
-	howToDate  = " (a row's time may be that of a later update; add closed_at, or if that time is the closing's, export it once more AS closed_at)"
-	undatedGap = "the closing times of %d deliveries" + howToDate
-	onTimeGap  = "the on-time and late counts of %d deliveries "
-	stuckGap   = "the stuck counts of %d live deliveries "
-	repeatGap  = stuckGap + "(a row's time may be that of an event that has repeated the status)"
+	howToDate     = " (a row's time may be that of a later update; add closed_at, or if that time is the closing's, export it once more AS closed_at)"
+	undatedGap    = "the closing times of %d deliveries" + howToDate
+	onTimeGap     = "the on-time and late counts of %d deliveries "
+	stuckGap      = "the stuck counts of %d live deliveries "
+	lateReportGap = "the closing times of %d deliveries (closed_at is a little later than the event, whose time counts)"
+	laterGap      = stuckGap + "(occurred_at is later than the start of the status, and may be the time of any update; " +
+		"if it is that of the status change, export updated_at too, or name it status_changed_at)"
+	repeatGap = stuckGap + "(a row's time may be that of an event that has repeated the status)"
 )
 
 // gaps collects the counts that an export can neither confirm nor refute, for example because a column is missing.
@@ -60,9 +64,9 @@ func (g *gaps) add(d *delivery, v verdict, st processors.RowState) {
 	changedSinceExport := v == moved || v == tooRecent
 	switch {
 	case v == undatedClosing && g.counts(d.export.OccurredAt):
-		g.note("the closing times of %d rows that the table lacks, so they were not added"+howToDate, closedCounts, comparison.CoversLittle)
+		g.note("the closing times of %d rows that deliverystat lacks, so they were not added"+howToDate, closedCounts, comparison.CoversLittle)
 	case v == notCompared && g.counts(exportedClosing(d.export)):
-		g.note("%d closed rows that the table lacks, and may have evicted", closedCounts, comparison.CoversLittle)
+		g.note("%d closed rows that deliverystat lacks, and may have evicted", closedCounts, comparison.CoversLittle)
 	case v.differs() && d.status != d.export.Status && hasUndatedOutcome:
 		g.note(undatedGap, closedCounts, comparison.CoversCounts)
 	case agrees && closed:
@@ -122,6 +126,8 @@ func (g *gaps) addClosed(d *delivery) {
 			coverage = comparison.CoversCounts
 		}
 		g.note("the closing times of %d deliveries (they differ, but not in punctuality or in their day in "+g.zone.String()+"; see --time-zone)", closedCounts, coverage)
+	case !dated && g.reportedLate(d):
+		g.note(lateReportGap, closedCounts, comparison.CoversTimes)
 	case !dated:
 		g.note(undatedGap, closedCounts, g.timeCoverage(d, d.closedAt))
 	}
@@ -135,6 +141,10 @@ func (g *gaps) addClosed(d *delivery) {
 	// proves nothing. The exception is a corrected promise that replaced the promise of the closing event.
 	case d.promise.revised && !d.promise.refuted:
 		g.note(onTimeGap+"(their promises were revised or corrected, and an export has only the latest)", onTimeCounts, comparison.CoversTimes)
+	case !dated && g.reportedLate(d):
+		if d.closedAt <= d.promise.at && d.promise.at < d.export.ClosedAt {
+			g.note(onTimeGap+"(only the event meets the promise)", onTimeCounts, comparison.CoversTimes)
+		}
 	case !dated || !d.promise.judged:
 		g.note(onTimeGap+"(closed_at has no value)", onTimeCounts, comparison.CoversTimes)
 	}
@@ -144,6 +154,8 @@ func (g *gaps) addLive(d *delivery) {
 	switch result := g.compareSince(d); {
 	case result == sinceHarmless:
 		g.note(stuckGap+"(their status began a little earlier or later, which changes no count yet)", stuckCounts, comparison.CoversTimes)
+	case result == sinceLater:
+		g.note(laterGap, stuckCounts, comparison.CoversCounts)
 	case result == sinceUnknown && d.export.Updated:
 		g.note(stuckGap+"(a row's time may be that of a later update; export the time of the last status change AS occurred_at)", stuckCounts, g.timeCoverage(d, d.since))
 	case result == sinceUnknown:
@@ -173,6 +185,20 @@ func (g *gaps) addDimensions(d *delivery) {
 	}
 }
 
+// addTimeless notes a row that was not compared. Only another status can hide a lost event.
+func (g *gaps) addTimeless(t timelessRow) {
+	const timeless = "%d deliveries (the row has no usable time"
+	closed := g.settings.Lifecycle.Terminal(t.status)
+	switch {
+	case closed && !t.live:
+		g.note("the closings of "+timeless+")", closedCounts, comparison.CoversCounts)
+	case t.agrees:
+		g.note("the stuck counts of "+timeless+")", stuckCounts, comparison.CoversCounts)
+	default:
+		g.note("the statuses of "+timeless+", and deliverystat lacks its status)", liveCounts, comparison.CoversLittle)
+	}
+}
+
 // countOf returns the name of the count that depends on a column.
 func countOf(column string) string {
 	return cmp.Or(map[string]string{"promised_by": overdueCounts, "starts_at": stuckCounts, "closed_at": closedCounts}[column], column)
@@ -180,6 +206,9 @@ func countOf(column string) string {
 
 // addTo writes everything that the export has not proved into the report r.
 func (g *gaps) addTo(r *Report) {
+	for _, t := range g.timeless {
+		g.addTimeless(t)
+	}
 	r.NotProved = []string{}
 	if g.partial {
 		r.NotProved = append(r.NotProved, "the deliveries that it lacks (--partial)")

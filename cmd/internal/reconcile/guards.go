@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
@@ -34,10 +33,11 @@ func (c *comparer) checkAge(explicit bool) *corrections.Refusal {
 }
 
 // checkEmpty rejects an export without rows while deliveries are live, because a failed query leaves such an export.
-// A header shows that the query has run. That is enough if the operator has also allowed closing all deliveries.
-func (c *comparer) checkEmpty(overrides corrections.Overrides, hasHeader bool) *corrections.Refusal {
-	allowedEmpty := hasHeader && slices.Contains(overrides, corrections.GuardMassClose)
-	if len(c.exported) > 0 || c.partial || allowedEmpty {
+// A header shows that the query has run. If --apply is to end the deliveries that such an export lacks, checkMassClose
+// judges the export instead.
+func (c *comparer) checkEmpty(hasHeader bool) *corrections.Refusal {
+	endsAll := hasHeader && !c.repairs && c.endsAbsent(liveOnlyHere)
+	if len(c.exported) > 0 || c.partial || endsAll {
 		return nil
 	}
 	var live int
@@ -50,97 +50,22 @@ func (c *comparer) checkEmpty(overrides corrections.Overrides, hasHeader bool) *
 	if live == 0 {
 		return nil
 	}
-	return corrections.GuardEmpty.Refuse("the export is empty, but the table has %s: check that the query has succeeded", plural.Count(live, "live delivery"))
+	return corrections.GuardEmpty.Refuse("the export is empty, but deliverystat has %s: check that the query has succeeded", plural.Count(live, "live delivery"))
 }
 
-// checkZone rejects an export whose times are off by a time zone. Recent changes would then seem to have happened after
-// the export, and corrections would get wrong times. Each time column is checked separately, because the columns may
-// have different database types.
-func (c *comparer) checkZone() *corrections.Refusal {
-	var rows, closings shifts
-	var schedules [len(scheduleTimes{})]shifts
-	for i := range c.exported {
-		stored, e := &c.tableRow[i], &c.exported[i]
-		datedByEvent := stored.present && !stored.ended && stored.correctedAsOf == 0
-		if datedByEvent && stored.status == e.Status {
-			rows.add(e.OccurredAt - stored.occurredAt)
-			if e.ClosedAt != 0 {
-				closings.add(e.ClosedAt - stored.closedAt)
-			}
-			for j, exported := range scheduleOf(e) {
-				if exported != 0 && stored.schedule[j] != 0 {
-					schedules[j].add(exported - stored.schedule[j])
-				}
-			}
-		}
-	}
-	for _, s := range []shifts{rows, closings, schedules[promisedBy], schedules[startsAt]} {
-		if offset, n := s.zone(); n > 0 {
-			return corrections.GuardZone.Refuse("the times of %d rows differ from those of their events by %v: check the time zone of the export (--zone), "+
-				"and the zone in the profile", n, offset)
-		}
-	}
-	return nil
-}
-
-// isAheadByAZone reports whether the rows in the future are too many for a few wrong clocks. They need not be a
-// majority, because a wrong zone moves only the rows of the last hours into the future.
-func isAheadByAZone(export *corrections.File, overrides corrections.Overrides) bool {
-	const shareOf = 1000
-	many := export.Future >= max(few, len(export.Rows)/shareOf)
-	return many && !slices.Contains(overrides, corrections.GuardZone)
-}
-
-// shifts counts the time differences that are close to a zone offset, or to 0.
-type shifts struct {
-	byOffset map[time.Duration]int
-	total    int
-}
-
-func (s *shifts) add(nanos int64) {
-	const step, tolerance = 15 * time.Minute, time.Minute
-	s.total++
-	if s.byOffset == nil {
-		s.byOffset = map[time.Duration]int{}
-	}
-	ahead := time.Duration(nanos)
-	if offset := ahead.Round(step); offset.Abs() <= 14*time.Hour && (ahead-offset).Abs() <= tolerance {
-		s.byOffset[offset]++
-	}
-}
-
-// zone returns the zone offset by which most times differ, and the number of such times. Both results are 0 if there is
-// no such offset, or if more than a tiny share of the times agree. A wrong zone shifts all times, whereas a job that
-// updates closed rows after a fixed delay leaves the other rows equal.
-func (s *shifts) zone() (time.Duration, int) {
-	for offset, n := range s.byOffset {
-		isMajority := n >= few && 2*n > s.total
-		hardlyAnyAgree := s.byOffset[0] <= n/200
-		if offset != 0 && isMajority && hardlyAnyAgree {
-			return offset, n
-		}
-	}
-	return 0, 0
-}
-
-// checkCorrections runs the guards that judge an export by the corrections that --apply would publish. The result may
+// checkCorrections runs the guards that judge an export by the corrections that the run would publish. The result may
 // contain nil for a guard that passes.
 func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusal {
 	newer := r.having(func(d *Difference) bool { return d.tableTime > c.newest && d.kind <= otherStatus })
-	var all []*corrections.Refusal
-	added, absent := r.count(missing), r.absent(liveOnlyHere)
-	if added > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)) {
+	endsMissing := o.CloseMissing != nil || o.RemoveMissing
+	all := []*corrections.Refusal{c.checkReplacedIDs(r, endsMissing)}
+	if r.count(missing) > 0 && !c.known(c.newest) && newer > min(few, len(c.exported)) {
 		all = append(all, corrections.GuardAge.Refuse("the export looks older than --as-of says: its newest row is from %s, but %d deliveries have changed since, "+
 			"so it could revive deliveries that have ended; take a new export, or add --partial if this one is current and has only old deliveries",
 			corrections.Instant(c.newest), newer))
 	}
-	if o.CloseMissing != nil || o.RemoveMissing {
+	if endsMissing {
 		all = append(all, c.checkGroups(r), c.checkMassClose(r, newer))
-	}
-	seemsToHaveOtherIDs := added > few && absent > few && 2*absent > r.live
-	if seemsToHaveOtherIDs && !slices.Contains(o.Overrides, corrections.GuardMassClose) {
-		all = append(all, corrections.GuardIDs.Refuse("the export lacks %d of %d live deliveries and has %d others, so its IDs may not be those of the events; "+
-			"if it deliberately has only some deliveries, add --partial", absent, r.live, added))
 	}
 	return append(all, c.checkMassChange(r), c.checkRenamedGroups(r))
 }
@@ -206,7 +131,7 @@ func (c *comparer) checkRenamedGroups(r *Report) *corrections.Refusal {
 	for i := range r.Differences {
 		if d := c.lookup(r.Differences[i].ID); r.Differences[i].kind == otherAttributes && d.correctedAsOf == 0 {
 			for _, a := range c.otherAttributes(&d) {
-				from, to := group{a, d.attributes[a]}, d.export.Event().Attributes[a]
+				from, to := group{a, d.attributes[a]}, c.exportedEvent(&d).Attributes[a]
 				if c.groups[from] != nil && c.groups[group{a, to}] == nil {
 					renamed[renaming{from, to}]++
 				}
@@ -249,10 +174,10 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 			if slices.ContainsFunc(c.otherSchedule(&d), func(i int) bool { return d.schedule[i] != 0 }) {
 				rescheduled++
 			}
-		case d.origin != byEvent:
-		case diff.Cause == causeEventTime && (diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther):
+		case d.origin != byEvent, isUncorrectable(diff.Cause):
+		case (diff.kind == otherClosing || diff.kind == sameCounts) && (diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther):
 			closings++
-		case diff.kind != otherStatus || diff.Cause != causeMissedEvent && diff.Cause != causeDeadLetter, diff.tableStatus == codecs.AbandonedName:
+		case diff.kind != otherStatus, diff.tableStatus == codecs.AbandonedName:
 		case l.Terminal(d.status) && l.Terminal(d.export.Status):
 			outcomes++
 		case c.reusesID(&d):

@@ -16,13 +16,13 @@ import (
 func (x *exampleTable) refusals() (guards []string) {
 	x.t.Helper()
 	c := x.comparer()
-	all := []*corrections.Refusal{c.checkEmpty(nil, true), c.checkZone(), c.checkAge(true)}
+	all := []*corrections.Refusal{c.checkEmpty(true), c.checkZone(), c.checkAge(true), c.checkIDs(x.report())}
 	for _, r := range append(all, c.checkCorrections(c.report(codecs.Position{}), x.options())...) {
 		if r != nil {
 			guards = append(guards, string(r.Guard))
 		}
 	}
-	return guards
+	return slices.Compact(guards)
 }
 
 // limit says how many affected deliveries a guard refuses, beside so many that agree. It accepts one less.
@@ -109,7 +109,22 @@ func TestEachGuardRefusesFromItsLimit(t *testing.T) {
 			[]limit{{5, 20}},
 		},
 		"other IDs": {
-			example{events: "N*a CREATED 10:00", rows: "20*b CREATED 10:00"}, live, "ids", []limit{{11, 1}, {15, 14}},
+			example{events: "N*a CREATED 10:00", rows: "20*b CREATED 11:00"}, live, "ids", []limit{{11, 1}, {15, 14}},
+		},
+		"other IDs at the same times": {
+			example{events: "N*a CREATED 10:00", rows: "N*b CREATED 10:00:01"}, live, "ids",
+			append([]limit{{5, 0}}, overATenth...),
+		},
+		"IDs of other characters": {
+			example{events: "N*a CREATED 10:00", rows: "N*A- CREATED 11:00"}, live, "ids", []limit{{5, 0}},
+		},
+		"rows before their events": {
+			example{
+				events: "N*a CREATED 10:00; 33*b CREATED 10:00",
+				rows:   "N*a CREATED updated_at=09:04; 33*b CREATED updated_at=09:07",
+			},
+			live, "zone",
+			[]limit{{12, 0}, {20, 1}},
 		},
 		"rows in another zone": {
 			example{events: "N*a CREATED 10:00", rows: "N*a CREATED updated_at=15:45:40"},
@@ -150,7 +165,7 @@ func TestNoGuardRefusesAnOrdinaryRepair(t *testing.T) {
 		"a first day":       {rows: "12*a CREATED 10:00"},
 		"lost steps":        {events: "12*a CREATED 10:00", rows: "12*a PICKED_UP 11:00"},
 		"lost closings":     {events: "12*a CREATED 10:00", rows: "12*a DELIVERED 11:00"},
-		"late reports":      {events: "12*a CREATED 07:00; 12*a DELIVERED 10:00", rows: "12*a DELIVERED 08:07"},
+		"late reports":      {events: "12*a CREATED 07:00; 12*a DELIVERED 10:00" + seoul, rows: "12*a DELIVERED 08:07" + seoul},
 		"lost regions":      {events: "12*a CREATED 10:00", rows: "12*a CREATED 10:00 region=seoul"},
 		"lost promises":     {events: "12*a CREATED 10:00", rows: "12*a CREATED 10:00 promised_by=21:00"},
 		"lost old promises": {events: "12*a DELIVERED 10:00", rows: "12*a DELIVERED 10:00 promised_by=21:00"},
@@ -201,10 +216,9 @@ func TestAnOldExportWithARecentDateRevivesNothing(t *testing.T) {
 func TestRowsFromTheFutureShowAZoneOnlyIfTheyAreMany(t *testing.T) {
 	for rows, least := range map[int]int{100: 10, 20_000: 20} {
 		file := &corrections.File{Rows: make([]corrections.Row, rows), Future: least}
-		require.True(t, isAheadByAZone(file, nil))
-		require.False(t, isAheadByAZone(file, corrections.Overrides{corrections.GuardZone}))
+		require.Equal(t, corrections.GuardZone, checkFuture(file).Guard)
 		file.Future--
-		require.False(t, isAheadByAZone(file, nil))
+		require.Nil(t, checkFuture(file))
 	}
 }
 
@@ -219,5 +233,17 @@ func TestNoGuardRefusesToUndoAnEarlierExport(t *testing.T) {
 
 		require.Len(t, table.report().Differences, 12, wrong)
 		require.Empty(t, table.refusals(), wrong)
+	}
+}
+
+func TestTheGuardOfIDsSpeaksBeforeThatOfMassClosings(t *testing.T) {
+	for rows, want := range map[string][]string{
+		"24*c CREATED 11:00":  {"ids", "mass-close"},
+		"24*C- CREATED 13:00": {"ids", "mass-close"},
+		"24*c CREATED 13:00":  {"mass-close"}, // an outage
+	} {
+		x := example{events: "12*a CREATED 10:00; 12*b CREATED 12:00", rows: rows, flags: "--remove-missing --override=mass-close"}
+
+		require.Equal(t, want, x.count(t).refusals(), rows)
 	}
 }

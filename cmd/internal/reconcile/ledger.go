@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"iter"
 	"slices"
 	"strings"
@@ -27,17 +28,24 @@ type ledger struct {
 	unread   map[string][]string          // see corrections.File
 	later    map[string][]corrections.Row // by ID: rows long after a final status; see choose
 	// attributes has the table's attributes, by the index in exported. To save memory, a delivery has an entry only if
-	// the export contradicts an attribute or the table's terminal status.
+	// the export has another value of an attribute, or contradicts the table's terminal status.
 	attributes map[int32]*attributes
 	others     map[string]tableOnlyRow // not in the export
 
-	groups  map[group]*groupState
-	columns [codecs.NumAttributes]bool // the export has a value
-	carried [codecs.NumAttributes]bool // an event has had a value
+	// timeless has the deliveries whose row has no usable time. They are in neither exported nor others.
+	timeless       map[string]timelessRow
+	ambiguous      map[string]bool // see corrections.File
+	loneOccurredAt bool            // likewise
+
+	paddings corrections.Paddings
+	groups   map[group]*groupState
+	columns  [codecs.NumAttributes]bool // the export has a value
+	carried  [codecs.NumAttributes]bool // an event has had a value
 
 	inputStart int64 // see corrections.Table.InputStart
 
-	newest       int64  // the latest time in the export; codecs.None if the export is empty
+	latest       int64  // the latest time in the export; codecs.None if the export is empty
+	newest       int64  // the same without the rows that are dated after the export
 	oldestClosed int64  // the earliest time of a closed row; codecs.None if there is none
 	outcomes     []bool // by status: the export has such a row
 	// precision is the coarsest unit of which all exported times are multiples. Databases and
@@ -46,12 +54,16 @@ type ledger struct {
 
 	partial       bool // deliveries that the export lacks are not compared
 	removeMissing bool
+	closeMissing  bool
+	repairs       bool // --repair
+	scheduled     bool // --repair with --record
+	overrides     corrections.Overrides
 	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is when the export's query ended. The query has read the database earlier.
 	finished bool
-	// changedLater has the IDs of the differing deliveries that were changed by an event that reached Kafka after the
-	// export.
-	changedLater map[string]bool
+	// afterExport and afterNewest have the differing deliveries that were changed by an event that reached Kafka after
+	// the export, and after the export's newest row.
+	afterExport, afterNewest corrections.Arrivals
 
 	zone   *time.Location // whose midnight starts the day
 	limits *codecs.Limits // the stuck thresholds
@@ -61,6 +73,13 @@ type ledger struct {
 type tableOnlyRow struct {
 	tableRow
 	groups unique.Handle[[codecs.NumAttributes]*groupState] // nil where an attribute forms no group
+}
+
+// timelessRow is an exported row without a usable time, which cannot be ordered among the events.
+type timelessRow struct {
+	status codecs.Status
+	agrees bool // the table has the delivery in that status
+	live   bool // the table has the delivery in a live status
 }
 
 // group is a region, or a value of another dimension.
@@ -81,7 +100,11 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
-		zone: time.UTC, limits: &codecs.Limits{},
+		zone: time.UTC, limits: &codecs.Limits{}, paddings: corrections.Paddings{},
+		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
+	}
+	for id, status := range file.Timeless {
+		l.timeless[id] = timelessRow{status: status}
 	}
 	l.index = corrections.NewIndex(len(file.Rows), func(i int32) *corrections.Row { return &l.exported[i] })
 	l.texts = corrections.NewTextCheck(file, l.index)
@@ -89,14 +112,17 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 	repeats := map[int32][]corrections.Row{}
 	for _, row := range file.Rows {
 		e := row.Event()
+		if _, found := l.timeless[e.DeliveryID]; found { // that row may be the latest of its ID
+			continue
+		}
 		l.newest = max(l.newest, row.OccurredAt)
 		for row.OccurredAt%int64(units[0]) != 0 {
 			units = units[1:]
 		}
 		if s.Lifecycle.Terminal(row.Status) && !row.Removed {
 			l.outcomes[row.Status] = true
-			if l.oldestClosed == codecs.None || row.OccurredAt < l.oldestClosed {
-				l.oldestClosed = row.OccurredAt
+			if at := row.OccurredAt + l.uncertainty(e.DeliveryID); l.oldestClosed == codecs.None || at < l.oldestClosed {
+				l.oldestClosed = at
 			}
 		}
 		for a, value := range e.Attributes {
@@ -112,11 +138,53 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		l.choose(i, slices.Insert(rows, 0, l.exported[i]))
 	}
 	l.tableRow, l.precision = make([]tableRow, len(l.exported)), units[0]
+	l.latest = l.newest
 	return l
+}
+
+// uncertainty returns by how much the true time of an exported row may be later than the time that was read.
+func (l *ledger) uncertainty(id string) int64 {
+	if l.ambiguous[id] {
+		return int64(time.Hour)
+	}
+	return 0
+}
+
+// configure applies the options of a run.
+func (l *ledger) configure(o *Options) {
+	l.partial = o.Partial
+	l.removeMissing = o.RemoveMissing
+	l.closeMissing = o.CloseMissing != nil
+	l.repairs = o.Repair
+	l.scheduled = o.Repair && o.Records
+	l.overrides = o.Overrides
+	l.deleted = o.Deleted
+	l.finished = o.AsOf.Equal(o.Finished)
+	l.zone = cmp.Or(o.Zone, l.zone)
+	l.limits = cmp.Or(o.Limits, l.limits)
+
+	// A row from a fast clock must not make an old export look current. A job dates its export in whole seconds.
+	taken := cmp.Or(o.AsOf, o.Saved).Add(time.Second).UnixNano()
+	if l.newest <= taken {
+		return
+	}
+	l.newest = codecs.None
+	for i := range l.exported {
+		if at := l.exported[i].OccurredAt; at <= taken {
+			l.newest = max(l.newest, at)
+		}
+	}
 }
 
 // visit implements corrections.Visitor.
 func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
+	l.paddings.Add(row)
+	if t, found := l.timeless[id]; found {
+		t.agrees = row != nil && row.Winner.Status == t.status
+		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status)
+		l.timeless[strings.Clone(id)] = t
+		return
+	}
 	i, exported := l.texts.Find(id, row)
 	var groups [codecs.NumAttributes]*groupState
 	for a := codecs.Attribute(0); row != nil && a < codecs.NumAttributes; a++ {
@@ -174,10 +242,11 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 	}
 	l.tableRow[i] = tableRowOf(l.settings, partition, row)
 	l.followReuse(i)
+	l.tableRow[i].relateTo(&l.exported[i], l.settings.Lifecycle, row)
 	e := l.exported[i].Event()
 	keep := l.settings.Lifecycle.Terminal(row.Winner.Status) && row.Winner.Status != e.Status
 	for a, value := range e.Attributes {
-		keep = keep || contradicts(value, row.Attributes[a].Value)
+		keep = keep || value != "" && value != row.Attributes[a].Value
 	}
 	if keep {
 		kept := new(attributes)
@@ -189,9 +258,25 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 }
 
 // contradicts reports whether an exported value proves the table's value wrong. An empty cell proves nothing, because
-// no event can clear an attribute. Blanks around the table's value are ignored, because exports lose such blanks.
+// no event can clear an attribute. Blanks around a value are ignored, because exports lose such blanks.
 func contradicts(exported, table string) bool {
-	return exported != "" && exported != table && exported != strings.TrimSpace(table)
+	return exported != "" && strings.TrimSpace(exported) != strings.TrimSpace(table)
+}
+
+// exportedEvent returns the event of a delivery's exported row. Its attributes have the blanks that they have in the
+// delivery's own events, or else in those of other deliveries.
+func (l *ledger) exportedEvent(d *delivery) codecs.Event {
+	e := d.export.Event()
+	if d.present && d.attributes == nil {
+		return e
+	}
+	l.paddings.Restore(&e)
+	for a, value := range e.Attributes {
+		if d.attributes != nil && value != "" && !contradicts(value, d.attributes[a]) {
+			e.Attributes[a] = d.attributes[a]
+		}
+	}
+	return e
 }
 
 // delivery is one delivery on both sides.

@@ -72,11 +72,12 @@ func (p *partitionedTable) export() *export {
 }
 
 // repair does what the warning prints.
-func (p *partitionedTable) repair(t *rapid.T, x *export) {
-	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Text, "reconcile FILE --as-of=START --apply --remove-missing --allow-mass-close with")
-	o := &Options{RemoveMissing: true, Overrides: corrections.Overrides{corrections.GuardMassClose}}
+func (p *partitionedTable) repair(t *rapid.T, x *export, overrides ...corrections.Guard) {
+	require.Contains(t, warnings.CauseOf(&codecs.Incident{Cause: codecs.CauseDeleteWithoutTime}).Text, "reconcile FILE --as-of=START --repair with")
+	o := &Options{Repair: true, Overrides: overrides}
 	c := p.comparer(x)
-	c.removeMissing = true
+	c.repairs = true
+	c.overrides = overrides
 	report := c.report(codecs.Position{})
 	require.NoError(t, o.Overrides.Check(c.checkCorrections(report, o)...))
 	for e := range c.corrections(report, nil, &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "test", Reason: "test", AsOf: time.Unix(0, x.at)}) {
@@ -178,9 +179,26 @@ func TestADeleteAfterEveryRowIsUndoneOnlyIfTheTimeOfTheExportIsKnown(t *testing.
 			x := p.export()
 			x.saved = saved
 
-			p.repair(t, x)
+			p.repair(t, x, corrections.GuardAge)
 
 			require.Equal(t, want, p.liveStatus("a"))
 		})
 	}
+}
+
+func TestAFrozenReplicaRestoresNoDeletedRow(t *testing.T) {
+	testtier.Check(t, func(t *rapid.T) {
+		p := newPartitionedTable(t)
+		p.write(t, "a", "CREATED")
+		x := p.export()
+		p.now += rapid.SampledFrom([]int64{0, hour}).Draw(t, "deleted after")
+		p.delete(t, "a")
+		p.now += hour
+		p.write(t, "traffic", "CREATED")
+		x.at = p.now
+
+		p.repair(t, x)
+
+		require.Empty(t, p.liveStatus("a"))
+	})
 }

@@ -80,21 +80,17 @@ func (d *Difference) key() uint32 {
 	return uint32(xxhash.Sum64String(d.ID + "\x00" + way))
 }
 
-// recordRefusal records the refusal if err comes from the guard against a wrong time zone. The result is the error that
-// the command returns.
+// recordRefusal records the refusal if err comes from the guard zone or ids, because the events may be at fault as well
+// as the export. The result is the error that the command returns.
 func (r *recorder) recordRefusal(ctx context.Context, err error) error {
 	refused, byGuard := errors.AsType[*refusedError](err)
 	refusal, _ := errors.AsType[*corrections.Refusal](err)
-	if !byGuard || refusal.Guard != corrections.GuardZone {
+	if !byGuard || refusal.Guard != corrections.GuardZone && refusal.Guard != corrections.GuardIDs {
 		return err
 	}
-	return r.recordWrongZone(ctx, refused.asOf, refusal.Reason, err)
-}
-
-// recordWrongZone records that an export was not compared because the times seem to be in a wrong zone. The result is
-// the error that the command returns, which wraps err.
-func (r *recorder) recordWrongZone(ctx context.Context, asOf time.Time, reason string, err error) error {
-	_, recordErr := r.store(ctx, &comparison.Run{Result: comparison.Result{ComparedAt: asOf.UTC()}, Refused: reason}, &Options{})
+	run := &comparison.Run{Result: comparison.Result{ComparedAt: refused.asOf.UTC()}, Refused: refusal.Reason}
+	run.OtherIDs = refusal.Guard == corrections.GuardIDs
+	_, recordErr := r.store(ctx, run, &Options{})
 	if recordErr != nil {
 		return errors.Join(err, recordErr)
 	}
@@ -134,6 +130,9 @@ func (r *recorder) record(ctx context.Context, report *Report, o *Options) error
 
 func describeVerdict(run *comparison.Run) string {
 	text := "recorded " + plural.Count(run.Differences(), "difference")
+	if run.Repaired > 0 {
+		text += fmt.Sprintf(" and %d repaired", run.Repaired)
+	}
 	if run.LeftOut > 0 {
 		text += fmt.Sprintf(", without the %d that are abandoned, or closed or removed by hand", run.LeftOut)
 	}

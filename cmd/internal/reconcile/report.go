@@ -47,6 +47,7 @@ type Report struct {
 	live, closed int // the table's deliveries; closed has only the recent ones that were compared
 	matched      int // how many of live and closed the export has
 	endsMissing  bool
+	repairs      bool // --repair
 }
 
 // Count compares the number of deliveries in one status: Export + Moved + Difference = Table. A closed delivery counts
@@ -75,7 +76,9 @@ type Difference struct {
 
 	kind                      verdict
 	intended                  bool // caused on purpose, by an operator or by --abandon-after
+	uncounted                 bool // a closing that is too old for the served counts on both sides
 	line                      int32
+	left                      reason
 	exportStatus, tableStatus string
 	exportTime, tableTime     int64
 }
@@ -85,6 +88,8 @@ func (r *Report) Err() error {
 	switch n := r.Remaining(); {
 	case n == 0:
 		return nil
+	case r.repairs:
+		return fmt.Errorf("differences remaining: %d; the lines that begin with \"left\" say what corrects them", n)
 	case r.Applied && !r.endsMissing && r.absent(liveOnlyHere) == n:
 		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks, "+
 			"and --remove-missing removes them from all counts", n)
@@ -95,12 +100,12 @@ func (r *Report) Err() error {
 	}
 }
 
-// correctable yields the differences, and then the closing times that change no count.
+// correctable yields the differences, and then the closing times that change no count, unless they are left.
 func (r *Report) correctable() iter.Seq[*Difference] {
 	return func(yield func(*Difference) bool) {
 		for _, list := range [][]Difference{r.Differences, r.harmless} {
 			for i := range list {
-				if !yield(&list[i]) {
+				if list[i].left == "" && !yield(&list[i]) {
 					return
 				}
 			}
@@ -118,8 +123,10 @@ func (r *Report) having(match func(*Difference) bool) (n int) {
 	return n
 }
 
-// Remaining returns how many differences were not corrected.
-func (r *Report) Remaining() int { return r.having(func(d *Difference) bool { return !d.Corrected }) }
+// Remaining returns how many differences were not corrected. Intended differences are no task of --repair.
+func (r *Report) Remaining() int {
+	return r.having(func(d *Difference) bool { return !d.Corrected && (!d.intended || !r.repairs) })
+}
 
 func (r *Report) count(kind verdict) int {
 	return r.having(func(d *Difference) bool { return d.kind == kind })
@@ -134,6 +141,7 @@ func (r *Report) absent(kind verdict) int {
 func (c *comparer) report(at codecs.Position) *Report {
 	lifecycle := c.settings.Lifecycle
 	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len()), Aliases: c.aliases(), asOf: time.Unix(0, c.asOf)}
+	r.repairs = c.repairs
 	unproved, unseen := newGaps(c), int64(codecs.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
@@ -192,6 +200,9 @@ func (c *comparer) report(at codecs.Position) *Report {
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
 	unproved.addTo(r)
 	c.addNotes(r, unseen)
+	if c.repairs { // no verdict counts them
+		r.harmless = nil
+	}
 	return r
 }
 
@@ -205,7 +216,7 @@ func (c *comparer) addNotes(r *Report, unseen int64) {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
 	}
-	if c.settings.AbandonAfter > 0 && c.keptFor() <= 24*time.Hour {
+	if !c.repairs && c.settings.AbandonAfter > 0 && c.keptFor() <= 24*time.Hour {
 		r.Notes = append(r.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", c.keptFor()))
 	}
 	if len(c.exported) == 0 {
@@ -269,7 +280,10 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
 	out.intended = c.intended(d, out.Cause, st)
+	out.left = c.whyLeft(d, v, st, out.Cause)
 	if e := d.export; e != nil {
+		inNoCount := st.Forgotten || st.Removed || st.Closed && !c.counts(st.ClosedAt)
+		out.uncounted = inNoCount && lifecycle.Terminal(e.Status) && !c.counts(exportedClosing(e))
 		out.line, out.exportStatus, out.exportTime = e.Line, lifecycle.Name(e.Status), e.OccurredAt
 		if e.Status == codecs.Unknown {
 			out.exportStatus = cmp.Or(e.Event().RawStatus, out.exportStatus)
@@ -284,15 +298,15 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 	var details []string
 	if v == otherClosing || v == sameCounts {
 		out.exportTime, out.tableTime = exportedClosing(d.export), d.closedAt
-		details = append(details, "closed at "+corrections.Instant(out.exportTime)+", here "+corrections.Instant(out.tableTime))
+		details = append(details, "closed at "+corrections.Instant(out.exportTime)+", deliverystat "+corrections.Instant(out.tableTime))
 	}
 	if v == otherSince {
 		out.tableTime = d.since
-		details = append(details, "since "+corrections.Instant(out.exportTime)+", here "+corrections.Instant(out.tableTime))
+		details = append(details, "since "+corrections.Instant(out.exportTime)+", deliverystat "+corrections.Instant(out.tableTime))
 	}
 	if v >= otherClosing {
 		for _, a := range c.otherAttributes(d) {
-			details = append(details, fmt.Sprintf("%s %q, here %q", a, d.export.Event().Attributes[a], d.attributes[a]))
+			details = append(details, fmt.Sprintf("%s %q, deliverystat %q", a, d.export.Event().Attributes[a], d.attributes[a]))
 		}
 		details = append(details, c.describeSchedule(d)...)
 	}

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/terminal"
 	"deliverystat/codecs"
 	"deliverystat/internal/duration"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/processors/kafka"
 )
 
@@ -34,6 +35,10 @@ type Options struct {
 	// Partial means that the export has only some of the live deliveries.
 	Partial bool
 
+	// Records means that the verdict is stored. Previous is the stored verdict before this run, or nil.
+	Records  bool
+	Previous *comparison.Record
+
 	Apply, Repair bool
 	CloseMissing  *codecs.Status // nil leaves deliveries alone that the export lacks
 	RemoveMissing bool
@@ -47,7 +52,7 @@ type Options struct {
 
 	// Deleted are the outcomes that the profiles give to deleted rows.
 	Deleted []codecs.Status
-	// Decoders find the delivery IDs in dead letters.
+	// Decoders read the input and its dead letters.
 	Decoders []*codecs.Decoder
 	Progress *terminal.Progress
 }
@@ -60,7 +65,7 @@ type run struct {
 	asOf   int64
 }
 
-// refusedError is the refusal of an export by a guard, before any comparison.
+// refusedError is the refusal of an export by a guard, which leaves no report.
 type refusedError struct {
 	error
 	asOf time.Time
@@ -68,12 +73,12 @@ type refusedError struct {
 
 func (e *refusedError) Unwrap() error { return e.error }
 
-// Run compares an export with the table, and corrects the differences if o.Apply is set. Run takes ownership of the
-// rows of export. After a failure that follows the comparison, Run returns both the report and the error.
+// Run compares an export with the table, and corrects the differences with o.Apply or o.Repair. Run takes
+// ownership of the rows of export.
+// After a failure that follows the comparison, Run returns both the report and the error.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
 	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export)}
-	r.ledger.partial, r.ledger.removeMissing, r.ledger.deleted, r.ledger.finished = o.Partial, o.RemoveMissing, o.Deleted, o.AsOf.Equal(o.Finished)
-	r.ledger.zone, r.ledger.limits = cmp.Or(o.Zone, r.ledger.zone), cmp.Or(o.Limits, r.ledger.limits)
+	r.ledger.configure(&o)
 	r.asOf = o.asOf(r.ledger.newest)
 	o.Progress.Show("reading the table")
 	if err := r.catchUp(ctx); err != nil {
@@ -82,7 +87,7 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	r.ledger.inputStart = table.InputStart()
 	c, texts := r.comparer(), r.ledger.texts
 	inTable := func(i int32) bool { return r.ledger.tableRow[i].present }
-	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkEmpty(o.Overrides, export.HasHeader), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
+	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkEmpty(export.HasHeader), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
 	if err != nil {
 		return nil, &refusedError{err, time.Unix(0, r.asOf)}
 	}
@@ -92,7 +97,11 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	if err := r.findLaterChanges(ctx); err != nil {
 		return nil, err
 	}
-	report := r.comparer().report(table.Position())
+	c = r.comparer()
+	report := c.report(table.Position())
+	if err := o.Overrides.Check(c.checkIDs(report)); err != nil {
+		return nil, &refusedError{err, time.Unix(0, r.asOf)}
+	}
 	report.Notes = slices.Concat(export.Notes, table.Notes, report.Notes)
 	if age := o.Saved.Sub(time.Unix(0, r.asOf)); o.AsOf.IsZero() && report.Moved > 0 && age > maxQueryDuration {
 		report.Notes = append(report.Notes, fmt.Sprintf("the newest row is %v old, and later changes were not compared; if the export is more recent, pass --as-of", age.Round(time.Minute)))
@@ -184,30 +193,31 @@ func (r *run) findLaterChanges(ctx context.Context) (err error) {
 	var ids []string
 	for d := range c.all() {
 		v, _ := c.compare(&d)
-		if v.differs() && d.present {
+		if v.correctable() && d.present {
 			ids = append(ids, d.id)
 		}
 	}
 	taken := cmp.Or(r.AsOf, r.Saved) // the newest row may be much older than the export
 	r.Progress.Show("looking for changes after the export")
-	r.ledger.changedLater, err = r.table.ChangedSince(ctx, taken.Add(fileClockLag), ids)
+	r.ledger.afterExport, err = r.table.ChangedSince(ctx, taken.Add(fileClockLag), ids, r.Decoders)
+	if err != nil || !c.arrivalsCanDate() {
+		return err
+	}
+	newest := time.Unix(0, c.newest).Add(fileClockLag)
+	r.ledger.afterNewest, err = r.table.ChangedSince(ctx, newest, ids, r.Decoders)
 	return err
 }
 
 // apply publishes the corrections, waits until the corrections are counted, and marks the resolved differences.
 func (r *run) apply(ctx context.Context, report *Report) error {
 	c := r.comparer()
-	// The age is checked again, because the wait may have been long.
-	if err := r.Overrides.Check(slices.Insert(c.checkCorrections(report, &r.Options), 0, c.checkAge(!r.AsOf.IsZero()))...); err != nil {
+	if err := c.admit(report, &r.Options); err != nil {
 		return err
 	}
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: r.By, Reason: r.Reason, AsOf: time.Unix(0, r.asOf)}
 	var published []*Difference
 	records := func(yield func(*corrections.Record) bool) {
 		for e, difference := range c.corrections(report, r.CloseMissing, mark) {
-			if r.Repair && (difference == nil || difference.intended) {
-				continue
-			}
 			record := &corrections.Record{Event: e, AcceptLate: !c.reaches(e.OccurredAt)}
 			// This correction closes or removes a delivery that the export lacks, which says nothing about the progress
 			// of the real events. So the record gets a timestamp that does not start the eviction of other deliveries.

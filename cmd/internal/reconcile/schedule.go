@@ -57,7 +57,7 @@ func sameTime(exported, table int64) bool {
 func (c *comparer) describeSchedule(d *delivery) (details []string) {
 	for _, i := range c.otherSchedule(d) {
 		here := counting.FormatTime(cmp.Or(d.schedule[i], codecs.None))
-		details = append(details, fmt.Sprintf("%s %s, here %s", scheduleColumn(i), corrections.Instant(scheduleOf(d.export)[i]), here))
+		details = append(details, fmt.Sprintf("%s %s, deliverystat %s", scheduleColumn(i), corrections.Instant(scheduleOf(d.export)[i]), here))
 	}
 	return details
 }

@@ -94,7 +94,7 @@ func TestWhatAnExportSaysAboutPromises(t *testing.T) {
 	c, report := compare(func(sent int64, i int) int64 { return sent + int64(max(0, i-10))*hour })
 	require.Len(t, report.Differences, 1)
 	d := report.Differences[0].listed()
-	require.Equal(t, []string{"other_schedule", "event_schedule", "promised_by 2026-11-01T02:22:00Z, here 2026-11-01T01:22:00Z"}, []string{d.Difference, d.Cause, d.Detail})
+	require.Equal(t, []string{"other_schedule", "event_schedule", "promised_by 2026-11-01T02:22:00Z, deliverystat 2026-11-01T01:22:00Z"}, []string{d.Difference, d.Cause, d.Detail})
 	require.Nil(t, c.checkZone())
 	require.Nil(t, c.checkMassChange(report))
 

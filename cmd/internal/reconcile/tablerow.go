@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors"
@@ -37,6 +38,9 @@ type tableRow struct {
 	// undo is set if a delete has given the delivery a final status, which no event can replace. undo then has the
 	// events that cancel the deletes; see undoDeletes. The field is a pointer because it is nearly always nil.
 	undo *[]codecs.OrderKey
+	// contradictedAt is the time of the first event with the current status that is dated after the exported row.
+	// Without such an event, contradictedAt is occurredAt.
+	contradictedAt int64
 
 	schedule      scheduleTimes
 	promise       firstPromise
@@ -52,6 +56,9 @@ type tableRow struct {
 	statedSince   bool   // a correction has stated when the status began
 	deleted       bool   // a change stream has deleted the database row since the latest event
 	softDeleted   bool   // one of the deletes since the latest event is a soft delete
+	repeated      bool   // several events have had the current status
+	tracked       bool   // several of those are dated after the exported row
+	hadExported   bool   // an event has had the exported status
 	origin        origin // of the status
 }
 
@@ -81,6 +88,7 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 		}
 		if t.Status == w.Status {
 			first = t.First
+			stored.repeated = t.First != t.Last
 		} else {
 			previous = max(previous, t.Last)
 		}
@@ -150,6 +158,30 @@ func tableRowOf(s *processors.Settings, partition int32, row *codecs.Row) tableR
 	return stored
 }
 
+// relateTo sets the fields that depend on the exported row.
+func (stored *tableRow) relateTo(exported *corrections.Row, l *codecs.Lifecycle, row *codecs.Row) {
+	stored.hadExported = slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
+		return t.Status == exported.Status
+	})
+	stored.contradictedAt = stored.occurredAt
+	if !stored.repeated || stored.status == exported.Status {
+		return
+	}
+	times := append([]int64{stored.since, row.ThinnedUntil}, row.Repeats...)
+	var history codecs.History
+	if l.ReadHistory(row.History, &history) == nil {
+		for _, e := range history.Events {
+			times = append(times, e.OccurredAt)
+		}
+	}
+	for _, at := range times {
+		if at >= stored.since && at > exported.OccurredAt {
+			stored.contradictedAt = min(stored.contradictedAt, at)
+		}
+	}
+	stored.tracked = stored.contradictedAt < stored.occurredAt
+}
+
 // undoDeletes returns an event that cancels each delete since a time, oldest first, or nil if there are no deletes.
 // When a database moves a row, the change stream has a delete and then an insert with the same time, and the insert
 // cancels the delete. Each returned event imitates that insert, with the live status that the delivery had then.
@@ -182,9 +214,9 @@ func (stored *tableRow) findRealEvent(l *codecs.Lifecycle, row *codecs.Row, hist
 			history.Events = append(history.Events, codecs.OrderKey{OccurredAt: t.First, Status: t.Status}, codecs.OrderKey{OccurredAt: t.Last, Status: t.Status})
 		}
 	}
-	corrections := append(row.Corrections.All(), history.Corrections.All()...)
+	marks := append(row.Corrections.All(), history.Corrections.All()...)
 	events := slices.DeleteFunc(history.Events, func(e codecs.OrderKey) bool {
-		return slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
+		return slices.ContainsFunc(marks, func(c codecs.CorrectedEvent) bool {
 			return c.DeletedRow == "" && counting.IsAt(l, &c, &e)
 		})
 	})

@@ -35,21 +35,39 @@ func undated(r *corrections.Row) bool { return r.Updated && r.ClosedAt == 0 }
 // later occurred_at may be the time of an update such as a rating, and replaces only an estimated closing time.
 //
 // Example: an event has closed the delivery at 10:00. A row with 09:30 in any time column differs, and so does a row
-// with closed_at 10:30. A row with only occurred_at 10:30 proves nothing.
+// with closed_at 11:30. A row with closed_at 10:30, or with only occurred_at 11:30, proves nothing.
 func (c *comparer) compareClosing(d *delivery) (differs, proved bool) {
 	at := exportedClosing(d.export)
 	switch {
 	case !c.counts(max(at, d.closedAt)):
 		return false, true
+	case c.closingIsAmbiguous(d):
+		return false, false
 	case at < d.closedAt-c.tolerance():
 		return true, true
 	case undated(d.export):
 		return false, false
 	case at <= d.closedAt+c.tolerance():
 		return c.judgesAnew(d), true
+	case c.reportedLate(d):
+		return false, false
 	}
 	exact := d.export.ClosedAt != 0 || d.origin >= byUndatedExport
 	return exact, exact
+}
+
+// reportedLate reports whether closed_at is slightly later than the closing event. The event then has the time of a
+// courier's phone, and the database the time at which the report arrived.
+func (c *comparer) reportedLate(d *delivery) bool {
+	closedByEvent := d.status == d.export.Status && d.realStatus == d.status && d.realAt == d.closedAt
+	later := d.export.ClosedAt - d.closedAt
+	return closedByEvent && later > 0 && isSlight(later)
+}
+
+// closingIsAmbiguous reports whether the row's time may precede the table's closing only because an hour was repeated.
+func (c *comparer) closingIsAmbiguous(d *delivery) bool {
+	latest := d.export.OccurredAt + c.uncertainty(d.id) + c.tolerance()
+	return c.ambiguous[d.id] && d.export.ClosedAt == 0 && d.status == d.export.Status && d.closedAt <= latest
 }
 
 // closingTime returns the closing time for a correction to the exported terminal status. If the export does not tell
@@ -60,6 +78,8 @@ func (c *comparer) compareClosing(d *delivery) (differs, proved bool) {
 // closing time is 10:00.
 func (c *comparer) closingTime(d *delivery) int64 {
 	switch e := d.export; {
+	case c.reportedLate(d), c.closingIsAmbiguous(d):
+		return d.closedAt
 	case e.ClosedAt != 0 || !d.present:
 	case d.status == e.Status && (e.Updated || d.origin < byUndatedExport):
 		return min(d.closedAt, e.OccurredAt)
@@ -101,6 +121,7 @@ type sinceVerdict uint8
 const (
 	sinceProved   sinceVerdict = iota
 	sinceUnknown               // the row's time need not be the start of the status
+	sinceLater                 // a lone occurred_at is later, and may be the time of any update
 	sinceHarmless              // the times differ a little, and the delivery is stuck by both times or by neither
 	sinceDiffers
 )
@@ -119,6 +140,8 @@ func (c *comparer) compareSince(d *delivery) sinceVerdict {
 		return sinceProved
 	case c.hasLatestTime(d), counting.Legacy(c.settings.Rules): // older semantics versions could not correct it
 		return sinceUnknown
+	case at > d.since && c.loneOccurredAt:
+		return sinceLater
 	// A larger shift is always a difference, because the waiting times would be wrong even if nothing is stuck.
 	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since):
 		return sinceHarmless

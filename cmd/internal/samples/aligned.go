@@ -95,6 +95,9 @@ func (a *aligned) read() (row, error) {
 				continue
 			}
 		}
+		if err := checkClientError(line, at); err != nil {
+			return r, err
+		}
 		cells, fits := cutAligned(line, a.folds[fold])
 		if r.cells = append(r.cells, cells...); !fits {
 			r.fault = misaligned

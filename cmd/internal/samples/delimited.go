@@ -68,6 +68,12 @@ func (d *delimited) read() (row, error) {
 		r.fault = "a quote is not closed, so a cell contains the following rows: close or remove it, or leave that column out"
 	}
 	raw := d.limit.text.Next(int(d.rows.InputOffset() - begin)) // valid until the next row is read
+	// A complete row may begin with a note that quotes an error. Only sqlcmd has separators in its own errors.
+	if len(cells) < d.columns || strings.HasPrefix(cells[0], "Msg ") {
+		if err := checkClientError(strings.TrimSpace(string(raw)), r.line); err != nil {
+			return r, err
+		}
+	}
 	for i, cell := range cells {
 		if trimmed := trimCell(cell); len(trimmed) != len(cell) && (trimmed == "" || !slices.Contains(d.ids, i) || !d.quotedAlone(raw, cells, i)) {
 			cells[i] = trimmed

@@ -44,9 +44,7 @@ func (d *drawn) cells(line string) []string {
 		cells = cells[1 : len(cells)-1]
 	}
 	for i, cell := range cells {
-		if cells[i] = trimCell(strings.Trim(cell, "─")); cells[i] == "ᴺᵁᴸᴸ" {
-			cells[i] = ""
-		}
+		cells[i] = trimCell(strings.Trim(cell, "─"))
 	}
 	return cells
 }
@@ -64,6 +62,9 @@ func (d *drawn) read() (row, error) {
 			continue
 		}
 		r.cells = d.cells(line)
+		if err := checkClientError(line, r.line); err != nil && len(r.cells) == 1 {
+			return r, err
+		}
 		if slices.ContainsFunc(r.cells, func(cell string) bool { return strings.HasSuffix(cell, "…") }) {
 			r.fault = "the client shortened a value with …: export the rows as CSV"
 		}

@@ -23,6 +23,7 @@ type Record struct {
 	Headers []codecs.Header // nil unless the file has headers
 	Topic   string          // "" unless the file has topics
 
+	Short   bool   // the row has fewer cells than its table has columns
 	TooLong bool   // the record exceeds MaxRecord, and Value is not set
 	Fault   string // the read error, if the file's structure explains it better than the value
 }

@@ -55,3 +55,16 @@ func otherLanguage(head []string) error {
 	}
 	return nil
 }
+
+// clientError matches the errors of psql, mysql, sqlite3, sqlcmd, SQL*Plus and Db2.
+var clientError = regexp.MustCompile(`^(psql:\S* )?((ERROR|FATAL|[Ee]rror):( |$)|server closed the connection|` +
+	`connection to server was lost|ERROR (\d+ \(|at line \d)|(Runtime|Parse) error\b|` +
+	`Msg \d+, Level \d|Sqlcmd: Error|(ORA|SP2|TNS)-\d+: |SQL\d+N )`)
+
+// checkClientError returns an error if a line is the error of a database client, after which rows are missing.
+func checkClientError(line string, number int64) error {
+	if !clientError.MatchString(line) {
+		return nil
+	}
+	return fileError("line %d is an error of the database client, so the file is incomplete: %.200q", number, line)
+}

@@ -148,6 +148,9 @@ func (r *Record) Why() string {
 	if !errors.As(json.Unmarshal(r.Value, new(json.RawMessage)), &syntax) {
 		return ""
 	}
+	if clientError.Match(r.Value) {
+		return fmt.Sprintf("the database client has printed an error, so the file is incomplete: %.200q", r.Value)
+	}
 	text := syntax.Error()
 	switch at := r.Value[:min(int(syntax.Offset), len(r.Value))]; {
 	case strings.Contains(text, `'\''`):

@@ -12,6 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/novalue"
 )
 
 // row is one row of a table, in any form.
@@ -37,6 +38,9 @@ func formOf(w *window) (*form, error) {
 	}
 	head := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
 	if err := otherLanguage(head); err != nil {
+		return nil, err
+	}
+	if err := checkClientError(head[0], 1); err != nil {
 		return nil, err
 	}
 	maskQueries(head)
@@ -148,7 +152,8 @@ func (t *table) next(r *Record) error {
 		if t.nth++; one.line != t.line {
 			t.line, t.nth = one.line, 1
 		}
-		if len(row) < len(t.names) {
+		r.Short = len(row) < len(t.names)
+		if r.Short {
 			t.short++
 		}
 		r.Place, r.Fault = placeOf(t.line, t.nth), one.fault
@@ -288,7 +293,7 @@ func trimCell(cell string) string {
 	if inside, ok := strings.CutPrefix(cell, `="`); ok && strings.HasSuffix(inside, `"`) {
 		cell = strings.TrimSuffix(inside, `"`)
 	}
-	if cell == `\N` || cell == "NULL" || cell == "null" {
+	if novalue.IsNull(cell) {
 		return ""
 	}
 	return cell

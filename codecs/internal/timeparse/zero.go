@@ -6,6 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/novalue"
 )
 
 // IsZero reports whether v is how a producer writes a time that is not set: null, an empty string, 0,
@@ -14,7 +15,7 @@ func IsZero(v jsonvalue.Value) bool { return isZero(v, 0) }
 
 func isZero(v jsonvalue.Value, depth int) bool {
 	if v.Kind != gjson.JSON {
-		return isZeroText(strings.TrimSpace(v.Text))
+		return novalue.IsZeroTime(strings.TrimSpace(v.Text))
 	}
 	value := gjson.Parse(v.Text)
 	year := value.Get("year")
@@ -30,20 +31,4 @@ func isZero(v jsonvalue.Value, depth int) bool {
 		return zero
 	})
 	return zero
-}
-
-func isZeroText(text string) bool {
-	if strings.HasPrefix(text, "20") { // nearly every time
-		return false
-	}
-	if rest, ok := strings.CutPrefix(text, "/Date("); ok {
-		text = strings.TrimSuffix(rest, ")/")
-	}
-	// The numbers are the year 1 in Unix time of any unit, and in days.
-	for _, prefix := range [...]string{"0000-", "0001-01-01", "1970-01-01", "-62135", "-719162"} {
-		if strings.HasPrefix(text, prefix) {
-			return true
-		}
-	}
-	return strings.Trim(text, "0.") == ""
 }

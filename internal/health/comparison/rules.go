@@ -143,3 +143,13 @@ func Disproved(previous, next *Record) (coverage Coverage, before time.Time) {
 	}
 	return min(previous.Coverage, next.Coverage), previous.ComparedAt
 }
+
+// Confirms reports whether the run before this one has found the difference with a key, in an older export. It is
+// false for nil. Beyond the size of the sample, the other differences are confirmed once these are corrected.
+func (r *Record) Confirms(run *Run, key uint32) bool {
+	if r == nil || r.Refusal != nil || !run.ComparedAt.After(r.ComparedAt) {
+		return false
+	}
+	_, found := slices.BinarySearch(r.Sample, key)
+	return found
+}
