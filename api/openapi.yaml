@@ -1443,7 +1443,7 @@ components:
             overdue: {type: boolean, description: Three promised comparisons in a row are missing.}
             not_proved:
               type: array
-              description: "The counts that the export does not prove in full: `closed`, `stuck`, `overdue`, `on_time`, or a dimension. Absent if there are none."
+              description: "The counts that the export does not prove in full: `live`, `closed`, `stuck`, `overdue`, `on_time`, or a dimension. Absent if there are none."
               items: {type: string}
         sources:
           type: array

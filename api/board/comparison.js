@@ -3,7 +3,8 @@
 import { at, put, unbroken } from "./dom.js";
 
 /**
- * @typedef {{compared_at?: string | null, comparison?: {differences: number, overdue: boolean, not_proved?: string[]}}} AsOf
+ * @typedef {{differences: number, overdue: boolean, repaired?: number, left_out?: number, not_proved?: string[]}} Verdict
+ * @typedef {{compared_at?: string | null, comparison?: Verdict}} AsOf
  * @typedef {import("./words.js").Words} Words
  */
 
@@ -16,23 +17,17 @@ import { at, put, unbroken } from "./dom.js";
  */
 function verdict({ compared_at: time, comparison }, w, now) {
   if (!time || !comparison) return "";
-  const { differences, overdue } = comparison;
+  const { differences, overdue, repaired, left_out: leftOut, not_proved: notProved = [] } = comparison;
   const form = ["none", "one"][differences] ?? "some";
   const result = w.text("comparison_" + form, { n: w.number(differences) });
-  const line = w.text("comparison_line", { age: w.age((now - Date.parse(time)) / 1000), result });
+  const parts = [w.text("comparison_line", { age: w.age((now - Date.parse(time)) / 1000), result })];
+  if (repaired) parts.push(w.text("comparison_repaired", { n: w.number(repaired) }));
+  if (leftOut) parts.push(w.text("comparison_leftOut", { n: w.number(leftOut) }));
+  const counts = notProved.map((name) => w.has(name) ? w.text(name) : name).join(", ");
+  if (counts) parts.push(w.text("notProved", { counts }));
   // The color alone would not reach every reader, and is lost in an amber header.
-  return overdue ? line + " · " + w.text("comparison_missed") : line;
-}
-
-/**
- * Returns the tooltip, which names the counts that "no differences" does not cover.
- * @param {AsOf} asOf
- * @param {Words} w
- * @returns {string}
- */
-function notProved({ comparison }, w) {
-  const names = (comparison?.not_proved ?? []).map((name) => w.has(name) ? w.text(name) : name);
-  return names.length > 0 ? w.text("notProved", { counts: names.join(", ") }) : "";
+  if (overdue) parts.push(w.text("comparison_missed"));
+  return parts.join(" · ");
 }
 
 /**
@@ -46,6 +41,6 @@ export function drawComparison(asOf, w, now) {
   const text = verdict(asOf, w, now);
   put(line, ...unbroken(text));
   line.hidden = text === "";
-  line.title = notProved(asOf, w);
+  line.title = asOf.comparison?.left_out ? w.text("comparison_whyLeftOut") : "";
   line.classList.toggle("missed", asOf.comparison?.overdue === true);
 }

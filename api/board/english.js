@@ -100,11 +100,14 @@ export const english = {
   lagging: "the service is behind Kafka", noKafka: "no recent response from Kafka", sourceTrouble: "a source is not being read",
   noConnection: "no connection", noAnswer: "no response", recovering: "the service is recovering", noToken: "no valid token", unproved: "age unknown",
 
-  notProved: "Not proved by this comparison: {counts}", on_time: "On time",
+  notProved: "not proved: {counts}", on_time: "On time",
   comparison_line: "Compared with the database {age} ago: {result}",
   comparison_none: "no differences",
   comparison_one: "1 differs",
   comparison_some: "{n} differ",
+  comparison_repaired: "{n} repaired",
+  comparison_leftOut: "{n} left out",
+  comparison_whyLeftOut: "Left out: deliveries that differ because they are abandoned, or were closed or removed by hand",
   comparison_missed: "later comparisons are missing",
 
   details: "Details", forPlatform: "Send this to your platform team:", fromSource: " from {source}", moreWarnings: { one: "{n} more warning", other: "{n} more warnings" },
@@ -130,6 +133,7 @@ export const english = {
   warning_profile_changed: "Settings have changed. Earlier deliveries may be counted wrongly",
   warning_profile_changed_deliveries_in_doubt: "Not all deliveries could be corrected after a change of settings. Earlier deliveries may be counted wrongly",
   warning_differs_from_database: "{n} deliveries differ from the database. The counts may be wrong",
+  warning_differs_from_database_ids: "Delivery IDs differ from those in the database. The counts cannot be checked",
   warning_differs_from_database_zone: "Times differ from the database by a time zone. Stuck and overdue may be wrong",
   warning_settings_differ: "Servers have different settings. Their numbers may differ",
   warning_input_repartitioned: "Counting has stopped. Deliveries are missing or out of date",

@@ -99,11 +99,14 @@ export const korean = {
   lagging: "서비스가 Kafka보다 뒤처져 있음", noKafka: "Kafka의 최근 응답 없음", sourceTrouble: "읽지 못하는 소스가 있음",
   noConnection: "연결 없음", noAnswer: "응답 없음", recovering: "서비스 준비 중", noToken: "유효한 토큰 없음", unproved: "최신 여부가 확인되지 않음",
 
-  notProved: "이 비교로 확인되지 않은 수치: {counts}", on_time: "정시율",
+  notProved: "미확인: {counts}", on_time: "정시율",
   comparison_line: "{age} 전 데이터베이스와 비교: {result}",
   comparison_none: "차이 없음",
   comparison_one: "1건 불일치",
   comparison_some: "{n}건 불일치",
+  comparison_repaired: "{n}건 보정",
+  comparison_leftOut: "{n}건 제외",
+  comparison_whyLeftOut: "제외: 오랫동안 이벤트가 없거나 수동으로 종료 또는 삭제되어 데이터베이스와 다른 배달",
   comparison_missed: "이후 비교 누락",
 
   details: "자세히", forPlatform: "아래 내용을 플랫폼 팀에 전달하세요.", fromSource: "{source}의 ", moreWarnings: { other: "그 외 경고 {n}건" },
@@ -129,6 +132,7 @@ export const korean = {
   warning_profile_changed: "설정이 바뀌었습니다. 이전 배달이 잘못 집계되었을 수 있습니다",
   warning_profile_changed_deliveries_in_doubt: "설정 변경 후 일부 배달을 정정하지 못했습니다. 이전 배달이 잘못 집계되었을 수 있습니다",
   warning_differs_from_database: "배달 {n}건이 데이터베이스와 다릅니다. 숫자가 부정확할 수 있습니다",
+  warning_differs_from_database_ids: "배달 ID가 데이터베이스와 다릅니다. 숫자를 확인할 수 없습니다",
   warning_differs_from_database_zone: "시각이 데이터베이스와 시차만큼 다릅니다. 정체와 지연이 부정확할 수 있습니다",
   warning_settings_differ: "서버마다 설정이 다릅니다. 숫자가 서로 다를 수 있습니다",
   warning_input_repartitioned: "집계가 멈췄습니다. 배달이 빠졌거나 이전 상태입니다",
@@ -158,6 +162,7 @@ export const causes = {
   profile_changed: "프로파일이나 설정이 바뀌었지만 이전 이벤트에는 아직 반영되지 않았습니다. deliverystat reread를 실행하세요.",
   profile_changed_deliveries_in_doubt: "reread가 모든 이벤트를 다시 읽지는 못했습니다. 데이터베이스 내보내기 파일로 deliverystat reconcile을 실행하세요.",
   differs_from_database: "연속된 두 번의 비교에서 데이터베이스와 다른 배달이 발견되었습니다. deliverystat reconcile로 목록을 확인하세요.",
+  differs_from_database_ids: "내보내기 파일의 배달 ID가 이벤트와 형식이 달라 비교하지 못했습니다. 이벤트와 같은 형식으로 ID를 내보내세요.",
   differs_from_database_zone: "내보내기 파일의 시각이 이벤트와 시차만큼 달라 비교하지 못했습니다. 내보내기와 프로파일의 시간대를 확인하세요.",
   settings_differ: "레플리카마다 설정이 다릅니다. 배포가 끝나면 해소됩니다.",
   closed_inexact: "배포가 끝날 때까지 종료 건수가 실제보다 많을 수 있습니다.",
@@ -176,5 +181,5 @@ export const remedies = {
   no_sequence: "순번이 없습니다. --profile로 필드를 지정하거나 --order-by=event-time을 사용하세요.",
   wrong_partition: "키가 --key-partitioner가 정하는 파티션에 없습니다. 프로듀서의 방식을 지정하거나 이 토픽을 --sources로 읽으세요.",
   future: "이벤트 시각이 레코드가 들어온 시각보다 앞섭니다. 프로듀서의 시계를 맞추거나 --max-future를 늘리세요.",
-  late: "테이블이 더 이상 기억하지 못하는 시점의 이벤트입니다. 최신 내보내기 파일로 reconcile --apply를 실행하세요.",
+  late: "테이블이 더 이상 기억하지 못하는 시점의 이벤트입니다. 최신 내보내기 파일로 reconcile --repair를 실행하세요.",
 };

@@ -60,10 +60,13 @@ func TestTheComparisonOnTheBoard(t *testing.T) {
 	})
 	t.Run("no differences, and the age ticks", func(t *testing.T) {
 		require.NoError(t, page.Size(1440, 900))
-		open(t, "lang=en&theme=light", object{"differences": 0, "overdue": false, "not_proved": []string{"stuck", "on_time"}})
-		waitValue(t, page, header, "Current|Compared with the database 12 min ago: no differences")
+		open(t, "lang=en&theme=light", object{
+			"differences": 0, "overdue": false, "repaired": 2, "left_out": 39, "not_proved": []string{"stuck", "on_time"},
+		})
+		waitValue(t, page, header, "Current|Compared with the database 12 min ago: no differences · "+
+			"2 repaired · 39 left out · not proved: Stuck, On time")
 		waitValue(t, page, "["+line+".checkVisibility(), "+amber+"]", "true,false")
-		waitValue(t, page, line+".title", "Not proved by this comparison: Stuck, On time")
+		waitValue(t, page, line+`.title.includes("abandoned")`, "true")
 		require.NoError(t, page.Screenshot("comparison-desk"))
 		do(t, page, `const now = Date.now; Date.now = () => now() + 3600e3`)
 		waitText(t, page, "comparison", "Compared with the database 1 h 1")
