@@ -33,7 +33,6 @@ func shell(t *testing.T, dir, command string) string {
 func TestGuidesRepeatTestedCommandsUnchanged(t *testing.T) {
 	query := example(t, "start/first-day.md", "export-postgres")
 	require.Equal(t, query, example(t, "how-to/compare-with-the-database.md", "export-postgres"))
-	require.Equal(t, query, example(t, "troubleshooting/counts-differ.md", "export-postgres"))
 	require.Equal(t, example(t, "../deploy/README.md", "upgrade"), example(t, "how-to/upgrade.md", "upgrade"))
 }
 

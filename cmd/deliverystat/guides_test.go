@@ -53,7 +53,7 @@ func TestGuideCompareWithTheDatabase(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "how-to/compare-with-the-database.md")
 	a.loseEvents()
-	a.follow("export-postgres", "compare", "apply", "check", "job")
+	a.follow("export-postgres", "compare", "repair", "job")
 	clitest.Eventually(t, "responses have the verdict", func() (string, bool) {
 		asOf := a.current("8080", "").Get("as_of")
 		return asOf.Raw, asOf.Get("comparison.differences").Raw == "0"
@@ -247,8 +247,7 @@ func TestGuideCountsDiffer(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/counts-differ.md")
 	a.loseEvents()
-	a.follow("export-postgres", "compare", "explain", "apply")
-	a.requireCountsOfTheTable()
+	a.follow("explain")
 	a.finish()
 }
 

@@ -240,7 +240,7 @@ func CompactedSources(admin Admin, sources []string) []Finding {
 		}
 		findings = append(findings, Finding{Topic: name, Weight: Warning, Text: fmt.Sprintf(
 			"source %s %s an event that is compacted away before it is read is lost without a warning, "+
-				"and its delivery stays live if it was the final one; keep %s longer than any outage, or run deliverystat reconcile --apply after one",
+				"and its delivery stays live if it was the final one; keep %s longer than any outage, or run deliverystat reconcile --repair after one",
 			name, fact, minCompactionLag)})
 	}
 	return findings
