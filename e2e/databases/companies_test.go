@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -49,12 +48,7 @@ func TestOrdinaryCompaniesFollowTheREADMEAndFirstDay(t *testing.T) {
 			c.AwaitGauges(r, c.World.Published(c.World.History()))
 			run(scenario.FirstDayExamples(t, "status"))
 
-			var terminal []string
-			for _, status := range c.World.Terminal {
-				terminal = append(terminal, "'"+c.World.Word(status)+"'")
-			}
-			export := strings.Replace(scenario.FirstDayExamples(t, "export-postgres"),
-				"'DELIVERED', 'CANCELLED', 'RETURNED', 'FAILED'", strings.Join(terminal, ", "), 1)
+			export := exportCommand(t, c.World)
 			run(export + scenario.FirstDayExamples(t, "apply"))
 
 			c.AwaitGauges(r, c.World.Database(c.World.Options.End))
@@ -74,10 +68,9 @@ func fillDatabase(t *testing.T, c *scenario.Company) *outbox {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Close()) })
 	o := &outbox{Deployment: c.Deployment, dialect: "postgres", database: server}
-	columns, rows, _ := strings.Cut(c.World.CSV(c.World.Database(c.World.Options.End)), "\n")
 	o.sql(t, `CREATE TABLE deliveries (delivery_id text PRIMARY KEY, status text, region text, store_id text,
 		occurred_at timestamptz, updated_at timestamptz, closed_at timestamptz, promised_by timestamptz,
-		starts_at timestamptz, deleted_at timestamptz);
-		COPY deliveries (`+columns+") FROM STDIN CSV;\n"+rows+"\\.\n")
+		starts_at timestamptz, deleted_at timestamptz);`)
+	o.replaceRows(t, c.World, c.World.Options.End)
 	return o
 }

@@ -115,7 +115,7 @@ func TestAnOutboxAndAChangeStreamAreComparedUnderTraffic(t *testing.T) {
 		{"promise", "event_schedule", "UPDATE deliveries SET promised_by = now() - interval '1 hour'"},
 	} {
 		o.sql(t, fmt.Sprintf(unannounced, fault.change+" WHERE delivery_id ~ '^parked-"+fault.name+"'"))
-		each("a lost "+fault.name, func(t *testing.T, f *comparedFeed) { f.requireWarningAndRepair(t, fault.cause) })
+		each("a lost "+fault.name, func(t *testing.T, f *comparedFeed) { f.requireRepair(t, fault.name, fault.cause) })
 	}
 	stop()
 	each("the counts are those of the database", func(t *testing.T, f *comparedFeed) { f.requireCounted(t, f.replica) })
@@ -137,7 +137,7 @@ func newComparedFeed(shop *outbox, d *harness.Deployment, connector, event, sour
 // removeProbes removes the delivery with which the outbox was tested before the shop had its table.
 func (f *comparedFeed) removeProbes(t *testing.T) {
 	t.Helper()
-	result := f.shell(t, `psql --csv "$DATABASE" -f export.sql | deliverystat reconcile - --as-of=now --apply --remove-missing`, f.env...)
+	result := f.shell(t, `psql -X --csv "$DATABASE" -f export.sql | deliverystat reconcile - --as-of=now --apply --remove-missing`, f.env...)
 	require.Contains(t, []int{0, 1}, result.ExitCode, result.Stdout+result.Stderr)
 }
 
@@ -172,6 +172,7 @@ func requireQuietRuns(t *testing.T, f *comparedFeed) {
 			f.lag(t)
 		}
 		result := f.runJob(t, 0)
+		require.Contains(t, result.Stdout, "\n0 corrected, ")
 		if strings.Contains(result.Stdout, "note: recorded 0 differences") {
 			clean++
 		} else {
@@ -192,10 +193,16 @@ func (f *comparedFeed) lag(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func (f *comparedFeed) requireWarningAndRepair(t *testing.T, cause string) {
+// requireRepair expects the job to correct a lost change. Only lost deletes raise the warning, and need a person.
+func (f *comparedFeed) requireRepair(t *testing.T, name, cause string) {
 	t.Helper()
 	f.awaitChanges(t, 40) // an export is dated in whole seconds
 	f.runJob(t, 0)
+	if name != "delete" {
+		require.Len(t, regexp.MustCompile("parked-"+name+`\d .* `+cause+".*, corrected").FindAllString(f.runJob(t, 0).Stdout, -1), 4)
+		harness.AwaitWarningTypes(t, f.replica)
+		return
+	}
 	f.runJob(t, 1)
 	harness.AwaitWarningTypes(t, f.replica, "differs_from_database")
 	counts, err := f.replica.Counts(t.Context(), "")
@@ -203,9 +210,11 @@ func (f *comparedFeed) requireWarningAndRepair(t *testing.T, cause string) {
 	detail := counts.Warnings[0].Detail
 	require.Regexp(t, `\b[4-9] `+cause, detail)
 
-	repair := regexp.MustCompile(`run (deliverystat reconcile FILE(?: --\S+)+)`).FindStringSubmatch(detail)
+	repair := regexp.MustCompile(`(deliverystat reconcile FILE \S+ --repair)`).FindStringSubmatch(detail)
 	require.NotNil(t, repair, detail)
-	result := f.shell(t, `psql --csv "$DATABASE" -f export.sql > FILE`+"\n"+repair[1], f.env...)
+	result := f.shell(t, `psql -X --csv "$DATABASE" -f export.sql > FILE`+"\n"+repair[1], f.env...)
+	require.Regexp(t, `left 4 .*, add --remove-missing\n`, result.Stdout)
+	result = f.shell(t, repair[1]+" --remove-missing", f.env...)
 	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
 	f.runJob(t, 0)
 	harness.AwaitWarningTypes(t, f.replica)

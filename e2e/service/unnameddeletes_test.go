@@ -62,7 +62,7 @@ func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 					require.NoError(t, os.WriteFile(export, []byte("delivery_id,status,updated_at\nkept,CREATED,"+f.Ago(time.Hour)+"\n"), 0o600))
 					printed := regexp.MustCompile(`deliverystat (reconcile FILE(?: --[\w=-]+)+)`).FindStringSubmatch(warning.Detail)
 					require.NotNil(t, printed, warning.Detail)
-					f.MustRun(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
+					f.FollowRepair(strings.Fields(strings.Replace(printed[1], "FILE", export, 1)))
 					f.AcknowledgeAsPrinted(&warning)
 				}
 

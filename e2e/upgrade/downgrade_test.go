@@ -70,9 +70,9 @@ func TestARollingUpgradeAfterALossOfEndingsWarnsUntilItIsRepaired(t *testing.T) 
 		counts := a.CountsAtEnd(a.Replica)
 		return fmt.Sprint(counts), counts.Live == 40
 	})
-	printed := regexp.MustCompile(`deliverystat (reconcile FILE --apply) .*deliverystat (warnings acknowledge \w+)`).FindStringSubmatch(wrong.Warnings[0].Detail)
+	printed := regexp.MustCompile(`deliverystat (reconcile FILE --as-of=now --repair) .*deliverystat (warnings acknowledge \w+)`).FindStringSubmatch(wrong.Warnings[0].Detail)
 	require.NotNil(t, printed, wrong.Warnings[0].Detail)
-	a.MustRun(strings.Fields(strings.Replace(printed[1], "FILE", file, 1)), "--as-of=now")
+	a.FollowRepair(strings.Fields(strings.Replace(printed[1], "FILE", file, 1)))
 	a.MustRun(strings.Fields(printed[2]))
 
 	a.MustRun(a.PrescribedReread())

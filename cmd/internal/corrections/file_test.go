@@ -122,7 +122,7 @@ func TestAnExportNeedsNoFieldOfTheProfilesFilter(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, file.Rows, 2)
 	require.Equal(t, []string{"exported", "event"}, []string{file.Rows[0].ID(), file.Rows[1].ID()})
-	require.Contains(t, file.Invalid.String(), "line 2: occurred_at")
+	require.Len(t, file.Timeless, 1)
 	require.Equal(t, 2, file.Ignored)
 }
 

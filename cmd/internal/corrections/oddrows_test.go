@@ -31,7 +31,7 @@ func TestWhichRowsWithoutATimeLeaveAnExportValid(t *testing.T) {
 		"b,CREATED\nc,CREATED,$T":          0,
 		"b,CREATED":                        1, // cut off
 		"b,SOMETHING,":                     1,
-		",CREATED,":                        1,
+		",CREATED,never":                   1,
 		"b,CREATED,\nc,CREATED,":           2, // most rows
 		"b,CREATED,\nc,,$T\nd,CREATED,$T ": 2,
 	} {
@@ -52,8 +52,8 @@ func TestWhichRowsWithoutATimeLeaveAnExportValid(t *testing.T) {
 
 func TestTheErrorOfAClientIsQuoted(t *testing.T) {
 	for _, line := range []string{
-		"ERROR:  canceling statement due to conflict with recovery",
-		"psql:export.sql:4: FATAL:  terminating connection due to administrator command",
+		"ERROR: canceling statement due to conflict with recovery",
+		"psql:export.sql:4: FATAL: terminating connection due to administrator command",
 		"ERROR 2013 (HY000) at line 1: Lost connection to MySQL server during query",
 		"Msg 1205, Level 13, State 51, Server db, Line 1",
 		"ORA-01555: snapshot too old",

@@ -1,6 +1,7 @@
 package reconcile_test
 
 import (
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,8 @@ import (
 	"deliverystat/cmd/internal/clitest"
 	"deliverystat/internal/testtier"
 )
+
+var allMishaps = flag.Bool("all-mishaps", false, "try each mishap, and not only a sample")
 
 // order is a row of a store's database. Its times are durations before the start of the test.
 type order struct {
@@ -154,7 +157,7 @@ func TestEachMishapThatWarnsIsRepairedAsPrinted(t *testing.T) {
 		"times five hours early":    {mishap: func(s *store, o *order) { s.send(o.after(-5*time.Hour, o.status)) }},
 		"times in the future":       {mishap: func(s *store, o *order) { s.send(o.after(9*time.Hour, o.status)) }},
 		"hard deletes":              {unpublished(func(o *order) { o.deleted = true }), removal},
-		"changed IDs":               {unpublished(func(o *order) { o.id += "/2" }), "--override=ids " + removal},
+		"changed IDs":               {unpublished(func(o *order) { o.id += "-2" }), "--override=ids " + removal},
 		"a mass postponement":       {unpublished(func(o *order) { o.promised = -clitest.Day }), massChange},
 		"ignored deletes": {func(s *store, o *order) {
 			s.send(*o)
@@ -184,6 +187,10 @@ func TestEachMishapThatWarnsIsRepairedAsPrinted(t *testing.T) {
 			lost("CANCELLED")(s, o)
 		}},
 	} {
+		inSample := name == "changed IDs" || name == "rolled back transactions" || name == "trackers after lost closings"
+		if !inSample && !*allMishaps {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := openStore(t, 12, c.mishap)

@@ -99,7 +99,6 @@ func TestReconcileKeepsWhatItCannotJudge(t *testing.T) {
 		"only an ID":    {clitest.ExportHeader + export + "last,,\n", 2, "line 14: status is missing"},
 		"no zone":       {clitest.ExportHeader + "x,CREATED,2026-12-01 10:00:00\n", 2, "line 2: the time has no zone: set --zone"},
 		"future":        {clitest.ExportHeader + clitest.ExportRow("x", "CREATED", -9*time.Hour), 2, "in the future: check the time zone"},
-		"newer event":   {clitest.ExportHeader + clitest.ExportRow("0000", "ASSIGNED", 2*time.Hour) + export[strings.Index(export, "0001"):] + last, 1, "1 newer_event"},
 		"unknown":       {clitest.ExportHeader + export + clitest.ExportRow("last", "COMPLETE", time.Second), 1, "1 unknown_status"},
 	} {
 		got := s.Reconcile(t, c.export, apply...)

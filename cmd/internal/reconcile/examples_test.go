@@ -30,6 +30,8 @@ type example struct {
 	flags        string // some of --repair, --record, --override, --partial, --remove-missing and --close-missing
 	zone         string // --time-zone and --zone
 	csv          string // the export, in place of rows
+	month        bool   // deliveries stay live, and closings recent, for four weeks
+	profile      string // settings that extend the built-in profile
 }
 
 // exampleStuckAfter is the threshold of PICKED_UP.
@@ -100,6 +102,15 @@ const otherTraffic = "traffic"
 func (x example) count(t *testing.T) *exampleTable {
 	t.Helper()
 	s := processors.DefaultSettings()
+	if x.profile != "" {
+		profile, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
+		require.NoError(t, err)
+		s.Lifecycle = profile.Lifecycle()
+	}
+	if x.month {
+		s.Lateness = 28 * 24 * time.Hour
+		s.AbandonAfter = s.Lateness
+	}
 	s.Dimensions = []codecs.Attribute{codecs.Region}
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)

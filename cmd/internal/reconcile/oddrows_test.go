@@ -38,16 +38,15 @@ func TestARowWithoutAUsableTimeIsPresentAndNotProved(t *testing.T) {
 
 // In Berlin, 02:30 on 26 October 2025 was at 00:30 and at 01:30 UTC.
 func TestATimeInTheRepeatedHourIsNotProved(t *testing.T) {
-	table := example{}.count(t)
-	table.settings.Lateness *= 28
-	table.settings.AbandonAfter = 0
-	table.send("12*a DELIVERED 01:30-25d promised_by=01:10-25d; b CREATED 01:30-25d; c CREATED 23:00-26d")
+	table := example{
+		events: "12*a DELIVERED 01:30-25d promised_by=01:10-25d; b CREATED 01:30-25d; c CREATED 23:00-26d",
+		zone:   "Europe/Berlin", month: true,
+	}.count(t)
 	table.csv = "delivery_id,status,occurred_at,closed_at,promised_by,region\n" +
 		"b,CREATED,2025-10-26 02:30:00,,,\nc,ASSIGNED,2025-10-26 02:30:00,,,\n"
 	for _, id := range exampleIDs("12*a") {
 		table.csv += id + ",DELIVERED,2025-10-26 02:30:00,2025-10-26 02:30:00,2025-10-26 02:10:00,\n"
 	}
-	table.zone = "Europe/Berlin"
 
 	require.Empty(t, table.refusals())
 	require.Equal(t, "other_status missed_event", findings(table.report()), "of c")
