@@ -22,6 +22,7 @@ type Gap struct {
 // depend on the order in which the partitions of a backlog are read. The zone and the calendar are as for [Judge].
 func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all []Gap) {
 	whole := newStretch(f, f.Last, time.UnixMilli(f.Last).In(zone), calendar)
+	pause := new(*whole) // reused, because it is large
 	var began, resumed int64
 	for from, to := range whole.pauses(whole.first) {
 		// Records with only old events divide a pause, but do not end its silence.
@@ -30,7 +31,7 @@ func Gaps(f *codecs.Feed, zone *time.Location, calendar *codecs.Calendar) (all [
 			began = from
 		}
 		resumed = to
-		pause := whole.pause(from, to)
+		pause.moveTo(from, to)
 		gap, found := whole.gapOf(pause, to)
 		if !found {
 			continue
@@ -84,7 +85,16 @@ func (b *baseline) pauses(since int64) iter.Seq2[int64, int64] {
 
 // pause returns a pause within s as it looked when the feed resumed, in the slot that starts at to.
 func (s *stretch) pause(from, to int64) *stretch {
-	return newStretch(s.feed, from, time.UnixMilli(to+slot/2).In(s.zone), s.calendar)
+	pause := &stretch{feed: s.feed, zone: s.zone, calendar: s.calendar}
+	pause.moveTo(from, to)
+	return pause
+}
+
+// moveTo turns s into another pause of its feed.
+func (s *stretch) moveTo(from, to int64) {
+	s.now = to + slot/2
+	s.closed = nil
+	s.fill(s.feed, from)
 }
 
 // isNewClosing reports whether new opening hours explain the silence of a pause. Such a pause is still a gap, but
@@ -101,7 +111,7 @@ func (s *stretch) isNewClosing(pause *stretch, to int64) bool {
 // gapOf returns the gap that a pause within s has left, if it has left one.
 func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 	from := pause.end
-	if !s.countsLateEvents(from, to) {
+	if !s.countsLateEvents(to) {
 		return Gap{}, false
 	}
 	status := pause.judge(from)
@@ -125,14 +135,17 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 
 // countsLateEvents reports whether the late events of a pause were counted. Release 0.5.0 did not count late events.
 // If processors of that release have read a backlog during a rollout, the only sign is the high age of the events
-// after the pause.
-func (b *baseline) countsLateEvents(from, to int64) bool {
-	var late int64
-	for at := from / hour * hour; at <= to; at += hour {
-		late += b.hourOf(at).late
-	}
+// after the pause. One old event can cause that age too, and then counts as late in an hour before the pause.
+func (b *baseline) countsLateEvents(to int64) bool {
 	resumed := b.hourOf(to)
-	return resumed.last != 0 && (late > 0 || resumed.age*second < resumed.events*slot)
+	if resumed.last == 0 {
+		return false
+	}
+	counted := resumed.age*second < resumed.events*slot
+	for at := to; !counted && at/hour >= b.base; at -= hour {
+		counted = b.hourOf(at).late > 0
+	}
+	return counted
 }
 
 // MiddleOfSlot returns the time that stands for a record in [Gap.Began], unless that is the last record of its hour.

@@ -271,3 +271,13 @@ func TestTheUsualAgeSurvivesAnUpgrade(t *testing.T) {
 
 	require.Equal(t, end.Add(5*time.Minute), feed.Judge(f, end.Add(15*time.Minute), nil).Until.UTC())
 }
+
+func TestOneOldEventAfterAGapIsNotItsBacklog(t *testing.T) {
+	counts, stop := nineDays(0)
+	resumed := stop.Add(2 * time.Hour)
+	counts.send(resumed, 0, 20)
+
+	counts.send(resumed, 11*time.Hour, 1)
+
+	require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), 1)
+}
