@@ -66,7 +66,28 @@ func TestWhenAFieldIsMissing(t *testing.T) {
 		"a tenth": {
 			[]phase{usual, {1, 180, 0, 20}}, []string{"20 unreadable promised_by in 72-73, severe"},
 		},
-		"less than a tenth": {[]phase{usual, {1, 181, 0, 20}}, []string{"20 unreadable promised_by in 72-73"}},
+		"less than a tenth":    {[]phase{usual, {1, 181, 0, 20}}, []string{"20 unreadable promised_by in 72-73"}},
+		"too few to be severe": {[]phase{usual, {1, 1, 0, 19}}, []string{"19 unreadable promised_by in 72-73"}},
+		"a quarter of the usual gains": {
+			[]phase{{72, 8, 0, 0}, {2, 2, 50, 0}}, []string{"100 absent promised_by in 72-74"},
+		},
+		"more of the usual gains":           {[]phase{{72, 7, 0, 0}, {2, 2, 50, 0}}, nil},
+		"half of the absent are unreadable": {[]phase{usual, {2, 0, 5, 5}}, []string{"10 unreadable promised_by in 72-74"}},
+		"fewer of the absent are unreadable": {
+			[]phase{usual, {2, 0, 6, 4}}, []string{"8 unreadable promised_by in 72-74", "20 absent promised_by in 72-74"},
+		},
+		"three within 24 hours": {
+			[]phase{{1, 5, 0, 1}, {22, 5, 0, 0}, {1, 5, 0, 2}}, []string{"3 unreadable promised_by in 0-24"},
+		},
+		"three within 25 hours": {[]phase{{1, 5, 0, 1}, {23, 5, 0, 0}, {1, 5, 0, 2}}, nil},
+		"a pause of the fault": {
+			[]phase{{1, 27, 0, 3}, {1, 99, 0, 0}, {1, 27, 0, 3}}, []string{"6 unreadable promised_by in 0-3"},
+		},
+		"a relapse": {
+			[]phase{{1, 27, 0, 3}, {1, 100, 0, 0}, {1, 27, 0, 3}},
+			[]string{"3 unreadable promised_by in 2-3", "3 unreadable promised_by in 0-1"},
+		},
+		"good events follow": {[]phase{{1, 297, 0, 3}, {1, 900, 0, 0}}, []string{"3 unreadable promised_by in 0-1"}},
 		"all are unreadable": {
 			[]phase{usual, {3, 0, 0, 10}}, []string{"30 unreadable promised_by in 72-75, severe"},
 		},
