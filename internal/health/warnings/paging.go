@@ -13,6 +13,9 @@ import (
 // recentDoubt is how long most deliveries stay live without an event.
 const recentDoubt = 7 * 24 * time.Hour
 
+// notableStop is longer than the usual time between two events of a busy topic.
+const notableStop = 5 * time.Minute
+
 const compareAndRecord = "run " + reconcile + ", then record a comparison without differences " +
 	"(the next run of your job, or without a job deliverystat reconcile FILE --as-of=now --record=once)"
 
@@ -26,7 +29,8 @@ func Muting(f *Facts) []Doubt {
 	c := CompletenessOf(f, unread...)
 	return Newest(slices.DeleteFunc(Doubts(f, &c), func(d Doubt) bool {
 		isOld := !d.To.IsZero() && f.Now.Sub(d.To) > recentDoubt
-		return d.Acknowledged || isOld || !d.From.Before(c.Until)
+		isAwaitedOrBrief := d.Type == SourceSilent && c.Until.Sub(d.From) < notableStop
+		return d.Acknowledged || isOld || isAwaitedOrBrief
 	}))
 }
 
