@@ -4,7 +4,8 @@
 //	go run ./examples/webhook -brokers localhost:9092 -url "$URL"
 //
 // It posts at least once, so the receiver must ignore an Idempotency-Key that it has seen.
-// The receiver must page or message only if the member safe is true.
+// The receiver must page or message only if the member safe is true. A cleared record with the reason doubt_ended
+// solves nothing: the receiver drops its id, and pages for the safe raised record that follows.
 package main
 
 import (
@@ -57,12 +58,7 @@ func run(ctx context.Context, brokers []string, config *sarama.Config, prefix st
 	}
 	input := goka.Input(goka.Stream(prefix+"delivery-notifications"), new(codecs.NotificationCodec), func(record goka.Context, message any) {
 		n := message.(*codecs.Notification)
-		line := fmt.Sprintf("%s %s %s: %s", n.DeliveryID, n.Kind, n.State, n.Reason)
-		if n.Backdated {
-			line += " (backdated)" // which is never safe
-		} else if !n.Safe {
-			line += " (not safe)"
-		}
+		line := describe(n)
 		if !n.Backdated && to.url != "" {
 			if err := to.deliver(n, record.Timestamp()); err != nil {
 				line += fmt.Sprintf(" (skipped: %v)", err)
@@ -78,4 +74,18 @@ func run(ctx context.Context, brokers []string, config *sarama.Config, prefix st
 		return err
 	}
 	return processor.Run(ctx)
+}
+
+func describe(n *codecs.Notification) string {
+	line := fmt.Sprintf("%s %s %s: %s", n.DeliveryID, n.Kind, n.State, n.Reason)
+	switch {
+	case n.Safe:
+		return line
+	case n.Backdated:
+		return line + " (backdated)"
+	case n.Reason == "doubt_ended":
+		return line + " (still holds)"
+	default:
+		return line + " (not safe)"
+	}
 }

@@ -269,3 +269,9 @@ func TestAShutdownWaitsForAFailingReceiver(t *testing.T) {
 	r.write(kgo.TryCommit, record(t, "D-1", "cleared", false))
 	r.consume(r.to, "D-1 stuck cleared: closed")
 }
+
+func TestAnEndedDoubtIsNotShownAsSolved(t *testing.T) {
+	n := &codecs.Notification{DeliveryID: "D-1", Kind: "stuck", State: "cleared", Reason: "doubt_ended"}
+
+	require.Equal(t, "D-1 stuck cleared: doubt_ended (still holds)", describe(n))
+}
