@@ -25,6 +25,7 @@ type Progress struct {
 	Partitions  int32 // of the input; 0 in the rows of older releases
 	// Described is not part of the settings: [FormerInput], the [Decoder.Reading] of each topic, without which reread only adds
 	// events, and in the rows of release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
+	// The entry "placed-by-id" says that each row is in the partition to which its plain ID hashes.
 	Described []Setting
 	Rejected  []Series
 	// Rows is the number of other rows in the table partition, so that a restore can prove that it

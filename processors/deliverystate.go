@@ -196,7 +196,7 @@ func (d *deliveryState) checkpointRow() *codecs.Progress {
 		Horizon:     d.stream.Horizon,
 		FirstRecord: d.stream.FirstRecord,
 		LastRecord:  d.stream.LastRecord,
-		Described:   d.described,
+		Described:   d.placement.describe(d.described),
 		Partitions:  d.assignment.Partitions,
 		Settings:    d.settings.Values(),
 		Rows:        d.rowCount(),

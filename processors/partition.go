@@ -35,6 +35,7 @@ type partition struct {
 	replacements  replacement.Codec
 	scratch       scratch
 	unknown       monitor.Unknown
+	placement     placement
 	coalesced     int // events that only replaced a row of the running epoch
 }
 
@@ -213,6 +214,7 @@ func (p *partition) insert(key string, d *delivery) {
 	if evicted := p.deferred.tombstones[key]; evicted != nil {
 		p.deferred.cancelTombstone(evicted)
 	}
+	p.placement.add(key)
 	e := newEntry(key, d)
 	p.index.add(e)
 	p.unknown.Set(key, d.RowState, d.row, p.settings.Lifecycle)
@@ -290,6 +292,7 @@ func (p *partition) restore(key string, value []byte, backlog bool) (evicted *en
 	if err != nil {
 		return nil, err
 	}
+	p.placement.add(key)
 	d := delivery{RowState: p.settings.RowState(row, p.stream), orderTime: p.settings.GreatestOrderTime(row), held: p.settings.IsHeld(row), row: row}
 	if d.Forgotten {
 		p.settings.Evict(&p.stream, d.RowState, d.orderTime) // changes nothing unless the settings have changed

@@ -130,6 +130,7 @@ func (d *deliveryState) recoverEndings(checkpointRow *codecs.Progress) error {
 func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *codecs.Progress) error {
 	a := d.assignment
 	d.partition = newPartition(settings, d.cfg.CachedRows/int(max(1, a.Partitions)), d.committedRow)
+	d.placement = newPlacement(settings, a.Partition, a.Partitions)
 	if checkpointRow != nil {
 		d.stream = counting.StreamTimeOf(checkpointRow)
 	}
