@@ -32,6 +32,12 @@ func Delivery(s *counting.Settings, checkpoint *codecs.Progress, stored Stored) 
 // Known reports whether the processor still knows the delivery of a stored row at a checkpoint row: by that row, or by
 // the ending that the row leaves. A reader that sees one row at a time must treat any other row as its tombstone.
 func Known(s *counting.Settings, checkpoint *codecs.Progress, id string, row *codecs.Row) (bool, error) {
+	// The ending of a simple row has the row's latest event, so it need not be built to see that it is within the reach.
+	simple := row != nil && row.History == "" && row.Corrections == ""
+	leavesEnding := simple && s.HasEndings() && s.Lifecycle.Terminal(row.Winner.Status)
+	if leavesEnding && row.Winner.OccurredAt > checkpoint.Endings.Reach {
+		return true, nil
+	}
 	row, ending, err := settle(s, checkpoint, Stored{ID: id}, row)
 	return row != nil || ending != nil, err
 }

@@ -8,6 +8,7 @@
 //   - rows.go streams the rows up to the newest checkpoint row, for commands that cannot hold the table in memory.
 //   - snapshot.go keeps the rows of an earlier position, which verify needs. It must hold back each epoch until it knows the epoch's position.
 //   - endings.go streams the endings that belong to a checkpoint row.
+//   - position.go and findendings.go find the rows and the endings of a few deliveries, by the search of search.go.
 //   - delivery.go derives the row and the ending of one delivery from the stored values.
 //   - settings.go finds the settings with which an offset of the input was processed.
 //   - record.go reads a record of the input, of a source or of the dead letter topic.

@@ -21,6 +21,8 @@ func (e *UnavailableError) Error() string {
 
 const restartFix = "restart deliverystat serve, which then begins new endings, and run the command again"
 
+const lacksMarker = "lacks the last endings that the table has recorded"
+
 // EndingsReader follows one partition of the endings topic. A topic can hold tens of millions of endings,
 // so the reader streams them, and the caller keeps those that it needs.
 type EndingsReader struct {
@@ -53,7 +55,11 @@ func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *codecs.Progr
 	case r.epochs == target.Epochs:
 		return nil
 	}
-	err := r.read(ctx, target, visit)
+	return r.explain(r.read(ctx, target, visit))
+}
+
+// explain turns the errors that an operator can repair into an *UnavailableError.
+func (r *EndingsReader) explain(err error) error {
 	if _, unavailable := errors.AsType[*UnavailableError](err); unavailable || err == nil {
 		return err
 	}
@@ -63,7 +69,7 @@ func (r *EndingsReader) Advance(ctx context.Context, checkpointRow *codecs.Progr
 	if errors.Is(err, sarama.ErrTopicAuthorizationFailed) {
 		return &UnavailableError{"the ACL Read on topic " + r.log.Topic + " is missing", "deliverystat topics acls --roles=corrections prints the command that grants it"}
 	}
-	return fmt.Errorf("reading %s/%d: %w", r.log.Topic, r.log.Partition, err)
+	return readError(&r.log, err)
 }
 
 func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit func(id string, value []byte) error) error {
@@ -73,7 +79,7 @@ func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit 
 		}
 	}
 	_, err := ReadLog(ctx, &r.log, r.next, func(record *kafka.Record) error {
-		if string(record.Key) != codecs.ProgressKey {
+		if !isCheckpoint(record) {
 			return visit(codecs.EndingID(string(record.Key)), record.Value)
 		}
 		generation, epochs, err := codecs.ReadEndingsMarker(record.Value)
@@ -87,7 +93,7 @@ func (r *EndingsReader) read(ctx context.Context, target *codecs.Endings, visit 
 	case errors.Is(err, errReached):
 		return nil
 	case err == nil:
-		return r.unavailable("lacks the last endings that the table has recorded")
+		return r.unavailable(lacksMarker)
 	}
 	return err
 }

@@ -2,7 +2,6 @@ package table
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/IBM/sarama"
 
@@ -27,18 +26,22 @@ func NewRowsReader(client sarama.Client, topic string, partition int32) *RowsRea
 // waits for the rest of the epoch, because visit has already seen a part of it.
 func (r *RowsReader) Advance(ctx context.Context, visit func(*kafka.Record) error) (*codecs.Progress, error) {
 	atCheckpoint := true
-	apply := func(record *kafka.Record) (err error) {
-		atCheckpoint = string(record.Key) == codecs.ProgressKey
+	var last *kafka.Record // in steady traffic, decoding each checkpoint row would cost more than the other rows
+	apply := func(record *kafka.Record) error {
+		atCheckpoint = isCheckpoint(record)
 		if !atCheckpoint {
 			return visit(record)
 		}
-		r.checkpoint, err = codecs.ReadProgress(record.Value)
-		return err
+		last = record
+		return nil
 	}
 	var err error
 	r.next, err = ReadLog(ctx, &r.log, r.next, apply, func() bool { return atCheckpoint })
+	if err == nil && last != nil {
+		r.checkpoint, err = codecs.ReadProgress(last.Value)
+	}
 	if err != nil {
-		return nil, fmt.Errorf("reading %s/%d: %w", r.log.Topic, r.log.Partition, err)
+		return nil, readError(&r.log, err)
 	}
 	return r.checkpoint, nil
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"fmt"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/processors/kafka"
@@ -15,10 +17,7 @@ import (
 func Load(ctx context.Context, log *kafka.Log, apply func(key string, value []byte) error, done func() bool) error {
 	// Without a clone, each row would keep all records of its batch in memory.
 	_, err := ReadLog(ctx, log, 0, func(r *kafka.Record) error { return apply(string(r.Key), bytes.Clone(r.Value)) }, done)
-	if err != nil {
-		return fmt.Errorf("reading %s/%d: %w", log.Topic, log.Partition, err)
-	}
-	return nil
+	return readError(log, err)
 }
 
 // Epoch has the rows that follow the last checkpoint row, by key. A nil value is a tombstone.
@@ -57,24 +56,74 @@ func NewSnapshot(target int64) Snapshot {
 // the target. The snapshot keeps value.
 func (s *Snapshot) Apply(key string, value []byte) error {
 	if key != codecs.ProgressKey {
-		s.pending[key] = value
+		s.addRow([]byte(key), value)
 		return nil
 	}
 	checkpoint, err := codecs.ReadProgress(value)
 	if err != nil {
 		return fmt.Errorf("reading checkpoint row: %w", err)
 	}
+	s.endEpoch(checkpoint)
+	return nil
+}
+
+// Load applies a partition until the snapshot has reached or missed its target. In steady traffic, checkpoint rows
+// are most of the newest bytes, so Load decodes only the position of those before the target.
+func (s *Snapshot) Load(ctx context.Context, log *kafka.Log) error {
+	apply := func(r *kafka.Record) error {
+		if !isCheckpoint(r) {
+			s.addRow(r.Key, bytes.Clone(r.Value))
+			return nil
+		}
+		head, err := codecs.ReadProgress(upToPosition(r.Value))
+		if err != nil || head.Position == s.Target {
+			return s.Apply(codecs.ProgressKey, bytes.Clone(r.Value))
+		}
+		s.endEpoch(head)
+		return nil
+	}
+	_, err := ReadLog(ctx, log, 0, apply, func() bool { return s.Reached() || s.Missed() })
+	return readError(log, err)
+}
+
+// positionField is the number of Progress.position in deliverystat.proto. The version and the topic ID have lower ones.
+const positionField = 4
+
+// upToPosition cuts a checkpoint row after its position. All releases write the fields in the order of their numbers.
+func upToPosition(row []byte) []byte {
+	for end := 0; ; {
+		field, _, size := protowire.ConsumeField(row[end:])
+		if size < 0 {
+			return row
+		}
+		end += size
+		if field == positionField {
+			return row[:end]
+		}
+	}
+}
+
+func (s *Snapshot) addRow(key, value []byte) {
+	// Compaction removes old checkpoint rows, so a week of tombstones looks like one epoch. Hardly any has a row left.
+	if value == nil && s.Rows[string(key)] == nil {
+		delete(s.pending, string(key))
+		return
+	}
+	s.pending[string(key)] = value
+}
+
+func (s *Snapshot) endEpoch(checkpoint *codecs.Progress) {
 	if s.topicID != "" && s.topicID != checkpoint.TopicID { // positions begin again
 		s.beyond, s.Checkpoint, s.formerInput = false, nil, true
 	}
 	s.topicID = checkpoint.TopicID
 	if s.beyond || checkpoint.Position > s.Target {
 		s.beyond = true // the pending rows belong to that position
-		return nil
+		return
 	}
 	s.Checkpoint = checkpoint
 	s.pending.MoveTo(s.Rows)
-	return nil
+	s.pending = Epoch{} // a cleared map keeps its size, and each later epoch would take as long as the largest one
 }
 
 // Reached reports whether the snapshot is at its target. More epochs of the same position may follow, because

@@ -1,12 +1,12 @@
 package audit
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"math"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -43,16 +43,12 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if partition >= n {
 		return nil, unusable("--partition=%d: the input has partitions 0 to %d", partition, n-1)
 	}
-	tables, err := s.rowsOf(ctx, id, n)
+	stored, err := s.findRow(ctx, id, partition, n)
 	if err != nil {
 		return nil, err
 	}
-	if partition < 0 {
-		if partition, err = s.partitionOf(id, tables); err != nil {
-			return nil, err
-		}
-	}
-	checkpoint := tables[partition].Progress()
+	partition = stored.partition
+	checkpoint := stored.checkpoint
 	if checkpoint == nil {
 		return nil, unusable("partition %d of %s has no checkpoint row: it has not been processed yet", partition, s.Topics.DeliveryTable)
 	}
@@ -68,15 +64,26 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 		Explanation: NewExplanation(recorded[0].Settings, recorded[0].Decoder, id), Lifecycle: settings.Lifecycle,
 		Topic: s.Topics.Events, Partition: partition, Position: checkpoint.Position,
 	}
-	if err := s.readDelivery(ctx, x, tables[partition], settings); err != nil {
+	rules, err := table.Settings(checkpoint, settings.Lifecycle)
+	if err != nil {
 		return nil, err
 	}
-	if err := s.explain(ctx, x, n, checkpoint, recorded); err != nil {
+	if err := s.readDelivery(ctx, x, stored, rules); err != nil {
+		return nil, err
+	}
+	x.TableEnding = endingOf(settings, x.tableEnding, processors.StreamTimeOf(checkpoint))
+	if err := s.explain(ctx, x, &replayInput{n, checkpoint, recorded, rules}); err != nil {
 		return x, err
+	}
+	recreated := false
+	if x.Difference != "" {
+		if recreated, err = s.inputRecreated(ctx, partition); err != nil {
+			return x, err
+		}
 	}
 	from, how := unknownBefore(recorded, checkpoint)
 	switch {
-	case x.Difference != "" && tables[partition].snapshot.InputRecreated():
+	case recreated:
 		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
 	case x.Difference != "" && from > 0:
 		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed %s, so their results may differ: %s", from, how, x.Difference), ""
@@ -86,55 +93,16 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	return x, s.findRejections(ctx, x, n)
 }
 
-// readDelivery adds the table's row to x, or else its ending.
-func (s *Source) readDelivery(ctx context.Context, x *DeliveryReport, rows *DeliveryTable, settings *processors.Settings) error {
-	checkpoint := rows.Progress()
-	rules, err := table.Settings(checkpoint, settings.Lifecycle)
-	if err != nil {
-		return err
-	}
-	x.tableRow, x.tableEnding, err = rows.delivery(rules, x.ID, nil)
-	if err != nil {
-		return err
-	}
-	if x.tableRow == nil && x.tableEnding == nil { // only then is it worth reading all endings
-		var stored []byte
-		err = s.readEndings(ctx, x.Partition, checkpoint, func(id string, value []byte) {
-			if id == x.ID {
-				stored = bytes.Clone(value)
-			}
-		})
-		if err != nil {
-			return err
-		}
-		_, x.tableEnding, err = rows.delivery(rules, x.ID, stored)
-	}
-	x.TableEnding = endingOf(settings, x.tableEnding, processors.StreamTimeOf(checkpoint))
-	return err
+// replayInput is what the replay of a partition needs besides its records.
+type replayInput struct {
+	partitions int32
+	checkpoint *codecs.Progress
+	phases     phases
+	rules      *counting.Settings // of the last phase
 }
 
-// partitionOf returns the partition that has a row of id, or else the one that follows from the
-// hash of id.
-func (s *Source) partitionOf(id string, tables []*DeliveryTable) (int32, error) {
-	hasher := kafka.Murmur2
-	for p, t := range tables {
-		if t.Value(id) != nil {
-			return int32(p), nil
-		}
-		if checkpoint := t.Progress(); checkpoint != nil {
-			settings, err := s.settings(checkpoint)
-			if err != nil {
-				return 0, err
-			}
-			hasher = kafka.Hasher(settings.KeyPartitioner)
-		}
-	}
-	return hasher.Partition([]byte(id), int32(len(tables))), nil
-}
-
-// explain replays the partition of x, and compares the row when it is at the position of the
-// table.
-func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int32, checkpoint *codecs.Progress, remaining phases) (err error) {
+// explain adds the steps of the delivery to x, and the result of the comparison with the table.
+func (s *Source) explain(ctx context.Context, x *DeliveryReport, in *replayInput) (err error) {
 	if x.Start, x.End, err = s.log(x.Topic, x.Partition).VisibleBounds(ctx, 0); err != nil {
 		return err
 	}
@@ -143,16 +111,44 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 		return err
 	}
 	switch {
-	case checkpoint.TopicID != topic.ID:
+	case in.checkpoint.TopicID != topic.ID:
 		x.NotCompared = "the input topic was recreated after the table was written"
 	case x.Start > 0:
 		x.NotCompared = fmt.Sprintf("retention deleted offsets 0 to %d of the input: their effect on this delivery and on stream time is unknown, so the row may differ", x.Start-1)
 	}
+	// Skimming cannot explain an eviction, so it is not tried for a delivery that has an ending.
+	if x.tableEnding == nil && in.rules.HasEndings() && len(in.phases.Since(x.Start)) == 1 {
+		skim := &skimmer{x: x.Explanation, rules: in.rules}
+		var d codecs.Decoded
+		err := s.replay(ctx, x, in, func(offset int64, r *codecs.Record, misplaced bool) bool {
+			x.decoder.Decode(r, &d)
+			skim.record(offset, r, &d, misplaced)
+			return !skim.failed
+		})
+		if err != nil || skim.exact() {
+			return err
+		}
+		x.Explanation = NewExplanation(in.phases[0].Settings, in.phases[0].Decoder, x.ID)
+	}
+	return s.replay(ctx, x, in, func(offset int64, r *codecs.Record, misplaced bool) bool {
+		x.Record(offset, r, misplaced)
+		return true
+	})
+}
+
+// replay passes the records of the partition of x to apply, until that returns false. It compares the row when it is
+// at the position of the table.
+func (s *Source) replay(
+	ctx context.Context, x *DeliveryReport, in *replayInput,
+	apply func(offset int64, r *codecs.Record, misplaced bool) bool,
+) error {
+	remaining := in.phases
 	compared := x.NotCompared != ""
 	compare := func() {
 		remaining = remaining.Advance(math.MaxInt64, x.enter)
 		if !compared {
-			x.Difference, compared = x.compareWithEnding(x.tableRow, x.tableEnding, checkpoint), true
+			x.Difference = x.compareWithEnding(x.tableRow, x.tableEnding, in.checkpoint)
+			compared = true
 		}
 	}
 	for r, err := range kafka.Records(ctx, s.Client, x.Topic, x.Partition, x.Start, x.End) {
@@ -163,23 +159,10 @@ func (s *Source) explain(ctx context.Context, x *DeliveryReport, partitions int3
 			compare()
 		}
 		remaining = remaining.Advance(r.Offset, x.enter)
-		x.Record(r.Offset, table.Record(r), x.settings.Misplaced(r.Key, r.Partition, partitions))
+		if !apply(r.Offset, table.Record(r), x.settings.Misplaced(r.Key, r.Partition, in.partitions)) {
+			return nil
+		}
 	}
 	compare()
 	return nil
-}
-
-// rowsOf returns the rows of one delivery, and the checkpoint rows, at the end of each partition
-// of the table.
-func (s *Source) rowsOf(ctx context.Context, id string, partitions int32) ([]*DeliveryTable, error) {
-	tables := make([]*DeliveryTable, partitions)
-	return tables, inParallel(ctx, len(tables), func(ctx context.Context, p int) error {
-		tables[p] = NewDeliveryTable(math.MaxInt64)
-		return table.Load(ctx, s.log(s.Topics.DeliveryTable, int32(p)), func(key string, value []byte) error {
-			if key != id && key != codecs.ProgressKey {
-				return nil
-			}
-			return tables[p].Apply(key, value)
-		}, nil)
-	})
 }

@@ -68,6 +68,9 @@ func (x *effects) lookUp(e *codecs.Event, at place, home int32, inInput bool) (l
 	if found, ok := x.endings.find(e.DeliveryID); ok && found.partition == home {
 		stored = []byte(found.value)
 	}
+	if table.Value(e.DeliveryID) == nil && plainlyEnded(s, &table.Progress().Endings, stored, e) {
+		return false, nil
+	}
 	row, ending, err := table.delivery(x.rows.rules[home], e.DeliveryID, stored)
 	if err != nil {
 		return false, err

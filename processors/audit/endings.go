@@ -29,12 +29,12 @@ func endingOf(s *processors.Settings, row *codecs.Row, at processors.StreamTime)
 	return &Ending{row.Winner.Status, s.RowState(row, at).ClosedAt, s.GreatestOrderTime(row) + int64(s.RememberEndings)}
 }
 
-// readEndings passes the records of a partition of the endings topic up to a checkpoint row to visit.
-func (s *Source) readEndings(ctx context.Context, partition int32, checkpoint *codecs.Progress, visit func(id string, value []byte)) error {
-	err := table.NewEndingsReader(s.Client, s.Topics.Endings, partition).Advance(ctx, checkpoint, func(id string, value []byte) error {
-		visit(id, value)
-		return nil
-	})
+func (s *Source) endings(partition int32) *table.EndingsReader {
+	return table.NewEndingsReader(s.Client, s.Topics.Endings, partition)
+}
+
+// endingsError marks an error that the operator must repair.
+func endingsError(err error) error {
 	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		return &UnusableError{err}
 	}
@@ -59,8 +59,11 @@ func newEndingSet() *endingSet {
 	return &endingSet{seed: maphash.MakeSeed(), stored: map[uint64]storedEnding{}}
 }
 
-// want makes add keep the ending of a delivery.
+// want makes add keep the ending of a delivery. set may be nil.
 func (set *endingSet) want(id string) {
+	if set == nil {
+		return
+	}
 	set.mu.Lock()
 	defer set.mu.Unlock()
 	set.stored[maphash.String(set.seed, id)] = storedEnding{}
@@ -84,17 +87,18 @@ func (set *endingSet) find(id string) (ending storedEnding, found bool) {
 	return ending, ending.value != ""
 }
 
-// collectEndings returns the endings of the deliveries that have an event in the given parts of the input and
-// the sources, or nil if the table has none. That takes one more pass over those logs.
-func (s *Source) collectEndings(ctx context.Context, rows *Recounted, input []inputPartition, sources *consumed) (*endingSet, error) {
-	if !slices.ContainsFunc(rows.tables, func(t *DeliveryTable) bool {
+// hasEndings reports whether any partition has evicted a delivery with an ending.
+func (r *Recounted) hasEndings() bool {
+	return slices.ContainsFunc(r.tables, func(t *DeliveryTable) bool {
 		return t.Progress().Endings.Generation > 0 && t.Progress().Endings.Until != codecs.None
-	}) {
-		return nil, nil
-	}
-	set := newEndingSet()
-	if err := s.inputIDs(ctx, input, set.want); err != nil {
-		return nil, err
+	})
+}
+
+// collectEndings reads the endings that set wants, and those of the deliveries in the sources. That takes one more pass
+// over the sources. set may be nil.
+func (s *Source) collectEndings(ctx context.Context, set *endingSet, rows *Recounted, sources *consumed) error {
+	if set == nil {
+		return nil
 	}
 	if err := s.readSources(ctx, rows.Settings[0], sources, func(_ *kafka.Record, d *codecs.Decoded) error {
 		if d.Outcome == codecs.IsEvent {
@@ -102,11 +106,14 @@ func (s *Source) collectEndings(ctx context.Context, rows *Recounted, input []in
 		}
 		return nil
 	}); err != nil {
-		return nil, err
+		return err
 	}
-	return set, inParallel(ctx, len(rows.tables), func(ctx context.Context, p int) error {
-		return s.readEndings(ctx, int32(p), rows.tables[p].Progress(), func(id string, value []byte) { set.add(int32(p), id, value) })
-	})
+	return endingsError(inParallel(ctx, len(rows.tables), func(ctx context.Context, p int) error {
+		return s.endings(int32(p)).Advance(ctx, rows.tables[p].Progress(), func(id string, value []byte) error {
+			set.add(int32(p), id, value)
+			return nil
+		})
+	}))
 }
 
 // delivery returns the row and the ending of a delivery; see [table.Delivery]. ending is its stored value, or nil.

@@ -38,6 +38,9 @@ func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *cons
 	}
 	n := len(rows.tables)
 	x := &effects{rows: rows, complete: make([]bool, n), retractions: map[string][]retraction{}, pending: map[uint64]bool{}, rowless: map[string]rowless{}, spans: spans{}}
+	if rows.hasEndings() {
+		x.endings = newEndingSet()
+	}
 	parts := make([]inputPartition, n)
 	events := &Recounted{Settings: rows.Settings, Parts: make([]Counts, n)}
 	if err := inParallel(ctx, n, func(ctx context.Context, p int) error {
@@ -46,7 +49,7 @@ func (s *Source) compareLogs(ctx context.Context, rows *Recounted, sources *cons
 	}); err != nil {
 		return nil, err
 	}
-	if x.endings, err = s.collectEndings(ctx, rows, parts, sources); err != nil {
+	if err := s.collectEndings(ctx, x.endings, rows, sources); err != nil {
 		return nil, err
 	}
 	if err := inParallel(ctx, n, func(ctx context.Context, p int) (err error) {
@@ -83,6 +86,7 @@ func inParallel(ctx context.Context, n int, f func(ctx context.Context, i int) e
 }
 
 // survey finds the comparable offsets of a partition, records their retractions, and the later events as pending.
+// It also notes whose endings are needed.
 func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, topicID string) (err error) {
 	rows, settings := x.rows.tables[in.id], x.rows.Settings[in.id]
 	if in.phases, err = s.phasesOf(rows.Progress(), settings); err != nil {
@@ -113,6 +117,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		}
 	}
 	x.complete[in.id] = in.incomplete == ""
+	anyKey := in.decoder.AnyKey()
 	var d codecs.Decoded
 	for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, end) {
 		if err != nil {
@@ -121,11 +126,17 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		switch replaced := replacementIn(r, in.codec); {
 		case replaced != nil && r.Offset < in.target:
 			x.addRetraction(r, replaced)
+			x.endings.want(replaced.DeliveryID)
 		case replaced != nil:
 			x.addPending(replaced.Add...)
 		case r.Offset >= in.target:
 			if in.decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent && !settings.Misplaced(r.Key, in.id, int32(len(x.complete))) {
 				x.addPending(d.Event)
+			}
+		case x.endings != nil:
+			anyKey.Decode(table.Record(r), &d)
+			if d.Outcome == codecs.IsEvent {
+				x.endings.want(d.Event.DeliveryID)
 			}
 		}
 	}
@@ -201,25 +212,6 @@ func (s *Source) compareInput(ctx context.Context, x *effects, in *inputPartitio
 	}
 	remaining.Advance(math.MaxInt64, enter)
 	return replayedCounts(settings, replay, x.rows.tables[in.id], x.rows.Parts[in.id])
-}
-
-// inputIDs passes the delivery ID of each comparable event of the input to visit, concurrently.
-func (s *Source) inputIDs(ctx context.Context, parts []inputPartition, visit func(id string)) error {
-	return inParallel(ctx, len(parts), func(ctx context.Context, p int) error {
-		in, decoder := &parts[p], parts[p].decoder.AnyKey()
-		var d codecs.Decoded
-		for r, err := range kafka.Records(ctx, s.Client, s.Topics.Events, in.id, in.start, in.target) {
-			if err != nil {
-				return fmt.Errorf("reading %s/%d: %w", s.Topics.Events, p, err)
-			}
-			if decoder.Decode(table.Record(r), &d); d.Outcome == codecs.IsEvent {
-				visit(d.Event.DeliveryID)
-			} else if replacement.Is(r.Value) {
-				visit(replacement.DeliveryID(r.Value))
-			}
-		}
-		return nil
-	})
 }
 
 // replayedCounts returns the counts of a replay, with the table's held rows in place of its own. A row is held

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"slices"
+	"sync"
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
@@ -37,6 +38,38 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 		return merged.Attributes[d].Value != was.Value && was.Key.OccurredAt != e.OccurredAt // what broke a tie is not kept
 	})
 }
+
+// plainlyEnded is a shortcut of [reflects] for most events of an old log, which saves building and merging a row. It
+// reports whether a stored ending is valid, has only live events and then one closing, and e is that closing or a live
+// event before it.
+func plainlyEnded(s *processors.Settings, valid *codecs.Endings, stored []byte, e *codecs.Event) bool {
+	orderedByTime := s.OrderBy != processors.BySequence && e.Correction == nil && e.ReportedAt == 0
+	generation, encoded, err := codecs.ReadEnding(stored)
+	if err != nil || generation != valid.Generation || !orderedByTime || !s.HasEndings() {
+		return false
+	}
+	h := histories.Get().(*codecs.History)
+	defer histories.Put(h)
+	if s.Lifecycle.ReadHistory(encoded, h) != nil || h.Corrections != "" || len(h.Reports) > 0 {
+		return false
+	}
+	closing := h.Events[len(h.Events)-1]
+	if !s.Lifecycle.Terminal(closing.Status) || closing.OccurredAt <= valid.Reach {
+		return false
+	}
+	leadsToClosing := func(status codecs.Status, at int64) bool {
+		return !s.Lifecycle.Terminal(status) && at < closing.OccurredAt
+	}
+	for _, earlier := range h.Events[:len(h.Events)-1] {
+		if !leadsToClosing(earlier.Status, earlier.OccurredAt) {
+			return false
+		}
+	}
+	isClosing := e.Status == closing.Status && e.OccurredAt == closing.OccurredAt
+	return isClosing || leadsToClosing(e.Status, e.OccurredAt)
+}
+
+var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 
 // precedes reports whether e is older than all events of an ending. It may then belong to an earlier delivery of
 // the ID, whose ending this one has replaced.

@@ -12,6 +12,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
@@ -41,7 +42,7 @@ func (e *UnusableError) Unwrap() error { return e.Err }
 
 func unusable(format string, args ...any) error { return &UnusableError{fmt.Errorf(format, args...)} }
 
-// parallel is how many partitions are read at the same time. The rows of each are in memory.
+// parallel is how many partitions are read at the same time. A replay of each may be in memory.
 const parallel = 8
 
 func (s *Source) log(topic string, partition int32) *kafka.Log {
@@ -65,6 +66,16 @@ func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
 // errMissed means that a table partition cannot be read at a position any more.
 var errMissed = errors.New("the table has advanced and was compacted")
 
+// attemptContext returns the context for an attempt, counted from 0, to read the tables at one position. A change of
+// the settings can cause a few attempts. Further ones are no progress, or no timeout would end them.
+func attemptContext(ctx context.Context, attempt int) context.Context {
+	const usualAttempts = 3
+	if attempt < usualAttempts {
+		return ctx
+	}
+	return readtrace.Repeating(ctx)
+}
+
 // Recounted are counts that an audit has made from rows or events.
 type Recounted struct {
 	Parts    []Counts               // by partition of the input
@@ -87,6 +98,11 @@ func (r *Recounted) Total() Counts {
 // Rows counts the rows of the table latest-delivery at a position of each partition. Its error
 // wraps errMissed if a position is not in the log any more.
 func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) {
+	return s.recount(ctx, targets, false)
+}
+
+// recount is [Source.Rows]. Unless keepRows is set, it holds the rows of only one partition at a time.
+func (s *Source) recount(ctx context.Context, targets []int64, keepRows bool) (*Recounted, error) {
 	partitions, err := s.Client.Partitions(s.Topics.DeliveryTable)
 	if err != nil {
 		return nil, fmt.Errorf("listing the partitions of %s: %w", s.Topics.DeliveryTable, err)
@@ -94,53 +110,67 @@ func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) 
 	if len(partitions) != len(targets) {
 		return nil, fmt.Errorf("%s has %d partitions, but the counts cover %d", s.Topics.DeliveryTable, len(partitions), len(targets))
 	}
-	tables := make([]*DeliveryTable, len(targets))
-	if err := inParallel(ctx, len(targets), func(ctx context.Context, p int) error {
-		t := NewDeliveryTable(targets[p])
-		tables[p] = t
-		err := table.Load(ctx, s.log(s.Topics.DeliveryTable, int32(p)), t.Apply, func() bool { return t.Reached() || t.Missed() })
-		switch {
-		case errors.Is(err, context.DeadlineExceeded):
-			at := int64(-1)
-			if checkpoint := t.Progress(); checkpoint != nil {
-				at = checkpoint.Position
-			}
-			return fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d", p, at, targets[p])
-		case err == nil && t.Missed():
-			return fmt.Errorf("partition %d: %w", p, errMissed)
-		}
-		return err
-	}); err != nil {
-		return nil, err
-	}
-	return s.recount(tables)
-}
-
-func (s *Source) recount(tables []*DeliveryTable) (*Recounted, error) {
-	r := &Recounted{tables: tables}
-	for p, t := range tables {
-		settings, err := s.settings(t.Progress())
+	r := &Recounted{}
+	for p, target := range targets {
+		t, err := s.loadRows(ctx, int32(p), target)
 		if err != nil {
 			return nil, err
 		}
-		rules, err := table.Settings(t.Progress(), settings.Lifecycle)
-		if err != nil {
+		if err := s.addPartition(r, t); err != nil {
 			return nil, err
 		}
-		r.Settings, r.rules = append(r.Settings, settings), append(r.rules, rules)
-		if !countsLike(settings, r.Settings[0]) {
-			if t.Progress().SettingsLog != "" && numberOf(t.Progress()) != numberOf(tables[0].Progress()) {
-				return nil, errMissed // the settings are changing
-			}
-			return nil, fmt.Errorf("partition %d was written with different settings than partition 0", p)
+		if !keepRows {
+			t.snapshot = table.Snapshot{Target: target, Checkpoint: t.Progress()}
 		}
-		counts, err := t.tally(settings)
-		if err != nil {
-			return nil, fmt.Errorf("partition %d: %w", p, err)
-		}
-		r.Parts = append(r.Parts, counts)
 	}
 	return r, nil
+}
+
+// loadRows returns a partition of the table at a position.
+func (s *Source) loadRows(ctx context.Context, p int32, target int64) (*DeliveryTable, error) {
+	t := NewDeliveryTable(target)
+	switch err := t.snapshot.Load(ctx, s.log(s.Topics.DeliveryTable, p)); {
+	case errors.Is(err, context.DeadlineExceeded):
+		at := int64(-1)
+		if checkpoint := t.Progress(); checkpoint != nil {
+			at = checkpoint.Position
+		}
+		return nil, fmt.Errorf("waiting for the rows: partition %d of the table is at position %d, the counts are at %d",
+			p, at, target)
+	case err != nil:
+		return nil, err
+	case t.Missed():
+		return nil, fmt.Errorf("partition %d: %w", p, errMissed)
+	}
+	return t, nil
+}
+
+// addPartition counts the next partition of the table.
+func (s *Source) addPartition(r *Recounted, t *DeliveryTable) error {
+	settings, err := s.settings(t.Progress())
+	if err != nil {
+		return err
+	}
+	rules, err := table.Settings(t.Progress(), settings.Lifecycle)
+	if err != nil {
+		return err
+	}
+	p := len(r.tables)
+	r.tables = append(r.tables, t)
+	r.Settings = append(r.Settings, settings)
+	r.rules = append(r.rules, rules)
+	if !countsLike(settings, r.Settings[0]) {
+		if t.Progress().SettingsLog != "" && numberOf(t.Progress()) != numberOf(r.tables[0].Progress()) {
+			return errMissed // the settings are changing
+		}
+		return fmt.Errorf("partition %d was written with different settings than partition 0", p)
+	}
+	counts, err := t.tally(settings)
+	if err != nil {
+		return fmt.Errorf("partition %d: %w", p, err)
+	}
+	r.Parts = append(r.Parts, counts)
+	return nil
 }
 
 // settings returns the settings with which a partition of the table was written. They also say

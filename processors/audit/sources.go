@@ -63,15 +63,22 @@ func (s *Source) consumedSource(ctx context.Context, topic string, wait time.Dur
 		return err
 	}
 	first, err := committed(s.progress(topic), identity)
-	now := first
-	stalled := func(p int) bool { return ranges[p].Lag(now[p]) >= max(1, ranges[p].Lag(first[p])) }
-	for p, began := 0, time.Now(); err == nil && p < len(ranges) && time.Since(began) < wait; {
-		if !stalled(p) {
-			p++
-		} else if err = kafka.Pause(ctx, table.PollInterval); err == nil {
-			now, err = committed(s.progress(topic), identity)
-		}
+	if err != nil {
+		return err
 	}
+	var now []int64
+	stalled := func(p int) bool { return ranges[p].Lag(now[p]) >= max(1, ranges[p].Lag(first[p])) }
+	_, err = sourceprogress.Wait{Timeout: wait}.Until(ctx, func() (remaining int64, err error) {
+		if now, err = committed(s.progress(topic), identity); err != nil {
+			return 0, err
+		}
+		for p := range ranges {
+			if stalled(p) {
+				remaining++
+			}
+		}
+		return remaining, nil
+	})
 	if err != nil {
 		return err
 	}

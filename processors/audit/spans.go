@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/plural"
 	"deliverystat/processors/kafka"
 )
@@ -72,7 +73,8 @@ func (all spans) lines() (faults, notes []string) {
 				faults = append(faults, fmt.Sprintf("rejected as %s: %s never took effect; read this topic with --sources", key.reason, where))
 			}
 		case liveAgain:
-			faults = append(faults, "revived: "+where+" ended deliveries that are live again from older events; run deliverystat reconcile --apply")
+			faults = append(faults, "revived: "+where+" ended deliveries that are live again from older events; run "+
+				warnings.RepairCommand)
 		case rejected:
 			notes = append(notes, fmt.Sprintf("rejected as %s: %s", key.reason, where))
 		case lateOrSkipped:

@@ -58,20 +58,20 @@ func (r *Report) add(where string, differences []Difference) {
 // and with the input and the sources if fromEvents. It retries while the tables
 // cannot be read at one position.
 func (s *Source) Tables(ctx context.Context, fromEvents bool) (*Report, error) {
-	for {
-		r, err := s.tables(ctx, fromEvents)
+	for attempt := 0; ; attempt++ {
+		r, err := s.tables(ctx, attempt, fromEvents)
 		if !errors.Is(err, errMissed) || ctx.Err() != nil {
 			return r, err
 		}
 	}
 }
 
-func (s *Source) tables(ctx context.Context, fromEvents bool) (*Report, error) {
+func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Report, error) {
 	sources, err := s.sourcesIf(ctx, fromEvents)
 	if err != nil {
 		return nil, err
 	}
-	published, err := s.Published(ctx)
+	published, err := s.Published(attemptContext(ctx, attempt))
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func (s *Source) tables(ctx context.Context, fromEvents bool) (*Report, error) {
 	for p, known := range published.Partitions {
 		targets[p] = known.Position
 	}
-	rows, err := s.Rows(ctx, targets)
+	rows, err := s.recount(attemptContext(ctx, attempt), targets, fromEvents)
 	if err != nil {
 		return nil, err
 	}
@@ -176,12 +176,12 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 	if by != "" {
 		logs = &Report{}
 	}
-	for {
+	for attempt := 0; ; attempt++ {
 		response, err := replica.Counts(ctx, by)
 		if err != nil {
 			return nil, err
 		}
-		recount, err := s.Rows(ctx, response.Position.Next)
+		recount, err := s.recount(attemptContext(ctx, attempt), response.Position.Next, fromEvents)
 		if errors.Is(err, errMissed) && ctx.Err() == nil {
 			continue
 		}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/kafkaio/readtrace"
 )
 
 // Header is a header of a record.
@@ -47,18 +49,24 @@ func Records(ctx context.Context, client sarama.Client, topic string, partition 
 				yield(nil, err)
 				return
 			}
-			var records []*Record
+			records := 0
+			more := true
 			committed(block.FetchResponseBlock, pos, func(offset int64, b *sarama.RecordBatch, r *sarama.Record) {
-				if offset < to {
-					records = append(records, &Record{
-						Topic: topic, Partition: partition, Offset: offset, Timestamp: TimeOf(b, r), Key: r.Key, Value: r.Value, Headers: r.Headers,
-					})
+				if more && offset < to {
+					records++
+					more = yield(&Record{
+						Topic: topic, Partition: partition, Offset: offset, Timestamp: TimeOf(b, r),
+						Key: r.Key, Value: r.Value, Headers: r.Headers,
+					}, nil)
 				}
 			})
-			for _, r := range records {
-				if !yield(r, nil) {
-					return
-				}
+			if !more {
+				return
+			}
+			if pos < block.next && block.next < to {
+				readtrace.Report(ctx, readtrace.Fetch{
+					Topic: topic, Partition: partition, Records: records, From: from, Next: block.next, To: to,
+				})
 			}
 			pos, wait = block.next, block.wait // the next remote read is likely to take as long
 		}

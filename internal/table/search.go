@@ -1,0 +1,83 @@
+package table
+
+import (
+	"bytes"
+	"context"
+	"iter"
+
+	"deliverystat/processors/kafka"
+)
+
+// firstSpan is the number of offsets with which a search begins. It covers a few epochs of steady traffic.
+const firstSpan = 64
+
+// backward divides [start, end) into spans, and yields the newest first. Kafka can only be read forward. A span is
+// half as long as all newer ones together, so a search needs few requests, and reads at most half more than it must.
+func backward(start, end int64) iter.Seq2[int64, int64] {
+	return func(yield func(from, to int64) bool) {
+		for to := end; to > start; {
+			from := max(start, to-max(firstSpan, (end-to)/2))
+			if !yield(from, to) {
+				return
+			}
+			to = from
+		}
+	}
+}
+
+// findLast returns the last committed record in [start, end) that matches, or nil.
+func findLast(
+	ctx context.Context, log *kafka.Log, start, end int64, matches func(*kafka.Record) bool,
+) (*kafka.Record, error) {
+	var last *kafka.Record
+	for from, to := range backward(start, end) {
+		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
+			if err != nil {
+				return nil, err
+			}
+			if matches(r) {
+				last = r
+			}
+		}
+		if last != nil {
+			break
+		}
+	}
+	return last, nil
+}
+
+// version is the last record of a key.
+type version struct {
+	offset int64  // absent if the key has no record
+	value  []byte // nil for a tombstone
+}
+
+const absent = -1
+
+// findVersions returns the last committed record in [start, end) of each key. It stops once all keys have one.
+func findVersions(ctx context.Context, log *kafka.Log, start, end int64, keys []string) (map[string]*version, error) {
+	versions := make(map[string]*version, len(keys))
+	for _, key := range keys {
+		versions[key] = &version{offset: absent}
+	}
+	missing := len(versions)
+	for from, to := range backward(start, end) {
+		if missing == 0 {
+			break
+		}
+		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
+			if err != nil {
+				return nil, err
+			}
+			known := versions[string(r.Key)]
+			if known == nil || known.offset > r.Offset {
+				continue
+			}
+			if known.offset == absent {
+				missing--
+			}
+			*known = version{r.Offset, bytes.Clone(r.Value)}
+		}
+	}
+	return versions, nil
+}
