@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -163,18 +162,13 @@ func find(ctx context.Context, t *corrections.Table, ids []string) (map[string]*
 			deliveries[id] = d
 		}
 	}
+	if err := t.SkipOtherRows(ctx, ids, visit); err != nil {
+		return nil, nil, err
+	}
 	if err := t.CatchUp(ctx, visit); err != nil {
 		return nil, nil, err
 	}
 	// Usually all have a row, and no ending is read.
-	rowless, partitions := map[string]bool{}, map[int32]bool{}
-	for id, d := range deliveries {
-		if d == nil {
-			rowless[id], partitions[t.PartitionOf(id)] = true, true
-		}
-	}
-	if len(rowless) == 0 {
-		return deliveries, visit, nil
-	}
-	return deliveries, visit, t.ReadEndings(ctx, func(id string) bool { return rowless[id] }, visit, slices.Collect(maps.Keys(partitions))...)
+	rowless := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return deliveries[id] != nil })
+	return deliveries, visit, t.FindEndings(ctx, rowless, visit)
 }

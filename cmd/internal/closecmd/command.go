@@ -73,25 +73,38 @@ type deliveryIDs []string
 
 // withIDs calls f with the table and the IDs of the arguments and of standard input, unless there are none. name is that of the command.
 func withIDs(ctx context.Context, p *command.Process, o *corrections.Flags, name string, args deliveryIDs, f func(context.Context, *corrections.Table, []string) error) error {
-	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
-	defer cancel()
+	return o.RunLong(ctx, p, name, func(ctx context.Context) error {
+		ids, err := allIDs(ctx, p, args)
+		if err != nil {
+			return exit.With(exit.Usage, err)
+		}
+		if len(ids) == 0 {
+			_, err := fmt.Fprintln(p.Stderr, "no delivery IDs on standard input; nothing to "+name)
+			return err
+		}
+		table, err := o.OpenTable(ctx, p, name, nil)
+		if err != nil {
+			return err
+		}
+		return f(ctx, table, ids)
+	})
+}
+
+// allIDs returns the IDs of the arguments, and those of standard input if the arguments ask for them.
+func allIDs(ctx context.Context, p *command.Process, args deliveryIDs) ([]string, error) {
 	ids := slices.DeleteFunc(slices.Clone(args), func(id string) bool { return id == "-" })
 	if len(args) == 0 && terminal.Is(p.Stdin) {
-		return exit.With(exit.Usage, errors.New("no delivery IDs: pass them as arguments, or on standard input"))
+		return nil, errors.New("no delivery IDs: pass them as arguments, or on standard input")
 	}
 	if len(args) == 0 || len(ids) < len(args) {
 		listed, err := readIDs(terminal.Interruptible(ctx, p.Stdin))
 		if err != nil {
-			return exit.With(exit.Usage, err)
+			return nil, err
 		}
 		ids = append(ids, listed...)
 	}
-	if len(ids) == 0 {
-		_, err := fmt.Fprintln(p.Stderr, "no delivery IDs on standard input; nothing to "+name)
-		return err
-	}
 	if i := slices.IndexFunc(ids, func(id string) bool { return !codecs.ValidID(id) }); i >= 0 {
-		return exit.With(exit.Usage, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i]))
+		return nil, fmt.Errorf("%.64q is not a delivery ID: want 1 to 256 bytes of UTF-8 without control characters", ids[i])
 	}
-	return o.WithTable(ctx, p, name, nil, func(ctx context.Context, table *corrections.Table) error { return f(ctx, table, ids) })
+	return ids, nil
 }

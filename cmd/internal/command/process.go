@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/memory"
 	"deliverystat/cmd/internal/terminal"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
@@ -36,7 +37,9 @@ type Process struct {
 	Logger *slog.Logger
 
 	clusters []*brokers.Cluster // open until the command has run
-	printErr error              // the first failure of Printf or PrintTable
+	progress *terminal.Progress
+	memory   *memory.Budget
+	printErr error // the first failure of Printf or PrintTable
 }
 
 // Execute runs a command, and then closes the connections that the command has opened.
@@ -103,10 +106,14 @@ func NewLogger(w io.Writer, c *config.Common) *slog.Logger {
 	return slog.New(slog.NewJSONHandler(w, options))
 }
 
-// Progress returns nil unless standard error is a terminal.
+// Progress returns the progress of the command: a line if standard error is a terminal, and otherwise log entries.
 func (p *Process) Progress() *terminal.Progress {
-	if !terminal.Is(p.Stderr) {
-		return nil
+	switch {
+	case p.progress != nil:
+	case terminal.Is(p.Stderr):
+		p.progress = &terminal.Progress{Terminal: p.Stderr}
+	default:
+		p.progress = &terminal.Progress{Logger: p.Logger}
 	}
-	return &terminal.Progress{Terminal: p.Stderr}
+	return p.progress
 }

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/exit"
 	"deliverystat/cmd/internal/memory"
 	"deliverystat/codecs"
 	"deliverystat/desk"
@@ -22,7 +20,7 @@ type Flags struct {
 
 	By      string        `help:"Author of the events (default: your user name)." placeholder:"NAME"`
 	Reason  string        `help:"Why the events are published${required_reason=}." placeholder:"TEXT"`
-	Timeout time.Duration `help:"Timeout of the command." default:"1h"`
+	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"1h"`
 
 	AnyProfile bool `kong:"-"` // not a flag; as in Deployment
 }
@@ -46,34 +44,50 @@ func (o *Flags) Mark(kind, defaultReason string) *codecs.Correction {
 
 // WithTable calls f with the deployment's table. initial are the settings of a deployment that has never run.
 func (o *Flags) WithTable(ctx context.Context, p *command.Process, name string, initial *processors.Settings, f func(context.Context, *Table) error) error {
-	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
-	defer cancel()
-	cluster, err := p.Connect(ctx, name, &o.Kafka, o.Hasher())
-	if err != nil {
-		return err
-	}
-	topics := o.Topics()
-	if err := p.RequireCreated(cluster, topics.DeliveryTable, topics.CountsTable); err != nil {
-		return err
-	}
-	deployment := Deployment{Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(), Progress: p.Progress(), AnyProfile: o.AnyProfile}
-	defer deployment.Progress.Clear()
-	if p.Owned {
-		deployment.Memory = memory.Enforce()
-	}
-	table, err := Open(ctx, deployment, initial)
-	if err == nil {
-		err = f(ctx, table)
-	}
-	if _, exceeded := errors.AsType[*memory.ExceededError](err); exceeded {
-		rows := "the table, or of the file if that has more; the whole table is held, however small the file is"
-		if name == "import" { // it keeps only the table's rows of its own deliveries
-			rows = "the file, or import the file in parts"
+	return o.RunLong(ctx, p, name, func(ctx context.Context) error {
+		table, err := o.OpenTable(ctx, p, name, initial)
+		if err != nil {
+			return err
 		}
-		return exit.With(exit.Usage, fmt.Errorf("%w: raise it to about 1 GB per million rows of %s", err, rows))
-	}
+		return f(ctx, table)
+	})
+}
+
+// RunLong is [command.Process.RunLong] for the command of that name, which may publish events.
+func (o *Flags) RunLong(ctx context.Context, p *command.Process, name string, work func(context.Context) error) error {
+	err := p.RunLong(ctx, o.Timeout, memoryRemedy(name), work)
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
 		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")
 	}
 	return err
+}
+
+// memoryRemedy says how a command can succeed that has exceeded its memory limit, the cheapest way first.
+func memoryRemedy(name string) string {
+	switch name {
+	case "reconcile":
+		return "export only the live deliveries and those of the last 25 hours, and compare every hour; " +
+			"otherwise raise the limit to about 1 GB per million rows of the table, or of the file if that has more"
+	case "import": // it keeps only the table's rows of its own deliveries
+		return "import the file in parts, or raise the limit to about 1 GB per million rows of the file"
+	}
+	return "raise the limit; see " + memory.Guide
+}
+
+// OpenTable connects, and opens the table as [Flags.WithTable] does. It must be called within [Flags.RunLong].
+func (o *Flags) OpenTable(
+	ctx context.Context, p *command.Process, name string, initial *processors.Settings,
+) (*Table, error) {
+	cluster, err := p.Connect(ctx, name, &o.Kafka, o.Hasher())
+	if err != nil {
+		return nil, err
+	}
+	topics := o.Topics()
+	if err := p.RequireCreated(cluster, topics.DeliveryTable, topics.CountsTable); err != nil {
+		return nil, err
+	}
+	return Open(ctx, Deployment{
+		Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(),
+		Progress: p.Progress(), Memory: p.Memory(), AnyProfile: o.AnyProfile,
+	}, initial)
 }

@@ -67,3 +67,14 @@ func (x *Index) Add(id string, next int32) (i int32, found bool) {
 	}
 	return s.row - 1, found
 }
+
+// ids returns the IDs of the deliveries whose numbers are wanted, in no order.
+func (x *Index) ids(wanted func(i int32) bool) []string {
+	var ids []string
+	for _, s := range x.slots {
+		if s.row != 0 && wanted(s.row-1) {
+			ids = append(ids, x.row(s.row-1).ID())
+		}
+	}
+	return ids
+}

@@ -17,6 +17,31 @@ var (
 // appendFolded appends what the spellings of an ID have in common. Database clients, reports and data frames
 // change the case, pad with blanks or zeros, and format numbers and UUIDs.
 func appendFolded(b []byte, id string) []byte {
+	if !isLowerCaseUUID(id) {
+		return appendFoldedText(b, id)
+	}
+	for _, group := range [...]string{id[:8], id[9:13], id[14:18], id[19:23], id[24:]} {
+		b = append(b, group...)
+	}
+	return b
+}
+
+// isLowerCaseUUID recognizes the most frequent kind of ID, of which a command may fold tens of millions. Digits and
+// letters alternate at random there, so the loop has no branch that depends on them.
+func isLowerCaseUUID(id string) bool {
+	const hexDigits uint64 = 1<<10 - 1 | (1<<6-1)<<('a'-'0') // one bit for each character from '0' on
+	if len(id) != 36 {
+		return false
+	}
+	var digits uint64
+	for i := range len(id) {
+		digits += hexDigits >> (id[i] - '0') & 1
+	}
+	return digits == 32 && [...]byte{id[8], id[13], id[18], id[23]} == [...]byte{'-', '-', '-', '-'}
+}
+
+// appendFoldedText is appendFolded for any ID.
+func appendFoldedText(b []byte, id string) []byte {
 	id = strings.TrimSpace(id)
 	digits, others := 0, 0
 	for _, r := range id {

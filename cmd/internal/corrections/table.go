@@ -62,6 +62,7 @@ type Table struct {
 	checkpoints []*codecs.Progress // the last one of each partition; nil if there is none
 	rows        []*table.RowsReader
 	endings     []*table.EndingsReader
+	endingsRead bool
 
 	mu      sync.Mutex
 	visited int
@@ -140,29 +141,34 @@ func (t *Table) TryProfile(d *codecs.Decoder) {
 // Advance reads each partition up to its last checkpoint row, so that the visitor has seen the
 // table at [Table.Position].
 func (t *Table) Advance(ctx context.Context, visit Visitor) error {
+	return t.eachPartition(ctx, func(ctx context.Context, p int32) error {
+		var buffer codecs.RowBuffer
+		checkpoint, err := t.rows[p].Advance(ctx, func(r *kafka.Record) error { return t.visit(r, &buffer, visit) })
+		if checkpoint != nil {
+			t.checkpoints[p] = checkpoint
+		}
+		return err
+	})
+}
+
+// eachPartition calls read for several partitions at a time.
+func (t *Table) eachPartition(ctx context.Context, read func(ctx context.Context, p int32) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
-	for p := range t.rows {
-		group.Go(func() error {
-			var buffer codecs.RowBuffer
-			checkpoint, err := t.rows[p].Advance(ctx, func(r *kafka.Record) error {
-				row, err := t.readRow(r, &buffer)
-				if err != nil {
-					return err
-				}
-				return t.visit(string(r.Key), r.Partition, row, visit)
-			})
-			if checkpoint != nil {
-				t.checkpoints[p] = checkpoint
-			}
-			return err
-		})
+	for p := range int32(len(t.rows)) {
+		group.Go(func() error { return read(ctx, p) })
 	}
 	return group.Wait()
 }
 
-func (t *Table) visit(id string, partition int32, row *codecs.Row, visit Visitor) error {
-	home := t.input.partitionOf(id) == partition
+// visit passes a record of the table to the visitor, unless the row is in another partition than its key.
+func (t *Table) visit(r *kafka.Record, buffer *codecs.RowBuffer, visit Visitor) error {
+	row, err := t.readRow(r, buffer)
+	if err != nil {
+		return err
+	}
+	id := string(r.Key)
+	home := t.input.partitionOf(id) == r.Partition
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.visited++; t.visited%4096 == 0 { // visitors keep a part of what they see
@@ -172,11 +178,11 @@ func (t *Table) visit(id string, partition int32, row *codecs.Row, visit Visitor
 	}
 	switch {
 	case home:
-		visit(id, partition, row)
+		visit(id, r.Partition, row)
 	case row == nil:
-		delete(t.strays, stray{id, partition})
+		delete(t.strays, stray{id, r.Partition})
 	default:
-		t.strays[stray{id, partition}] = true
+		t.strays[stray{id, r.Partition}] = true
 	}
 	return nil
 }

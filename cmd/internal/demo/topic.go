@@ -80,7 +80,10 @@ func (c *Command) runOnTopic(ctx context.Context, p *command.Process) (err error
 	options := c.options(p)
 	options.Topic = &Topic{
 		Name: c.Topic, Cluster: cluster, Limit: mirror.Size{Records: maxRecords, Bytes: maxBytes},
-		Progress: p.Progress(), Repair: c.repair(p),
+		Repair: c.repair(p),
+	}
+	if progress := p.Progress(); progress.Terminal != nil {
+		options.Topic.Progress = progress
 	}
 	return Run(ctx, options)
 }

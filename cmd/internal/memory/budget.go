@@ -3,17 +3,22 @@
 package memory
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"os"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 	"golang.org/x/sys/unix"
 )
+
+// Guide is the part of the manual that has the memory of each command.
+const Guide = "docs/how-to/size-a-deployment.md#commands"
 
 // Budget is the memory that a process may use. A nil Budget has no limit.
 type Budget struct {
@@ -28,24 +33,54 @@ func (e *ExceededError) Error() string {
 	return fmt.Sprintf("the memory limit of %d MiB (%s) is too low", e.Limit>>20, e.Source)
 }
 
-// Enforce returns the budget of this process, or nil, and makes the garbage collector stay within it. That is
-// GOMEMLIMIT if it is set, and else the lowest limit of the operating system.
+// Enforce returns the budget of this process, or nil, and makes the garbage collector stay within it.
 func Enforce() *Budget {
-	if limit := debug.SetMemoryLimit(-1); limit != math.MaxInt64 {
-		return &Budget{limit, "GOMEMLIMIT"}
+	b := limits{
+		runtime:   debug.SetMemoryLimit(-1),
+		container: limitOf(memlimit.FromCgroup), others: usedByOthers(os.DirFS("/")),
+		machine: limitOf(memlimit.FromSystem), addressSpace: limitOf(addressSpace),
+	}.budget()
+	if b.Limit == unlimited {
+		return nil
 	}
-	var b *Budget
-	for source, provider := range map[string]memlimit.Provider{
-		"the container's limit": memlimit.FromCgroup, "the machine's memory": memlimit.FromSystem, "what ulimit -v leaves": addressSpace,
-	} {
-		if limit, err := provider(); err == nil && limit < math.MaxInt64 && (b == nil || int64(limit) < b.Limit) {
-			b = &Budget{int64(limit), source}
-		}
-	}
-	if b != nil {
+	if b.Source != runtimeVariable {
 		debug.SetMemoryLimit(b.Limit / 10 * 9) // the rest is for the binary, and for other memory outside the runtime
 	}
-	return b
+	return &b
+}
+
+const (
+	unlimited       = math.MaxInt64
+	runtimeVariable = "GOMEMLIMIT"
+)
+
+// limits are in bytes, or unlimited.
+type limits struct {
+	runtime, container, machine, addressSpace int64
+	others                                    int64 // what the other processes of the container hold
+}
+
+// budget returns the lowest limit. GOMEMLIMIT overrides those of the machine, but not that of the container: a command
+// in the pod of a replica inherits the replica's GOMEMLIMIT, and using it up would get the replica killed.
+func (l limits) budget() Budget {
+	container := Budget{l.container, "the container's limit"}
+	if l.container != unlimited && l.others >= 1<<20 {
+		container.Limit = max(0, l.container-l.others)
+		container.Source += fmt.Sprintf(", less %d MiB that its other processes use", l.others>>20)
+	}
+	all := []Budget{{l.runtime, runtimeVariable}, container}
+	if l.runtime == unlimited {
+		all = append(all, Budget{l.machine, "the machine's memory"}, Budget{l.addressSpace, "what ulimit -v leaves"})
+	}
+	return slices.MinFunc(all, func(a, b Budget) int { return cmp.Compare(a.Limit, b.Limit) })
+}
+
+func limitOf(provider memlimit.Provider) int64 {
+	limit, err := provider()
+	if err != nil {
+		return unlimited
+	}
+	return int64(min(limit, unlimited))
 }
 
 // addressSpace returns how much more virtual memory the process may map. Only Linux enforces that limit.

@@ -23,6 +23,9 @@ type collection struct {
 	phases   []table.Phases[*counting.Settings] // by partition: the settings of each range of input offsets
 	trial    bool                               // a dry run tries settings that the table lacks
 
+	positions []*table.Position // of rows
+	selected  *selection        // the entries of other deliveries are dropped
+
 	topics  []string // the topics of all origins; an encoded entry has an index into this list
 	encoded []byte
 	event   []byte
@@ -118,6 +121,9 @@ func (c *collection) addEvent(partition int32, e *entry, event *codecs.Event, l 
 }
 
 func (c *collection) add(u unit, e *entry) {
+	if !c.selected.has(u.id) {
+		return
+	}
 	topic := slices.Index(c.topics, e.origin.topic)
 	if topic < 0 {
 		topic, c.topics = len(c.topics), append(c.topics, e.origin.topic)

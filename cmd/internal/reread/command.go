@@ -12,7 +12,6 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/corrections"
 	"deliverystat/cmd/internal/exit"
-	"deliverystat/cmd/internal/terminal"
 	"deliverystat/codecs"
 	"deliverystat/processors/audit"
 )
@@ -25,7 +24,7 @@ type Command struct {
 	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: the input and all sources."`
 	Since   string        `help:"Read only records with a timestamp since this RFC 3339 time, or since this long ago (default: all records that can be counted exactly). With this flag, the warning profile_changed ends only if the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
 	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
-	Timeout time.Duration `help:"Timeout of the command." default:"24h"`
+	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"24h"`
 
 	Override []string `help:"Guards (checks of the profile) to switch off, comma-separated: events-ignored, event-time-shifted, field-missing. Use only if the profile is right for the earlier events too." placeholder:"GUARD" repeatable:"" argsonly:""`
 
@@ -55,12 +54,10 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	}
 	connection := corrections.Flags{Deployment: c.Deployment, Timeout: c.Timeout, AnyProfile: c.DryRun}
 	err = connection.WithTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
-		o.Progress = progressOf(p, table.Progress)
+		o.Progress = table.Progress.Show
 		report, err := Run(ctx, table, o)
-		if table.Progress.Clear(); err != nil {
-			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				return fmt.Errorf("%w; it is safe to run the command again with a longer --timeout", err)
-			}
+		table.Progress.Clear()
+		if err != nil {
 			return err
 		}
 		return cmp.Or(report.Write(p.Stdout), report.Err())
@@ -91,21 +88,4 @@ func (c *Command) options(p *command.Process) (o Options, err error) {
 	err = command.WithSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
 	o.Schemas = sources.Schemas
 	return o, err
-}
-
-// progressLogInterval is how often a command without a terminal logs its progress.
-const progressLogInterval = 10 * time.Second
-
-// progressOf shows progress on a terminal, and logs it if line is nil: a run can take hours.
-func progressOf(p *command.Process, line *terminal.Progress) func(format string, args ...any) {
-	if line != nil {
-		return line.Show
-	}
-	logged := time.Now()
-	return func(format string, args ...any) {
-		if time.Since(logged) >= progressLogInterval {
-			logged = time.Now()
-			p.Logger.Info("reread in progress", "progress", fmt.Sprintf(format, args...))
-		}
-	}
 }

@@ -456,7 +456,7 @@ func TestRereadPublishesOnlyWhatTheTableCanCountExactly(t *testing.T) {
 			require.WithinDuration(t, time.Now().Add(-72*time.Hour), at, 5*time.Minute)
 			require.Equal(t, 1, all.Code)
 			require.Contains(t, all.Stdout, "published 2 events to delivery-events\n  3 left out: before "+earliest[1])
-			require.Contains(t, all.Stderr, "2 rejected events stay outstanding: if another profile or an earlier --since cannot count them, run deliverystat reconcile FILE --apply")
+			require.Contains(t, all.Stderr, "2 rejected events stay outstanding: if another profile or an earlier --since cannot count them, run deliverystat reconcile FILE --as-of=now --repair")
 			require.Contains(t, all.Stdout, "note: this run only adds events, so what an earlier profile has counted stays: the table has no endings")
 			s.awaitState(2, 2, profileChanged)
 			require.Contains(t, s.reread("--since="+earliest[1]).Stdout, "published 2 events")

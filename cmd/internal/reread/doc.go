@@ -6,7 +6,8 @@
 //
 //  1. Wait until the processors have consumed the existing records.
 //  2. Collect, by delivery, the table's rows and endings, and both readings of each record. A dead letter stands in
-//     for a rejected record that its topic has lost (collection.go, read.go).
+//     for a rejected record that its topic has lost (collection.go, table.go, read.go). With --since, only the
+//     deliveries that can change are kept (selection.go).
 //  3. Compare the two readings of each record, and stop if the new profile does not fit the earlier records
 //     (survey.go, guards.go).
 //  4. For each delivery, apply a replacement as the processor would, and publish the replacement if it changes

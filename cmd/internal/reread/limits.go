@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 )
 
@@ -65,7 +66,7 @@ func (e *TooEarlyError) Error() string {
 		why = "the table has no endings, and may have evicted deliveries up to then"
 	}
 	return fmt.Sprintf("the earliest possible --since is %s, because %s: omit --since to publish what is possible, "+
-		"and correct older deliveries with deliverystat reconcile FILE --apply", e.Earliest.Format(time.RFC3339), why)
+		"and correct older deliveries with %s", e.Earliest.Format(time.RFC3339), why, warnings.RepairCommand)
 }
 
 // check returns a *TooEarlyError unless since is zero or after all limits.

@@ -118,7 +118,7 @@ type world struct {
 
 func oneOf[T any](w *world, values ...T) T { return values[w.IntN(len(values))] }
 
-func newWorld(t *testing.T, rt *rapid.T, seed uint64) *world {
+func newWorld(t *testing.T, rt rapid.TB, seed uint64) *world {
 	t.Helper()
 	w := &world{Rand: rand.New(rand.NewPCG(seed, 65)), t: t, rt: rt, ids: map[string]bool{}}
 	w.direct = w.IntN(4) == 0
@@ -305,7 +305,25 @@ func (w *world) process(replay *processors.Replay, r *kafka.Record) {
 
 // begin returns a run that has read everything, and has its replacements in its batch.
 func (w *world) begin() *run {
+	r := w.newRun(time.Time{})
+	w.read(r, w.retained())
+	return r
+}
+
+// retained returns the records of the input and of the source.
+func (w *world) retained() []*kafka.Record {
+	records := slices.Clone(w.input[w.inputStart:])
+	for i := w.sourceStart; i < len(w.arrived) && !w.direct; i++ {
+		if !w.arrived[i].correction {
+			records = append(records, &w.arrived[i].Record)
+		}
+	}
+	return records
+}
+
+func (w *world) newRun(since time.Time) *run {
 	o := Options{Input: w.decoder, Decoders: map[string]*codecs.Decoder{"orders": w.source}, Progress: func(string, ...any) {}}
+	o.Since = since
 	if w.direct {
 		o.Decoders = nil
 	}
@@ -322,6 +340,11 @@ func (w *world) begin() *run {
 	r.addReaders()
 	*r.accounts.log(topicPartition{"events", 0}) = logAccount{read: true, to: rows[0].Position}
 	require.NoError(w.rt, r.beginComparing(rows))
+	return r
+}
+
+// read gives a run the table and the records, and lets it compare them.
+func (w *world) read(r *run, records []*kafka.Record) {
 	for id := range w.ids {
 		if row := w.table.Row(id); row != nil {
 			r.collection.add(unit{0, id}, &entry{kind: rowEntry, value: w.settings.Lifecycle.AppendRow(nil, row)})
@@ -330,13 +353,8 @@ func (w *world) begin() *run {
 			r.collection.add(unit{0, id}, &entry{kind: endingEntry, value: codecs.AppendEnding(nil, 1, w.log.Settings.NewEndingCodec().Append(nil, ending))})
 		}
 	}
-	for _, record := range w.input[w.inputStart:] {
+	for _, record := range records {
 		require.NoError(w.rt, r.readRecord(w.t.Context(), record))
-	}
-	for i := w.sourceStart; i < len(w.arrived) && !w.direct; i++ {
-		if !w.arrived[i].correction {
-			require.NoError(w.rt, r.readRecord(w.t.Context(), &w.arrived[i].Record))
-		}
 	}
 	require.NoError(w.rt, r.applyGuards())
 	lost := func(offset int64) bool { return offset < int64(w.sourceStart) }
@@ -344,7 +362,6 @@ func (w *world) begin() *run {
 		r.report.Incomplete = []string{"orders"}
 	}
 	require.NoError(w.rt, r.compareAll(w.t.Context()))
-	return r
 }
 
 type fate int

@@ -39,8 +39,9 @@ func whyOnlyAdd(rows []*codecs.Progress) string {
 	return ""
 }
 
-// beginReplacing reads the table, unless the run can only add events. The offsets of the sources must be planned
-// first. The table then reflects all planned records, and differs from them only where the profile has changed.
+// beginReplacing chooses the position of the table, unless the run can only add events. The offsets of the sources must
+// be planned first. The table then reflects all planned records, and differs from them only where the profile has
+// changed.
 func (r *run) beginReplacing(ctx context.Context) error {
 	r.report.OnlyAdded = whyOnlyAdd(r.rows)
 	if r.report.OnlyAdded != "" {
@@ -54,7 +55,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 		return err
 	}
 	r.collection = newCollection(r.table.Rules(), r.trial)
-	rows, err := r.readTable(ctx, r.collection)
+	rows, err := r.findPositions(ctx)
 	if _, unavailable := errors.AsType[*table.UnavailableError](err); unavailable {
 		r.collection.close()
 		r.collection, r.report.OnlyAdded = nil, err.Error()
@@ -68,7 +69,7 @@ func (r *run) beginReplacing(ctx context.Context) error {
 	return cmp.Or(r.checkUnchanged(rows), r.beginComparing(rows))
 }
 
-// beginComparing prepares the comparison. rows are the checkpoint rows at which the table was read.
+// beginComparing prepares the comparison. rows are the checkpoint rows at which the table is read.
 func (r *run) beginComparing(rows []*codecs.Progress) error {
 	var horizon time.Time
 	if r.table.Settings.AbandonAfter > 0 {
@@ -205,6 +206,7 @@ func (r *run) send(ctx context.Context, d *delivery, record *replacement.Record,
 // run finds the events missing.
 func (r *run) restoreOvertaken(ctx context.Context, records iter.Seq2[*kafka.Record, error]) error {
 	c := r.collection
+	c.selected = nil // the replacements of a concurrent run are among the records too
 	for record, err := range records {
 		if err != nil {
 			return err
@@ -233,28 +235,4 @@ func (r *run) noteRemainingWarning(ctx context.Context) error {
 		r.report.Notes = append(r.report.Notes, "the warning profile_changed stays until you run "+r.judgment.remainingRuns())
 	}
 	return nil
-}
-
-// readTable adds the table's rows and endings (the records of evicted deliveries) to the collection. The result has the
-// checkpoint row up to which each partition was read.
-func (r *run) readTable(ctx context.Context, c *collection) ([]*codecs.Progress, error) {
-	rows := make([]*codecs.Progress, len(r.sent))
-	for p := range int32(len(rows)) {
-		r.Progress("reading the table: partition %d of %d", p+1, len(rows))
-		var err error
-		rows[p], err = table.NewRowsReader(r.table.Client, r.table.Topics.DeliveryTable, p).Advance(ctx, func(record *kafka.Record) error {
-			c.add(unit{p, string(record.Key)}, &entry{kind: rowEntry, value: record.Value})
-			return c.err
-		})
-		if err != nil {
-			return nil, err
-		}
-		if err := table.NewEndingsReader(r.table.Client, r.table.Topics.Endings, p).Advance(ctx, rows[p], func(id string, value []byte) error {
-			c.add(unit{p, id}, &entry{kind: endingEntry, value: value})
-			return c.err
-		}); err != nil {
-			return nil, err
-		}
-	}
-	return rows, nil
 }

@@ -174,5 +174,6 @@ func (r *Report) Err() error {
 	if parts == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run deliverystat reconcile FILE --apply with a current export", strings.Join(parts, ", "))
+	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export",
+		strings.Join(parts, ", "), warnings.RepairCommand)
 }

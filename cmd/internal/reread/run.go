@@ -144,7 +144,7 @@ func (r *run) addReaders() {
 	for _, source := range slices.Sorted(maps.Keys(r.Decoders)) {
 		if r.Topic == "" || r.Topic == source {
 			decoders[source] = r.Decoders[source].Under(settings.SourceRules())
-			r.readers[source] = processors.NewSourceReader(&processors.NormalizeConfig{Source: source, Settings: settings, Decoder: decoders[source], Schemas: r.Schemas})
+			r.readers[source] = r.newReader(source)
 			r.report.topic(source)
 		}
 	}
@@ -153,6 +153,13 @@ func (r *run) addReaders() {
 	}
 	r.profileHashes = replacement.ReadingsOf(r.input, decoders)
 	r.profileHeader = kafka.Header{Key: []byte(replacement.Header), Value: []byte(r.profileHashes.String())}
+}
+
+func (r *run) newReader(source string) *processors.SourceReader {
+	settings := r.table.Settings
+	return processors.NewSourceReader(&processors.NormalizeConfig{
+		Source: source, Settings: settings, Decoder: r.Decoders[source].Under(settings.SourceRules()), Schemas: r.Schemas,
+	})
 }
 
 // covers reports whether the run repairs a source. The source "" is the input.
@@ -238,6 +245,11 @@ func (r *run) records(ctx context.Context, spans []brokers.Span) iter.Seq2[*kafk
 func (r *run) publishAll(ctx context.Context, spans []brokers.Span) error {
 	if err := r.readDeadLetters(ctx); err != nil {
 		return err
+	}
+	if r.collection != nil {
+		if err := r.collectTable(ctx, spans); err != nil {
+			return err
+		}
 	}
 	var read, total int64
 	for _, span := range spans {

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
 	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/memory"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/plural"
@@ -28,7 +29,7 @@ type Command struct {
 	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
 	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
 	From         string        `help:"What to recount: table (the stored row of each delivery) or events (all events that the input and the sources retain)." default:"table" oneof:"table,events"`
-	Timeout      time.Duration `help:"Timeout of the command." default:"10m"`
+	Timeout      time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
 
 	replica API // at --url; set by Check
 }
@@ -58,8 +59,14 @@ func (c *Command) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *Command) Run(ctx context.Context, p *command.Process) error {
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
+	remedy := "raise the limit; see " + memory.Guide
+	if c.From == "events" {
+		remedy = "run verify without --from=events, which holds only one partition at a time, or " + remedy
+	}
+	return p.RunLong(ctx, c.Timeout, remedy, func(ctx context.Context) error { return c.verify(ctx, p) })
+}
+
+func (c *Command) verify(ctx context.Context, p *command.Process) error {
 	var registry *config.SchemaRegistry
 	if c.From == "events" {
 		registry = &c.SchemaRegistry
@@ -96,6 +103,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if report.Deliveries.Live+report.Deliveries.Closed == 0 {
 		whyEmpty = explainEmpty(state.Facts.Counts, p.Parsed)
 	}
+	p.Progress().Clear()
 	return Conclude(p.Stdout, report, losses, whyEmpty)
 }
 

@@ -82,7 +82,7 @@ func TestVerifyAndExplainOnAnUpgradedTable(t *testing.T) {
 	require.Equal(t, 1, got.Code, got.Stdout)
 	require.Contains(t, got.Stdout, "\nrevived: 1 event of delivery-events/0 in offsets 1 to 1 (first: delivery \"revived\") ended deliveries that are live again")
 
-	repaired := s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("revived", "DELIVERED", 5*clitest.Day), "--apply", "--partial", "--as-of=now")
+	repaired := s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("revived", "DELIVERED", 5*clitest.Day), "--repair", "--partial", "--as-of=now")
 	require.Zero(t, repaired.Code, repaired.Stdout+repaired.Stderr)
 	s.AwaitTally(t, clitest.Tally{Live: 2, Delivered: 1})
 	s.RequireVerified(t)

@@ -8,6 +8,7 @@ import (
 	"deliverystat/cmd/internal/command"
 	"deliverystat/cmd/internal/config"
 	"deliverystat/cmd/internal/deployment"
+	"deliverystat/cmd/internal/memory"
 	"deliverystat/internal/health/warnings"
 )
 
@@ -18,7 +19,7 @@ type ExplainCommand struct {
 
 	ID        string        `arg:"" help:"Delivery ID." name:"id"`
 	Partition int32         `help:"Input partition to read; -1 finds it from the row or the ID." default:"-1"`
-	Timeout   time.Duration `help:"Timeout of the command." default:"10m"`
+	Timeout   time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
 }
 
 // Check implements config.Checker.
@@ -33,8 +34,11 @@ func (c *ExplainCommand) Check(problems *config.Problems) {
 
 // Run implements command.Command.
 func (c *ExplainCommand) Run(ctx context.Context, p *command.Process) error {
-	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
-	defer cancel()
+	remedy := "raise the limit; see " + memory.Guide
+	return p.RunLong(ctx, c.Timeout, remedy, func(ctx context.Context) error { return c.explain(ctx, p) })
+}
+
+func (c *ExplainCommand) explain(ctx context.Context, p *command.Process) error {
 	source, cluster, err := openAudit(ctx, p, "explain", &c.Deployment, &c.SchemaRegistry, c.Topics().DeliveryTable)
 	if err != nil {
 		return err
@@ -43,6 +47,7 @@ func (c *ExplainCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
+	p.Progress().Clear()
 	if err := Print(p.Stdout, x); err != nil {
 		return err
 	}
