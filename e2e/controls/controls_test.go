@@ -265,7 +265,7 @@ var controls = []control{
 	},
 	{
 		"the notification clock ignores the newest event time of sources",
-		[]edit{{awaited, "c.Until, c.Awaited, c.Status = status.Until, t, status", "c.Awaited, c.Status = t, status"}},
+		[]edit{{awaited, "c.Until = until", ""}},
 		"TestWhichFeedsHoldTheClockBack", "Max difference between",
 	},
 	{
@@ -275,7 +275,7 @@ var controls = []control{
 	},
 	{
 		"a notification after a gap is safe",
-		[]edit{{"internal/notify/conditions.go", "known.Before(g.To) && g.From.Before(s.checkpoint.Clock)", "known.Before(g.To) && false"}},
+		[]edit{{"internal/notify/doubts.go", "if hasLaterEvent || ", "if true || hasLaterEvent || "}},
 		"TestOnlyADeliveryWhoseLastEventIsBeforeAGapIsNotSafe", "before stuck raised time_in_status unsafe",
 	},
 	{
