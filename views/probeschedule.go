@@ -98,8 +98,9 @@ func samePosition(a, b codecs.Position) bool {
 }
 
 // behind reports whether a position is older at a probe than the wait for a small commit can explain.
+// Just before a commit, a healthy position is two idle intervals old if the previous commit has narrowly missed a probe.
 func (s *probeSchedule) behind(age codecs.Age) bool {
-	return !age.Known || age.Staleness > 2*s.idleInterval
+	return !age.Known || age.Staleness > 3*s.idleInterval
 }
 
 // activate keeps the schedule active for at least d, and returns since when it has been active.

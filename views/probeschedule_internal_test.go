@@ -103,6 +103,16 @@ func TestAnyTroubleIsProbedFiveTimesASecond(t *testing.T) {
 	}
 }
 
+func TestALateCommitIsNoTrouble(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		r.probes.Store(0)
+		f := r.after(2*time.Second, 10, func() { r.ends = []int64{4, 7} })
+		require.Equal(t, 2900*time.Millisecond, f.Staleness)
+		require.EqualValues(t, 2*2, r.probes.Load(), "of each topic, once a second")
+	})
+}
+
 func TestACommitIsProbedAtTheNextInterval(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := startIdle(t)
