@@ -33,6 +33,7 @@ type Notification struct {
 	Safe       bool              `json:"safe"`
 	Rejected   int64             `json:"rejected_events"`
 	Warnings   []replica.Warning `json:"warnings"`
+	Doubts     []replica.Warning `json:"doubts"`
 	Delivery   *Delivery         `json:"delivery"`
 
 	Value []byte `json:"-"` // as it was read

@@ -222,3 +222,15 @@ func (n *Notifying) Open(id, kind string) notifications.Notification {
 	require.Contains(n.T, n.Log.Open, key)
 	return n.Log.Open[key]
 }
+
+// RaiseInDoubt produces a delivery and a few junk records, and waits until the delivery is raised as not safe. The
+// stuck threshold must be a few seconds.
+func (n *Notifying) RaiseInDoubt(id string) {
+	n.T.Helper()
+	event := n.Event(id, "CREATED", NowInMillis(), "")
+	junk := event
+	junk.Value = []byte("test")
+	n.Produce(event, junk, junk, junk, junk, junk)
+	n.ExpectNext(id + " stuck raised time_in_status")
+	require.False(n.T, n.Open(id, "stuck").Safe)
+}

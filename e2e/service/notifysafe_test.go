@@ -83,18 +83,18 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 	require.Equal(t, []string{"newer"}, raisedAsSafe(n))
 	listed := n.Run([]string{"warnings", "list"}).Stdout
 	require.Contains(t, listed, gap.Detail)
-	require.Contains(t, listed, "gap: topic "+n.SourceName+" stopped at "+n.Ago(died))
+	require.Regexp(t, "gap: .* source "+n.SourceName+" stopped at "+n.Ago(died), listed)
 	mistyped := n.Run([]string{"warnings", "acknowledge", sourceGap, "mistyped"}).Stdout
 	require.Contains(t, mistyped, "warning source_gap (active): "+gap.Detail)
 
-	require.Contains(t, gap.Detail, "deliverystat reconcile FILE --as-of=now --apply")
-	n.MustRun([]string{"reconcile", exportOf(n.Feed, scenario.Between(database, died+3*time.Hour, 0))}, "--as-of=now", "--apply", "--in-flight=0s", "--partial")
+	require.Contains(t, gap.Detail, "deliverystat reconcile FILE --as-of=now --repair")
+	n.MustRun([]string{"reconcile", exportOf(n.Feed, scenario.Between(database, died+3*time.Hour, 0))}, "--as-of=now", "--repair", "--in-flight=0s", "--partial")
 	n.Expect()
 	n.AwaitRecords(notifications.Cleared, 25)
 
 	_, printed, found := strings.Cut(gap.Detail, "once the counts are repaired, or if no events are missing, run deliverystat ")
 	require.True(t, found, gap.Detail)
-	require.Equal(t, "acknowledged the gap of topic "+n.SourceName+" that began at "+n.Ago(died)+"\n", n.Run(strings.Fields(printed)).Stdout)
+	require.Contains(t, n.Run(strings.Fields(printed)).Stdout, "acknowledged the gap of topic "+n.SourceName+" that began at "+n.Ago(died))
 	require.Contains(t, n.Run(strings.Fields(printed)).Stdout, "no unacknowledged warning of type source_gap")
 }
 

@@ -78,3 +78,35 @@ func notifiesExactlyOnce(t *testing.T, release string) {
 	r.EndSoon()
 	r.Finish()
 }
+
+// Release 0.6.0 marks a notification as in doubt, but never raises it again.
+func TestADoubtIsRaisedAgainOnceAcrossUpgradesAndRollbacks(t *testing.T) {
+	harness.BeforeRelease(t, scenario.NotifyInCI)
+	t.Parallel()
+	previous := binaryOf(t, release060)
+	n := scenario.NewNotifying(scenario.NewFeed(t, true))
+	n.StuckAfter("3s")
+	flags := slices.Concat(n.Flags, n.ServeFlags, []string{"--session-timeout=6s", "--allow-unsafe"})
+	n.Replica = newReplaceable(n.Deployment, "one", flags)
+	n.Replicas = []*replica.Replica{n.Replica}
+	n.StartHeartbeats()
+	switchTo := func(release replica.Binary, records ...string) {
+		replaceBinary(n.Deployment, n.Replica, release)
+		n.ExpectNext(records...)
+		n.ExpectNoMore()
+	}
+	switchTo(previous)
+	n.RaiseInDoubt("old")
+	switchTo(harness.Binary)
+	n.RaiseInDoubt("new")
+	switchTo(previous)
+	n.MustRun([]string{"warnings", "acknowledge", "events_refused"})
+
+	switchTo(harness.Binary, "old stuck cleared doubt_ended", "old stuck raised time_in_status",
+		"new stuck cleared doubt_ended", "new stuck raised time_in_status")
+
+	switchTo(previous)
+	switchTo(harness.Binary)
+	require.True(t, n.Open("old", "stuck").Safe)
+	require.True(t, n.Open("new", "stuck").Safe)
+}
