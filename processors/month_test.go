@@ -32,7 +32,7 @@ func TestAMonthOfNotificationsIsSafeToPageOn(t *testing.T) {
 			t.Run("healthy days have no warnings", m.healthyDaysHaveNoWarnings)
 			t.Run("nothing is raised before reread", m.nothingIsRaisedBeforeReread)
 			t.Run("closed history is not raised", m.closedHistoryIsNotRaised)
-			t.Run("raised and cleared alternate", m.raisedAndClearedAlternate)
+			t.Run("raised and cleared alternate", func(t *testing.T) { requireAlternation(t, m.written) })
 		})
 	}
 }
@@ -60,7 +60,7 @@ func newMonthChecks(run *monthRun) *monthChecks {
 }
 
 func (r monthRecord) String() string {
-	return fmt.Sprintf("day %d %s: %s %s %s, due at %s, judged at %s", monthDayOf(r.writtenAt), r.writtenAt.Format(time.TimeOnly),
+	return fmt.Sprintf("%s: %s %s %s, due at %s, judged at %s", r.writtenAt.UTC().Format(time.DateTime),
 		r.DeliveryID, r.Kind, r.State, r.DueAt.Format(time.DateTime), r.JudgedAt.Format(time.DateTime))
 }
 
@@ -90,7 +90,8 @@ func (m *monthChecks) safeRecordsAreTrue(t *testing.T) {
 	require.Less(t, right, len(m.raised), "the lost events must cause false records, or the mark is not tested")
 }
 
-// requireRaised requires a record within a time for each true condition that lasts so long, and that chosen selects by its start.
+// requireRaised requires a safe or backdated record within a time for each true condition that lasts so long,
+// and that chosen selects by its start.
 func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen func(from time.Time) bool) {
 	t.Helper()
 	var checked int
@@ -106,7 +107,9 @@ func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen f
 				continue
 			}
 			checked++
-			inTime := func(r monthRecord) bool { return c.matches(r.Kind, r.Delivery.Status) && !r.writtenAt.After(deadline) }
+			inTime := func(r monthRecord) bool {
+				return (r.Safe || r.Backdated) && c.matches(r.Kind, r.Delivery.Status) && !r.writtenAt.After(deadline)
+			}
 			if !slices.ContainsFunc(m.raisedFor[d.id], inTime) {
 				missed = append(missed, fmt.Sprintf("%s %s since %s; raised: %v; waits: %v",
 					d.id, c.kind, c.from.Format(time.DateTime), m.raisedFor[d.id], m.p.waits[monthDayOf(deadline)]))
@@ -187,10 +190,11 @@ func (m *monthChecks) closedHistoryIsNotRaised(t *testing.T) {
 	requireNone(t, raised)
 }
 
-func (m *monthChecks) raisedAndClearedAlternate(t *testing.T) {
-	require.NotEmpty(t, m.written)
+func requireAlternation(t *testing.T, written []monthRecord) {
+	t.Helper()
+	require.NotEmpty(t, written)
 	open := map[string]string{}
-	for _, r := range m.written {
+	for _, r := range written {
 		key := r.DeliveryID + "/" + r.Kind
 		if r.State == "raised" {
 			require.Empty(t, open[key], r)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"runtime/debug"
 	"slices"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/notify"
 	"deliverystat/processors"
@@ -23,6 +25,7 @@ type monthDeployment struct {
 	*deployment
 	settings *processors.Settings
 	limits   *codecs.Limits
+	delay    time.Duration
 	unread   string // the source that has not been read to its end yet, if any
 
 	table        *monthTable
@@ -30,6 +33,7 @@ type monthDeployment struct {
 	counts       *codecs.Counts
 	cache        *warnings.Cache
 	acknowledged []codecs.Incident
+	comparison   *comparison.Record
 
 	writer *notify.State
 	open   map[string][]byte // the compacted topic of open notifications
@@ -38,16 +42,29 @@ type monthDeployment struct {
 
 func newMonthDeployment(t *testing.T) *monthDeployment {
 	t.Helper()
-	p := &monthDeployment{limits: monthLimits(), fold: views.NewCountsFold(7), open: map[string][]byte{}, waits: map[int][]string{}}
+	p := newNotifyingDeployment(t, codecs.BuiltinLifecycle(), monthLimits(), monthDelay)
+	for _, name := range []string{ownSource, slowSource, batchSource} {
+		p.addSource(name, p.profileOf(name, "status"))
+	}
+	return p
+}
+
+// newNotifyingDeployment returns a deployment without sources. delay is --notify-delay.
+func newNotifyingDeployment(t *testing.T, l *codecs.Lifecycle, limits *codecs.Limits, delay time.Duration) *monthDeployment {
+	t.Helper()
+	// Each round leaves much garbage beside a small heap, so the default would collect all the time.
+	percent := debug.SetGCPercent(400)
+	t.Cleanup(func() { debug.SetGCPercent(percent) })
+	p := &monthDeployment{
+		limits: limits, delay: delay, fold: views.NewCountsFold(7), open: map[string][]byte{}, waits: map[int][]string{},
+	}
 	p.deployment = newDeployment(t, 0, 2, func(s *processors.Settings) {
 		*s = *processors.DefaultSettings()
+		s.Lifecycle = l
 		s.Dimensions = []codecs.Attribute{codecs.Service}
 		p.settings = s
 	})
 	p.table = &monthTable{p: p, live: map[string]codecs.Delivery{}}
-	for _, name := range []string{ownSource, slowSource, batchSource} {
-		p.addSource(name)
-	}
 	p.restartWriter()
 	return p
 }
@@ -68,7 +85,7 @@ func monthLimits() *codecs.Limits {
 }
 
 // addSource restarts the processors with one more source, which has one partition.
-func (p *monthDeployment) addSource(name string) {
+func (p *monthDeployment) addSource(name string, profile *codecs.Profile) {
 	src := newSource(p.t)
 	src.partition, src.input.name, src.input.id = 0, name, name+"-1"
 	src.cfg.Source, src.cfg.Settings, src.cfg.Metrics = name, p.settings, nil
@@ -76,18 +93,23 @@ func (p *monthDeployment) addSource(name string) {
 	src.cfg.Now = func() time.Time { return p.now }
 	processors.ShareChains(&src.cfg)
 	p.sources = append(p.sources, src)
-	p.setProfile(name, "status")
+	p.setProfile(name, profile)
 }
 
 func (p *monthDeployment) source(name string) *source {
 	return p.sources[slices.IndexFunc(p.sources, func(src *source) bool { return src.cfg.Source == name })]
 }
 
-// setProfile restarts the processors with a profile for a source that has these paths for the status.
-func (p *monthDeployment) setProfile(name, statusPaths string) {
+// profileOf returns a profile that has these paths for the status.
+func (p *monthDeployment) profileOf(name, statusPaths string) *codecs.Profile {
 	mapping := "{delivery_id: delivery_id, occurred_at: occurred_at, service: service, promised_by: promised_by, status: " + statusPaths + "}"
 	profile, err := codecs.ParseProfile([]byte("name: " + name + "\nevent: " + mapping))
 	require.NoError(p.t, err)
+	return profile
+}
+
+// setProfile restarts the processors with a profile for a source.
+func (p *monthDeployment) setProfile(name string, profile *codecs.Profile) {
 	decoder, err := profile.NewSourceDecoder(codecs.FormatAuto, p.settings.Lifecycle)
 	require.NoError(p.t, err)
 	p.source(name).cfg.Decoder = decoder.AnyKey().Under(p.settings.SourceRules())
@@ -115,7 +137,7 @@ func (p *monthDeployment) restartProcessors() {
 }
 
 func (p *monthDeployment) restartWriter() {
-	p.writer, p.cache = notify.NewState(p.settings.Lifecycle, monthDelay), &warnings.Cache{}
+	p.writer, p.cache = notify.NewState(p.settings.Lifecycle, p.delay), &warnings.Cache{}
 	for key, value := range p.open {
 		require.NoError(p.t, p.writer.Restore(key, value))
 	}
@@ -150,6 +172,7 @@ func (p *monthDeployment) process() {
 func (p *monthDeployment) health() *warnings.Facts {
 	return &warnings.Facts{
 		Counts: p.counts, Now: p.now, Calendar: warnings.GeneralCalendar(p.limits), Cache: p.cache,
+		Comparison:   p.comparison,
 		Acknowledged: func(in *codecs.Incident) bool { return slices.Contains(p.acknowledged, *in) },
 		ReadUntil: func(source string) time.Time {
 			if source == p.unread {

@@ -109,12 +109,16 @@ func (p *monthDeployment) reconcile(name string, database []*trueDelivery) {
 		if d.source != name || !exists || agrees {
 			continue
 		}
-		fields := d.fields("status", step)
-		correction := monthJSON(map[string]any{"kind": "reconcile", "by": "operator", "reason": "lost events", "as_of": p.now})
-		// A correction is recognized by its first member.
-		value := fmt.Appendf(nil, `{"deliverystat_correction":%s,%s`, correction, monthJSON(fields)[1:])
-		p.inputOf(d.id).produce(fakeRecord{key: d.id, value: value, timestamp: p.now})
+		p.correct(d.id, d.fields("status", step))
 	}
+}
+
+// correct publishes a correction with the fields of a native event.
+func (p *monthDeployment) correct(id string, fields map[string]any) {
+	correction := monthJSON(map[string]any{"kind": "reconcile", "by": "operator", "reason": "lost events", "as_of": p.now})
+	// A correction is recognized by its first member.
+	value := fmt.Appendf(nil, `{"deliverystat_correction":%s,%s`, correction, monthJSON(fields)[1:])
+	p.inputOf(id).produce(fakeRecord{key: id, value: value, timestamp: p.now})
 }
 
 func (p *monthDeployment) acknowledge(warningType string) {

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/warnings"
 )
 
 const (
 	// The time between two rounds on a troubled day, on another day, and at night. With the two seconds of the service, the
 	// test would take an hour.
-	monthRound, monthCalmRound, monthNightRound = 5 * time.Minute, 15 * time.Minute, 30 * time.Minute
+	monthRound, monthCalmRound, monthNightRound = 5 * time.Minute, 20 * time.Minute, 30 * time.Minute
 	// monthDelay is --notify-delay.
 	monthDelay = 5 * time.Minute
 )
@@ -93,11 +94,11 @@ func (m *monthRun) operate() {
 		p.requireAdvice(warnings.SourceGap, "run deliverystat reconcile FILE --as-of=now --repair")
 		p.reconcile(ownSource, m.database)
 	case m.reaches(m.reconciledAt.Add(time.Hour)):
-		p.acknowledge(warnings.SourceGap)
+		p.comparison = comparison.Next(nil, &comparison.Run{Result: comparison.Result{ComparedAt: p.now}})
 	case m.reaches(m.profileAt):
 		p.requireAdvice(warnings.EventsRefused, "map them with --profile; then run deliverystat reread")
 		m.profileAt = p.now.Add(-monthRound) // it has not read the records since the last round yet
-		p.setProfile(ownSource, "[state, status]")
+		p.setProfile(ownSource, p.profileOf(ownSource, "[state, status]"))
 	case m.reaches(m.rereadAt):
 		p.requireAdvice(warnings.ProfileChanged, "run deliverystat reread")
 		p.publishReplacements(ownSource, func(r fakeRecord) bool {
@@ -106,7 +107,7 @@ func (m *monthRun) operate() {
 	case m.reaches(m.rereadAt.Add(monthRound)):
 		p.publishReports(ownSource)
 	case m.reaches(m.addedAt):
-		p.addSource(addedSource)
+		p.addSource(addedSource, p.profileOf(addedSource, "status"))
 		p.unread = addedSource
 	case m.reaches(m.addedRead):
 		p.unread = ""

@@ -18,6 +18,10 @@ type Company struct {
 	Opens, Closes time.Duration // times of day between which deliveries begin
 	DaysOff       []time.Weekday
 
+	// From the midnight NewHoursFrom, the company closes EarlierBy before Closes.
+	NewHoursFrom time.Time
+	EarlierBy    time.Duration
+
 	// The names in the counts. Live is in the order of the steps, and the first terminal status is the successful one.
 	Live, Terminal []string
 	Regions        []string

@@ -15,9 +15,16 @@ func (c *Company) worksOn(day time.Time) bool {
 	return !slices.Contains(c.DaysOff, day.In(c.Zone).Weekday())
 }
 
+func (c *Company) closesOn(day time.Time) time.Duration {
+	if day.Before(c.NewHoursFrom) {
+		return c.Closes
+	}
+	return c.Closes - c.EarlierBy
+}
+
 // IsOpen reports whether deliveries begin at a time.
 func (c *Company) IsOpen(at time.Time) bool {
-	return c.worksOn(at) && !at.Before(c.timeOn(at, c.Opens)) && at.Before(c.timeOn(at, c.Closes))
+	return c.worksOn(at) && !at.Before(c.timeOn(at, c.Opens)) && at.Before(c.timeOn(at, c.closesOn(at)))
 }
 
 func (c *Company) nextOpening(after time.Time) time.Time {

@@ -73,7 +73,7 @@ func (c *Company) Simulate(o Options) *World {
 			continue
 		}
 		for number := range o.PerDay {
-			if at := c.timeOn(day, Between(w.random, c.Opens, c.Closes)); at.After(founded) {
+			if at := c.timeOn(day, Between(w.random, c.Opens, c.closesOn(day))); at.After(founded) {
 				w.addDelivery(fmt.Sprintf(c.idFormat, day.Format("060102"), number), at)
 			}
 		}

@@ -1,0 +1,134 @@
+package processors_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/testtier"
+	"deliverystat/processors/processorstest/companytest"
+)
+
+var allCompanies = flag.Bool("all-companies", false, "simulate the paging of three companies on three seeds")
+
+// pagingGoal is the least precision and recall, in percent.
+const pagingGoal = 98.0
+
+// Each company has a first week without history, junk records, an outage with a backlog, a loss of two hours, and new
+// closing hours. The job's comparisons end most doubts, so each month also runs without the job.
+func TestAMonthOfACompanyLeavesNoTroubleUnpaged(t *testing.T) {
+	testtier.Slow(t)
+	if !*allCompanies {
+		sample := pagingParcels // their deliveries wait through every pause
+		sample.perDay = 200
+		sample.round = 30 * time.Minute
+		w := newPagingWorld(sample, 0, 0)
+		w.end = w.start.AddDate(0, 0, pagingBacklogDay+1) // later days cost more, because their history is longer
+		checkPaging(t, runPaging(t, w, false))
+		return
+	}
+	for _, c := range []pagingCompany{pagingMeals, pagingParcels, pagingShop} {
+		for seed := range uint64(3) {
+			t.Run(fmt.Sprint(c.name, "/no job/seed ", seed), func(t *testing.T) {
+				checkPaging(t, runPaging(t, newPagingWorld(c, seed, 0), false))
+			})
+			t.Run(fmt.Sprint(c.name, "/lost events and the job/seed ", seed), func(t *testing.T) {
+				checkPaging(t, runPaging(t, newPagingWorld(c, seed, 0.001), true))
+			})
+		}
+	}
+}
+
+// pagingScore compares the raised records of a month with what has happened.
+type pagingScore struct {
+	trueRecords     int
+	falseRecords    int
+	unexplained     []string // false records about deliveries that have lost no event
+	afterSingleLoss int      // false records that are not in falseRecords, because no stream can show their cause
+
+	delays    []time.Duration // of the lasting conditions with a safe record
+	missed    map[string]int  // the other lasting conditions, by day and cause
+	backdated int             // lasting conditions that are in neither
+}
+
+func checkPaging(t *testing.T, m *pagingRun) {
+	t.Helper()
+	requireAlternation(t, m.written)
+	raised := map[string][]monthRecord{}
+	for _, r := range m.written {
+		if r.State == "raised" {
+			raised[r.DeliveryID] = append(raised[r.DeliveryID], r)
+		}
+	}
+	s := &pagingScore{missed: map[string]int{}}
+	for _, d := range m.Deliveries {
+		s.addRecords(m.pagingWorld, d, raised[d.ID])
+		s.addConditions(m.pagingWorld, d, raised[d.ID])
+	}
+	require.NotEmpty(t, s.delays)
+	slices.Sort(s.delays)
+	paged := len(s.delays)
+	lasting := paged
+	for _, n := range s.missed {
+		lasting += n
+	}
+	safe := s.trueRecords + s.falseRecords
+	precision := 100 * float64(s.trueRecords) / float64(safe)
+	recall := 100 * float64(paged) / float64(lasting)
+	t.Logf("precision %.1f%% (%d of %d), recall %.1f%% (%d of %d), delay p50 %v, p95 %v",
+		precision, s.trueRecords, safe, recall, paged, lasting, s.delays[paged/2], s.delays[paged*95/100])
+	t.Logf("apart from those: %d false after a single lost event, %d backdated; missed: %v",
+		s.afterSingleLoss, s.backdated, s.missed)
+
+	require.GreaterOrEqual(t, precision, pagingGoal)
+	requireNone(t, s.unexplained)
+	require.GreaterOrEqual(t, recall, pagingGoal)
+}
+
+func (s *pagingScore) addRecords(w *pagingWorld, d *companytest.Delivery, raised []monthRecord) {
+	isInLoss := func(step companytest.Step) bool { return isInOutage(step.At, w.lossAt) }
+	for _, r := range raised {
+		precedes := func(e companytest.Event) bool { return e.Delivery == d && !e.At.After(r.JudgedAt) }
+		switch {
+		case !r.Safe:
+		case slices.ContainsFunc(w.conditionsOf(d), r.reports):
+			s.trueRecords++
+		case slices.ContainsFunc(w.LostEvents, precedes):
+			s.afterSingleLoss++
+		default:
+			s.falseRecords++
+			if !slices.ContainsFunc(d.Steps, isInLoss) {
+				s.unexplained = append(s.unexplained, r.String())
+			}
+		}
+	}
+}
+
+func (s *pagingScore) addConditions(w *pagingWorld, d *companytest.Delivery, raised []monthRecord) {
+	for _, c := range w.conditionsOf(d) {
+		if c.to.Sub(c.from) < w.lasting {
+			continue
+		}
+		its := slices.DeleteFunc(slices.Clone(raised), func(r monthRecord) bool { return !r.reports(c) })
+		safe := slices.IndexFunc(its, func(r monthRecord) bool { return r.Safe })
+		switch {
+		case safe >= 0:
+			s.delays = append(s.delays, its[safe].writtenAt.Sub(c.from))
+		case len(its) == 0:
+			s.missed[fmt.Sprintf("day %02d no record", w.dayOf(c.from))]++
+		case its[0].Backdated:
+			s.backdated++
+		default:
+			s.missed[fmt.Sprintf("day %02d %s", w.dayOf(c.from), its[0].Doubts[0].Type)]++
+		}
+	}
+}
+
+// reports is true if r is about c, and c held when r was judged.
+func (r monthRecord) reports(c trueCondition) bool {
+	return c.matches(r.Kind, r.Delivery.Status) && !r.JudgedAt.Before(c.from) && !r.JudgedAt.After(c.to)
+}
