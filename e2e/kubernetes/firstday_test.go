@@ -161,12 +161,12 @@ func requireRepairs(r *reader, p *prometheus, s *shop) {
 		UPDATE deliveries SET status_changed_at = now() - interval '1 minute', updated_at = now() - interval '1 minute'
 			WHERE delivery_id IN ('D-350', 'D-352');`)
 	s.store("LOST-", 1, 5*time.Minute)
-	requireRun := func(job string, differences, repaired float64) {
+	requireRun := func(job string, differences, repaired int) {
 		r.kubectl("create", "job", "--from=cronjob/"+release+"-database-comparison", job)
 		r.kubectl("wait", "--for=condition=complete", "job/"+job, "--timeout=3m")
 		r.t.Log(r.kubectl("logs", "job/"+job, "--container=reconcile"))
-		p.await("max(deliverystat_comparison_differences)", nil, map[string]float64{"": differences})
-		p.await("max(deliverystat_comparison_repaired)", nil, map[string]float64{"": repaired})
+		const replicas = "count(deliverystat_comparison_differences == %d and deliverystat_comparison_repaired == %d)"
+		p.await(fmt.Sprintf(replicas, differences, repaired), nil, map[string]float64{"": 3})
 	}
 
 	requireRun("finds", lost, 0)
