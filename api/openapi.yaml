@@ -1120,7 +1120,7 @@ components:
     Wait:
       name: wait
       in: query
-      description: How long to wait for `min_position`, at most 30 s.
+      description: How long to wait for `min_position`, at most 30 s. A wait below 2 s is extended by up to 1 s, because few events are committed only once a second.
       schema: {$ref: "#/components/schemas/Duration"}
       example: 2s
     MaxStaleness:

@@ -199,7 +199,8 @@ func (f *comparedFeed) requireRepair(t *testing.T, name, cause string) {
 	f.awaitChanges(t, 40) // an export is dated in whole seconds
 	f.runJob(t, 0)
 	if name != "delete" {
-		require.Len(t, regexp.MustCompile("parked-"+name+`\d .* `+cause+".*, corrected").FindAllString(f.runJob(t, 0).Stdout, -1), 4)
+		corrected := regexp.MustCompile("parked-" + name + `\d .* ` + cause + ".*, corrected")
+		require.Len(t, corrected.FindAllString(f.runJob(t, 0).Stdout, -1), 4)
 		harness.AwaitWarningTypes(t, f.replica)
 		return
 	}

@@ -29,8 +29,9 @@ func losingWorld(name string) *companytest.World {
 	company.Zone = time.FixedZone("evening", ((21-end.UTC().Hour()+12)%24-12)*3600)
 	company.DaysOff = nil
 	return company.Simulate(companytest.Options{
-		End: end, Days: map[string]int{"meals": 1, "parcels": 4}[name], PerDay: map[string]int{"meals": 6000, "parcels": 2000}[name],
-		Seed: 1, Late: 0.02, Repeated: 0.02, Lost: 0.001, Touched: 0.1,
+		End: end, Days: map[string]int{"meals": 1, "parcels": 4}[name],
+		PerDay: map[string]int{"meals": 6000, "parcels": 2000}[name],
+		Seed:   1, Late: 0.02, Repeated: 0.02, Lost: 0.001, Touched: 0.1,
 	})
 }
 

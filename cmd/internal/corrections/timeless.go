@@ -42,7 +42,8 @@ func (f *rowReader) noteTimeless(r *samples.Record, value []byte, reason codecs.
 	f.Timeless[strings.Clone(id)] = status
 	f.timeless.count++
 	f.timeless.firstLine = cmp.Or(f.timeless.firstLine, r.Place.Line())
-	f.timeless.endsCutOff = r.Short || reason == codecs.InvalidTime && beginningOfTime.MatchString(f.columns.time().String())
+	hasPartialTime := reason == codecs.InvalidTime && beginningOfTime.MatchString(f.columns.time().String())
+	f.timeless.endsCutOff = r.Short || hasPartialTime
 }
 
 // findStatus returns the first status of the lifecycle among the values in v, or codecs.Unknown. A decoder does not
@@ -54,7 +55,8 @@ func (f *rowReader) findStatus(v gjson.Result) (status codecs.Status) {
 		}
 		return status
 	}
-	event := fmt.Appendf(nil, `{"delivery_id":"-","status":%s,"occurred_at":"2020-01-01T00:00:00Z"}`, cmp.Or(v.Raw, "null"))
+	const template = `{"delivery_id":"-","status":%s,"occurred_at":"2020-01-01T00:00:00Z"}`
+	event := fmt.Appendf(nil, template, cmp.Or(v.Raw, "null"))
 	return decode(f.native, codecs.Record{Value: event}).Event.Status
 }
 

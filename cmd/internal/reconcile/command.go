@@ -175,7 +175,9 @@ func (c *Command) openRecorder(ctx context.Context, p *command.Process) (r *reco
 }
 
 // compare reads the export, and calls Run unless the export is invalid.
-func (c *Command) compare(ctx context.Context, p *command.Process, table *corrections.Table, o *Options) (*Report, error) {
+func (c *Command) compare(
+	ctx context.Context, p *command.Process, table *corrections.Table, o *Options,
+) (*Report, error) {
 	settings := *table.Settings
 	settings.OrderBy = processors.ByEventTime // an export needs no sequence
 	export, err := c.ReadFile(ctx, p, c.Profile, false, &settings, &table.Deployment)

@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,7 @@ func clock(at int64) string {
 	t := time.Unix(0, at).UTC()
 	text := t.Format("15:04")
 	if days := 20 - t.Day(); days != 0 {
-		text += "-" + string(rune('0'+days)) + "d"
+		text += fmt.Sprintf("-%dd", days)
 	}
 	if t.Nanosecond() != 0 {
 		text += "+"
@@ -49,26 +50,34 @@ func (x *exampleTable) published() string {
 func TestTheEventsOfEachCorrection(t *testing.T) {
 	const final = "final: [DELIVERED]"
 	for name, c := range map[string]struct{ events, row, profile, want string }{
-		"a step":         {"a CREATED 10:00", "ASSIGNED 11:00", "", "ASSIGNED 11:00"},
-		"a step back":    {"a ASSIGNED 10:00", "CREATED 10:00", "", "CREATED 10:00+ since=10:00"},
-		"an attribute":   {"a CREATED 10:00", "CREATED updated_at=12:00 region=seoul", "", "CREATED 12:00 seoul last=10:00"},
+		"a step":      {"a CREATED 10:00", "ASSIGNED 11:00", "", "ASSIGNED 11:00"},
+		"a step back": {"a ASSIGNED 10:00", "CREATED 10:00", "", "CREATED 10:00+ since=10:00"},
+		"an attribute": {
+			"a CREATED 10:00", "CREATED updated_at=12:00 region=seoul", "", "CREATED 12:00 seoul last=10:00",
+		},
 		"an early start": {"a CREATED 10:00", "CREATED 08:00", "", "CREATED 10:00+ since=08:00 last=10:00"},
-		"a later start":  {"a CREATED 10:00", "CREATED status_changed_at=12:00", "", "CREATED 12:00 since=12:00 last=12:00"},
+		"a later start": {
+			"a CREATED 10:00", "CREATED status_changed_at=12:00", "", "CREATED 12:00 since=12:00 last=12:00",
+		},
 
 		"a closing":          {"a CREATED 10:00", "FAILED 11:00", "", "FAILED 11:00"},
 		"an unseen closing":  {"", "FAILED 11:00", "", "FAILED 11:00"},
 		"an exact closing":   {"a CREATED 10:00", "FAILED 12:00 closed_at=11:00", "", "FAILED 11:00 closed=11:00"},
 		"an undated closing": {"a CREATED 10:00", "FAILED updated_at=12:00", "", "FAILED 12:00 closed=10:00 estimated"},
 		"an earlier closing": {"a FAILED 10:00", "FAILED 08:00", "", "FAILED 10:00+ closed=08:00"},
-		"a closed attribute": {"a FAILED 10:00", "FAILED updated_at=12:00 region=seoul", "", "FAILED 10:00+ seoul closed=10:00"},
-		"another outcome":    {"a FAILED 10:00", "RETURNED 11:00", "", "RETURNED 11:00 closed=11:00 estimated"},
+		"a closed attribute": {
+			"a FAILED 10:00", "FAILED updated_at=12:00 region=seoul", "", "FAILED 10:00+ seoul closed=10:00",
+		},
+		"another outcome": {"a FAILED 10:00", "RETURNED 11:00", "", "RETURNED 11:00 closed=11:00 estimated"},
 		"an outcome that was rated later": {
 			"a DELIVERED 10:00-3d", "FAILED updated_at=12:00", "", "FAILED 10:00-3d+ closed=10:00-3d estimated",
 		},
 
-		"a reopening":   {"a FAILED 10:00 region=seoul", "ASSIGNED 11:00", "", "ASSIGNED 11:00 seoul"},
-		"a reused ID":   {"a FAILED 19:40-1d region=seoul", "CREATED 19:50", "", "CREATED 19:50"},
-		"a restoration": {"a CREATED 10:00; a CREATED 12:00 by=remove", "ASSIGNED 11:00", "", "ASSIGNED 12:00+ since=11:00"},
+		"a reopening": {"a FAILED 10:00 region=seoul", "ASSIGNED 11:00", "", "ASSIGNED 11:00 seoul"},
+		"a reused ID": {"a FAILED 19:40-1d region=seoul", "CREATED 19:50", "", "CREATED 19:50"},
+		"a restoration": {
+			"a CREATED 10:00; a CREATED 12:00 by=remove", "ASSIGNED 11:00", "", "ASSIGNED 12:00+ since=11:00",
+		},
 
 		"soon after a final status": {"a DELIVERED 10:00", "ASSIGNED 11:00", final, ""},
 		"into the window":           {"a DELIVERED 10:00-1d", "FAILED 11:00-1d", final, ""},
@@ -82,7 +91,9 @@ func TestTheEventsOfEachCorrection(t *testing.T) {
 		"scheduled":            {"a CREATED 01:00-5d starts_at=10:00", "CREATED 01:00-5d", "", ""},
 		"abandoned":            {"a CREATED 10:00-7d", "CREATED 10:00-7d", "", "CREATED 20:00-1d last=10:00-7d"},
 		"old and unseen":       {"", "CREATED 10:00-8d", "", "CREATED 20:00-1d last=10:00-8d; CREATED 10:00-8d"},
-		"an old reopening":     {"a FAILED 09:00-8d", "ASSIGNED 10:00-8d", "", "ASSIGNED 10:00-8d; ASSIGNED 20:00-1d last=10:00-8d"},
+		"an old reopening": {
+			"a FAILED 09:00-8d", "ASSIGNED 10:00-8d", "", "ASSIGNED 10:00-8d; ASSIGNED 20:00-1d last=10:00-8d",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, example{events: c.events, rows: "a " + c.row, profile: c.profile}.count(t).published())
@@ -116,11 +127,15 @@ func TestWhatIsKeptOfARowOfTheTable(t *testing.T) {
 		"a repeated closing": {"a FAILED 11:00; a FAILED 12:00", "", "", byEvent, "11:00,11:00,11:00,10:00,,", false},
 		"closed by hand":     {"a FAILED 11:00 by=close", "", "", byHand, "11:00,11:00,10:00,10:00,,11:00", false},
 		"removed by hand":    {"a ASSIGNED 11:00 by=remove", "", "", byEvent, "10:00,,10:00,09:00,11:00,11:00", true},
-		"back after that":    {"a ASSIGNED 11:00 by=remove; a PICKED_UP 12:00", "", "", byEvent, "12:00,,12:00,10:00,,", false},
+		"back after that": {
+			"a ASSIGNED 11:00 by=remove; a PICKED_UP 12:00", "", "", byEvent, "12:00,,12:00,10:00,,", false,
+		},
 		"a corrected step":   {"", "a PICKED_UP 11:00", "", byExport, "11:00,,10:00,10:00,,20:00", false},
 		"a corrected region": {"", "a ASSIGNED 10:00 region=seoul", "", byEvent, "10:00,,10:00,09:00,,20:00", false},
 		"a dated closing":    {"", "a FAILED 11:00", "", byExport, "11:00,11:00,10:00,10:00,,20:00", false},
-		"an undated closing": {"", "a FAILED updated_at=11:00", "", byUndatedExport, "11:00,10:00,10:00,10:00,,20:00", false},
+		"an undated closing": {
+			"", "a FAILED updated_at=11:00", "", byUndatedExport, "11:00,10:00,10:00,10:00,,20:00", false,
+		},
 		"closed as missing":  {"", "", "--close-missing", byMissing, "10:00,10:00,10:00,10:00,,20:00", false},
 		"removed as missing": {"", "", "--remove-missing", byEvent, "10:00,,10:00,09:00,19:30,20:00", false},
 		"a corrected region after two closings": {

@@ -118,30 +118,23 @@ func (x example) count(t *testing.T) *exampleTable {
 		example: x, t: t, settings: s, decoder: decoder, asOf: exampleTime(t, "20:00"),
 		partitions: [2]*processors.Replay{processors.NewReplay(s), processors.NewReplay(s)},
 	}
-	table.send(x.events)
-	for p, clock := range []string{"20:01", "19:30"} {
-		at := exampleTime(t, clock).UnixNano()
-		table.publish(int32(p), &codecs.Event{DeliveryID: otherTraffic, Status: s.Lifecycle.First(), OccurredAt: at})
-	}
-	return table
-}
-
-// send counts a list of events.
-func (x *exampleTable) send(events string) {
-	t := x.t
-	t.Helper()
-	for _, fields := range exampleRecords(t, events) {
+	for _, fields := range exampleRecords(t, x.events) {
 		value, err := json.Marshal(fields)
 		require.NoError(t, err)
 		var d codecs.Decoded
-		x.decoder.Decode(&codecs.Record{Key: fields["delivery_id"], Value: value}, &d)
+		decoder.Decode(&codecs.Record{Key: fields["delivery_id"], Value: value}, &d)
 		require.Equal(t, codecs.IsEvent, d.Outcome, d.Detail)
 		if kind := fields["by"]; kind != "" {
 			at := time.Unix(0, d.Event.OccurredAt)
 			d.Event.Correction = &codecs.Correction{Kind: kind, By: "desk", Reason: "test", AsOf: at}
 		}
-		x.publish(partitionOf(d.Event.DeliveryID), &d.Event)
+		table.publish(partitionOf(d.Event.DeliveryID), &d.Event)
 	}
+	for p, clock := range []string{"20:01", "19:30"} {
+		at := exampleTime(t, clock).UnixNano()
+		table.publish(int32(p), &codecs.Event{DeliveryID: otherTraffic, Status: s.Lifecycle.First(), OccurredAt: at})
+	}
+	return table
 }
 
 func partitionOf(id string) int32 { return int32(id[len(id)-1] % 2) }

@@ -175,8 +175,10 @@ func (c *comparer) checkMassChange(r *Report) *corrections.Refusal {
 				rescheduled++
 			}
 		case d.origin != byEvent, isUncorrectable(diff.Cause):
-		case (diff.kind == otherClosing || diff.kind == sameCounts) && (diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther):
-			closings++
+		case diff.kind == otherClosing, diff.kind == sameCounts:
+			if diff.exportTime > diff.tableTime || diff.exportTime+c.tolerance() < d.realOther {
+				closings++
+			}
 		case diff.kind != otherStatus, diff.tableStatus == codecs.AbandonedName:
 		case l.Terminal(d.status) && l.Terminal(d.export.Status):
 			outcomes++

@@ -113,7 +113,9 @@ func (c *comparer) mayBeOutdated(d *delivery, st processors.RowState) bool {
 		return !onlyMoved && (isRecent(d.removedAt) || arrivedLater)
 	case d.correctedAsOf != 0:
 		fromRow := !st.Removed && (d.origin == byExport || d.origin == byUndatedExport)
-		return fromRow && d.occurredAt > c.newest || c.exportLags() && d.correctedAsOf > c.newest
+		fromLaterRow := fromRow && d.occurredAt > c.newest
+		fromLaterExport := c.exportLags() && d.correctedAsOf > c.newest
+		return fromLaterRow || fromLaterExport
 	}
 	lostStep := d.export != nil && !d.hadExported && !l.Terminal(d.status) && !c.movesBackwards(d)
 	eventOfRow := d.status == row.Status && !d.repeated && d.occurredAt <= row.OccurredAt+c.tolerance()

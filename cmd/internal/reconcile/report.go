@@ -296,13 +296,16 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 		out.tableStatus, out.tableTime = lifecycle.Name(st.Status), d.occurredAt
 	}
 	var details []string
+	bothTimes := func() string {
+		return corrections.Instant(out.exportTime) + ", deliverystat " + corrections.Instant(out.tableTime)
+	}
 	if v == otherClosing || v == sameCounts {
 		out.exportTime, out.tableTime = exportedClosing(d.export), d.closedAt
-		details = append(details, "closed at "+corrections.Instant(out.exportTime)+", deliverystat "+corrections.Instant(out.tableTime))
+		details = append(details, "closed at "+bothTimes())
 	}
 	if v == otherSince {
 		out.tableTime = d.since
-		details = append(details, "since "+corrections.Instant(out.exportTime)+", deliverystat "+corrections.Instant(out.tableTime))
+		details = append(details, "since "+bothTimes())
 	}
 	if v >= otherClosing {
 		for _, a := range c.otherAttributes(d) {

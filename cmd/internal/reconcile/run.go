@@ -74,8 +74,8 @@ type refusedError struct {
 func (e *refusedError) Unwrap() error { return e.error }
 
 // Run compares an export with the table, and corrects the differences with o.Apply or o.Repair. Run takes
-// ownership of the rows of export.
-// After a failure that follows the comparison, Run returns both the report and the error.
+// ownership of the rows of export. After a failure that follows the comparison, Run returns both the report and the
+// error.
 func Run(ctx context.Context, table *corrections.Table, export *corrections.File, o Options) (*Report, error) {
 	r := &run{Options: o, table: table, ledger: newLedger(table.Settings, export)}
 	r.ledger.configure(&o)
@@ -87,7 +87,8 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	r.ledger.inputStart = table.InputStart()
 	c, texts := r.comparer(), r.ledger.texts
 	inTable := func(i int32) bool { return r.ledger.tableRow[i].present }
-	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(), c.checkEmpty(export.HasHeader), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
+	err := o.Overrides.Check(texts.Spelling(inTable), texts.QuestionMarks(),
+		c.checkEmpty(export.HasHeader), c.checkZone(), c.checkAge(!o.AsOf.IsZero()))
 	if err != nil {
 		return nil, &refusedError{err, time.Unix(0, r.asOf)}
 	}

@@ -53,8 +53,8 @@ func checkFuture(export *corrections.File) *corrections.Refusal {
 	if export.Future < max(few, len(export.Rows)/shareOf) {
 		return nil
 	}
-	return corrections.GuardZone.Refuse("the times of %d rows are in the future: check the time zone of the export (--zone)",
-		export.Future)
+	return corrections.GuardZone.Refuse("the times of %d rows are in the future: "+
+		"check the time zone of the export (--zone)", export.Future)
 }
 
 // shifts counts the time differences that are close to a zone offset, or to 0.
