@@ -18,9 +18,9 @@ type Record struct {
 	// Sample has the smallest keys of the differences, in ascending order. The next run looks for them.
 	Sample []uint32 `json:"sample,omitempty"`
 
-	// CleanAt is the time of the newest export in which no run found a difference.
+	// CleanAt is the time of the newest export that had no difference, or none that outlasted the next run.
 	CleanAt time.Time `json:"clean_at,omitzero"`
-	// ProvedAt is CleanAt for the exports that cover the times and the promises too.
+	// ProvedAt is the time of the newest export that had no difference, and covers the times and the promises too.
 	ProvedAt time.Time `json:"proved_at,omitzero"`
 
 	// Refusal is set if a guard has refused the latest run. Result is then that of an earlier run.
@@ -43,7 +43,7 @@ type Result struct {
 	Repaired int64 `json:"repaired,omitempty"`
 	// Absent is how many of the differences are deliveries that the export lacks.
 	Absent int64 `json:"absent,omitempty"`
-	// NotProved names the counts that the export does not prove in full: closed, stuck, overdue, on_time, or a dimension.
+	// NotProved names the counts that the export does not prove in full, such as stuck or a dimension.
 	NotProved []string `json:"not_proved,omitempty"`
 	Coverage  Coverage `json:"coverage"`
 }

@@ -62,6 +62,9 @@ func Next(previous *Record, run *Run) *Record {
 		next.RecordedAt = run.Now
 	}
 	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
+	if second && run.settles(previous) {
+		next.CleanAt = previous.ComparedAt
+	}
 	if run.Differences() == 0 {
 		next.CleanAt = run.ComparedAt
 		if run.Coverage >= CoversTimes {
@@ -75,6 +78,13 @@ func Next(previous *Record, run *Run) *Record {
 		next.warnAbout(run.lasting(previous), run)
 	}
 	return &next
+}
+
+// settles reports whether every difference of the previous run is repaired or gone. A large feed that loses a few
+// events has new differences in each run, and would otherwise never have a clean export.
+func (run *Run) settles(previous *Record) bool {
+	allSampled := int64(len(previous.Sample)) == previous.Differences()
+	return allSampled && !run.LargeShare() && len(run.lasting(previous)) == 0
 }
 
 // refuse records a refusal. Only the second in a row is a warning, because one export may have had a wrong session zone.

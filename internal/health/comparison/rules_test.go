@@ -136,3 +136,24 @@ func TestALargeShareMustBeInBothRuns(t *testing.T) {
 	require.Nil(t, after(run(0, 100, 0, 9), run(15, 100, 100, 50)).Warning)
 	require.Nil(t, after(run(0, 100, 0, 50), run(15, 100, 100, 9)).Warning)
 }
+
+func TestAnExportIsCleanOnceAllItsDifferencesHaveEnded(t *testing.T) {
+	first := run(0, 100, 1, 2)
+
+	require.Equal(t, minute(0), after(first, run(15, 100, 3, 1)).CleanAt)
+	require.Zero(t, after(first, run(0, 100, 3, 1)).CleanAt, "the same export")
+	require.Zero(t, after(first, run(15, 100, 2, 2)).CleanAt, "one lasts")
+	require.Zero(t, after(first, run(15, 100, 3, 10)).CleanAt, "a large share")
+	require.Zero(t, after(run(0, 100_000, 1, 1001), run(15, 100_000, 2000, 1)).CleanAt, "more than the sample")
+}
+
+func TestOnlyThePreviousRunConfirmsADifference(t *testing.T) {
+	first := run(0, 100, 1, 1)
+	next := run(30, 100, 1, 2)
+	keys := next.Keys["missed_event"]
+
+	require.True(t, after(first).Confirms(next, keys[0]))
+	require.False(t, after(first).Confirms(next, keys[1]))
+	require.False(t, after(first, refused(15)).Confirms(next, keys[0]))
+	require.False(t, after().Confirms(next, keys[0]))
+}
