@@ -227,10 +227,16 @@ func (l *ledger) visitEnding(id string, partition int32, ending *codecs.Row) {
 	case !stored.present || stored.ended:
 		l.set(i, partition, ending)
 		stored.ended = ending != nil
-	// The row consists only of corrections, so the ending has the last real event.
-	case ending != nil && stored.correctedAsOf != 0 && stored.realStatus == codecs.Unknown:
+	case ending != nil && l.needsEnding(i):
 		stored.realStatus, stored.realAt = ending.Winner.Status, l.settings.ClosedAt(ending)
 	}
+}
+
+// needsEnding reports whether only an ending can have the last real event of an exported delivery.
+func (l *ledger) needsEnding(i int32) bool {
+	stored := &l.tableRow[i]
+	onlyCorrected := stored.correctedAsOf != 0 && stored.realStatus == codecs.Unknown
+	return !stored.present || onlyCorrected
 }
 
 // set records the table's state of an exported delivery.

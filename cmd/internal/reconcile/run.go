@@ -131,6 +131,9 @@ func (r *run) catchUp(ctx context.Context) error {
 }
 
 func (r *run) readEndings(ctx context.Context) error {
+	if err := r.table.SkipOldEndings(ctx, r.ledger.texts, r.ledger.needsEnding); err != nil {
+		return err
+	}
 	return r.table.ReadEndings(ctx, r.ledger.index.Resembles, r.ledger.visitEnding)
 }
 
