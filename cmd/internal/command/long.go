@@ -24,7 +24,7 @@ func (p *Process) RunLong(
 ) error {
 	s := &supervisor{
 		timeout: timeout, total: p.Parsed.IsSet("timeout"),
-		progress: p.Progress(), memory: p.Memory(), memoryRemedy: memoryRemedy,
+		progress: p.Progress(), memory: p.Memory(), memoryRemedy: memoryRemedy, heap: p.pacer(),
 	}
 	return s.run(ctx, work)
 }
@@ -41,6 +41,7 @@ type supervisor struct {
 	mu      sync.Mutex
 	fetched time.Time // when a read last made progress
 	records int64
+	heap    *heapPacer
 }
 
 func (s *supervisor) run(parent context.Context, work func(context.Context) error) error {
@@ -89,6 +90,7 @@ func (s *supervisor) observe(f readtrace.Fetch) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.heap.adaptToRead()
 	if !f.Repeated {
 		s.fetched = time.Now()
 	}

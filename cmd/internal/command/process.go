@@ -39,6 +39,7 @@ type Process struct {
 	clusters []*brokers.Cluster // open until the command has run
 	progress *terminal.Progress
 	memory   *memory.Budget
+	heap     *heapPacer
 	printErr error // the first failure of Printf or PrintTable
 }
 

@@ -105,9 +105,15 @@ func (b *Budget) Reserve(bytes int) error {
 	if b == nil {
 		return nil
 	}
-	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	if metrics.Read(live); int64(live[0].Value.Uint64())+int64(bytes) > b.Limit/10*7 {
+	if Live()+int64(bytes) > b.Limit/10*7 {
 		return &ExceededError{*b}
 	}
 	return nil
+}
+
+// Live returns the bytes that the last garbage collection has left on the heap.
+func Live() int64 {
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	return int64(live[0].Value.Uint64())
 }
