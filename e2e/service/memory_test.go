@@ -42,7 +42,7 @@ func TestTheAdviceOnMemoryHelps(t *testing.T) {
 
 	refused := within("40MiB", "reconcile", export, "--partial")
 	require.Equal(t, 2, refused.ExitCode)
-	require.Contains(t, refused.Stderr, "(GOMEMLIMIT) is too low: raise it to about 1 GB per million rows of the table")
+	require.Contains(t, refused.Stderr, "(GOMEMLIMIT) is too low: export only the live deliveries and those of the last 25 hours")
 	// The advice also covers a full export. With an export of one row, half of that memory must suffice.
 	for _, bytesPerRow := range []int{1000, 500} {
 		raised := within(strconv.Itoa(rows*bytesPerRow), "reconcile", export, "--partial")

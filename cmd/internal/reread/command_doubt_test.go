@@ -89,12 +89,10 @@ func TestAWarningStaysUntilTheDeliveriesInDoubtAreRepaired(t *testing.T) {
 	s.restart(func() {})
 	detail := s.awaitState(100, 0, inDoubt).Get("warnings.0.detail").Str
 
-	printed := regexp.MustCompile(`run deliverystat (.+) with a current and complete export, then deliverystat (.+)$`).FindStringSubmatch(detail)
+	printed := regexp.MustCompile(`run deliverystat reconcile FILE (.+) with a current .*then deliverystat (.+)$`).
+		FindStringSubmatch(detail)
 	require.NotNil(t, printed, detail)
-	file := filepath.Join(t.TempDir(), "export.csv")
-	clitest.WriteFile(t, file, export)
-	applied := clitest.Invoke(t, append(strings.Fields(strings.Replace(printed[1], "FILE", file, 1)), s.Broker, s.flags[0], "--in-flight=0s")...)
-	require.Zero(t, applied.Code, applied.Stdout+applied.Stderr)
+	s.FollowRepair(t, export, append(strings.Fields(printed[1]), s.flags[0])...)
 	acknowledged := clitest.Invoke(t, append(strings.Fields(printed[2]), s.Broker, "--note=reconciled")...)
 	require.Zero(t, acknowledged.Code, acknowledged.Stderr)
 	s.awaitState(100, 0)
