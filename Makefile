@@ -63,7 +63,7 @@ TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
 BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) \
-	test-every-order chaos controls check-image kubernetes
+	test-every-order test-mishaps chaos controls check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
@@ -135,6 +135,10 @@ test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow 
 test-every-order: ## Every order of arrival of up to four records; the slow tier tries three
 	go test -count=1 -v -timeout 30m $(call TESTS_IN,processors/everyorder_test.go) ./processors -records=4
 
+.PHONY: test-mishaps
+test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
+	go test -count=1 ./cmd/internal/reconcile -run TestEachMishap -all-mishaps
+
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 	@for package in $$(go list ./...); do \
@@ -176,9 +180,15 @@ bench-outbox: ## One Debezium connector: events/s, and the delay from commit to 
 bench-reconcile: ## Time and memory of import and reconcile beside verify, for 1 and 10 million rows
 	go run ./e2e/bench/reconcile 1000000 10000000
 
-.PHONY: bench-comparison
-bench-comparison: ## What reconcile --record costs at a million deliveries a day (DAYS=30 of them)
-	go run ./e2e/bench/reconcile -days $(or $(DAYS),30) 1000000
+# Both binaries are built without a CPU profile.
+BENCH_COMMANDS = go run ./e2e/bench commands -baseline=$(abspath $<)
+WITHOUT_REPLAYS := -only='^(verify$$|close|explain|reconcile|import|bare)'
+
+.PHONY: bench-commands
+bench-commands: bin/$(REVISION_0.6.0) ## The commands on day 30 beside 0.6.0, at three sizes; needs 10 GB of disk (BENCHFLAGS)
+	$(BENCH_COMMANDS) -per-day=10000 $(BENCHFLAGS)
+	$(BENCH_COMMANDS) -per-day=100000 $(WITHOUT_REPLAYS) $(BENCHFLAGS)
+	$(BENCH_COMMANDS) -per-day=1000000 $(WITHOUT_REPLAYS) $(BENCHFLAGS)
 
 .PHONY: bench-endings
 bench-endings: $(if $(BINARY),,bin/$(WITHOUT_ENDINGS)) ## What 30 million endings cost, against a release without them (BINARY=its path; BENCHFLAGS)
@@ -290,7 +300,7 @@ check-image: ## Check that the image is reproducible, holds only the binary, and
 	.ci/image
 
 .PHONY: release
-release: ## What a release publishes, into bin/release (TAG=vX.Y.Z)
+release: ## What a release publishes, into bin/release (optionally TAG=vX.Y.Z)
 	deploy/release $(TAG)
 
 .PHONY: cover
@@ -366,4 +376,3 @@ not-in-ci:
 .PHONY: clean
 clean: ## Delete what was built, fetched or left by failed tests
 	rm -rf bin state coverage.out coverage.html e2e/.cache .ci/node/node_modules
-	e2e/kubernetes/build --clean

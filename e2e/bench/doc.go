@@ -84,5 +84,9 @@
 //
 //	go run ./e2e/bench notify -live=1000000 -open=50000
 //
+// So are the commands, the start and Kafka's disk space after a month of steady traffic (make bench-commands):
+//
+//	go run ./e2e/bench commands -baseline=bin/302ac640 -per-day=100000
+//
 // Pathway keeps all state in memory, so it is excluded from the recovery benchmark.
 package main

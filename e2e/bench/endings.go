@@ -55,7 +55,7 @@ func runEndings(ctx context.Context, args []string) (err error) {
 		fmt.Printf("\n%d endings, %d deliveries a day, %s, in %v:\n\n| | without endings | with endings | ratio, in pairs |\n|---|---|---|---|\n%s",
 			b.endings, b.perDay, cpuModel(), time.Since(b.began).Round(time.Second), &b.report)
 	}()
-	for _, step := range []func(context.Context) error{b.firstBacklogs, b.fill, b.emptyDisk, b.size, b.restarts, b.backlogs, b.failovers} {
+	for _, step := range []func(context.Context) error{b.firstBacklogs, b.fill, b.size, b.restarts, b.backlogs, b.failovers} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -207,24 +207,13 @@ func (b *endingsBench) probe(ctx context.Context) error {
 	return err
 }
 
-func (b *endingsBench) emptyDisk(ctx context.Context) error {
-	return b.pairs(1, func() error { return b.probe(ctx) }, func(r *service) ([]float64, error) {
-		if err := r.WipeDisk(); err != nil {
-			return nil, err
-		}
-		took, err := b.startAndCatchUp(ctx, r.Replica)
-		if err != nil {
-			return nil, err
-		}
-		u, err := r.usage()
-		return []float64{took, float64(u.PeakRSS >> 20)}, errors.Join(err, stopReplica(r.Replica))
-	}, "from an empty disk to current counts with `stale: false`, s", "peak RSS meanwhile, MiB")
-}
-
 // size reports the heap and the disk space per ending.
 func (b *endingsBench) size(ctx context.Context) error {
 	// Lookups start the compactions that a restore has postponed, one at a time.
 	ours := b.both[1].Replica
+	if err := errors.Join(ours.WipeDisk(), b.probe(ctx)); err != nil {
+		return err
+	}
 	if _, err := b.startAndCatchUp(ctx, ours); err != nil {
 		return err
 	}

@@ -29,6 +29,10 @@ func run() int {
 		err = runCrowd(ctx, os.Args[2:])
 	case len(os.Args) > 1 && os.Args[1] == "endings":
 		err = runEndings(ctx, os.Args[2:])
+	case len(os.Args) > 1 && os.Args[1] == "commands":
+		err = runCommands(ctx, os.Args[2:])
+	case len(os.Args) == 4 && os.Args[1] == "fetch":
+		err = runFetch(ctx, os.Args[2], os.Args[3])
 	case len(os.Args) > 1 && os.Args[1] == "notify":
 		err = runNotify(ctx, os.Args[2:])
 	default:

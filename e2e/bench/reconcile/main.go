@@ -2,8 +2,6 @@
 // verify and reconcile alternate on the same table, so that their ratio does not depend on the machine.
 //
 //	go run ./e2e/bench/reconcile [-rounds N] 1000000 10000000
-//
-// With -days, each number is that of the deliveries a day, and it measures the scheduled comparison after that many days.
 package main
 
 import (
@@ -27,15 +25,14 @@ import (
 
 func main() {
 	rounds := flag.Int("rounds", 3, "alternating runs of each command")
-	days := flag.Int("days", 0, "measure reconcile --record on a deployment of this age")
 	flag.Parse()
-	if err := run(flag.Args(), *days, *rounds); err != nil {
+	if err := run(flag.Args(), *rounds); err != nil {
 		fmt.Fprintln(os.Stderr, "reconcile:", err)
 		os.Exit(1)
 	}
 }
 
-func run(sizes []string, days, rounds int) (err error) {
+func run(sizes []string, rounds int) (err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	dir, err := os.MkdirTemp("", "deliverystat-reconcile-")
@@ -58,12 +55,7 @@ func run(sizes []string, days, rounds int) (err error) {
 		if b.rows, err = strconv.Atoi(size); err != nil {
 			return fmt.Errorf("reading the number of rows: %w", err)
 		}
-		if days > 0 {
-			err = b.measureDays(ctx, days, rounds)
-		} else {
-			err = b.measure(ctx, rounds)
-		}
-		if err != nil {
+		if err := b.measure(ctx, rounds); err != nil {
 			return err
 		}
 	}
