@@ -30,4 +30,14 @@
 // Stored messages of older releases still decode (see the golden bytes in testdata), and fields
 // added by later releases are skipped. An unknown format version is an error. The bytes of rows
 // and tallies are not a public contract.
+//
+// # Invariants
+//
+//   - Decoder.Reading must not change between releases, or an upgrade raises profile_changed. Release 0.4.0
+//     drops it from the checkpoint row, which tells reread that it may only add.
+//   - An event of the input means the same without the records before it. Only a source's decoder may skip a
+//     tombstone because of what its changeevent.Trace remembers.
+//   - A new format usually needs only a profile. A new envelope starts in input_decode.go and
+//     input_envelope.go. Each member that it reads must be in input_selection.go, or Avro sources omit the
+//     member. A member that identifies the envelope belongs in input_projection.go, the fast path of sources.
 package codecs

@@ -7,4 +7,9 @@
 // claims that are effective at a given time.
 //
 // Nothing in this package changes a count.
+//
+// # Invariants
+//
+//   - A released claim is stored with a past until, by which release 0.5.0 recognizes its end. So its note can
+//     stay in the same record.
 package desk

@@ -59,7 +59,7 @@
 //  6. Step 4 is repeated, because the changed row may already be due.
 //
 // A replacement, which reread sends, takes steps 3 to 6 with onReplace in place of onEvent.
-// A tombstone in the input or in a source is ignored and retracts nothing.
+// A tombstone in the input or in a source retracts nothing, unless the profile follows deletes.
 //
 // # Guarantees
 //
@@ -89,4 +89,16 @@
 // running counts wrong. They end the attempt, and the next attempt restores the partition from
 // committed rows. If the table has different settings, or has rows but no checkpoint row, the
 // error is permanent and stops the process.
+//
+// # Invariants
+//
+//   - Settings change only in a recovery, and only without deferred writes, because new settings would derive
+//     other evictions. Replay.Switch must do what that recovery does.
+//   - Expiry is decided by the log and written later. Readers and recovery apply Settings.RowState to the row
+//     and the stream time, so an evicted row's record may still exist, and ABANDONED is only in the index,
+//     never a row's status. The tombstones and summaries of a jump in stream time are spread over several
+//     epochs. An evicted row is never written again, so its summary and its ending commit with its tombstone.
+//   - The baseline of a topic (Feed.Past) is the row t/~ plus the recent hours in the checkpoint row. Whatever
+//     writes that row must append the baselines, and empty the recent hours in the same transaction. Older
+//     releases refuse a counts table with another kind of key.
 package processors

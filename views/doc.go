@@ -34,4 +34,19 @@
 // tight. Two replicas, or the counts and deliveries of one, may be at different positions at the
 // same instant. Records in a producer's open transaction are not readable yet; a separate metric
 // counts them.
+//
+// # Invariants
+//
+//   - A row is in the partition of its input record, which may differ from the hash of the delivery ID if the
+//     producer wraps the key. So views.Deliveries searches all partitions.
+//   - Lists never scan the table. views indexes live deliveries in memory by status and time, ID and order. It
+//     builds the index from the scan of a recovery (tablestore.Scanner), or else when the replica has caught up
+//     or a list is requested. Closed deliveries are indexed in a temporary file; a scan pins its blocks, and
+//     then checks that its page has not changed.
+//   - Urgency depends on the time, so the cursor of attention=true holds the time of its first page. The keys
+//     of attention.Key stay below 1<<62, which snoozed rows add.
+//   - Promises are judged only by readers. Rows keep the times; views compares them with the wall clock, the
+//     desk's rules and the successful outcomes, and counts closed deliveries from its own index. So none of
+//     those is a setting of the table, and a summary has a delay instead of a verdict.
+//   - Snapshots share their unchanged groups, so an update costs only what it changes.
 package views

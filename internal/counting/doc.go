@@ -22,4 +22,10 @@
 //
 // The examples in the comments have the built-in statuses, and their times are event times. examples_test.go runs them.
 // A row's Winner is its latest event by the order of order.go.
+//
+// # Invariants
+//
+//   - Semantics version 4 is the last, because a corrected wrong result needs no new one. Versions 1 to 3 are
+//     frozen in legacymerge.go and legacystate.go, and TestLegacySemanticsAreFrozen pins their rows. The one
+//     exception is the time zone data, which is current for all. A table of an unknown version is never opened.
 package counting

@@ -48,4 +48,46 @@
 // same offset forever.
 //
 // The package does not interpret records.
+//
+// # Invariants
+//
+//   - Sarama fetches committed offsets before Setup and does not expose them. The session fetches them again;
+//     only this generation can commit, so both are equal.
+//   - An event waits for a small commit in one stage only (exactlyonce/allowance.go), or the waits would add
+//     up. latest-delivery recognizes by their headers the events that have waited in a source's stage.
+//   - A slow commit shrinks the epoch budget only if the previous one shows that duration follows size.
+//     Overloaded brokers are slow at any size.
+//   - The memory of an epoch's records is reused after its commit. Nothing may keep their keys, values or
+//     headers.
+//
+// # Rules of commits and recovery
+//
+//   - A transaction carries the group generation and an offset for every partition whose rows it writes, even
+//     if it read nothing there. Kafka checks the generation only with an offset, so a zombie could otherwise
+//     write to partitions that it has lost. See TestOnKafka.
+//   - Recovery reads to the last visible record, not the high watermark. The last offsets can be transaction
+//     markers, which consumers never receive. See TestMarkersComeLate.
+//   - In-memory state survives a rebalance only if it is committed, and the table and the endings are
+//     unchanged. Another replica may have owned the partition meanwhile. See TestOnKafka.
+//   - An ending is written in the transaction of its row's tombstone, and restored with the table. A delivery
+//     with neither could be counted again. See TestOnKafka.
+//   - A state store receives only committed rows, from one writer at a time. Uncommitted rows may be aborted.
+//     See TestAStateStoreRejectsALateCommit.
+//   - A store is rebuilt if it is unreadable, belongs to another topic, is ahead of or differs from the table,
+//     or is older than half of delete.retention.ms. An old store could have missed the tombstones of evicted
+//     deliveries. See TestEvictedRowsDoNotReturnFromAnOldDisk.
+//   - A store is rebuilt if it was not closed cleanly before a reboot. Epochs are not synced to disk, so a
+//     power loss can leave inconsistent files. See TestStoreIsWipedWhenItCannotBeUsed.
+//   - Committed offsets carry the topic ID and the last record's checksum. An offset without them is an
+//     operator's reset, and is honored. After recreation or truncation, a valid offset can refer to another
+//     record. See TestStartOfReading.
+//   - A dead replica's blocking transaction is aborted: immediately if the replica has left the group,
+//     otherwise after 2 seconds. Counts would stall until the transaction timeout. See
+//     TestADeadReplicasTransactionHoldsNoCountsBack.
+//   - A processor that leaves available records unread for 30 seconds is restarted. A callback or consumer can
+//     hang while heartbeats continue. See TestAHangingCallbackEndsTheAttempt.
+//   - Of two processes with one --instance-id, the one whose member ID was replaced exits. Both would commit
+//     under one name. See TestOnKafka.
+//   - Readers see only complete epochs, and never an older one. A partial epoch would mix two positions. See
+//     TestReadersSeeCompleteEpochsOnly.
 package exactlyonce
