@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/sourceprogress"
 )
 
 // A position of the input reflects a source up to the offsets that the source's group has committed, once
@@ -38,9 +39,6 @@ var (
 const (
 	// assignmentInterval is how often a group is described while all its partitions have owners.
 	assignmentInterval = 2 * time.Second
-	// hangingAfter is twice Kafka's default transaction timeout. Acknowledged records of other
-	// producers may be hidden behind a transaction that is open for longer.
-	hangingAfter = 2 * time.Minute
 	// unauthorizedBackoff keeps denied requests from flooding the authorizer log of the brokers.
 	unauthorizedBackoff = 10 * time.Second
 )
@@ -96,13 +94,13 @@ type sourceWatch struct {
 	unassigned []int32
 	described  time.Time           // when unassigned was determined
 	advanced   map[int32]time.Time // when each partition was last seen idle or advancing
-	open       map[int32]openTransaction
+	open       sourceprogress.OpenWatch
 }
 
 func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter time.Duration, skipped func() int64) *sourceWatch {
 	w := &sourceWatch{
 		log: log, input: input, stallAfter: stallAfter, skipped: skipped,
-		advanced: map[int32]time.Time{}, open: map[int32]openTransaction{},
+		advanced: map[int32]time.Time{}, open: sourceprogress.OpenWatch{},
 	}
 	w.snapshot.Store(pendingSnapshot(topic))
 	w.ends = NewFreshness(FreshnessConfig{Log: log, Logger: input.cfg.Logger.With("topic", topic)})
@@ -233,23 +231,10 @@ func (w *sourceWatch) describe(n int) error {
 	return err
 }
 
-// openTransaction is a last stable offset below the high watermark, and when it was first seen.
-type openTransaction struct {
-	offset int64
-	since  time.Time
-}
-
 // hanging returns since when one transaction has blocked a partition, if that is too long.
 func (w *sourceWatch) hanging(source *Probe, p int32) (since time.Time, ok bool) {
-	if source.High[p] <= source.Stable[p] {
-		delete(w.open, p)
-		return since, false
-	}
-	if known, ok := w.open[p]; !ok || known.offset != source.Stable[p] {
-		w.open[p] = openTransaction{source.Stable[p], source.At}
-	}
-	since = w.open[p].since
-	return since, source.At.Sub(since) > max(hangingAfter, w.stallAfter)
+	open := w.open.Observe(p, source.Stable[p], source.High[p], source.At)
+	return source.At.Add(-open), open > max(sourceprogress.HangingAfter, w.stallAfter)
 }
 
 // stalled returns the partitions that have had unread records, and no new offset, for too long.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
+	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/views"
 )
 
@@ -54,24 +54,10 @@ func (m *Mirror) copyUpTo(ctx context.Context, partition int32, end int64) error
 	return nil
 }
 
-// hangingAfter is twice Kafka's default transaction timeout, as for a source of serve.
-const hangingAfter = 2 * time.Minute
-
-// openTransaction is a last stable offset below the high watermark, and when it was first seen.
-type openTransaction struct {
-	offset int64
-	since  time.Time
-}
-
 // checkTransactions returns an error if a hanging transaction hides the later records of a partition.
 func (m *Mirror) checkTransactions(ends *views.Probe) (err error) {
 	for p, stable := range ends.Stable {
-		switch open := m.open[p]; {
-		case stable >= ends.High[p]:
-			m.open[p] = openTransaction{}
-		case open.since.IsZero() || open.offset != stable:
-			m.open[p] = openTransaction{offset: stable, since: ends.At}
-		case ends.At.Sub(open.since) > hangingAfter:
+		if m.open.Observe(int32(p), stable, ends.High[p], ends.At) > sourceprogress.HangingAfter {
 			err = fmt.Errorf("a producer's open transaction blocks partition %d at offset %d", p, stable)
 		}
 	}

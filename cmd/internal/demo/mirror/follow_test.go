@@ -6,12 +6,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/views"
 )
 
 // A busy producer has an open transaction at every probe.
 func TestConsecutiveTransactionsDoNotHang(t *testing.T) {
-	m := &Mirror{open: make([]openTransaction, 2)}
+	m := &Mirror{open: sourceprogress.OpenWatch{}}
 	for minute := range int64(10) {
 		at := monday.Add(time.Duration(minute) * time.Minute)
 		ends := &views.Probe{At: at, Stable: []int64{7, 100 * minute}, High: []int64{7, 100*minute + 5}}

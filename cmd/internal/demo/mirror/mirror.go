@@ -15,6 +15,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/brokers"
+	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/processors/kafka"
 	"deliverystat/views"
 )
@@ -64,7 +65,7 @@ type Mirror struct {
 	// By partition. Only Run uses these fields.
 	next []int64 // offset to read in the original
 	ends []int64 // end offset of the copy
-	open []openTransaction
+	open sourceprogress.OpenWatch
 
 	mu          sync.Mutex
 	backlog     Backlog
@@ -86,7 +87,7 @@ func New(cfg Config) (*Mirror, error) {
 	}
 	return &Mirror{
 		Config: cfg, identity: identity,
-		next: make([]int64, n), ends: make([]int64, n), open: make([]openTransaction, n),
+		next: make([]int64, n), ends: make([]int64, n), open: sourceprogress.OpenWatch{},
 	}, nil
 }
 
