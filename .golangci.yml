@@ -194,6 +194,8 @@ linters:
         - G602 # slice bounds: it does not see the checks
     misspell:
       ignore-rules: [alowed] # a flag that does not exist, in tests
+    modernize:
+      disable: [fmtappendf, slicesbackward] # matters of taste
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -247,7 +249,7 @@ linters:
         text: the wall clock decides nothing|settings are read
       # Freshness asks the leaders for their ends, and a source's group for its offsets.
       - linters: [depguard]
-        path: ^views/kafka(log|source)\.go$
+        path: ^views/kafka(log|peek|source)\.go$
         text: sarama
       # Programs print, and read the environment. The AWS and Go runtime variables are not flags.
       - linters: [forbidigo]
@@ -266,6 +268,13 @@ linters:
         text: G101|G107|G204|G301|G304|G306|G70
       - linters: [noctx]
         path: _test\.go$
+      # The texts of tests are short.
+      - linters: [modernize]
+        path: _test\.go$
+        text: stringsbuilder
+      # The function literals of a table share one signature.
+      - linters: [unparam]
+        text: \$\d+ - result .* is always nil
       # Handlers encode by hand what they write, as JSON with its content type.
       - linters: [gosec]
         path: ^api/

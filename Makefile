@@ -63,7 +63,7 @@ TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
 BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) \
-	test-every-order test-mishaps chaos controls check-image kubernetes
+	test-every-order test-mishaps test-month chaos controls check-image kubernetes
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
@@ -138,6 +138,10 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
 	go test -count=1 ./cmd/internal/reconcile -run TestEachMishap -all-mishaps
+
+.PHONY: test-month
+test-month: ## Precision and recall of the notifications in a month of three companies; the slow tier tries a sample
+	go test -count=1 -v -timeout 30m ./processors -run TestAMonthOfACompany -all-companies
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)

@@ -97,6 +97,7 @@ func TestAfterALossOfTwoHoursOnlyEvidenceRaisesAgain(t *testing.T) {
 		"a comparison during the loss": {loss, compared(loss, minute(130), 0), false},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := inDoubt(t, c.before)
 
 			w.follow(c.after)

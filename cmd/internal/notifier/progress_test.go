@@ -24,9 +24,9 @@ func TestOnlyACommittedRoundIsProgress(t *testing.T) {
 		return at
 	}
 	write := func(key string, from time.Time, n int) {
-		for i := range time.Duration(n) {
+		for i := range n {
 			r := &kgo.Record{Topic: topics.OpenNotifications, Key: []byte(key), Value: []byte("{}")}
-			r.Timestamp = from.Add(i * time.Second)
+			r.Timestamp = from.Add(time.Duration(i) * time.Second)
 			c.client.Produce(t.Context(), r, nil)
 		}
 		require.NoError(t, c.client.Flush(t.Context()))

@@ -70,7 +70,7 @@ func TestAShortPauseMustRepeatTwiceAndWithoutABacklog(t *testing.T) {
 func TestAStopAtEstablishedHoursHidesNoEvents(t *testing.T) {
 	for name, c := range map[string]struct {
 		counts  *table
-		hours   time.Duration // after the stop
+		hours   int // after the stop
 		missing bool
 	}{
 		"the second evening of new hours": {openUntil(5*time.Minute, 20, 16, 16), 2, true},
@@ -82,7 +82,7 @@ func TestAStopAtEstablishedHoursHidesNoEvents(t *testing.T) {
 	} {
 		f := c.counts.commit()
 
-		status := feed.Judge(f, time.UnixMilli(f.Last).Add(c.hours*time.Hour).UTC(), nil)
+		status := feed.Judge(f, time.UnixMilli(f.Last).Add(time.Duration(c.hours)*time.Hour).UTC(), nil)
 
 		require.Equal(t, c.missing, status.Missing, name)
 	}
