@@ -323,6 +323,9 @@ var silences = []control{
 // The controls must follow the source. They are all in different places, so that
 // one build tells.
 func TestControlsFollowTheSource(t *testing.T) {
+	for _, c := range controls {
+		c.testedIn(t)
+	}
 	var all []edit
 	for _, c := range slices.Concat(controls, silences) {
 		for _, e := range c.edits {
