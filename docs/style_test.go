@@ -37,7 +37,7 @@ func TestIndexLinksEveryPage(t *testing.T) {
 // A new installation has one semantics version and no earlier release, so its readers need neither.
 func TestOnlyUpgradePagesMentionOlderReleases(t *testing.T) {
 	allowed := []string{
-		"docs/how-to/upgrade.md", "docs/reference/upgrade-notes.md", "CHANGELOG.md",
+		"docs/how-to/upgrade.md", "docs/reference/upgrade-notes.md", "docs/reference/old-releases.md", "CHANGELOG.md",
 		"docs/reference/commands.md", "deploy/helm/deliverystat/README.md", // the references of flags and values
 		"CONTRIBUTING.md", "DESIGN.md", "DECISIONS.md",
 	}

@@ -101,4 +101,18 @@
 //   - The baseline of a topic (Feed.Past) is the row t/~ plus the recent hours in the checkpoint row. Whatever
 //     writes that row must append the baselines, and empty the recent hours in the same transaction. Older
 //     releases refuse a counts table with another kind of key.
+//
+// # Changing a callback
+//
+//   - Values are not copied, and are valid only during the callback.
+//   - The runtime commits and restores each partition's counts and event times outside the context. Stock Goka
+//     would lose this state in a restart, and share the state between partitions.
+//   - Delete evicts a row at once, but its tombstone and its ending may be written in a later commit. Until
+//     then, onSummaryDue can still read the row to emit the last summary. If the replica restarts before that
+//     commit, the recovery evicts the row again without calling a callback.
+//   - Lookup, DeferCommit and any other Join fail. Options such as WithCtxEmitHeaders are opaque, and ignored.
+//   - Partition counts and checkpoint rows are written just before each commit.
+//   - Dead letters bypass Emit, whose header map loses order and duplicates.
+//   - The tests in latestdelivery_test.go run the same callbacks on a stock goka.Processor under goka/tester.
+//     They check decisions; the chaos suite checks transactions and the timing of expiry.
 package processors

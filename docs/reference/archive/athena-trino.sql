@@ -1,0 +1,82 @@
+-- The queries of docs/reference/archive.md for Athena and Trino. Run one of the two table definitions.
+
+-- Athena discovers new days automatically.
+CREATE EXTERNAL TABLE delivery_summaries (
+  delivery_id string, outcome string, status string, raw_status string,
+  order_id string, store_id string, region string, service string,
+  opened_at timestamp, closed_at timestamp, duration_seconds double,
+  timeline array<struct<status:string, `first`:timestamp, `last`:timestamp, seconds:double>>,
+  unreadable binary, told_at timestamp, kafka_partition int, kafka_offset bigint,
+  correction struct<kind:string, `by`:string, reason:string, as_of:timestamp>,
+  promised_by timestamp, first_promised_by timestamp, starts_at timestamp, delay_seconds double,
+  `partial` boolean, stays array<struct<status:string, since:timestamp, seconds:double>>)
+PARTITIONED BY (dt string) STORED AS PARQUET LOCATION 's3://books/deliveries/'
+TBLPROPERTIES (
+  'projection.enabled' = 'true', 'projection.dt.type' = 'date', 'projection.dt.format' = 'yyyy-MM-dd',
+  'projection.dt.range' = '2026-11-01,NOW', 'storage.location.template' = 's3://books/deliveries/dt=${dt}/');
+
+-- In Trino, use a Hive catalog, and repeat the CALL for new days.
+CREATE TABLE delivery_summaries (
+  delivery_id varchar, outcome varchar, status varchar, raw_status varchar,
+  order_id varchar, store_id varchar, region varchar, service varchar,
+  opened_at timestamp, closed_at timestamp, duration_seconds double,
+  timeline array(row(status varchar, first timestamp, last timestamp, seconds double)),
+  unreadable varbinary, told_at timestamp, kafka_partition integer, kafka_offset bigint,
+  correction row(kind varchar, "by" varchar, reason varchar, as_of timestamp),
+  promised_by timestamp, first_promised_by timestamp, starts_at timestamp, delay_seconds double,
+  partial boolean, stays array(row(status varchar, since timestamp, seconds double)), dt varchar
+) WITH (external_location = 's3://books/deliveries/', format = 'PARQUET', partitioned_by = ARRAY['dt']);
+
+CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');
+
+-- Neither engine has parameterized views, so materialize the month. For another cutoff day, change 2026-12-10.
+CREATE TABLE november AS
+SELECT delivery_id, outcome, status, region, service, opened_at, closed_at, starts_at, delay_seconds, timeline,
+  coalesce(stays, transform(timeline, s -> CAST(ROW(s.status, s.first, s.seconds) AS row(status varchar, since timestamp, seconds double)))) AS stays,
+  coalesce(partial, contains(zip_with(timeline, slice(timeline, 2, 256), (s, later) -> s.last > later.first), true), false) AS partial
+FROM (SELECT *, row_number() OVER (PARTITION BY delivery_id ORDER BY dt DESC, kafka_offset DESC) AS latest
+      FROM delivery_summaries
+      WHERE dt BETWEEN '2026-10-31' AND '2026-12-10' AND outcome IS NOT NULL)    -- previous day through cutoff
+WHERE latest = 1 AND outcome <> 'REOPENED'
+  AND closed_at >= TIMESTAMP '2026-11-01' AND closed_at < TIMESTAMP '2026-12-01';
+
+-- daily deliveries
+SELECT date(closed_at) AS day, count(*) AS deliveries, count_if(outcome = 'DELIVERED') AS delivered
+FROM november GROUP BY 1 ORDER BY 1;
+
+-- on-time rate
+SELECT service, 100e0 * count_if(delay_seconds <= 0) / nullif(count(delay_seconds), 0) AS on_time_percent,
+  100e0 * count(delay_seconds) / count(*) AS coverage_percent
+FROM november WHERE outcome = 'DELIVERED' GROUP BY 1 ORDER BY 1;
+
+-- time per status
+SELECT region, service, t.status, count(*) AS deliveries,
+  approx_percentile(t.seconds, 0.5) / 60 AS p50_minutes, approx_percentile(t.seconds, 0.95) / 60 AS p95_minutes
+FROM november CROSS JOIN UNNEST(timeline) AS t(status, first_at, last_at, seconds)
+WHERE t.status <> outcome AND NOT partial GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
+
+-- cancellation rate
+SELECT service, 100e0 * count_if(outcome = 'CANCELLED') / count(*) AS cancelled_percent FROM november GROUP BY 1 ORDER BY 1;
+
+-- threshold violations
+SELECT region, service, status, count(*) AS broken, max(seconds) / 60 - max(minutes) AS worst_by_minutes
+FROM (SELECT region, service, t.status, t.seconds - greatest(0, coalesce(date_diff('second', t.since, starts_at), 0)) AS seconds
+      FROM november CROSS JOIN UNNEST(stays) AS t(status, since, seconds) WHERE NOT partial) AS waits
+JOIN (VALUES ('CREATED', 10), ('ASSIGNED', 20), ('DELIVERING', 45)) AS thresholds(status, minutes) USING (status)
+WHERE seconds > 60 * minutes GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
+
+-- abandoned deliveries
+SELECT delivery_id, region, service, status, closed_at FROM november WHERE outcome = 'ABANDONED' ORDER BY closed_at;
+
+-- settlement
+SELECT service, outcome, count(*) AS deliveries, sum(fee) AS total
+FROM november LEFT JOIN (VALUES ('courier-a', 'DELIVERED', 3300), ('courier-b', 'DELIVERED', 3100)) AS tariff(service, outcome, fee)
+  USING (service, outcome)
+GROUP BY 1, 2 ORDER BY 1, 2;
+
+-- November's deliveries at an instant
+SELECT t.status, count(*) AS deliveries
+FROM november CROSS JOIN UNNEST(stays) AS t(status, since, seconds)
+WHERE t.since <= TIMESTAMP '2026-11-14 12:00'
+  AND date_add('millisecond', CAST(1000 * t.seconds AS bigint), t.since) > TIMESTAMP '2026-11-14 12:00'
+GROUP BY 1 ORDER BY 1;
