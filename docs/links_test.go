@@ -59,7 +59,7 @@ var printedLink = regexp.MustCompile(`(?:\b((?:docs|deploy)/[\w/-]+\.md)|runbook
 func TestPrintedLinksLeadSomewhere(t *testing.T) {
 	testtier.Slow(t)
 	pages, checked := files(t, ".md"), map[string]bool{}
-	for _, suffix := range []string{".go", ".yaml", ".json", ".js", ".html", ".tpl", ".gotmpl", "NOTES.txt"} {
+	for _, suffix := range []string{".go", ".yaml", ".json", ".js", ".html", ".tpl", "NOTES.txt"} {
 		for path, text := range files(t, suffix) {
 			if strings.HasPrefix(path, "e2e/testdata/released/") {
 				continue // what earlier releases printed

@@ -38,7 +38,7 @@ func TestIndexLinksEveryPage(t *testing.T) {
 func TestOnlyUpgradePagesMentionOlderReleases(t *testing.T) {
 	allowed := []string{
 		"docs/how-to/upgrade.md", "docs/reference/upgrade-notes.md", "docs/reference/old-releases.md", "CHANGELOG.md",
-		"docs/reference/commands.md", "deploy/helm/deliverystat/README.md", // the references of flags and values
+		"docs/reference/commands.md", // the reference of flags
 		"CONTRIBUTING.md", "DESIGN.md", "DECISIONS.md",
 	}
 	pages := files(t, ".md")
