@@ -27,7 +27,7 @@ import (
 // "·" stands for a blank.
 type example struct {
 	events, rows string
-	flags        string // some of --repair, --record, --override, --partial, --remove-missing and --close-missing
+	flags        string // some of --apply, --repair, --record, --override, --partial, --remove-missing, --close-missing
 	zone         string // --time-zone and --zone
 	csv          string // the export, in place of rows
 	month        bool   // deliveries stay live, and closings recent, for four weeks
@@ -171,6 +171,7 @@ func (x *exampleTable) options() *Options {
 	pickedUp, _ := x.settings.Lifecycle.Parse("PICKED_UP")
 	o := &Options{
 		AsOf:          x.asOf,
+		Apply:         strings.Contains(x.flags, "--apply"),
 		Repair:        strings.Contains(x.flags, "--repair"),
 		Records:       strings.Contains(x.flags, "--record"),
 		Partial:       strings.Contains(x.flags, "--partial"),

@@ -27,6 +27,8 @@ const (
 	lateReportGap = "the closing times of %d deliveries (closed_at is a little later than the event, whose time counts)"
 	laterGap      = stuckGap + "(occurred_at is later than the start of the status, and may be the time of any update; " +
 		"if it is that of the status change, export updated_at too, or name it status_changed_at)"
+	lateStartGap = stuckGap + "(the row's time is a little later than the event, whose time counts; " +
+		"only --apply sets the exported time)"
 	repeatGap = stuckGap + "(a row's time may be that of an event that has repeated the status)"
 )
 
@@ -154,6 +156,8 @@ func (g *gaps) addLive(d *delivery) {
 	switch result := g.compareSince(d); {
 	case result == sinceHarmless:
 		g.note(stuckGap+"(their status began a little earlier or later, which changes no count yet)", stuckCounts, comparison.CoversTimes)
+	case result == sinceReported:
+		g.note(lateStartGap, stuckCounts, comparison.CoversCounts)
 	case result == sinceLater:
 		g.note(laterGap, stuckCounts, comparison.CoversCounts)
 	case result == sinceUnknown && d.export.Updated:

@@ -57,6 +57,7 @@ type ledger struct {
 	closeMissing  bool
 	repairs       bool // --repair
 	scheduled     bool // --repair with --record
+	keepsStarts   bool // --repair, or --record without --apply; see beganBeforeReport
 	overrides     corrections.Overrides
 	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is when the export's query ended. The query has read the database earlier.
@@ -157,6 +158,7 @@ func (l *ledger) configure(o *Options) {
 	l.closeMissing = o.CloseMissing != nil
 	l.repairs = o.Repair
 	l.scheduled = o.Repair && o.Records
+	l.keepsStarts = o.Repair || o.Records && !o.Apply
 	l.overrides = o.Overrides
 	l.deleted = o.Deleted
 	l.finished = o.AsOf.Equal(o.Finished)

@@ -16,6 +16,7 @@ const (
 	leftRepeating     reason = "still_repeated"
 	leftDesk          reason = "by_hand"
 	leftAbandoned     reason = "abandoned"
+	leftChanged       reason = "changed_since"
 	leftAbsent        reason = "not_exported"
 	leftUncorrectable reason = "not_correctable"
 	leftForPerson     reason = "needs_a_person"
@@ -26,7 +27,7 @@ const (
 
 // advice says what a reason means, and which flag corrects such differences on what condition.
 func (why reason) advice() string {
-	const restore = "export only those rows, and pass --apply --partial in place of --repair"
+	const restore = "export only those rows, and pass --apply --partial in place of --repair and --record"
 	return map[reason]string{
 		leftBackwards: "they would move backwards against a newer event; " +
 			"if the database is right, as after a rolled back transaction, add --override=backwards",
@@ -36,6 +37,8 @@ func (why reason) advice() string {
 			"stop those events, or declare the outcome final in the profile, and take a new export",
 		leftDesk:      "they were closed or removed by hand; if that was a mistake, " + restore,
 		leftAbandoned: "they had no event within --abandon-after; if they are still under way, " + restore,
+		leftChanged: "they were abandoned, or closed or removed by hand, but the database has a later change, " +
+			"so they count as differences; if the database is right, " + restore,
 		leftAbsent: "the export lacks them; look some of them up in the database, " +
 			"and only if their rows were deleted or never existed, add --remove-missing",
 		leftUncorrectable: "no flag corrects them; see their causes above",
@@ -49,18 +52,21 @@ func (why reason) advice() string {
 
 // whyLeft returns why a difference must not be corrected.
 func (c *comparer) whyLeft(d *delivery, v verdict, st processors.RowState, cause string) reason {
-	isAbandoned := v == missing && !st.Forgotten && !st.Removed
+	isAbandoned := v == missing && !st.Forgotten && !st.Removed || cause == causeAbandoned
+	endedByHand := d.origin == byHand || d.removedByHand
 	switch {
 	case !c.repairs && cause == causeNewerEvent:
 		return c.whyEventWins(d, st)
 	case !c.repairs:
 		return ""
-	case d.origin == byHand || d.removedByHand:
-		return leftDesk
-	case isAbandoned || cause == causeAbandoned:
-		return leftAbandoned
-	case isUncorrectable(cause):
+	case isUncorrectable(cause) && !c.intended(d, cause, st):
 		return leftUncorrectable
+	case (endedByHand || isAbandoned) && !c.intended(d, cause, st):
+		return leftChanged
+	case endedByHand:
+		return leftDesk
+	case isAbandoned:
+		return leftAbandoned
 	case c.scheduled && (st.Removed || c.movesBackwards(d)):
 		return leftForPerson
 	// The next repeat would undo the correction, and the job would hide that fault in every second run.

@@ -40,12 +40,12 @@ func TestWhatARepairCorrectsAndLeaves(t *testing.T) {
 		"an unknown status":   {"a CREATED 10:00", "a AT_HUB 11:00", current, "", leftUncorrectable, ""},
 
 		"closed by hand":  {byHand, "a ASSIGNED 10:00", current, "", leftDesk, ""},
-		"and moved since": {byHand, "a PICKED_UP 13:00", current, "", leftDesk, ""},
+		"and moved since": {byHand, "a PICKED_UP 13:00", current, "", leftChanged, ""},
 		"removed by hand": {
 			"a CREATED 10:00; a CREATED 12:00 by=remove", "a CREATED 10:00", current, "", leftDesk, "",
 		},
 		"by hand, and absent":    {byHand, "", "; y FAILED 09:00" + current, "--remove-missing", leftDesk, ""},
-		"abandoned":              {"a CREATED 10:00-7d", "a ASSIGNED 13:00", current, "", leftAbandoned, ""},
+		"abandoned":              {"a CREATED 10:00-7d", "a CREATED 10:00-7d", current, "", leftAbandoned, ""},
 		"abandoned at once":      {"", "a CREATED 10:00-8d", current, "", leftAbandoned, ""},
 		"abandoned, then closed": {"a CREATED 10:00-7d", "a FAILED 11:00", current, "", "", "FAILED 11:00"},
 
@@ -193,4 +193,49 @@ func TestTheTextReportIsShortAndEndsWithItsResult(t *testing.T) {
 	require.Regexp(t, `\n300 older closings .*\nleft 120 \(abandoned\).*\nleft 1 \(not_exported\).*--remove-missing\n`+
 		`301 corrected, 1 remaining, 120 left out on purpose\n$`, text.String())
 	require.Equal(t, 1+422, strings.Count(csv.String(), "\n"))
+}
+
+// A delivery that was picked up before 18:00 is stuck.
+func TestALatePhoneMovesNoStartOfAStatus(t *testing.T) {
+	for _, c := range []struct{ event, row, flags, want string }{
+		{"17:50", "18:10", "--repair --record", "17:50"},
+		{"17:50", "18:10", "--repair", "17:50"},
+		{"17:50", "18:10", "--record", "17:50"},
+		{"17:50", "18:10", "--apply", "18:10"},
+		{"17:50", "18:10", "--apply --record", "18:10"},
+		{"17:50", "18:50", "--repair --record", "18:50"},
+		{"18:10", "17:50", "--repair --record", "17:50"},
+		{"17:50 by=reconcile", "18:10", "--repair --record", "18:10"},
+	} {
+		table := example{
+			events: "a PICKED_UP " + c.event + current, flags: c.flags,
+			rows: "a PICKED_UP " + c.row + " updated_at=19:00" + current + " updated_at=19:59:45",
+		}.count(t)
+		if c.want == c.event {
+			require.Empty(t, findings(table.report()), c)
+			require.Contains(t, table.report().NotProved, fmt.Sprintf(lateStartGap, 1), c)
+		}
+
+		table.apply()
+
+		require.Equal(t, "PICKED_UP "+c.want, table.state("a"), c)
+	}
+}
+
+func TestAJobDoesNotBringBackWhatARepairHasRemoved(t *testing.T) {
+	table := example{events: "a CREATED 10:00" + current, rows: current, flags: "--repair --remove-missing"}.count(t)
+	table.apply()
+	table.rows = "a CREATED 10:00" + current
+	table.flags = "--repair --record"
+
+	require.Equal(t, leftForPerson, table.report().Differences[0].left)
+}
+
+func TestAnOutdatedExportAddsNoDeliveryThatMayHaveEndedUnnoticed(t *testing.T) {
+	for newest, want := range map[string]reason{"": leftOutdated, "; z CREATED 11:00": ""} {
+		c := example{events: newest, rows: "a CREATED 10:00-3d" + newest, flags: "--repair"}.count(t).comparer()
+		c.inputStart = exampleTime(t, "10:00-2d").UnixNano()
+
+		require.Equal(t, want, c.report(codecs.Position{}).Differences[0].left, newest)
+	}
 }

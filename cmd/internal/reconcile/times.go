@@ -123,6 +123,7 @@ const (
 	sinceUnknown               // the row's time need not be the start of the status
 	sinceLater                 // a lone occurred_at is later, and may be the time of any update
 	sinceHarmless              // the times differ a little, and the delivery is stuck by both times or by neither
+	sinceReported              // the row is a little later than the event, as after a late report
 	sinceDiffers
 )
 
@@ -145,8 +146,18 @@ func (c *comparer) compareSince(d *delivery) sinceVerdict {
 	// A larger shift is always a difference, because the waiting times would be wrong even if nothing is stuck.
 	case isSlight(at-d.since) && c.stuck(d, at) == c.stuck(d, d.since):
 		return sinceHarmless
+	case c.keepsStarts && beganBeforeReport(d):
+		return sinceReported
 	}
 	return sinceDiffers
+}
+
+// beganBeforeReport is reportedLate for the start of a live status. A healthy feed has such rows, and correcting
+// them would hide stuck deliveries.
+func beganBeforeReport(d *delivery) bool {
+	beganByEvent := d.realStatus == d.status && !d.statedSince
+	later := d.export.OccurredAt - d.since
+	return beganByEvent && later > 0 && isSlight(later)
 }
 
 // hasLatestTime reports whether the exported row has the time of the delivery's latest event. That event may only have
