@@ -297,3 +297,16 @@ func TestWhatANewSourceHasPutInDoubtIsRaisedAgainOnceItIsRead(t *testing.T) {
 
 	w.expectRaisedAgain(true)
 }
+
+func TestADoubtDoesNotEndWhileItsSourceIsUnread(t *testing.T) {
+	w := inDoubt(t, junk(t, 50))
+	read := func(f *notify.Facts) { f.ReadSources = []string{"orders"} }
+	w.facts = read
+	w.expect(time.Second)
+	w.facts = func(f *notify.Facts) { f.UnreadSources = []string{"orders"} }
+	w.expect(2 * delay)
+
+	w.facts = read
+
+	w.expectRaisedAgain(true)
+}

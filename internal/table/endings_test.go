@@ -126,3 +126,15 @@ func TestAMissingACLIsNamed(t *testing.T) {
 
 	requireUnavailable(t, err, "the ACL Read on topic endings is missing", "deliverystat topics acls --roles=corrections")
 }
+
+func TestASearchEndsAtTheMarkerOfItsOwnGeneration(t *testing.T) {
+	t.Parallel()
+	r := table.NewEndingsReader(newBroker(t).client, topic, 0)
+
+	found, err := r.Find(t.Context(), &codecs.Progress{Endings: codecs.Endings{Generation: 1, Epochs: 1}}, "a", uuid)
+	require.NoError(t, err)
+	require.Equal(t, [][]byte{[]byte("1"), nil}, found.Values)
+
+	_, err = r.Find(t.Context(), &codecs.Progress{Endings: codecs.Endings{Generation: 3, Epochs: 2}}, "a")
+	requireUnavailable(t, err, "endings/0 lacks the last endings that the table has recorded", "restart")
+}

@@ -104,3 +104,18 @@ func TestTheLagIgnoresQuietHoursAndEndsWithItsCause(t *testing.T) {
 	lag, _ = feed.Lag(counts.commit())
 	require.Equal(t, time.Second, lag)
 }
+
+func TestADayWithFewButSteadyEventsRepeatsNoPause(t *testing.T) {
+	const length = 4 * time.Hour
+	counts, sent := nineDays(0)
+	monday := sent.Add(4*day + 12*time.Hour)
+	tuesday := monday.Add(day)
+	counts.steady(sent, monday, 0)
+	counts.steady(monday.Add(length), tuesday, 0)
+	for after := 2 * time.Minute; after <= length; after += 2 * time.Minute {
+		counts.send(tuesday.Add(after), 0, 1)
+	}
+	counts.steady(tuesday.Add(length), tuesday.Add(length+time.Hour), 0)
+
+	require.Equal(t, []bool{false}, repeating(counts, 0))
+}

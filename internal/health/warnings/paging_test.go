@@ -114,3 +114,20 @@ func TestTheFirstEveningOfNewHoursMutesOnlyWhileItHasAWarning(t *testing.T) {
 		require.Empty(t, warnings.CompletenessOf(f).Gaps, "the repetition is evidence")
 	}
 }
+
+func TestOnlyTheRejectedRecordsOfItsOwnSourceDecideWhatAnAcknowledgmentDoes(t *testing.T) {
+	d := healthtest.New(t, "orders", "partner")
+	for source, records := range map[string]int{"orders": 3, "partner": 50} {
+		d.Steady(source, minute(0), minute(10))
+		d.Reject(source, minute(10), codecs.Unreadable, records)
+	}
+	f := &warnings.Facts{Counts: d.Commit(minute(100)), Now: minute(100)}
+
+	effects := map[string]string{}
+	for _, in := range warnings.IncidentsOf(f, warnings.EventsRefused) {
+		effects[in.Source] = warnings.EffectOfAcknowledging(f, []codecs.Incident{in})
+	}
+
+	require.Contains(t, effects["orders"], "are raised again as safe")
+	require.Contains(t, effects["partner"], "can now cause false pages")
+}
