@@ -2,6 +2,7 @@ package table_test
 
 import (
 	"context"
+	"crypto/rand"
 	"io"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
 )
@@ -94,4 +96,20 @@ func TestReadStopsAtAnErrorOrCancellation(t *testing.T) {
 	defer cancel()
 	_, err = table.ReadLog(ctx, tb.log, 0, tb.apply, func() bool { cancel(); return false })
 	require.ErrorIs(t, err, context.Canceled)
+}
+
+func TestOnlyAReadOfSeveralFetchesIsProgress(t *testing.T) {
+	t.Parallel()
+	large := make([]byte, 100<<10) // more than a first fetch
+	_, _ = rand.Read(large)        // never fails
+	tb := newPartition(t, string(large), "a", "b")
+	var fetches []readtrace.Fetch
+	ctx := readtrace.With(t.Context(), func(f readtrace.Fetch) { fetches = append(fetches, f) })
+
+	for _, from := range []int64{0, 1} {
+		_, err := table.ReadLog(ctx, tb.log, from, tb.apply, nil)
+		require.NoError(t, err)
+	}
+
+	require.Equal(t, []readtrace.Fetch{{Topic: tableTopic, Records: 1, Next: 1, To: 3}}, fetches)
 }
