@@ -26,8 +26,11 @@ func firstSettings() codecs.SettingsLog {
 	return codecs.NewSettingsLog([]codecs.NumberedSettings{{Number: 1, Profile: []byte(`{"lifecycle":"built-in"}`)}})
 }
 
-// nativeReading must never change: a table would take another hash for a changed profile.
-func nativeReading() []codecs.Setting { return []codecs.Setting{{Name: "reading", Value: "=1c36061e"}} }
+// usualEntries are those of Progress.Described. The reading must never change: a table would take another hash for a
+// changed profile.
+func usualEntries() []codecs.Setting {
+	return []codecs.Setting{{Name: "reading", Value: "=1c36061e"}, {Name: "placed-by-id", Value: "true"}}
+}
 
 func TestFirstEpochHasAFullTally(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
@@ -42,7 +45,7 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
-		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: nativeReading(),
+		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: usualEntries(),
 	}, f.checkpointRow()))
 	require.False(t, f.endEpoch(), "nothing more to say")
 }
@@ -111,7 +114,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 	require.Empty(t, cmp.Diff(&codecs.Progress{
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
-		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: nativeReading(),
+		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
 	}, f.checkpointRow()))
 }
 

@@ -10,11 +10,11 @@ import (
 
 func TestCheckpointRowsRememberARecreatedInput(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 1))
-	require.Equal(t, nativeReading(), f.checkpointRow().Described)
+	require.Equal(t, usualEntries(), f.checkpointRow().Described)
 	f.input.id = "another"
 	for range 2 {
 		f.assign()
 		f.drain()
-		require.Equal(t, append([]codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}, nativeReading()...), f.checkpointRow().Described)
+		require.Equal(t, append([]codecs.Setting{{Name: codecs.FormerInput, Value: "true"}}, usualEntries()...), f.checkpointRow().Described)
 	}
 }
