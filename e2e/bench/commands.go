@@ -95,13 +95,14 @@ func (b *commandsBench) measureAll(ctx context.Context, perDay int) error {
 func (b *commandsBench) inPod(ctx context.Context) error {
 	fmt.Println("\n| CPU s / peak RSS MB / MB read | baseline | this binary | ratio of CPU s | same output |")
 	fmt.Println("|---|---|---|---|---|")
+	since := b.month.end.Add(-2 * time.Hour).Format(time.RFC3339)
 	live, _, _ := monthID(b.month.ticks - 2*b.month.gap)
 	return errors.Join(
 		b.pair(ctx, "verify", "verify"),
 		b.pair(ctx, "close", "close", live, "--status=CANCELLED", "--reason=benchmark", "--dry-run"),
 		b.pair(ctx, "explain", "explain", live),
 		b.pair(ctx, "verify --from events", "verify", "--from=events"),
-		b.pair(ctx, "reread --since=2h", "reread", "--dry-run", "--since="+b.month.end.Add(-2*time.Hour).Format(time.RFC3339)),
+		b.pair(ctx, "reread --since=2h", "reread", "--dry-run", "--since="+since),
 		stopReplica(b.server),
 	)
 }
