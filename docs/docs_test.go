@@ -35,7 +35,7 @@ func files(t *testing.T, suffix string) map[string]string {
 
 var fenced = regexp.MustCompile("(?ms)^ *```.*?^ *```")
 
-// Every test that a page cites exists.
+// Every test that a page or a package's documentation cites exists.
 func TestNamedTestsExist(t *testing.T) {
 	checked := 0
 	defer func() { require.Positive(t, checked) }()
@@ -47,6 +47,13 @@ func TestNamedTestsExist(t *testing.T) {
 		for _, test := range regexp.MustCompile("`((?:Test|Benchmark|Fuzz)[A-Z]\\w+)`").FindAllStringSubmatch(page, -1) {
 			if checked++; !strings.Contains(code.String(), "func "+test[1]+"(") {
 				t.Errorf("%s names %s, which is missing", path, test[1])
+			}
+		}
+	}
+	for path, text := range files(t, "/doc.go") {
+		for _, test := range regexp.MustCompile(`\bTest[A-Z]\w+`).FindAllString(text, -1) {
+			if !strings.Contains(code.String(), "func "+test+"(") {
+				t.Errorf("%s names %s, which is missing", path, test)
 			}
 		}
 	}

@@ -292,7 +292,7 @@ strimzi:
   partitions: 8
   replicas: 3
   # -- (bool) Also manage the input topic. Strimzi then changes the partitions and the retention of an existing one.
-  # @default -- only if the input has the default name, `delivery-events` with `topic-prefix`
+  # By default, only if the input has the default name, `delivery-events` with `topic-prefix`.
   input: null
   # -- Input retention, in hours or days. Must exceed `allowed-lateness` plus `abandon-after`.
   inputRetention: 216h
