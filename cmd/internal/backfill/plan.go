@@ -21,7 +21,7 @@ type plan struct {
 	deliveries []delivery // ordered by ID until decide is called
 	index      *corrections.Index
 	texts      *corrections.TextCheck
-	paddings   corrections.Paddings
+	spellings  corrections.ValueSpellings
 	absent     map[string]corrections.Unmatched // the table's deliveries with a live status that the file lacks
 	report     Report
 }
@@ -81,7 +81,7 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 		p.index.Add(p.deliveries[i].rows[0].ID(), int32(i))
 	}
 	p.texts = corrections.NewTextCheck(file, p.index)
-	p.paddings = corrections.Paddings{}
+	p.spellings = corrections.ValueSpellings{}
 	p.absent = map[string]corrections.Unmatched{}
 	return p
 }
@@ -92,7 +92,7 @@ func keyOf(r *corrections.Row) codecs.OrderKey {
 
 // visit implements corrections.Visitor.
 func (p *plan) visit(id string, _ int32, row *codecs.Row) {
-	p.paddings.Add(row)
+	p.spellings.Add(row)
 	i, found := p.texts.Find(id, row)
 	switch {
 	case found:
@@ -237,7 +237,7 @@ func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*correctio
 			for _, row := range rows {
 				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
 				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && (d.hasNewer || d.retained)}
-				p.paddings.Restore(&r.Event)
+				p.spellings.Restore(&r.Event)
 				if r.Correction = mark; !yield(r) {
 					return
 				}

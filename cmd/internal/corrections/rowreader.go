@@ -153,6 +153,7 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 			if !native {
 				completed = f.complete(d)
 			}
+			f.dropCutOffValue(&d.Event, r.UnendedCell)
 			f.checkSchedule(d, r.Place.Line())
 			updated := f.updated(&d.Event, native, aliased)
 			if updated {

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/plural"
 	"deliverystat/processors"
 )
 
@@ -190,7 +192,7 @@ func (g *gaps) addDimensions(d *delivery) {
 }
 
 // addTimeless notes a row that was not compared. Only another status can hide a lost event.
-func (g *gaps) addTimeless(t timelessRow) {
+func (g *gaps) addTimeless(t timelessRow) (hasOtherStatus bool) {
 	const timeless = "%d deliveries (the row has no usable time"
 	closed := g.settings.Lifecycle.Terminal(t.status)
 	switch {
@@ -200,7 +202,9 @@ func (g *gaps) addTimeless(t timelessRow) {
 		g.note("the stuck counts of "+timeless+")", stuckCounts, comparison.CoversCounts)
 	default:
 		g.note("the statuses of "+timeless+", and deliverystat lacks its status)", liveCounts, comparison.CoversLittle)
+		return true
 	}
+	return false
 }
 
 // countOf returns the name of the count that depends on a column.
@@ -210,8 +214,17 @@ func countOf(column string) string {
 
 // addTo writes everything that the export has not proved into the report r.
 func (g *gaps) addTo(r *Report) {
-	for _, t := range g.timeless {
-		g.addTimeless(t)
+	var differing []string
+	for id, t := range g.timeless {
+		if g.addTimeless(t) {
+			differing = append(differing, id)
+		}
+	}
+	if len(differing) > 0 {
+		slices.Sort(differing)
+		r.Notes = append(r.Notes, fmt.Sprintf("deliverystat lacks the exported status of %s without a usable time, such as %s: "+
+			"such a row is not in the counts below, and is corrected only once the query gives it a time",
+			plural.Count(len(differing), "row"), strings.Join(differing[:min(len(differing), few)], ", ")))
 	}
 	r.NotProved = []string{}
 	if g.partial {

@@ -37,10 +37,10 @@ type ledger struct {
 	ambiguous      map[string]bool // see corrections.File
 	loneOccurredAt bool            // likewise
 
-	paddings corrections.Paddings
-	groups   map[group]*groupState
-	columns  [codecs.NumAttributes]bool // the export has a value
-	carried  [codecs.NumAttributes]bool // an event has had a value
+	spellings corrections.ValueSpellings
+	groups    map[group]*groupState
+	columns   [codecs.NumAttributes]bool // the export has a value
+	carried   [codecs.NumAttributes]bool // an event has had a value
 
 	inputStart int64 // see corrections.Table.InputStart
 
@@ -101,7 +101,7 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		settings: s, exported: file.Rows[:0], attributes: map[int32]*attributes{}, others: map[string]tableOnlyRow{}, groups: map[group]*groupState{},
 		reuse: counting.ReuseRule{Lifecycle: s.Lifecycle, Lateness: s.Lateness}, unread: file.Unread, later: map[string][]corrections.Row{},
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
-		zone: time.UTC, limits: &codecs.Limits{}, paddings: corrections.Paddings{},
+		zone: time.UTC, limits: &codecs.Limits{}, spellings: corrections.ValueSpellings{},
 		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
 	}
 	for id, status := range file.Timeless {
@@ -180,7 +180,7 @@ func (l *ledger) configure(o *Options) {
 
 // visit implements corrections.Visitor.
 func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
-	l.paddings.Add(row)
+	l.spellings.Add(row)
 	if t, found := l.timeless[id]; found {
 		t.agrees = row != nil && row.Winner.Status == t.status
 		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status)
@@ -266,19 +266,19 @@ func (l *ledger) set(i, partition int32, row *codecs.Row) {
 }
 
 // contradicts reports whether an exported value proves the table's value wrong. An empty cell proves nothing, because
-// no event can clear an attribute. Blanks around a value are ignored, because exports lose such blanks.
+// no event can clear an attribute. Neither does another spelling of the same value.
 func contradicts(exported, table string) bool {
-	return exported != "" && strings.TrimSpace(exported) != strings.TrimSpace(table)
+	return exported != "" && exported != table && corrections.PlainValue(exported) != corrections.PlainValue(table)
 }
 
-// exportedEvent returns the event of a delivery's exported row. Its attributes have the blanks that they have in the
+// exportedEvent returns the event of a delivery's exported row. Its attributes have the spelling that they have in the
 // delivery's own events, or else in those of other deliveries.
 func (l *ledger) exportedEvent(d *delivery) codecs.Event {
 	e := d.export.Event()
 	if d.present && d.attributes == nil {
 		return e
 	}
-	l.paddings.Restore(&e)
+	l.spellings.Restore(&e)
 	for a, value := range e.Attributes {
 		if d.attributes != nil && value != "" && !contradicts(value, d.attributes[a]) {
 			e.Attributes[a] = d.attributes[a]

@@ -26,6 +26,8 @@ func TestARowWithoutAUsableTimeIsPresentAndNotProved(t *testing.T) {
 		}.count(t)
 		before := table.state("a")
 		verdict := table.report().verdict()
+		named := strings.Contains(strings.Join(table.report().Notes, "\n"), "1 row without a usable time, such as a:")
+		require.Equal(t, c.notProved == "live", named, c.row)
 
 		table.apply()
 
@@ -112,5 +114,22 @@ func TestACorrectionKeepsTheBlanksOfAGroup(t *testing.T) {
 	require.Empty(t, findings(table.report()))
 	for id, want := range map[string]string{"a": "west  ", "b": "east", "c": "west  ", "d": "east "} {
 		require.Equal(t, want, table.partitions[partitionOf(id)].Row(id).Attributes[codecs.Region].Value, id)
+	}
+}
+
+func TestAnExportStartsNoGroupWithADamagedValue(t *testing.T) {
+	const rows = "delivery_id,status,occurred_at,region\n" +
+		"a,CREATED,2025-10-26T10:00:00Z,west\nc,CREATED,2025-10-26T10:00:00Z,w\nb,ASSIGNED,2025-10-26T11:00:00Z,"
+	for cell, want := range map[string]string{
+		"we": "süd", "su\u0308d\n": "süd", "we\n": "we", "west": "west", "w": "w", "north": "north",
+	} {
+		table := example{events: "a CREATED 10:00-25d region=west; b CREATED 10:00-25d region=süd", month: true}.count(t)
+		table.csv = rows + cell
+
+		table.apply()
+
+		row := table.partitions[partitionOf("b")].Row("b")
+		require.Equal(t, want, row.Attributes[codecs.Region].Value, "%q", cell)
+		require.Equal(t, "ASSIGNED", codecs.BuiltinLifecycle().Name(row.Winner.Status), "%q", cell)
 	}
 }

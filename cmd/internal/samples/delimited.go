@@ -68,6 +68,7 @@ func (d *delimited) read() (row, error) {
 		r.fault = "a quote is not closed, so a cell contains the following rows: close or remove it, or leave that column out"
 	}
 	raw := d.limit.text.Next(int(d.rows.InputOffset() - begin)) // valid until the next row is read
+	r.unended = !bytes.HasSuffix(raw, []byte("\n"))
 	// A complete row may begin with a note that quotes an error. Only sqlcmd has separators in its own errors.
 	if len(cells) < d.columns || strings.HasPrefix(cells[0], "Msg ") {
 		if err := checkClientError(strings.TrimSpace(string(raw)), r.line); err != nil {

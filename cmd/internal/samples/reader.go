@@ -26,6 +26,8 @@ type Record struct {
 	Short   bool   // the row has fewer cells than its table has columns
 	TooLong bool   // the record exceeds MaxRecord, and Value is not set
 	Fault   string // the read error, if the file's structure explains it better than the value
+	// UnendedCell is the last cell of a delimited file that has no final line break. That cell may be cut off.
+	UnendedCell string
 }
 
 // Place is the position of a record in its file or topic, and grows with it.

@@ -17,9 +17,10 @@ import (
 
 // row is one row of a table, in any form.
 type row struct {
-	cells []string // trimmed, and valid until the next row is read
-	line  int64
-	fault string // why the cells cannot be trusted
+	cells   []string // trimmed, and valid until the next row is read
+	line    int64
+	fault   string // why the cells cannot be trusted
+	unended bool   // the file ends without a line break after this row
 }
 
 // form is a table whose header has been consumed.
@@ -157,6 +158,9 @@ func (t *table) next(r *Record) error {
 			t.short++
 		}
 		r.Place, r.Fault = placeOf(t.line, t.nth), one.fault
+		if one.unended {
+			r.UnendedCell = row[len(row)-1]
+		}
 		t.convert(row, r)
 		return nil
 	}

@@ -1,0 +1,38 @@
+package corrections
+
+import (
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+)
+
+// dropCutOffValue removes an attribute from the last row of an export, if the file seems to end within that value.
+// Many complete files lack the final line break too, so the value must also be the mere beginning of another value.
+// A cut-off status or time is invalid, and needs no such rule.
+func (f *rowReader) dropCutOffValue(e *codecs.Event, unendedCell string) {
+	if unendedCell == "" || f.format.Import {
+		return
+	}
+	for a := range codecs.NumAttributes {
+		if e.Attributes[a] == unendedCell && f.onlyBeginsValues(a, unendedCell) {
+			e.Attributes[a] = ""
+			id := strings.Clone(e.DeliveryID)
+			f.Unread[id] = append(f.Unread[id], a.String())
+		}
+	}
+}
+
+// onlyBeginsValues reports whether an earlier row has a value that begins with text, and no earlier row has text itself.
+func (f *rowReader) onlyBeginsValues(a codecs.Attribute, text string) (begins bool) {
+	for _, rows := range append(slices.Clip(f.full), f.Rows) {
+		for i := range rows {
+			value := rows[i].Event().Attributes[a]
+			if value == text {
+				return false
+			}
+			begins = begins || strings.HasPrefix(value, text)
+		}
+	}
+	return begins
+}
