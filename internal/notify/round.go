@@ -88,6 +88,7 @@ func (s *State) Round(ctx context.Context, f *Facts, commit func(*Batch) error) 
 	var batch Batch
 	flush := func() error {
 		s.checkpoint.WrittenAt = f.Now.UTC()
+		s.checkpoint.InDoubt = s.inDoubt
 		batch.Open = append(batch.Open, Record{CheckpointKey, s.checkpoint})
 		err := commit(&batch)
 		batch = Batch{}

@@ -24,12 +24,20 @@ type checkpoint struct {
 	Clock     time.Time `json:"clock"`
 	NewsSince time.Time `json:"news_since"` // what was due earlier is backdated
 	WrittenAt time.Time `json:"written_at"`
+	InDoubt   int       `json:"in_doubt,omitempty"` // a copy of State.inDoubt, for readers of only this record
 
 	Rules          uint64    `json:"rules"` // a hash
 	RulesChangedAt time.Time `json:"rules_changed_at"`
 
 	Sources []string     `json:"sources,omitempty"` // that have been read to their ends once
 	Pauses  []timedPause `json:"pauses,omitempty"`  // including those whose hour is over
+}
+
+// InDoubt returns how many open notifications were not safe, and not backdated, when a checkpoint was written.
+func InDoubt(value []byte) (int, error) {
+	var c checkpoint
+	err := json.Unmarshal(value, &c)
+	return c.InDoubt, err
 }
 
 // State is what one writer knows. It must be discarded after a failed commit, whose outcome is unknown.
@@ -40,6 +48,7 @@ type State struct {
 	checkpoint checkpoint
 	open       map[string]*delivery // by ID
 	counts     [numKinds]int
+	inDoubt    int // open notifications that the end of their doubt would raise again
 
 	round     int
 	now       time.Time // of this round
@@ -98,6 +107,12 @@ func (s *State) set(id string, k kind, c *condition) {
 	if d == nil {
 		d = &delivery{}
 		s.open[id] = d
+	}
+	if d.conditions[k].awaitsEvidence() {
+		s.inDoubt--
+	}
+	if c.awaitsEvidence() {
+		s.inDoubt++
 	}
 	if d.conditions[k] != nil {
 		s.counts[k]--

@@ -16,19 +16,25 @@ import (
 // commits at least once a minute, also while it waits for a source, and a failover takes less than the rest.
 const StalledAfter = 5 * time.Minute
 
-// LastProgress returns when a writer last committed the result of a round. A takeover is no progress, because a failing
-// writer keeps taking over. If no round was ever committed, the result is the time of the first takeover, or zero
-// without one.
-func LastProgress(ctx context.Context, client sarama.Client, topics processors.Topics) (time.Time, error) {
-	at, err := lastCheckpoint(ctx, &kafka.Log{Client: client, Topic: topics.OpenNotifications})
+// Progress is the last round whose result a writer has committed.
+type Progress struct {
+	// At is the time of the first takeover if no round was ever committed, or zero without one.
+	At time.Time
+	// InDoubt is the number of open notifications that are not safe, apart from the backdated ones.
+	InDoubt int
+}
+
+// LastProgress returns the last committed round. A takeover is no progress, because a failing writer keeps taking over.
+func LastProgress(ctx context.Context, client sarama.Client, topics processors.Topics) (Progress, error) {
+	last, err := lastCheckpoint(ctx, &kafka.Log{Client: client, Topic: topics.OpenNotifications})
 	if err != nil {
-		return at, fmt.Errorf("reading topic %s: %w", topics.OpenNotifications, err)
+		return last, fmt.Errorf("reading topic %s: %w", topics.OpenNotifications, err)
 	}
-	return at, nil
+	return last, nil
 }
 
 // lastCheckpoint reads backwards in growing steps, because the checkpoint is usually the last record.
-func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest time.Time, err error) {
+func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest Progress, err error) {
 	start, err := log.Start()
 	if err != nil {
 		return oldest, err
@@ -39,20 +45,21 @@ func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest time.Time, err 
 	}
 	for step := int64(16); end > start; step *= 4 {
 		from := max(start, end-step)
-		var newest time.Time
+		var newest *kafka.Record
 		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, end) {
 			if err != nil {
 				return oldest, err
 			}
 			if string(r.Key) == notify.CheckpointKey {
-				newest = r.Timestamp
+				newest = r
 			}
-			if oldest.IsZero() || r.Timestamp.Before(oldest) {
-				oldest = r.Timestamp
+			if oldest.At.IsZero() || r.Timestamp.Before(oldest.At) {
+				oldest.At = r.Timestamp
 			}
 		}
-		if !newest.IsZero() {
-			return newest, nil
+		if newest != nil {
+			inDoubt, err := notify.InDoubt(newest.Value)
+			return Progress{At: newest.Timestamp, InDoubt: inDoubt}, err
 		}
 		end = from
 	}

@@ -19,9 +19,9 @@ func TestOnlyACommittedRoundIsProgress(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, client.Close()) })
 	progress := func() time.Time {
-		at, err := notifier.LastProgress(t.Context(), client, topics)
+		last, err := notifier.LastProgress(t.Context(), client, topics)
 		require.NoError(t, err)
-		return at
+		return last.At
 	}
 	write := func(key string, from time.Time, n int) {
 		for i := range n {

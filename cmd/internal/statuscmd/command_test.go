@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -219,4 +220,34 @@ func TestMutedPagingIsNamedAndEndsAsPrinted(t *testing.T) {
 
 	d.await()
 	require.Equal(t, "[]", gjson.Get(d.invoke("status", "--output=json").Stdout, "notifications.doubts").Raw)
+}
+
+func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, _ := install(t, twoLive(), "notify: true", "notify-delay: 1s", "stuck-after: CREATED=1h,PICKED_UP=1h,ASSIGNED=4s")
+	d.awaitReport(func(r report) bool { return len(r.Notes) == 0 }) // the writer has begun
+	row := clitest.ExportRow("D-4", "ASSIGNED", 0)
+	junk := slices.Repeat([]clitest.Record{{Value: "test"}}, 12)
+	clitest.SendTo(t, d.broker, d.source, append([]clitest.Record{clitest.Event("D-4", "ASSIGNED", 0)}, junk...)...)
+	awaitInDoubt := func(want string) {
+		clitest.Eventually(t, want+" notifications are in doubt", func() (string, bool) {
+			clitest.SendTo(t, d.broker, d.source, clitest.Event("D-1", "CREATED", 0)) // notifications wait for a quiet feed
+			printed := d.invoke("status", "--output=json").Stdout
+			return printed, gjson.Get(printed, "notifications.in_doubt").Raw == want
+		})
+	}
+	awaitInDoubt("1")
+	require.Zero(t, d.invoke("warnings", "acknowledge", "events_refused").Code)
+
+	found := d.await("notifications_unsafe").Problems[0]
+
+	d.export(row, clitest.ExportRow("D-1", "CREATED", 5*time.Minute), clitest.ExportRow("D-2", "PICKED_UP", 5*time.Minute))
+	_, record, _ := strings.Cut(found.Detail, "or run ")
+	for _, command := range []string{found.Command, record} {
+		got := d.runAsPrinted(command)
+		require.Zero(t, got.Code, got.Stdout+got.Stderr)
+	}
+	awaitInDoubt("0")
+	d.await()
 }

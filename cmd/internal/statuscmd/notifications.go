@@ -11,6 +11,7 @@ import (
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/notify"
+	"deliverystat/internal/plural"
 )
 
 func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Facts) error {
@@ -21,14 +22,15 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 	}
 	in.addPauses(deployment.Pauses(facts, in.topics.Events))
 	in.addDoubts(facts)
-	progressed, err := notifier.LastProgress(ctx, in.cluster.Client, in.topics)
+	last, err := notifier.LastProgress(ctx, in.cluster.Client, in.topics)
 	switch {
 	case kafkaapi.Forbidden(err):
 		in.addNotes("the progress of the notifications is unknown without the Read permission on topic " + in.topics.OpenNotifications)
 	case err != nil:
 		return err
 	default:
-		in.checkWriter(progressed, facts.Now)
+		in.checkWriter(last.At, facts.Now)
+		in.checkUnpaged(last.InDoubt, facts)
 	}
 	const enoughRecords = 1000 // to get past the transaction markers of all partitions
 	partitions, err := brokers.Last(ctx, in.cluster.Client, in.topics.Notifications, enoughRecords)
@@ -65,6 +67,24 @@ func (in *inspection) addDoubts(facts *warnings.Facts) {
 			in.addProblem(notificationsUnsafe, w.Detail, in.commandFor(&w))
 		} else {
 			in.addNotes(deployment.DoubtLine(&doubt))
+		}
+	}
+}
+
+// checkUnpaged reports the open notifications that stay unsafe after an acknowledgment has hidden their cause.
+func (in *inspection) checkUnpaged(inDoubt int, facts *warnings.Facts) {
+	n := &in.report.Notifications
+	n.InDoubt = &inDoubt
+	if inDoubt == 0 || len(n.Doubts) > 0 { // each of those doubts has its remedy in the report
+		return
+	}
+	for _, doubt := range warnings.Doubts(facts, new(warnings.CompletenessOf(facts))) {
+		if doubt.Acknowledged && (doubt.To.IsZero() || facts.CleanAt().Before(doubt.To)) {
+			detail := "nobody was paged for " + plural.Count(inDoubt, "open notification") + ", and acknowledging " +
+				doubt.Type + " does not prove that the counts are right: repair the counts, " +
+				"then wait for the next run of your comparison job, or run " + in.reconcile("--record=once")
+			in.addProblem(notificationsUnsafe, detail, in.reconcile("--repair"))
+			return
 		}
 	}
 }

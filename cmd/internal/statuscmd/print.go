@@ -102,6 +102,9 @@ func describeNotifications(n notifications, now time.Time) string {
 	if len(n.Doubts) > 0 {
 		text += ", not all safe because of " + strings.Join(n.Doubts, " and ")
 	}
+	if n.InDoubt != nil && *n.InDoubt > 0 {
+		text += ", " + plural.Thousands(int64(*n.InDoubt)) + " open and in doubt"
+	}
 	if n.LastWritten != nil {
 		text += ", last written " + ago(*n.LastWritten, now)
 	}

@@ -51,6 +51,7 @@ type notifications struct {
 	Enabled     bool       `json:"enabled"`
 	Pauses      []string   `json:"pauses"`
 	Doubts      []string   `json:"doubts"`
+	InDoubt     *int       `json:"in_doubt"`
 	Stalled     bool       `json:"stalled"`
 	LastWritten *time.Time `json:"last_written_at"`
 }
