@@ -23,7 +23,7 @@ func (p *Process) RunLong(
 	ctx context.Context, timeout time.Duration, memoryRemedy string, work func(context.Context) error,
 ) error {
 	s := &supervisor{
-		timeout: timeout, total: p.Parsed.IsSet("timeout"),
+		timeout: timeout, total: p.Parsed != nil && p.Parsed.IsSet("timeout"),
 		progress: p.Progress(), memory: p.Memory(), memoryRemedy: memoryRemedy, heap: p.pacer(),
 	}
 	return s.run(ctx, work)

@@ -32,7 +32,7 @@ type Process struct {
 	Owned bool // the command has the process to itself, so it may change global state of libraries
 
 	// Set before the command runs.
-	Parsed *config.Parsed
+	Parsed *config.Parsed // nil for the comparison that the demo runs
 	Common *config.Common
 	Logger *slog.Logger
 

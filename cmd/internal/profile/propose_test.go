@@ -87,7 +87,7 @@ func TestAProfileIsProposedForATopic(t *testing.T) {
 	got = clitest.Invoke(t, "profile", "propose", "--topic=none", "--kafka-brokers="+brokers)
 	require.NotEqual(t, 0, got.Code)
 	require.Len(t, got.Lines(), 1)
-	require.Contains(t, got.Stderr, "reading none")
+	require.Contains(t, got.Stderr, "topic none does not exist: check --topic")
 }
 
 func TestProfileCheckShowsTheSchedule(t *testing.T) {

@@ -65,11 +65,3 @@ func TestProfileCheckReportsTimesThatContradictTheLog(t *testing.T) {
 	require.Equal(t, 0, check("u", "[$commit, began]").Code)
 	require.Equal(t, 0, check("c", "began").Code, "a history may be inserted in any order")
 }
-
-func TestAMissingTopicIsNamed(t *testing.T) {
-	t.Parallel()
-	got := clitest.Invoke(t, "profile", "propose", "--topic=oders", "--kafka-brokers="+clitest.StartBroker(t))
-
-	require.Equal(t, 1, got.Code)
-	require.Contains(t, got.Stderr, "topic oders does not exist: check --topic")
-}

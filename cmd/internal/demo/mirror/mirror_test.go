@@ -276,9 +276,11 @@ func TestOnlyAHangingTransactionStopsTheCheckpoints(t *testing.T) {
 	require.NoError(t, f.producer.ProduceSync(t.Context(), scans(1, 3)...).FirstErr())
 	f.start()
 
-	f.open[1].since = time.Now().Add(-time.Minute)
+	clear(f.open)
+	f.open.Observe(1, 0, 3, time.Now().Add(-time.Minute))
 	require.NoError(t, f.poll())
-	f.open[1].since = time.Now().Add(-3 * time.Minute)
+	clear(f.open)
+	f.open.Observe(1, 0, 3, time.Now().Add(-3*time.Minute))
 	require.ErrorContains(t, f.poll(), "blocks partition 1 at offset 0")
 	require.Len(t, f.checkpoints, 2)
 
