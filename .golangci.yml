@@ -251,6 +251,10 @@ linters:
       - linters: [depguard]
         path: ^views/kafka(log|peek|source)\.go$
         text: sarama
+      # Processing a month of events would take hours, so this benchmark writes the stored records itself.
+      - linters: [depguard]
+        path: ^e2e/bench/(commands|month\w*)\.go$
+        text: black box
       # Programs print, and read the environment. The AWS and Go runtime variables are not flags.
       - linters: [forbidigo]
         path: ^(cmd/(deliverystat|internal/(archive|command|serve))|e2e|examples)/

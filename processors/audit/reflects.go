@@ -69,6 +69,7 @@ func plainlyEnded(s *processors.Settings, valid *codecs.Endings, stored []byte, 
 	return isClosing || leadsToClosing(e.Status, e.OccurredAt)
 }
 
+//nolint:gochecknoglobals // a pool has to be shared to be of use
 var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 
 // precedes reports whether e is older than all events of an ending. It may then belong to an earlier delivery of

@@ -119,6 +119,8 @@ func (s *supervisor) idle() time.Duration {
 
 // stoppable is a context that ends like one with a deadline if its cause is context.DeadlineExceeded. Messages and
 // exit codes tell a timeout from an interrupt by that error, and a real deadline cannot be moved.
+//
+//nolint:containedctx // it is a context itself
 type stoppable struct {
 	context.Context
 	parent context.Context

@@ -83,7 +83,8 @@ func (t *Table) SkipOldEndings(ctx context.Context, texts *TextCheck, needs func
 			return endingsError(err)
 		}
 		for i, id := range wanted[p] {
-			if ending, err := t.readEnding(id, p, found.Values[i]); ending == nil {
+			ending, err := t.readEnding(id, p, found.Values[i])
+			if err != nil || ending == nil {
 				return err
 			}
 		}

@@ -138,6 +138,7 @@ func renamed(from, to string) func(*store, *order) {
 // Each mishap affects a large share of the deliveries, so the job leaves it to a person.
 func TestEachMishapThatWarnsIsRepairedAsPrinted(t *testing.T) {
 	testtier.Slow(t)
+	t.Parallel()
 	const removal, massChange = "--remove-missing --override=mass-close", "--override=mass-change"
 	for name, c := range map[string]struct {
 		mishap  func(*store, *order)
@@ -233,6 +234,7 @@ func TestANewStatusIsRepairedOnceTheProfileHasIt(t *testing.T) {
 
 func TestTheVerdictDisclosesEachMishapThatDoesNotWarn(t *testing.T) {
 	testtier.Slow(t)
+	t.Parallel()
 	for want, mishap := range map[string]func(*store, *order){
 		`"repaired":2`:             lost("DELIVERED"),
 		`"not_proved":["overdue"]`: unpublished(func(o *order) { o.promised = 0 }),

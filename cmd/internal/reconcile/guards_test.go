@@ -112,7 +112,8 @@ func TestEachGuardRefusesFromItsLimit(t *testing.T) {
 			example{events: "N*a CREATED 10:00", rows: "20*b CREATED 11:00"}, live, "ids", []limit{{11, 1}, {15, 14}},
 		},
 		"other IDs at the same times": {
-			example{events: "N*a CREATED 10:00", rows: "N*b CREATED 10:00:01"}, live, "ids",
+			example{events: "N*a CREATED 10:00", rows: "N*b CREATED 10:00:01"},
+			live, "ids",
 			append([]limit{{5, 0}}, overATenth...),
 		},
 		"IDs of other characters": {
