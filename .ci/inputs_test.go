@@ -54,7 +54,7 @@ func TestAChangedFileRepeatsTheTargetsThatReadIt(t *testing.T) {
 		"e2e/kubernetes/*_test.go": {"vet", "kubernetes"},
 		"e2e/chaos/*_test.go":      {"vet", "chaos", "controls"},
 		"internal/topk/*_test.go":  {"vet", "test-fresh-seeds"},
-		"processors/*_test.go":     {"vet", "test-fresh-seeds", "test-every-order", race, "controls"},
+		"processors/*_test.go":     {"vet", "test-fresh-seeds", "test-every-order", "test-month", race, "controls"},
 		"docs/*_test.go":           {"vet"},
 
 		"CHANGELOG.md":                 nil,
