@@ -150,6 +150,7 @@ func (m *pagingRun) verdict(found []companytest.Event) *comparison.Run {
 	}}
 	for _, e := range found {
 		run.Keys[cause] = append(run.Keys[cause], keyOfDifference(e))
+		run.Contradicted = append(run.Contradicted, e.Delivery.ID)
 	}
 	return run
 }

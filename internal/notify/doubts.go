@@ -33,7 +33,7 @@ func knownAt(d *codecs.Delivery) time.Time {
 func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []codecs.Warning) {
 	var all []warnings.Doubt
 	for i := range f.Doubts {
-		if doubt := &f.Doubts[i]; !doubt.Acknowledged && s.concerns(doubt, k, d) {
+		if doubt := &f.Doubts[i]; !doubt.Acknowledged && s.concerns(doubt, k, d, f) {
 			all = append(all, *doubt)
 		}
 	}
@@ -48,9 +48,10 @@ func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []cod
 }
 
 // concerns reports whether the cause of a doubt can have made a condition of a delivery false at the clock.
-func (s *State) concerns(doubt *warnings.Doubt, k kind, d *codecs.Delivery) bool {
+func (s *State) concerns(doubt *warnings.Doubt, k kind, d *codecs.Delivery, f *Facts) bool {
 	hasLaterEvent := !doubt.To.IsZero() && !knownAt(d).Before(doubt.To)
-	if hasLaterEvent || !doubt.From.Before(s.checkpoint.Clock) {
+	wasCompared := doubt.RefutedBy(f.Comparison.AgreedAt(d.ID))
+	if hasLaterEvent || wasCompared || !doubt.From.Before(s.checkpoint.Clock) {
 		return false
 	}
 	switch doubt.Reach() {
@@ -126,7 +127,8 @@ func (s *State) successor(k kind, c *condition, d *codecs.Delivery, f *Facts) *c
 
 // hasEvidence reports whether more than an acknowledgment has ended each doubt about an open condition.
 func (s *State) hasEvidence(k kind, c *condition, d *codecs.Delivery, f *Facts) bool {
-	mayBeForgotten := s.now.Sub(later(knownAt(d), f.CleanAt)) > maxUnconfirmed
+	agreedAt := f.Comparison.AgreedAt(d.ID)
+	mayBeForgotten := s.now.Sub(later(knownAt(d), agreedAt)) > maxUnconfirmed
 	// That warning also ends when other deliveries lower its share.
 	stillUnknown := s.isUnknown(d) && c.wasDoubtedFor(warnings.UnknownStatuses)
 	if len(f.UnreadSources) > 0 || len(s.checkpoint.Pauses) > 0 || mayBeForgotten || stillUnknown {
@@ -134,7 +136,7 @@ func (s *State) hasEvidence(k kind, c *condition, d *codecs.Delivery, f *Facts) 
 	}
 	for i := range f.Doubts {
 		doubt := &f.Doubts[i]
-		if s.concerns(doubt, k, d) && c.isHeldBy(doubt, d, f.CleanAt) {
+		if s.concerns(doubt, k, d, f) && c.isHeldBy(doubt, d, agreedAt) {
 			return false
 		}
 	}
@@ -142,16 +144,16 @@ func (s *State) hasEvidence(k kind, c *condition, d *codecs.Delivery, f *Facts) 
 }
 
 // isHeldBy reports whether a doubt that concerns c keeps c from being raised again.
-func (c *condition) isHeldBy(doubt *warnings.Doubt, d *codecs.Delivery, cleanAt time.Time) bool {
+func (c *condition) isHeldBy(doubt *warnings.Doubt, d *codecs.Delivery, agreedAt time.Time) bool {
 	switch {
 	case !doubt.Acknowledged:
 		return true
 	case !doubt.To.IsZero():
-		return cleanAt.Before(doubt.To)
+		return agreedAt.Before(doubt.To)
 	default:
 		// A cause without an end, such as a retired source, must not hold the conditions of all later doubts.
 		isAffected := c.wasDoubtedFor(doubt.Type) || !knownAt(d).After(doubt.From)
-		return isAffected && cleanAt.Before(later(c.DueAt, doubt.From))
+		return isAffected && agreedAt.Before(later(c.DueAt, doubt.From))
 	}
 }
 

@@ -28,10 +28,10 @@ func acknowledged(health warnings.Facts, now time.Time, types ...string) warning
 	return health
 }
 
-func compared(health warnings.Facts, exported time.Time, differences int64) warnings.Facts {
-	causes := map[string]int64{"missed_event": differences}
+func compared(health warnings.Facts, exported time.Time, differing ...string) warnings.Facts {
+	causes := map[string]int64{"missed_event": int64(len(differing))}
 	result := comparison.Result{ComparedAt: exported, Live: 1000, Causes: causes}
-	health.Comparison = comparison.Next(health.Comparison, &comparison.Run{Result: result})
+	health.Comparison = comparison.Next(health.Comparison, &comparison.Run{Result: result, Contradicted: differing})
 	return health
 }
 
@@ -83,18 +83,20 @@ func TestAfterALossOfTwoHoursOnlyEvidenceRaisesAgain(t *testing.T) {
 		before, after warnings.Facts
 		again         bool
 	}{
-		"nothing":                      {gap, gap, false},
-		"an acknowledged gap":          {gap, acknowledged(gap, now, "source_gap"), false},
-		"an acknowledged loss":         {loss, acknowledged(loss, now, "events_lost"), false},
-		"the source is retired":        {gap, retired, false},
-		"retired and compared":         {gap, compared(retired, minute(205), 0), true},
-		"the backlog":                  {gap, outage(true), true},
-		"reread":                       {loss, warnings.Facts{Counts: &codecs.Counts{}}, true},
-		"a comparison after a gap":     {gap, compared(gap, now, 0), true},
-		"a comparison after a loss":    {loss, compared(loss, now, 0), true},
-		"acknowledged, then compared":  {gap, compared(acknowledged(gap, now, "source_gap"), now, 0), true},
-		"a comparison that differs":    {gap, compared(gap, now, 1), false},
-		"a comparison during the loss": {loss, compared(loss, minute(130), 0), false},
+		"nothing":                       {gap, gap, false},
+		"an acknowledged gap":           {gap, acknowledged(gap, now, "source_gap"), false},
+		"an acknowledged loss":          {loss, acknowledged(loss, now, "events_lost"), false},
+		"the source is retired":         {gap, retired, false},
+		"retired and compared":          {gap, compared(retired, minute(205)), true},
+		"the backlog":                   {gap, outage(true), true},
+		"reread":                        {loss, warnings.Facts{Counts: &codecs.Counts{}}, true},
+		"a comparison after a gap":      {gap, compared(gap, now), true},
+		"a comparison after a loss":     {loss, compared(loss, now), true},
+		"acknowledged, then compared":   {gap, compared(acknowledged(gap, now, "source_gap"), now), true},
+		"a comparison that differs":     {gap, compared(gap, now, "D-1"), false},
+		"only another delivery differs": {gap, compared(gap, now, "D-2"), true},
+		"the same, during the loss":     {loss, compared(loss, minute(130), "D-2"), false},
+		"a comparison during the loss":  {loss, compared(loss, minute(130)), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -158,9 +160,9 @@ func TestAnAcknowledgedCauseWithoutAnEndHoldsOnlyItsOwnNotifications(t *testing.
 	other.expectRaisedAgain(true)
 
 	own := inDoubt(t, shift)
-	own.follow(compared(accepted, minute(29), 0)) // before it was due
+	own.follow(compared(accepted, minute(29))) // before it was due
 	own.expectRaisedAgain(false)
-	own.follow(compared(accepted, own.now, 0))
+	own.follow(compared(accepted, own.now))
 	own.expectRaisedAgain(true)
 }
 
@@ -223,7 +225,7 @@ func TestABackdatedOrForgottenDoubtIsNotRaisedAgain(t *testing.T) {
 	w.now = noon.AddDate(0, 0, 14)
 	w.facts = nil
 	w.expectRaisedAgain(false)
-	w.follow(compared(warnings.Facts{Counts: &codecs.Counts{}}, w.now, 0))
+	w.follow(compared(warnings.Facts{Counts: &codecs.Counts{}}, w.now))
 	w.expectRaisedAgain(true)
 }
 

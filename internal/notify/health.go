@@ -27,7 +27,7 @@ func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input 
 	}
 	c := warnings.CompletenessOf(&then, f.UnreadSources...)
 	f.Doubts = warnings.Doubts(health, &c)
-	f.CleanAt = health.CleanAt()
+	f.Comparison = health.Comparison
 	f.UsualLag = c.Lag
 	if countedUntil.IsZero() {
 		return Pause{}

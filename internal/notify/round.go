@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/deliveryjson"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/warnings"
 )
 
@@ -39,8 +40,8 @@ type Facts struct {
 	Claims       map[string]codecs.Taken
 	Warnings     []codecs.Warning
 	Doubts       []warnings.Doubt
-	CleanAt      time.Time // of the newest export without differences, or zero
-	Rejected     int64     // outstanding events
+	Comparison   *comparison.Record // or nil
+	Rejected     int64              // outstanding events
 }
 
 // Batch is the content of one transaction.

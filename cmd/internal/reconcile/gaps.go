@@ -219,6 +219,9 @@ func (g *gaps) addTo(r *Report) {
 		if g.addTimeless(t) {
 			differing = append(differing, id)
 		}
+		if t.live && !t.agrees {
+			r.timelessLive = append(r.timelessLive, id)
+		}
 	}
 	if len(differing) > 0 {
 		slices.Sort(differing)

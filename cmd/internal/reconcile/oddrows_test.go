@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,6 +34,9 @@ func TestARowWithoutAUsableTimeIsPresentAndNotProved(t *testing.T) {
 
 		require.Equal(t, int64(1), verdict.Differences(), c.row)
 		require.Equal(t, []string{c.notProved}, verdict.NotProved, c.row)
+		isWronglyLive := c.notProved == "live" && c.event != ""
+		require.Equal(t, isWronglyLive, slices.Contains(verdict.Contradicted, "a"), c.row)
+		require.Contains(t, verdict.Contradicted, "b")
 		require.Equal(t, c.coverage, verdict.Coverage, c.row)
 		require.Equal(t, []string{before, "FAILED 11:00"}, []string{table.state("a"), table.state("b")}, c.row)
 	}

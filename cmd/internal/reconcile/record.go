@@ -51,6 +51,7 @@ func (r *Report) verdict() *comparison.Run {
 	run := &comparison.Run{Keys: map[string][]uint32{}, Result: comparison.Result{
 		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
 	}}
+	run.Contradicted = slices.Clone(r.timelessLive)
 	for i := range r.Differences {
 		d := &r.Differences[i]
 		if d.Corrected {
@@ -63,6 +64,7 @@ func (r *Report) verdict() *comparison.Run {
 		}
 		run.Causes[d.Cause]++
 		run.Keys[d.Cause] = append(run.Keys[d.Cause], d.key())
+		run.Contradicted = append(run.Contradicted, d.ID)
 		if d.line == 0 {
 			run.Absent++
 		}

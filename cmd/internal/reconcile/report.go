@@ -41,6 +41,8 @@ type Report struct {
 	unproved []string     // the names of the counts in NotProved
 	coverage comparison.Coverage
 
+	timelessLive []string // the IDs of the live deliveries that a row without a usable time contradicts
+
 	asOf         time.Time
 	undated      int // the rows in NotCompared that could be compared if they had a closing time
 	exportedLive int

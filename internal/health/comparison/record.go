@@ -22,6 +22,8 @@ type Record struct {
 	CleanAt time.Time `json:"clean_at,omitzero"`
 	// ProvedAt is the time of the newest export that had no difference, and covers the times and the promises too.
 	ProvedAt time.Time `json:"proved_at,omitzero"`
+	// Agreement describes the export of Result. It is nil if too many deliveries differ.
+	Agreement *Agreement `json:"agreement,omitempty"`
 
 	// Refusal is set if a guard has refused the latest run. Result is then that of an earlier run.
 	Refusal *Refusal `json:"refusal,omitempty"`

@@ -14,7 +14,7 @@ const (
 	minLargeShare     = 10
 	largeSharePercent = 5
 
-	// maxSample bounds a record to about 11 kB.
+	// maxSample bounds a record to about 22 kB.
 	maxSample = 1000
 )
 
@@ -23,6 +23,8 @@ type Run struct {
 	Result
 	// Keys has the differences, by cause. Two runs have the same key for a delivery that differs in the same way.
 	Keys map[string][]uint32
+	// Contradicted has the IDs of those deliveries, and of the live deliveries that a row without a time contradicts.
+	Contradicted []string
 	// Refused is the reason why a guard has refused the export, or "". Result then has only ComparedAt.
 	Refused string
 	// OtherIDs is as in Refusal.
@@ -62,10 +64,11 @@ func Next(previous *Record, run *Run) *Record {
 		next.RecordedAt = run.Now
 	}
 	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
-	if second && run.settles(previous) {
+	next.Agreement = run.agreement()
+	if next.Agreement.settles(previous.Agreement) {
 		next.CleanAt = previous.ComparedAt
 	}
-	if run.Differences() == 0 {
+	if run.Differences() == 0 && len(run.Contradicted) == 0 {
 		next.CleanAt = run.ComparedAt
 		if run.Coverage >= CoversTimes {
 			next.ProvedAt = run.ComparedAt
@@ -78,13 +81,6 @@ func Next(previous *Record, run *Run) *Record {
 		next.warnAbout(run.lasting(previous), run)
 	}
 	return &next
-}
-
-// settles reports whether every difference of the previous run is repaired or gone. A large feed that loses a few
-// events has new differences in each run, and would otherwise never have a clean export.
-func (run *Run) settles(previous *Record) bool {
-	allSampled := int64(len(previous.Sample)) == previous.Differences()
-	return allSampled && !run.LargeShare() && len(run.lasting(previous)) == 0
 }
 
 // refuse records a refusal. Only the second in a row is a warning, because one export may have had a wrong session zone.

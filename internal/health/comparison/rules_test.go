@@ -2,6 +2,7 @@ package comparison_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"testing"
 	"time"
 
@@ -18,6 +19,7 @@ func run(exported int, live, first, differences int64) *comparison.Run {
 	r.Result = comparison.Result{ComparedAt: minute(exported), Live: live, Causes: map[string]int64{"missed_event": differences}}
 	for i := range differences {
 		r.Keys["missed_event"] = append(r.Keys["missed_event"], uint32(first+i)*2654435761)
+		r.Contradicted = append(r.Contradicted, fmt.Sprint("D-", first+i))
 	}
 	return r
 }

@@ -162,6 +162,11 @@ func misreadsEvents(warningType string) bool {
 	return warningType == ProfileChanged || warningType == EventTimeShifted || warningType == FieldMissing
 }
 
+// RefutedBy reports whether an export of this time ends the doubt about a delivery with which the export agrees.
+func (d *Doubt) RefutedBy(agreedAt time.Time) bool {
+	return !d.To.IsZero() && agreedAt.After(d.To) && !misreadsEvents(d.Type)
+}
+
 // Reach returns which rows the doubt concerns.
 func (d *Doubt) Reach() Reach {
 	return Describing(&codecs.Warning{Type: d.Type, Reason: d.Reason}).Reach

@@ -81,6 +81,17 @@ func TestOnlyAnExportWithTimesEndsTheDoubtAboutAChangedProfile(t *testing.T) {
 	}
 }
 
+func TestOneDifferenceDoesNotKeepALossAmongTheCausesThatMutePaging(t *testing.T) {
+	for exported, doubts := range map[int]int{-5: 1, 5: 0} {
+		lost := []codecs.Incident{{Cause: codecs.CauseRetention, Count: 40, At: minute(0).UnixNano()}}
+		result := comparison.Result{ComparedAt: minute(exported), Live: 900, Causes: map[string]int64{"missed_event": 1}}
+		verdict := comparison.Next(nil, &comparison.Run{Result: result, Contradicted: []string{"D-1"}})
+		f := &warnings.Facts{Counts: &codecs.Counts{Incidents: lost}, Comparison: verdict, Now: minute(9)}
+
+		require.Len(t, warnings.Muting(f), doubts)
+	}
+}
+
 func TestAShiftConcernsAnyRowUntilItHasEnded(t *testing.T) {
 	d := healthtest.New(t)
 	send := func(from, to int, age time.Duration) warnings.Doubt {
