@@ -11,9 +11,9 @@ import (
 // firstSpan is the number of offsets with which a search begins. It covers a few epochs of steady traffic.
 const firstSpan = 64
 
-// backward divides [start, end) into spans, and yields the newest first. Kafka can only be read forward. A span is
+// Backward divides [start, end) into spans, and yields the newest first. Kafka can only be read forward. A span is
 // half as long as all newer ones together, so a search needs few requests, and reads at most half more than it must.
-func backward(start, end int64) iter.Seq2[int64, int64] {
+func Backward(start, end int64) iter.Seq2[int64, int64] {
 	return func(yield func(from, to int64) bool) {
 		for to := end; to > start; {
 			from := max(start, to-max(firstSpan, (end-to)/2))
@@ -30,7 +30,7 @@ func findLast(
 	ctx context.Context, log *kafka.Log, start, end int64, matches func(*kafka.Record) bool,
 ) (*kafka.Record, error) {
 	var last *kafka.Record
-	for from, to := range backward(start, end) {
+	for from, to := range Backward(start, end) {
 		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return nil, err
@@ -61,7 +61,7 @@ func findVersions(ctx context.Context, log *kafka.Log, start, end int64, keys []
 		versions[key] = &version{offset: absent}
 	}
 	missing := len(versions)
-	for from, to := range backward(start, end) {
+	for from, to := range Backward(start, end) {
 		if missing == 0 {
 			break
 		}

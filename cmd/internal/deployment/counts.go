@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -16,8 +17,8 @@ import (
 
 // totalCounts returns the counts at a checkpoint row of the counts table, without groups and closed deliveries.
 // Unlike a replica, it reads only the end of the table.
-func totalCounts(ctx context.Context, client sarama.Client, table string, checkpoint *codecs.CountsProgress) (*codecs.Counts, error) {
-	rows, err := newestRows(ctx, client, table, codecs.TotalKey(processors.AllScope), feed.PastKey())
+func totalCounts(ctx context.Context, client sarama.Client, topic string, checkpoint *codecs.CountsProgress) (*codecs.Counts, error) {
+	rows, err := newestRows(ctx, client, topic, codecs.TotalKey(processors.AllScope), feed.PastKey())
 	if err != nil {
 		return nil, err
 	}
@@ -26,15 +27,17 @@ func totalCounts(ctx context.Context, client sarama.Client, table string, checkp
 }
 
 // newestRows searches the counts table backwards for the newest row of each key.
-func newestRows(ctx context.Context, client sarama.Client, table string, keys ...string) (rows []tablestore.Change, err error) {
-	const firstLength, maxLength = 1000, 64_000
-	oldest, to, err := (&kafka.Log{Client: client, Topic: table}).VisibleBounds(ctx, 0)
+func newestRows(ctx context.Context, client sarama.Client, topic string, keys ...string) (rows []tablestore.Change, err error) {
+	start, end, err := (&kafka.Log{Client: client, Topic: topic}).VisibleBounds(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	for length := int64(firstLength); len(keys) > 0 && oldest < to; length = min(2*length, maxLength) {
+	for from, to := range table.Backward(start, end) {
+		if len(keys) == 0 {
+			break
+		}
 		found := map[string][]byte{}
-		for r, err := range kafka.Records(ctx, client, table, 0, max(oldest, to-length), to) {
+		for r, err := range kafka.Records(ctx, client, topic, 0, from, to) {
 			if err != nil {
 				return nil, err
 			}
@@ -46,7 +49,6 @@ func newestRows(ctx context.Context, client sarama.Client, table string, keys ..
 			rows = append(rows, tablestore.Change{Key: key, Value: value})
 			keys = slices.DeleteFunc(keys, func(other string) bool { return other == key })
 		}
-		to -= length
 	}
 	return rows, nil
 }

@@ -51,22 +51,36 @@ func (c *Topics) Inspect(ctx context.Context) (findings []topics.Finding, added 
 	names := c.settings.Topics()
 	findings = topics.Inspect(c.Specs, c.Existing, c.window())
 	table, exists := c.Existing[names.DeliveryTable]
-	if added = exists && table.Partitions < c.Existing[names.Events].Partitions; !added { // else it is among the findings
-		ctx, cancel := context.WithTimeout(ctx, tableTimeout)
-		defer cancel()
-		err := (&audit.Source{Client: c.Client, Topics: names}).CheckPartitions(ctx)
-		switch _, added = errors.AsType[*processors.PartitionsError](err); {
-		case added:
-			findings = append(findings, topics.Finding{Topic: names.Events, Weight: topics.Broken, Text: err.Error()})
-		case err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed): // administrators need no Read permission, and serve checks it too
-			findings = append(findings, topics.Finding{
-				Topic: names.Events, Weight: topics.Warning, Text: fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err),
-			})
-		}
+	added = exists && table.Partitions < c.Existing[names.Events].Partitions
+	if !added { // otherwise the findings already say so
+		var inTables []topics.Finding
+		inTables, added = c.inspectTables(ctx)
+		findings = append(findings, inTables...)
 	}
-	return slices.DeleteFunc(findings, func(f topics.Finding) bool { // extending the endings would not help either
-		return added && f.Topic == names.Endings && f.Weight == topics.Broken && f.Setting == "" && !f.Missing
-	}), added
+	if added { // extending the endings would not help either
+		findings = slices.DeleteFunc(findings, func(f topics.Finding) bool {
+			isAboutPartitions := f.Weight == topics.Broken && f.Setting == "" && !f.Missing
+			return f.Topic == names.Endings && isAboutPartitions
+		})
+	}
+	return findings, added
+}
+
+// inspectTables reports whether the checkpoint rows were written when the input had fewer partitions.
+func (c *Topics) inspectTables(ctx context.Context) (findings []topics.Finding, added bool) {
+	ctx, cancel := context.WithTimeout(ctx, tableTimeout)
+	defer cancel()
+	names := c.settings.Topics()
+	err := (&audit.Source{Client: c.Client, Topics: names}).CheckPartitions(ctx)
+	switch {
+	case errors.As(err, new(*processors.PartitionsError)):
+		return []topics.Finding{{Topic: names.Events, Weight: topics.Broken, Text: err.Error()}}, true
+	// Administrators need no Read permission, and serve repeats the check.
+	case err == nil, errors.Is(err, sarama.ErrTopicAuthorizationFailed):
+		return nil, false
+	}
+	text := fmt.Sprintf("topic %s was not checked for added partitions: %v", names.Events, err)
+	return []topics.Finding{{Topic: names.Events, Weight: topics.Warning, Text: text}}, false
 }
 
 func (c *Topics) window() topics.Window {
@@ -107,7 +121,7 @@ func (c *Topics) Check(ctx context.Context) *TopicsReport {
 		r.Notes = append(r.Notes, f.Text)
 	}
 	err := c.compareSettings(ctx, r)
-	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in Inspect
+	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspectTables
 		r.Notes = append(r.Notes, "the settings were not compared with those of the table: "+err.Error())
 	}
 	r.Findings, r.PartitionsAdded = c.Inspect(ctx)

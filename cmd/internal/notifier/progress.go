@@ -8,6 +8,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/notify"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -43,10 +44,9 @@ func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest Progress, err e
 	if err != nil {
 		return oldest, err
 	}
-	for step := int64(16); end > start; step *= 4 {
-		from := max(start, end-step)
+	for from, to := range table.Backward(start, end) {
 		var newest *kafka.Record
-		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, end) {
+		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return oldest, err
 			}
@@ -61,7 +61,6 @@ func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest Progress, err e
 			inDoubt, err := notify.InDoubt(newest.Value)
 			return Progress{At: newest.Timestamp, InDoubt: inDoubt}, err
 		}
-		end = from
 	}
 	return oldest, nil
 }
