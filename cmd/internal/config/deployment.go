@@ -2,6 +2,7 @@ package config
 
 import (
 	"slices"
+	"time"
 
 	"deliverystat/processors"
 )
@@ -14,6 +15,8 @@ type Deployment struct {
 	Format
 	Sourcing
 	Safety
+
+	StaleAfter time.Duration `help:"As for serve. A producer's transaction may stay open for this long, and at least for two minutes." default:"30s" hidden:""`
 }
 
 // Check implements [Checker].

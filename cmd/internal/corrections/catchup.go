@@ -69,7 +69,7 @@ func (d *Deployment) audit() *audit.Source {
 
 // StableRanges returns the offsets that a topic holds now, once its open transactions have ended.
 func (t *Table) StableRanges(ctx context.Context, topic string) (kafka.TopicIdentity, []sourceprogress.Range, error) {
-	reader := sourceprogress.Reader{Client: t.Client, Topic: topic}
+	reader := sourceprogress.Reader{Client: t.Client, Topic: topic, StaleAfter: t.StaleAfter}
 	identity, ranges, err := reader.StableRanges(ctx, func(open sourceprogress.Transaction) {
 		t.Progress.Show("waiting because %s", open)
 	})

@@ -88,6 +88,6 @@ func (o *Flags) OpenTable(
 	}
 	return Open(ctx, Deployment{
 		Client: cluster.Client, Config: cluster.Config, Topics: topics, Profiles: o.KnownProfiles(), Sources: o.Names(),
-		Progress: p.Progress(), Memory: p.Memory(), AnyProfile: o.AnyProfile,
+		Progress: p.Progress(), Memory: p.Memory(), StaleAfter: o.StaleAfter, AnyProfile: o.AnyProfile,
 	}, initial)
 }

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
@@ -37,7 +38,8 @@ type Deployment struct {
 	Progress *terminal.Progress // may be nil
 	Memory   *memory.Budget     // may be nil
 
-	AnyProfile bool // if none of Profiles is the table's, the one that it has recorded is used
+	StaleAfter time.Duration // as in sourceprogress.Reader
+	AnyProfile bool          // if none of Profiles is the table's, the one that it has recorded is used
 }
 
 // Visitor receives the rows of a table in log order, from one goroutine at a time. row is nil for

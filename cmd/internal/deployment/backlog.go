@@ -2,7 +2,6 @@ package deployment
 
 import (
 	"context"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/kafkaio/sourceprogress"
@@ -22,7 +21,7 @@ type Backlog struct {
 // ReadBacklog reads the offsets of a source, or of the input if source is "". The errors are those of
 // [sourceprogress.Reader.Ranges].
 func (r *Reader) ReadBacklog(ctx context.Context, source string) (b *Backlog, err error) {
-	b = &Backlog{Reader: sourceprogress.Reader{Client: r.Cluster.Client, Topic: r.Topics.Events}}
+	b = &Backlog{Reader: sourceprogress.Reader{Client: r.Cluster.Client, Topic: r.Topics.Events, StaleAfter: r.StaleAfter}}
 	if source != "" {
 		b.Reader.Topic = source
 		b.Reader.Group = r.Topics.NormalizeGroup(source)
@@ -35,9 +34,8 @@ func (r *Reader) ReadBacklog(ctx context.Context, source string) (b *Backlog, er
 	if err != nil {
 		return nil, err
 	}
-	tolerated := max(sourceprogress.HangingAfter, r.StaleAfter)
 	for _, t := range b.Open {
-		old, err := b.Reader.BeganBefore(ctx, t, time.Now().Add(-tolerated))
+		old, err := b.Reader.Hangs(ctx, t)
 		if err != nil {
 			return nil, err
 		}

@@ -31,7 +31,7 @@ type Reader struct {
 
 // NewReader returns the reader for the flags of a command.
 func NewReader(cluster *brokers.Cluster, flags *config.Deployment, zone *time.Location) *Reader {
-	return &Reader{Cluster: cluster, Topics: flags.Topics(), Sources: flags.Names(), Zone: zone}
+	return &Reader{Cluster: cluster, Topics: flags.Topics(), Sources: flags.Names(), Zone: zone, StaleAfter: flags.StaleAfter}
 }
 
 // State is what Kafka shows of a deployment at one moment.

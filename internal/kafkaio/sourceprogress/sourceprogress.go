@@ -24,6 +24,8 @@ type Reader struct {
 	// NoRetry is for callers that poll. Otherwise a request is retried as Sarama's admin client
 	// would, while the coordinator moves.
 	NoRetry bool
+	// StaleAfter is that of the replicas. A deployment whose producers have long transactions must raise that setting.
+	StaleAfter time.Duration
 }
 
 // Range is the offsets [Start, End) that a read_committed consumer can read in a partition.

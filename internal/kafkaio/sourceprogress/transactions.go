@@ -31,8 +31,12 @@ func (t Transaction) String() string {
 type BlockedError struct{ Transaction }
 
 func (e *BlockedError) Error() string {
-	return e.String() + ": restart that producer with the same transactional.id, or wait for its transaction.timeout.ms"
+	return e.String() + ": restart that producer with the same transactional.id, or wait for its transaction.timeout.ms; " +
+		"if such long transactions are normal, raise --stale-after above their length"
 }
+
+// tolerated returns for how long a transaction may stay open.
+func (r Reader) tolerated() time.Duration { return max(HangingAfter, r.StaleAfter) }
 
 // OpenTransactions returns the transactions that block any of the first n partitions now.
 func (r Reader) OpenTransactions(ctx context.Context, n int) ([]Transaction, error) {
@@ -68,9 +72,10 @@ func (r Reader) StillOpen(ctx context.Context, transactions []Transaction) ([]Tr
 	return open, nil
 }
 
-// BeganBefore reports whether the timestamps in the log date a transaction before a time. A producer may give a record
-// an old event time, so all earlier records and transaction markers of the partition must be that old too.
-func (r Reader) BeganBefore(ctx context.Context, t Transaction, at time.Time) (bool, error) {
+// Hangs reports whether the timestamps in the log show that a transaction is open for too long. A producer may give a
+// record an old event time, so all earlier records and transaction markers of the partition must be that old too.
+func (r Reader) Hangs(ctx context.Context, t Transaction) (bool, error) {
+	at := time.Now().Add(-r.tolerated())
 	firstNewer, _, err := r.log(t.Partition).OffsetAt(ctx, at.UnixMilli(), sarama.ReadUncommitted)
 	return firstNewer < 0 || firstNewer > t.Offset, err
 }
@@ -112,7 +117,7 @@ func (r Reader) stableRange(ctx context.Context, partition int32, end int64, wai
 }
 
 // awaitStable waits until the last stable offset reaches t.End. A transaction that is not known to be old gets
-// HangingAfter in all, because Kafka aborts the transaction of a crashed producer only after more than a minute.
+// the whole tolerated time, because Kafka aborts the transaction of a crashed producer only after more than a minute.
 func (r Reader) awaitStable(ctx context.Context, t Transaction, waiting func(Transaction)) error {
 	poll := func() (int64, error) {
 		if err := r.update(ctx, &t); err != nil || t.Offset >= t.End {
@@ -121,7 +126,7 @@ func (r Reader) awaitStable(ctx context.Context, t Transaction, waiting func(Tra
 		waiting(t)
 		return t.End - t.Offset, nil
 	}
-	for range HangingAfter / StallTimeout {
+	for waited := time.Duration(0); waited < r.tolerated(); waited += StallTimeout {
 		hidden, err := Wait{Timeout: StallTimeout, WhileAdvancing: true}.Until(ctx, poll)
 		if hidden == 0 {
 			return err
@@ -129,7 +134,7 @@ func (r Reader) awaitStable(ctx context.Context, t Transaction, waiting func(Tra
 		if err != nil {
 			return fmt.Errorf("waiting because %s: %w", t, err)
 		}
-		old, err := r.BeganBefore(ctx, t, time.Now().Add(-HangingAfter))
+		old, err := r.Hangs(ctx, t)
 		if err != nil {
 			return err
 		}

@@ -34,10 +34,13 @@ func TestAnOpenTransactionIsFoundDatedAndAwaited(t *testing.T) {
 		{Topic: topic, Partition: 2, End: 1},
 		{Topic: topic, Partition: 3, End: 1},
 	}, open)
-	for i, want := range []bool{true, false, true} {
-		old, err := f.reader.BeganBefore(t.Context(), open[i], time.Now().Add(-30*time.Minute))
-		require.NoError(t, err)
-		require.Equal(t, want, old, open[i])
+	for staleAfter, want := range map[time.Duration][]bool{0: {true, false, true}, 2 * time.Hour: {false, false, false}} {
+		f.reader.StaleAfter = staleAfter
+		for i := range open {
+			hangs, err := f.reader.Hangs(t.Context(), open[i])
+			require.NoError(t, err)
+			require.Equal(t, want[i], hangs, open[i])
+		}
 	}
 	still, err := f.reader.StillOpen(t.Context(), open)
 	require.NoError(t, err)
