@@ -52,9 +52,11 @@ func TestClocksOfReplicasDecideNothing(t *testing.T) {
 			}
 			runSource(t, brokers, topics, func() time.Time { return time.Now().Add(c.wrong) })
 
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
 			became := map[string]string{}
 			for len(became) < 3 {
-				fetches := client.PollFetches(t.Context())
+				fetches := client.PollFetches(ctx)
 				require.NoError(t, fetches.Err())
 				fetches.EachRecord(func(r *kgo.Record) {
 					switch {

@@ -111,6 +111,7 @@ func restamped(batch *sarama.RecordBatch, now time.Time) *sarama.RecordBatch {
 	}
 	again := batchOf(now, batch.Records) // Sarama caches the encoded records in the old batch
 	again.Codec = batch.Codec
+	again.IsTransactional = batch.IsTransactional
 	again.ProducerID, again.ProducerEpoch, again.FirstSequence = batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence
 	return again
 }

@@ -2,6 +2,7 @@ package exactlyonce
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -88,9 +89,11 @@ func TestLostResponsesWriteNothingTwice(t *testing.T) {
 		kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{w.table(): {1: kgo.NewOffset().AtStart()}}))
 	require.NoError(t, err)
 	t.Cleanup(reader.Close)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
 	var read []string
 	wait(t, 10*time.Second, func() bool {
-		reader.PollFetches(t.Context()).EachRecord(func(r *kgo.Record) { read = append(read, string(r.Key)) })
+		reader.PollFetches(ctx).EachRecord(func(r *kgo.Record) { read = append(read, string(r.Key)) })
 		return len(read) >= rows
 	}, func() string { return fmt.Sprint(read) })
 	require.Equal(t, []string{"0", "1", "2", "3", "4", "5", "6", "7", "8", "9"}, read)
