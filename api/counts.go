@@ -92,7 +92,7 @@ func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*co
 			return nil, notReached(q)
 		}
 	}
-	if a.refresh(r, &q) {
+	if snapshot != nil && a.refresh(r, &q) { // without a snapshot, the position is still unchecked
 		snapshot = a.completeCounts()
 	}
 	return snapshot, countsProblem(snapshot, &q)

@@ -238,6 +238,15 @@ func TestAResponseIsReadAfterTheRefresh(t *testing.T) {
 	}
 }
 
+func TestARecoveryThatEndsDuringARequestDoesNotSkipItsPosition(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.counts.set(nil)
+	w.options.Refresh = func(context.Context, time.Duration) { w.counts.set(snapshot()) }
+
+	requireProblem(t, get(t, w.api(t), "/v1/counts?min_position=2:999&max_staleness=1s"), "recovering")
+}
+
 func TestReadsFailBeforeRecovery(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
