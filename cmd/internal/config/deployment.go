@@ -16,7 +16,7 @@ type Deployment struct {
 	Sourcing
 	Safety
 
-	StaleAfter time.Duration `help:"As for serve. A producer's transaction may stay open for this long, and at least for two minutes." default:"30s" hidden:""`
+	StaleAfter time.Duration `help:"A response that may be older than this reports stale: true. A producer's transaction may stay open for this long, and at least for two minutes." default:"30s" group:"HTTP API"`
 }
 
 // Check implements [Checker].

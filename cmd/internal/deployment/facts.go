@@ -37,8 +37,10 @@ func NewReader(cluster *brokers.Cluster, flags *config.Deployment, zone *time.Lo
 // State is what Kafka shows of a deployment at one moment.
 type State struct {
 	Facts *warnings.Facts
-	Desk  *desk.State // nil without the desk topic or its ACL
-	Notes []string    // about what is unknown for lack of an ACL
+	Notes []string // about what is unknown
+
+	Desk    *desk.State // nil without the desk topic or its ACL
+	DeskErr error       // why Desk is nil
 }
 
 // Read returns the current state. The facts read the lag only when a warning depends on it, so ctx must outlast them.
@@ -47,14 +49,14 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
+	state := &State{Facts: facts}
 	sources, err := r.ReadSources(ctx)
-	if err != nil {
-		return nil, err
+	if err != nil { // the tables are still worth a report, and such a source makes responses stale
+		state.Notes = append(state.Notes, "the state of the sources is unknown: "+err.Error())
 	}
 	for _, source := range sources {
 		facts.Sources = append(facts.Sources, source.Status)
 	}
-	state := &State{Facts: facts}
 	return state, r.readDesk(ctx, state)
 }
 
@@ -98,6 +100,7 @@ func (r *Reader) readDesk(ctx context.Context, state *State) error {
 	if err == nil {
 		read, err = (&store.Topic{Name: r.Topics.Desk}).Read(ctx, r.Cluster.Client)
 	}
+	state.DeskErr = err
 	switch {
 	case err == nil:
 		state.SetDesk(read)

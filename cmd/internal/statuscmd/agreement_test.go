@@ -87,6 +87,7 @@ func TestAnOpenTransactionIsAProblemOnceItHangs(t *testing.T) {
 	tolerant := d.invoke("status", "--stale-after=10m")
 	require.Zero(t, tolerant.Code, tolerant.Stdout)
 	require.Contains(t, tolerant.Stdout, "note: "+blocks)
+	require.Equal(t, "no recorded warnings\n", d.invoke("warnings", "list", "--stale-after=10m").Stdout)
 
 	found := d.await("open_transaction", "source_unavailable").Problems
 	require.Contains(t, found[0].Detail, blocks)

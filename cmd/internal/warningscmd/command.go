@@ -48,11 +48,14 @@ func (c *listCommand) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
+	if state.DeskErr != nil { // the list would lack differs_from_database, and look complete
+		return state.DeskErr
+	}
 	for _, note := range state.Notes {
 		p.Printf("note: %s\n", note)
 	}
 	incidents := warnings.Incidents(state.Facts)
-	lines := incidentLines(state.Facts, incidents, cmp.Or(state.Desk, &desk.State{}))
+	lines := incidentLines(state.Facts, incidents, state.Desk)
 	if len(lines) == 0 {
 		lines = []string{"no recorded warnings"}
 	}
