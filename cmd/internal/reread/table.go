@@ -2,6 +2,8 @@ package reread
 
 import (
 	"context"
+	"errors"
+	"fmt"
 
 	"deliverystat/cmd/internal/brokers"
 	"deliverystat/codecs"
@@ -58,6 +60,10 @@ func (r *run) collectPartition(ctx context.Context, p int32) error {
 		c.add(unit{p, id}, &entry{kind: endingEntry, value: value})
 		return c.err
 	})
+	// These endings were readable when the run began. If the cause is another one, the next run names it.
+	if errors.As(err, new(*table.UnavailableError)) {
+		return fmt.Errorf("reading %s/%d: %w", r.table.Topics.Endings, p, table.ErrCompacted)
+	}
 	if err != nil {
 		return err
 	}
