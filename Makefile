@@ -15,13 +15,17 @@ ACTIONLINT    := .ci/tool actionlint github.com/rhysd/actionlint/cmd/actionlint@
 MYSQLD        := e2e/external/install mysqld mysql-server=8.4 mysql-client=8.4
 NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 
+# The linter's cache holds absolute paths, but its keys do not. In a shared cache, the exceptions of one checkout would
+# not match the findings of another.
+export GOLANGCI_LINT_CACHE ?= $(CURDIR)/e2e/.cache/lint
+
 # All build tags, so that no file escapes a check.
 TAGS := slow,e2e,chaos,controls,kubernetes
 
-# Packages whose tests run goroutines against each other.
-CONCURRENT := ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./views/... ./e2e/process \
-	$(addprefix ./cmd/internal/,config/oauth corrections notifier service simulate) \
-	$(addprefix ./processors/,exactlyonce/... kafka tablestore)
+# Packages whose tests run goroutines against each other. The longest are first, so that no core idles at the end.
+CONCURRENT := $(addprefix ./processors/,exactlyonce/... tablestore kafka) \
+	$(addprefix ./cmd/internal/,corrections config/oauth notifier service simulate) \
+	./views/... ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./e2e/process
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
 # With the race detector, they are too slow for CI.
@@ -104,13 +108,13 @@ test-ci: ## The tests of the scripts in .ci, which ./... leaves out
 	go test -count=1 $(TESTFLAGS) ./.ci ./.ci/report ./.ci/slowtests # the cache would not see a change of a script
 
 .PHONY: test-race
-test-race: ## The tests of the concurrent packages, with the race detector
-	go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
+test-race: ## The tests of the concurrent packages, with the race detector and 10 cases of each property
+	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
 	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serve # a whole service in each role
 
 .PHONY: test-race-sequential
 test-race-sequential: ## The other packages with any concurrency, with the race detector and 10 cases of each property
-	RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 60m -tags slow $(SEQUENTIAL)
+	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 60m -tags slow $(SEQUENTIAL)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
@@ -125,7 +129,7 @@ compile-e2e:
 .PHONY: test-property
 test-property: ## The properties, with a random seed and more cases (CHECKS=2000)
 	selection=$$(.ci/properties); \
-		RAPID_SEED=0 RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 $(WAITING) -timeout 150m $$selection
+		GOGC=400 RAPID_SEED=0 RAPID_CHECKS=$(CHECKS) go test -tags slow -count=1 $(WAITING) -timeout 150m $$selection
 
 .PHONY: test-fresh-seeds
 test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow tier
@@ -207,9 +211,9 @@ bench-demo: ## Time and memory of demo --topic beside demo --events, for 500,000
 	go run ./e2e/bench/demo $(BENCHFLAGS)
 
 .PHONY: pgo
-pgo: ## Record the CPU profile for profile-guided optimization, of the input and of JSON and Avro sources (BENCHFLAGS)
+pgo: ## Record the CPU profile for profile-guided optimization, of the input and of JSON, Avro and Debezium sources (BENCHFLAGS)
 	rm -rf bin/profile
-	go run ./e2e/bench -only throughput -systems ordinary,deliverystat,avro -floors 0 -more-rounds 0 -profile-seconds 12 -profile bin/profile $(BENCHFLAGS)
+	go run ./e2e/bench -only throughput -systems ordinary,deliverystat,avro,debezium -floors 0 -more-rounds 0 -profile-seconds 12 -profile bin/profile $(BENCHFLAGS)
 	go tool pprof -proto bin/profile/*-cpu.pprof >cmd/deliverystat/release.pgo
 
 .PHONY: figures
@@ -285,7 +289,7 @@ schemathesis: ## Check a running service against its OpenAPI description
 .PHONY: rules
 rules: ## Check and unit-test the Prometheus rules (needs promtool)
 	promtool check rules deploy/prometheus/recording.yaml deploy/prometheus/alerts.yaml deploy/prometheus/operations.yaml
-	promtool test rules deploy/prometheus/*_test.yaml
+	GOGC=800 promtool test rules deploy/prometheus/*_test.yaml
 
 .PHONY: chart
 chart: ## Validate the Helm chart and the manifests against schemas (needs python3)

@@ -18,7 +18,7 @@ import (
 )
 
 func TestRereadSurvivesKillsLiveEventsAndASecondRun(t *testing.T) {
-	harness.BeforeRelease(t, "TestARenamedFieldIsExactAfterARestartAndReread, which kills reread beside one replica")
+	harness.BeforeRelease(t, "TestACorrectedIDIsRetractedRebuiltAndUndone")
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
 	c := scenario.NewCorrecting(t, true)
