@@ -175,7 +175,6 @@ func TestKafkaLogAsksOnceForTheEndsOfAnIdleTopic(t *testing.T) {
 	probe(2, 1)
 }
 
-// A new leader returns neither records nor an error until it knows that they are committed.
 func TestOneFetchFindsTheMarkersOfAllPartitions(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)
@@ -198,6 +197,7 @@ func TestOneFetchFindsTheMarkersOfAllPartitions(t *testing.T) {
 	require.EqualValues(t, 1, fetches.Load())
 }
 
+// A new leader returns neither records nor an error until it knows that they are committed.
 func TestKafkaLogWaitsForANewLeader(t *testing.T) {
 	t.Parallel()
 	k := newBroker(t, 1)

@@ -126,8 +126,8 @@ func requireDocumented(t *testing.T, exported string) {
 	for _, family := range regexp.MustCompile(`(?m)^# TYPE (deliverystat_\w+)`).FindAllStringSubmatch(exported, -1) {
 		want[family[1]] = true
 	}
-	want["deliverystat_source_silent"] = true                                      // it needs two days of past
-	for _, name := range []string{"differences", "overdue", "timestamp_seconds"} { // the demo may not have recorded its comparison yet
+	want["deliverystat_source_silent"] = true                                                  // it needs two days of past
+	for _, name := range []string{"differences", "repaired", "overdue", "timestamp_seconds"} { // the demo may not have recorded its comparison yet
 		want["deliverystat_comparison_"+name] = true
 	}
 	sources := prometheus.NewRegistry()

@@ -71,7 +71,8 @@ func (t *Table) FindEndings(ctx context.Context, ids []string, visit Visitor) er
 // Nothing is skipped while a guard of texts may depend on an old ending. A delivery that the table lacks may be
 // in any partition under another spelling, and any ending may prove that a question mark is no damage.
 func (t *Table) SkipOldEndings(ctx context.Context, texts *TextCheck, needs func(i int32) bool) error {
-	if t.endingsRead || !t.Settings.HasEndings() || texts.QuestionMarks() != nil {
+	hasQuestionMarks := texts.QuestionMarks() != nil
+	if t.endingsRead || !t.Settings.HasEndings() || hasQuestionMarks {
 		return nil
 	}
 	wanted := t.byPartition(texts.index.ids(needs))

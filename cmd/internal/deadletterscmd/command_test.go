@@ -82,7 +82,7 @@ func TestALateDeadLetterIsAppliedOnDemand(t *testing.T) {
 
 	without := clitest.Invoke(t, "dead-letters", "replay", s.Broker)
 	require.Equal(t, 0, without.Code, without.Stderr)
-	require.Equal(t, "0 sent; skipped: 5 late (deliverystat reconcile --apply corrects their deliveries)\n", without.Stdout)
+	require.Equal(t, "0 sent; skipped: 5 late (deliverystat reconcile --repair corrects their deliveries)\n", without.Stdout)
 	for range 2 {
 		with := clitest.Invoke(t, "dead-letters", "replay", s.Broker, "--accept-late")
 		require.Equal(t, 0, with.Code, with.Stderr)
