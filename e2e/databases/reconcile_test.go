@@ -220,7 +220,8 @@ func (o *outbox) killApply(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, apply.Kill()) }()
 	start, last := records(), records()
-	harness.Eventually(t, "corrections are being published", func() (string, bool) {
+	often := harness.Wait{Interval: harness.ShortestInterval} // publishing is brief
+	often.Until(t, "corrections are being published", func() (string, bool) {
 		before := last
 		last = records()
 		return fmt.Sprint(last - start), last-before > 1000 // far more than the load
