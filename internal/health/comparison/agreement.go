@@ -26,6 +26,14 @@ func (r *Record) AgreedAt(id string) time.Time {
 	return r.Agreement.At
 }
 
+// MostAgreedAt returns the time of the last export if it agrees with most live deliveries, or the zero time. r may be nil.
+func (r *Record) MostAgreedAt() time.Time {
+	if r == nil || r.Agreement == nil || 2*int64(len(r.Agreement.Except)) >= r.Live {
+		return time.Time{}
+	}
+	return r.Agreement.At
+}
+
 func hashOf(id string) uint32 { return uint32(xxhash.Sum64String(id)) }
 
 func (a *Agreement) excepts(hash uint32) bool {

@@ -33,3 +33,8 @@ func TestAnExportIsEvidenceForEachDeliveryThatItDoesNotContradict(t *testing.T) 
 	}
 	require.Zero(t, after().AgreedAt("D-1"))
 }
+
+func TestAFewDifferencesCanBeMostDeliveriesOfASmallShop(t *testing.T) {
+	require.Equal(t, minute(0), after(run(0, 8, 0, 3)).MostAgreedAt())
+	require.Zero(t, after(run(0, 8, 0, 4)).MostAgreedAt())
+}

@@ -1,14 +1,12 @@
 package warnings
 
 import (
-	"cmp"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
 )
 
@@ -29,12 +27,11 @@ func Muting(f *Facts) []Doubt {
 		unread = append(unread, t.Source)
 	}
 	c := CompletenessOf(f, unread...)
-	agreement := cmp.Or(f.Comparison, &comparison.Record{}).Agreement
 	return Newest(slices.DeleteFunc(Doubts(f, &c), func(d Doubt) bool {
 		isOld := !d.To.IsZero() && f.Now.Sub(d.To) > recentDoubt
 		isAwaitedOrBrief := d.Type == SourceSilent && c.Until.Sub(d.From) < notableStop
-		concernsOnlyDifferences := agreement != nil && d.RefutedBy(agreement.At)
-		return d.Acknowledged || isOld || isAwaitedOrBrief || concernsOnlyDifferences
+		concernsFew := d.RefutedBy(f.Comparison.MostAgreedAt())
+		return d.Acknowledged || isOld || isAwaitedOrBrief || concernsFew
 	}))
 }
 

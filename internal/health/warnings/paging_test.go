@@ -74,7 +74,7 @@ func TestTheRejectedRecordsOfAllPartitionsDecideWhatAnAcknowledgmentDoes(t *test
 func TestOnlyAnExportWithTimesEndsTheDoubtAboutAChangedProfile(t *testing.T) {
 	for coverage, doubts := range map[comparison.Coverage]int{comparison.CoversCounts: 1, comparison.CoversTimes: 0} {
 		changed := []codecs.Incident{{Cause: warnings.CauseProfileChanged, At: minute(0).UnixNano()}}
-		run := &comparison.Run{Result: comparison.Result{ComparedAt: minute(5), Coverage: coverage}}
+		run := &comparison.Run{Result: comparison.Result{ComparedAt: minute(5), Live: 900, Coverage: coverage}}
 		f := &warnings.Facts{Counts: &codecs.Counts{Incidents: changed}, Comparison: comparison.Next(nil, run), Now: minute(9)}
 
 		require.Len(t, warnings.Muting(f), doubts)
