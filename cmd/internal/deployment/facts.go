@@ -52,7 +52,7 @@ func (r *Reader) Read(ctx context.Context) (*State, error) {
 	state := &State{Facts: facts}
 	sources, err := r.ReadSources(ctx)
 	if err != nil { // the tables are still worth a report, and such a source makes responses stale
-		state.Notes = append(state.Notes, "the state of the sources is unknown: "+err.Error())
+		state.Notes = append(state.Notes, "the state of a source is unknown: "+err.Error())
 	}
 	for _, source := range sources {
 		facts.Sources = append(facts.Sources, source.Status)

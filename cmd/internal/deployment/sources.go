@@ -32,13 +32,14 @@ func SourceNames(configured []string, counted []codecs.PartitionCounts) []string
 }
 
 // ReadSources returns all sources, in order. One reading cannot show that a consumer stands still, so a source is
-// stalled only behind a hanging transaction.
+// stalled only behind a hanging transaction. After an error, the result has the sources that could be read.
 func (r *Reader) ReadSources(ctx context.Context) ([]Source, error) {
 	counted, err := r.CountedPartitions(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var all []Source
+	var failures []error
 	for _, topic := range SourceNames(r.Sources, counted) {
 		source, err := r.readSource(ctx, topic)
 		switch {
@@ -47,12 +48,13 @@ func (r *Reader) ReadSources(ctx context.Context) ([]Source, error) {
 		case errors.As(err, new(*kafka.TopicError)):
 			source.Status.State = codecs.SourceNotFound
 		case err != nil:
-			return nil, fmt.Errorf("reading the progress of source %s: %w", topic, err)
+			failures = append(failures, fmt.Errorf("reading the progress of source %s: %w", topic, err))
+			continue
 		}
 		source.Status.Topic = topic
 		all = append(all, source)
 	}
-	return all, nil
+	return all, errors.Join(failures...)
 }
 
 func (r *Reader) readSource(ctx context.Context, topic string) (Source, error) {

@@ -32,7 +32,7 @@ func TestAnUnreadableTopicFailsOnlyTheCommandsThatDependOnIt(t *testing.T) {
 	listed := d.invoke("warnings", "list")
 
 	require.Zero(t, verified.Code, verified.Stderr)
-	require.Contains(t, verified.Stdout, "the state of the sources is unknown")
+	require.Contains(t, verified.Stdout, "the state of a source is unknown")
 	require.Contains(t, verified.Stdout, "unknown without the Read permission on topic delivery-desk")
 	require.NotZero(t, listed.Code)
 	require.Contains(t, listed.Stderr, "delivery-desk")
