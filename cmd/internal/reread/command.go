@@ -22,7 +22,7 @@ type Command struct {
 	config.SchemaRegistry
 
 	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: the input and all sources."`
-	Since   string        `help:"Read only records with a timestamp since this RFC 3339 time, or since this long ago (default: all records that can be counted exactly). With this flag, the warning profile_changed ends only if the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
+	Since   string        `help:"Begin at the first record with a timestamp since this RFC 3339 time, or since this long ago (default: all records that can be counted exactly). With this flag, the warning profile_changed ends only if the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
 	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
 	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"24h"`
 

@@ -174,6 +174,7 @@ func (r *Report) Err() error {
 	if parts == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export",
+	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export; "+
+		"that corrects the counts but not these numbers, so then end any warning with deliverystat warnings acknowledge TYPE",
 		strings.Join(parts, ", "), warnings.RepairCommand)
 }

@@ -84,6 +84,7 @@ func TestAnOpenTransactionIsAProblemOnceItHangs(t *testing.T) {
 	require.NoError(t, producer.ProduceSync(t.Context(), held).FirstErr())
 	clitest.SendTo(t, d.broker, d.source, clitest.Event("D-2", "CREATED", 0))
 
+	require.Contains(t, d.invoke("status", "--timeout=3s").Stderr, "--timeout=3s has elapsed")
 	tolerant := d.invoke("status", "--stale-after=10m")
 	require.Zero(t, tolerant.Code, tolerant.Stdout)
 	require.Contains(t, tolerant.Stdout, "note: "+blocks)
@@ -93,6 +94,7 @@ func TestAnOpenTransactionIsAProblemOnceItHangs(t *testing.T) {
 	require.Contains(t, found[0].Detail, blocks)
 	require.Equal(t, "kafka-transactions.sh --bootstrap-server "+d.broker+" describe-producers --topic my-events --partition 0", found[0].Command)
 	require.Equal(t, []string{"source_unavailable: " + found[1].Detail}, warningsInText(d.invoke("warnings", "list").Stdout))
+	require.Contains(t, d.invoke("explain", "D-2").Stdout, "events of this delivery may be missing: warning source_unavailable")
 
 	require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
 	d.awaitLive(2)

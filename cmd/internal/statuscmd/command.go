@@ -50,7 +50,11 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	in.reader = &deployment.Reader{
 		Cluster: cluster, Topics: c.Topics(), Sources: c.Names(), Zone: codecs.Zone(c.TimeZone), StaleAfter: c.StaleAfter,
 	}
-	if err := in.run(ctx); err != nil {
+	err = in.run(ctx)
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("%w; --timeout=%v has elapsed: run the command again with a longer one", err, c.Timeout)
+	}
+	if err != nil {
 		return cluster.ListMissingACLs(err, c.Deployment(), p.Parsed.PrintACLs())
 	}
 	if c.Output == "json" {

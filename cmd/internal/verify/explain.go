@@ -51,12 +51,14 @@ func (c *ExplainCommand) explain(ctx context.Context, p *command.Process) error 
 	if err := Print(p.Stdout, x); err != nil {
 		return err
 	}
-	state, err := deployment.NewReader(cluster, &c.Deployment, time.UTC).Read(ctx) // the two types below do not depend on the zone
+	state, err := deployment.NewReader(cluster, &c.Deployment, time.UTC).Read(ctx) // the types below do not depend on the zone
 	if err != nil {
 		return err
 	}
 	for _, w := range state.Warnings() {
-		if w.Type == warnings.EventsSkipped || w.Type == warnings.EventsLost { // the others show in the delivery's own events
+		switch w.Type {
+		// The other types show in the delivery's own events.
+		case warnings.EventsSkipped, warnings.EventsLost, warnings.SourceUnavailable:
 			p.Printf("note: events of this delivery may be missing: %s\n", deployment.WarningLine(&w))
 		}
 	}

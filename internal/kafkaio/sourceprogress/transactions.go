@@ -31,7 +31,8 @@ func (t Transaction) String() string {
 type BlockedError struct{ Transaction }
 
 func (e *BlockedError) Error() string {
-	return e.String() + ": restart that producer with the same transactional.id, or wait for its transaction.timeout.ms; " +
+	return e.String() + ": restart that producer with the same transactional.id, " +
+		"which kafka-transactions.sh list shows as Ongoing, or wait for its transaction.timeout.ms; " +
 		"if such long transactions are normal, raise --stale-after above their length"
 }
 
