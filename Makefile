@@ -16,8 +16,8 @@ MYSQLD        := e2e/external/install mysqld mysql-server=8.4 mysql-client=8.4
 NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
 
 # The linter's cache holds absolute paths, but its keys do not. In a shared cache, the exceptions of one checkout would
-# not match the findings of another.
-export GOLANGCI_LINT_CACHE ?= $(CURDIR)/e2e/.cache/lint
+# not match the findings of another. It is inside the build cache, so that whatever keeps one keeps both.
+lint fmt: export GOLANGCI_LINT_CACHE ?= $(shell go env GOCACHE)/lint$(CURDIR)
 
 # All build tags, so that no file escapes a check.
 TAGS := slow,e2e,chaos,controls,kubernetes

@@ -73,7 +73,7 @@ func (t *Table) FindEndings(ctx context.Context, ids []string, visit Visitor) er
 func (t *Table) SkipOldEndings(ctx context.Context, texts *TextCheck, needs func(i int32) bool) error {
 	hasQuestionMarks := texts.QuestionMarks() != nil
 	if t.endingsRead || !t.Settings.HasEndings() || hasQuestionMarks {
-		return nil
+		return nil //nolint:nilerr // the caller applies that guard after it has read all endings
 	}
 	wanted := t.byPartition(texts.index.ids(needs))
 	starts := make([]int64, len(t.endings))
