@@ -142,6 +142,10 @@ func (b *commandsBench) pair(ctx context.Context, name string, args ...string) e
 	if err != nil {
 		return err
 	}
+	if old.stopped {
+		fmt.Printf("| %s | stopped at %v | %v | below %.3f | |\n", name, old, now, now.cpu.Seconds()/old.cpu.Seconds())
+		return nil
+	}
 	same := old.output == now.output
 	fmt.Printf("| %s | %v | %v | %.3f | %t |\n", name, old, now, now.cpu.Seconds()/old.cpu.Seconds(), same)
 	if !same {
@@ -187,7 +191,12 @@ type commandCost struct {
 	cpu                      time.Duration
 	peakRSS, read, temporary int64
 	output                   string
+	stopped                  bool // at maxBaselineCPU
 }
+
+// maxBaselineCPU ends a command of the baseline. The verify of 0.6.0 takes time in proportion to the tombstones times
+// the epochs, so it would dominate a run at a million deliveries a day.
+const maxBaselineCPU = 10 * time.Minute
 
 func (c commandCost) String() string {
 	text := fmt.Sprintf("%.2f / %d / %d", c.cpu.Seconds(), c.peakRSS/1e6, c.read/1e6)
@@ -212,6 +221,11 @@ func (b *commandsBench) cost(ctx context.Context, binary string, args ...string)
 		c.peakRSS = max(c.peakRSS, u.PeakRSS)
 		c.read = max(c.read, bytesRead(p))
 		c.temporary = max(c.temporary, openBytes(p, dir))
+		if binary == b.baseline && u.CPU > maxBaselineCPU {
+			c.cpu = u.CPU
+			c.stopped = true
+			return c, p.Kill()
+		}
 		if err := pause(ctx, 5*pollInterval); err != nil {
 			return c, errors.Join(err, p.Kill())
 		}
