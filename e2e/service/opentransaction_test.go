@@ -20,7 +20,7 @@ func TestCommandsNameTheTransactionThatBlocksASource(t *testing.T) {
 	t.Parallel()
 	d := harness.Install(t)
 	source := d.Topic("orders")
-	d.Flags = []string{"--sources=" + source}
+	d.Flags = []string{"--sources=" + source, "--allow-unsafe"}
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: source, Partitions: 2}))
 	event := func(id string, ago time.Duration) kafka.Record {
 		value := d.RecordAgo(id, "CREATED", ago, "").Value
