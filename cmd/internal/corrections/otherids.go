@@ -41,7 +41,16 @@ func (m *Mismatch) ShowsOtherIDs() bool {
 	if (noneMatches || m.IsMajority()) && !m.lookAlike() {
 		return true
 	}
-	return (noneMatches || many) && 2*len(m.twins()) > m.pairs()
+	return (noneMatches || many) && 2*(len(m.twins(0))-m.twinsByChance()) > m.pairs()
+}
+
+// twinsByChance estimates how many of a few added deliveries have a twin merely because the table is busy, and has a
+// delivery in nearly every second. Such deliveries find a twin at a slightly earlier time as well.
+func (m *Mismatch) twinsByChance() int {
+	if len(m.Absent) <= 2*len(m.Added) {
+		return 0
+	}
+	return len(m.twins(-17 * time.Second))
 }
 
 // Overlaps reports whether the two lists are from the same period. Neither list may be empty.
@@ -61,15 +70,16 @@ func (m *Mismatch) Overlaps() bool {
 // String describes the mismatch with one ID from each side. Neither list may be empty.
 func (m *Mismatch) String() string {
 	example := [2]string{m.Added[0].ID, m.Absent[0].ID}
-	if twins := m.twins(); len(twins) > 0 {
+	if twins := m.twins(0); len(twins) > 0 {
 		example = twins[0]
 	}
 	return fmt.Sprintf("the file lacks %d of %d deliveries, such as %q, and has %d others, such as %q, "+
 		"so its IDs may not be those of the events", len(m.Absent), m.Total, example[1], len(m.Added), example[0])
 }
 
-// twins pairs the IDs of added and absent deliveries that have the same status within about a second.
-func (m *Mismatch) twins() (pairs [][2]string) {
+// twins pairs the IDs of added and absent deliveries that have the same status within about a second. offset is added
+// to the times of the added deliveries.
+func (m *Mismatch) twins(offset time.Duration) (pairs [][2]string) {
 	type moment struct {
 		status codecs.Status
 		second int64
@@ -81,7 +91,7 @@ func (m *Mismatch) twins() (pairs [][2]string) {
 	}
 	for _, added := range m.Added {
 		for _, shift := range []int64{0, 1, -1} {
-			at := moment{added.Status, added.At/int64(time.Second) + shift}
+			at := moment{added.Status, (added.At+int64(offset))/int64(time.Second) + shift}
 			if ids := waiting[at]; len(ids) > 0 {
 				pairs = append(pairs, [2]string{added.ID, ids[0]})
 				waiting[at] = ids[1:]
