@@ -10,32 +10,47 @@ import (
 // PollInterval is the delay between two reads of a table that is not far enough yet.
 const PollInterval = 50 * time.Millisecond
 
+// WaitError wraps an error that occurs while [ReadLog] polls, after it has read the log to its end once.
+type WaitError struct{ error }
+
+func (e WaitError) Unwrap() error { return e.error }
+
 // ReadLog passes the committed records of log to apply, from offset next to the end, and returns the
 // offset to continue at. It then polls for more until done reports true, typically at a checkpoint
 // row; a nil done reads once. 0 means the log start offset. If any other next offset was deleted,
 // ReadLog fails, because the caller would miss rows.
 func ReadLog(ctx context.Context, log *kafka.Log, next int64, apply func(*kafka.Record) error, done func() bool) (int64, error) {
-	for {
-		start, end, err := log.VisibleBounds(ctx, next)
+	next, err := readToEnd(ctx, log, next, apply)
+	if err != nil {
+		return next, err
+	}
+	for done != nil && !done() {
+		if err := kafka.Pause(ctx, PollInterval); err != nil {
+			return next, WaitError{err}
+		}
+		next, err = readToEnd(ctx, log, next, apply)
+		if err != nil {
+			return next, WaitError{err}
+		}
+	}
+	return next, nil
+}
+
+func readToEnd(ctx context.Context, log *kafka.Log, next int64, apply func(*kafka.Record) error) (int64, error) {
+	start, end, err := log.VisibleBounds(ctx, next)
+	if err != nil {
+		return next, err
+	}
+	if next == 0 {
+		next = start
+	}
+	for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, next, end) {
+		if err == nil {
+			err = apply(r)
+		}
 		if err != nil {
 			return next, err
 		}
-		if next == 0 {
-			next = start
-		}
-		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, next, end) {
-			if err == nil {
-				err = apply(r)
-			}
-			if err != nil {
-				return next, err
-			}
-		}
-		if next = end; done == nil || done() {
-			return next, nil
-		}
-		if err := kafka.Pause(ctx, PollInterval); err != nil {
-			return next, err
-		}
 	}
+	return end, nil
 }

@@ -96,6 +96,23 @@ func TestReadStopsAtAnErrorOrCancellation(t *testing.T) {
 	defer cancel()
 	_, err = table.ReadLog(ctx, tb.log, 0, tb.apply, func() bool { cancel(); return false })
 	require.ErrorIs(t, err, context.Canceled)
+	require.ErrorAs(t, err, new(table.WaitError))
+}
+
+func TestOnlyAnErrorAfterTheFirstReadIsAWaitError(t *testing.T) {
+	t.Parallel()
+	tb := newPartition(t)
+	fail := func(*kafka.Record) error { return io.ErrUnexpectedEOF }
+	produce := func() bool {
+		tb.produce(t, "a")
+		return false
+	}
+
+	_, err := table.ReadLog(t.Context(), tb.log, 0, fail, produce)
+	require.ErrorAs(t, err, new(table.WaitError))
+
+	_, err = table.ReadLog(t.Context(), tb.log, 0, fail, produce)
+	require.Equal(t, io.ErrUnexpectedEOF, err)
 }
 
 func TestOnlyAReadOfSeveralFetchesIsProgress(t *testing.T) {

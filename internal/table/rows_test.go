@@ -38,7 +38,7 @@ func TestAReaderAndASnapshotEndAtACheckpointRow(t *testing.T) {
 			write("a", nil)
 			endEpoch(2)
 		}
-		table.Epoch{string(r.Key): r.Value}.MoveTo(rows)
+		(&table.Epoch{string(r.Key): r.Value}).MoveTo(rows)
 		return nil
 	})
 

@@ -115,7 +115,7 @@ func (h *history) newest() *table.Position {
 // into returns a visitor that keeps rows up to date.
 func into(rows map[string][]byte) func(*kafka.Record) error {
 	return func(r *kafka.Record) error {
-		table.Epoch{string(r.Key): r.Value}.MoveTo(rows)
+		(&table.Epoch{string(r.Key): r.Value}).MoveTo(rows)
 		return nil
 	}
 }

@@ -24,15 +24,15 @@ func Load(ctx context.Context, log *kafka.Log, apply func(key string, value []by
 type Epoch map[string][]byte
 
 // MoveTo applies the epoch to rows, and empties the epoch.
-func (e Epoch) MoveTo(rows map[string][]byte) {
-	for key, value := range e {
+func (e *Epoch) MoveTo(rows map[string][]byte) {
+	for key, value := range *e {
 		if value == nil {
 			delete(rows, key)
 		} else {
 			rows[key] = value
 		}
 	}
-	clear(e)
+	*e = Epoch{} // a cleared map keeps its size, and each later epoch would take as long as the largest one
 }
 
 // Snapshot has the rows of one partition at the last checkpoint row up to a position of the input.
@@ -123,7 +123,6 @@ func (s *Snapshot) endEpoch(checkpoint *codecs.Progress) {
 	}
 	s.Checkpoint = checkpoint
 	s.pending.MoveTo(s.Rows)
-	s.pending = Epoch{} // a cleared map keeps its size, and each later epoch would take as long as the largest one
 }
 
 // Reached reports whether the snapshot is at its target. More epochs of the same position may follow, because

@@ -54,13 +54,19 @@ func (s *Source) log(topic string, partition int32) *kafka.Log {
 func (s *Source) Published(ctx context.Context) (*PublishedCounts, error) {
 	counts := NewCountsTable()
 	err := table.Load(ctx, s.log(s.Topics.CountsTable, 0), counts.Apply, func() bool { return counts.Complete() == nil })
-	if errors.Is(err, context.DeadlineExceeded) {
+	if stayedBehind(err) {
 		return nil, fmt.Errorf("waiting for the counts: %w", cmp.Or(counts.Complete(), err))
 	}
 	if err != nil {
 		return nil, err
 	}
 	return counts.Counts()
+}
+
+// stayedBehind reports whether a table was read to its end, and did not catch up before the timeout. That is a finding
+// about the table. A timeout during the first reading says nothing about the table, so it stays a timeout.
+func stayedBehind(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) && errors.As(err, new(table.WaitError))
 }
 
 // errMissed means that a table partition cannot be read at a position any more.
@@ -130,7 +136,7 @@ func (s *Source) recount(ctx context.Context, targets []int64, keepRows bool) (*
 func (s *Source) loadRows(ctx context.Context, p int32, target int64) (*DeliveryTable, error) {
 	t := NewDeliveryTable(target)
 	switch err := t.snapshot.Load(ctx, s.log(s.Topics.DeliveryTable, p)); {
-	case errors.Is(err, context.DeadlineExceeded):
+	case stayedBehind(err):
 		at := int64(-1)
 		if checkpoint := t.Progress(); checkpoint != nil {
 			at = checkpoint.Position
