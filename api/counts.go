@@ -89,7 +89,7 @@ func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*co
 			return err
 		})
 		if err != nil {
-			return nil, notReached(q)
+			return nil, a.notReached(q)
 		}
 	}
 	if snapshot != nil && a.refresh(r, &q) { // without a snapshot, the position is still unchecked
@@ -153,8 +153,9 @@ func (a *API) await(ctx context.Context, timeout time.Duration, wait func(contex
 
 const detailRecovering = "this replica is still recovering its tables"
 
-func notReached(q query) *problemError {
-	return problemPositionNotReached.with(fmt.Sprintf("position %s was not reached within %s", q.position, q.wait))
+func (a *API) notReached(q query) *problemError {
+	timeout := a.positionTimeout(q.wait)
+	return problemPositionNotReached.with(fmt.Sprintf("position %s was not reached within %s", q.position, timeout))
 }
 
 // refresh lets the replica catch up with the max_staleness of q. If it returns true, earlier reads may be too old for q.

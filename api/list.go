@@ -131,7 +131,7 @@ func (a *API) awaitRows(r *http.Request, q *query) *problemError {
 			return a.options.Deliveries.Wait(ctx, q.position)
 		})
 		if err != nil {
-			return notReached(*q)
+			return a.notReached(*q)
 		}
 	}
 	a.refresh(r, q)

@@ -67,7 +67,7 @@ x-problem-types:
   - {type: /problems/api-role-required, title: Role api required, status: 421, meaning: "The request needs deliveries or the desk, and the replica has only the role `counts`. Send it to a replica with the role `api`; a retry does not help."}
   - {type: /problems/internal, title: Internal error, status: 500, meaning: "See the log of the replica; `instance` identifies the request."}
   - {type: /problems/recovering, title: Recovering, status: 503, meaning: "The replica is recovering its tables, after startup or after the input or the settings changed. Retry, or use another replica."}
-  - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached within `wait`, or the stream has not reached `Last-Event-ID`."}
+  - {type: /problems/position-not-reached, title: Position not reached, status: 503, meaning: "`min_position` was not reached in time, or the stream has not reached `Last-Event-ID`."}
   - {type: /problems/too-stale, title: Answer too stale, status: 503, meaning: "The staleness exceeds `max_staleness` or is unknown, or the replica is too stale to accept a claim."}
   - {type: /problems/groups-unavailable, title: Groups unavailable, status: 503, meaning: "The table does not count by this dimension, because it has other settings than the replica, as during a rollout."}
   - {type: /problems/window-unavailable, title: Window unavailable, status: 503, meaning: "`closed_since` is unavailable while a partition is processed by an older release or with different settings. In a stream, it also means that the window has moved past it."}

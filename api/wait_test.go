@@ -75,7 +75,8 @@ func TestAShortWaitOutlastsASmallCommit(t *testing.T) {
 				w := newWorld(t)
 				w.options.SmallCommitInterval = time.Second
 				start := time.Now()
-				requireProblem(t, get(t, w.api(t), path+"?min_position=2:18&wait="+wait), "position-not-reached")
+				problem := requireProblem(t, get(t, w.api(t), path+"?min_position=2:18&wait="+wait), "position-not-reached")
+				require.Contains(t, problem["detail"], "was not reached within "+timeout.String())
 				require.Equal(t, timeout, time.Since(start), "%s with wait=%s", path, wait)
 			})
 		}
