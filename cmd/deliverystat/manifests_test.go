@@ -414,7 +414,7 @@ func TestHelmTestGetsAResponse(t *testing.T) {
 
 	help := clitest.Invoke(t, "verify", "--help-all").Stdout
 	flags := regexp.MustCompile(`- (--[a-z-]+)=`).FindAllStringSubmatch(deployed(t, "helm/deliverystat/templates/tests/*.yaml")["verify.yaml"], -1)
-	require.Len(t, flags, 4)
+	require.Len(t, flags, 3)
 	for _, flag := range flags {
 		require.Contains(t, help, flag[1]+"=")
 	}

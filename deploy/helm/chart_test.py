@@ -440,7 +440,7 @@ class ChartTest(unittest.TestCase):
         self.assertIn("--url=http://deliverystat:80", pods(objects)["Pod"]["spec"]["containers"][0]["args"])
         # Without a token, helm test cannot call the API.
         args = pods(render(example, api={"tokenSecret": ""}))["Pod"]["spec"]["containers"][0]["args"]
-        self.assertEqual(["verify", "--config=/etc/deliverystat/config/deliverystat.yaml", "--timeout=5m"], args)
+        self.assertEqual(["verify", "--config=/etc/deliverystat/config/deliverystat.yaml"], args)
 
     def test_traffic_reaches_the_service(self):
         objects = render(PLATFORM, service={"port": 8000})

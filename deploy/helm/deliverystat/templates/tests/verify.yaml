@@ -30,7 +30,6 @@ spec:
         - --api-ca-file=/etc/deliverystat/secrets/api-tls/tls.crt
         {{- end }}
         {{- end }}
-        - --timeout=5m
       env: {{- include "deliverystat.env" (dict "root" . "resources" .Values.resources) | nindent 8 }}
       {{- with .Values.extraEnvFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
