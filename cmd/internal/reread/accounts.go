@@ -131,6 +131,7 @@ type Balance struct {
 type settlement struct {
 	reports       []codecs.Report // by partition of the input
 	settled, left Balance
+	warnings      []string // the types of the warnings that the remaining events can cause
 }
 
 // settle is called once, after all events are processed.
@@ -157,6 +158,11 @@ func (a *accounts) settle() settlement {
 		}
 	}
 	s.left.Rejected = max(0, s.left.Rejected) // a settlement can remain after its rejected events have expired
+	if s.left.Rejected > 0 {
+		s.warnings = append(s.warnings, warnings.EventsRefused)
+	}
+	slices.Sort(s.warnings)
+	s.warnings = slices.Compact(s.warnings)
 	return s
 }
 
@@ -233,6 +239,9 @@ func (a *accounts) repair(in *codecs.Incident, s *settlement, report *codecs.Rep
 		l.repairMisplaced(&r, in.Count)
 	default:
 		return
+	}
+	if r.Left > 0 {
+		s.warnings = append(s.warnings, warnings.CauseOf(in).Type)
 	}
 	if r.Left < in.Count {
 		report.Repairs = append(report.Repairs, r)

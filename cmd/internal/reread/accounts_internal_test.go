@@ -115,6 +115,24 @@ func TestMisplacedEventsWithoutDeadLettersKeepTheirIncident(t *testing.T) {
 	}
 }
 
+func TestTheAdviceNamesEachWarningThatRemains(t *testing.T) {
+	incidents := []codecs.Incident{
+		{Cause: codecs.CauseOffsetReset, Source: "orders", From: 300, To: 310, Count: 10}, // is read again
+		{Cause: codecs.CauseTransactionLost, Source: "orders", From: 100, To: 200, Count: 100},
+		{Cause: codecs.CauseKeyMismatch, From: 5, To: 10, Count: 3},
+		{Cause: codecs.CauseTransactionLost, Source: "orders", Partition: 1, From: 4, To: 6, Count: 2},
+	}
+	advice := func(incidents []codecs.Incident) string {
+		a := newAccounts(codecs.Progress{Incidents: incidents})
+		a.readFrom(orders, 250)
+		return (&Report{Warnings: a.settle().warnings}).adviceAfterRepair()
+	}
+
+	require.Empty(t, advice(incidents[:1]))
+	require.Regexp(t, "run deliverystat warnings acknowledge events_lost, then deliverystat warnings acknowledge events_misplaced$",
+		advice(incidents))
+}
+
 func TestARebuiltTableTakesNothingFromBeforeItsInput(t *testing.T) {
 	start, settings := time.Date(2026, 12, 1, 9, 0, 0, 0, time.UTC), processors.DefaultSettings()
 	row := &codecs.Progress{Horizon: codecs.None, Settings: settings.Values(), Endings: codecs.Endings{Generation: 1, Reach: codecs.None, InputStart: start.UnixNano()}}

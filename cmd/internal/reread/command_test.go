@@ -203,14 +203,21 @@ func TestRereadLeavesInvalidEventsOutstandingOnce(t *testing.T) {
 	s.awaitState(0, 10, "events_refused/missing_field")
 	s.restart(func() { s.setProfile(bothFields) })
 
+	var got clitest.Outcome
 	for _, published := range []string{"6", "0"} {
-		got := s.reread()
+		got = s.reread()
 		require.Equal(t, 1, got.Code)
 		require.Contains(t, got.Stdout, "published "+published+" events to delivery-events\n  4 still invalid (missing_field), first at partition 0 offset 5: ")
 		require.Contains(t, got.Stderr, "4 events are still invalid, 4 rejected events stay outstanding")
 		s.awaitState(6, 4, "events_refused/missing_field")
 		require.Len(t, s.DeadLetters(t, "--output=json"), 10)
 	}
+
+	_, advice, found := strings.Cut(got.Stderr, "so then run deliverystat ")
+	require.True(t, found, got.Stderr)
+	got = clitest.Invoke(t, slices.Concat(strings.Fields(advice), []string{s.Broker}, s.flags)...)
+	require.Zero(t, got.Code, got.Stderr)
+	s.awaitState(6, 4)
 }
 
 func TestRereadNeedsEitherTheRecordOrItsDeadLetter(t *testing.T) {

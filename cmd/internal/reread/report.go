@@ -18,6 +18,7 @@ type Report struct {
 	Input         string
 	Topics        []*Topic
 	Settled, Left Balance
+	Warnings      []string  // the types of the warnings that the events in Left can cause
 	Earliest      time.Time // no event since this time was too old to publish; zero if there is no limit
 	Notes         []string
 
@@ -174,7 +175,16 @@ func (r *Report) Err() error {
 	if parts == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export; "+
-		"that corrects the counts but not these numbers, so then end any warning with deliverystat warnings acknowledge TYPE",
-		strings.Join(parts, ", "), warnings.RepairCommand)
+	return fmt.Errorf("%s: if another profile or an earlier --since cannot count them, run %s with a current export%s",
+		strings.Join(parts, ", "), warnings.RepairCommand, r.adviceAfterRepair())
+}
+
+// adviceAfterRepair returns how to end the warnings about the events that are left, or "" if none are left.
+func (r *Report) adviceAfterRepair() string {
+	if len(r.Warnings) == 0 {
+		return ""
+	}
+	const acknowledge = "deliverystat warnings acknowledge "
+	return "; that corrects the counts but not these numbers, so then run " +
+		acknowledge + strings.Join(r.Warnings, ", then "+acknowledge)
 }

@@ -298,6 +298,7 @@ func (r *run) settle(ctx context.Context) error {
 	r.bookkeeping.addRejected(r.accounts.rows)
 	s := r.accounts.settle()
 	r.report.Settled, r.report.Left = s.settled, s.left
+	r.report.Warnings = s.warnings
 	s.reports[0].Activity = r.activities()
 	for _, in := range r.scope.repaired {
 		if !r.report.DoubtUnrecorded {
