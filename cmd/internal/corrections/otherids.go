@@ -41,16 +41,18 @@ func (m *Mismatch) ShowsOtherIDs() bool {
 	if (noneMatches || m.IsMajority()) && !m.lookAlike() {
 		return true
 	}
-	return (noneMatches || many) && 2*(len(m.twins(0))-m.twinsByChance()) > m.pairs()
+	// A busy table has a delivery in nearly every second, so only finer times are evidence there.
+	return (noneMatches || many) && (m.mostHaveTwins(time.Second) || m.mostHaveTwins(time.Millisecond))
 }
 
-// twinsByChance estimates how many of a few added deliveries have a twin merely because the table is busy, and has a
-// delivery in nearly every second. Such deliveries find a twin at a slightly earlier time as well.
-func (m *Mismatch) twinsByChance() int {
-	if len(m.Absent) <= 2*len(m.Added) {
-		return 0
+// mostHaveTwins reports whether most deliveries have a twin, apart from those that chance explains.
+func (m *Mismatch) mostHaveTwins(precision time.Duration) bool {
+	twins := len(m.twins(0, precision))
+	// Among many absent deliveries, a delivery that finds a twin by chance finds one at a slightly earlier time as well.
+	if len(m.Absent) > 2*len(m.Added) {
+		twins -= len(m.twins(-17*time.Second, precision))
 	}
-	return len(m.twins(-17 * time.Second))
+	return 2*twins > m.pairs()
 }
 
 // Overlaps reports whether the two lists are from the same period. Neither list may be empty.
@@ -70,28 +72,28 @@ func (m *Mismatch) Overlaps() bool {
 // String describes the mismatch with one ID from each side. Neither list may be empty.
 func (m *Mismatch) String() string {
 	example := [2]string{m.Added[0].ID, m.Absent[0].ID}
-	if twins := m.twins(0); len(twins) > 0 {
+	if twins := slices.Concat(m.twins(0, time.Millisecond), m.twins(0, time.Second)); len(twins) > 0 {
 		example = twins[0]
 	}
 	return fmt.Sprintf("the file lacks %d of %d deliveries, such as %q, and has %d others, such as %q, "+
 		"so its IDs may not be those of the events", len(m.Absent), m.Total, example[1], len(m.Added), example[0])
 }
 
-// twins pairs the IDs of added and absent deliveries that have the same status within about a second. offset is added
-// to the times of the added deliveries.
-func (m *Mismatch) twins(offset time.Duration) (pairs [][2]string) {
+// twins pairs the IDs of added and absent deliveries that have the same status and, to a precision, the same time.
+// offset is added to the times of the added deliveries.
+func (m *Mismatch) twins(offset, precision time.Duration) (pairs [][2]string) {
 	type moment struct {
 		status codecs.Status
-		second int64
+		time   int64
 	}
 	waiting := map[moment][]string{}
 	for _, absent := range m.Absent {
-		at := moment{absent.Status, absent.At / int64(time.Second)}
+		at := moment{absent.Status, absent.At / int64(precision)}
 		waiting[at] = append(waiting[at], absent.ID)
 	}
 	for _, added := range m.Added {
 		for _, shift := range []int64{0, 1, -1} {
-			at := moment{added.Status, (added.At+int64(offset))/int64(time.Second) + shift}
+			at := moment{added.Status, (added.At+int64(offset))/int64(precision) + shift}
 			if ids := waiting[at]; len(ids) > 0 {
 				pairs = append(pairs, [2]string{added.ID, ids[0]})
 				waiting[at] = ids[1:]

@@ -26,6 +26,7 @@ func TestEqualTimesShowOtherIDsUnlessChanceExplainsThem(t *testing.T) {
 		want  bool
 	}{
 		"ten rows for a busy table":  {10, 100 * time.Millisecond, false},
+		"ten rows with exact times":  {10, 103 * time.Millisecond, true},
 		"ten rows for a quiet table": {10, time.Minute, true},
 		"all rows of a busy table":   {5000, 100 * time.Millisecond, true},
 	} {
@@ -33,4 +34,12 @@ func TestEqualTimesShowOtherIDsUnlessChanceExplainsThem(t *testing.T) {
 
 		require.Equal(t, c.want, m.ShowsOtherIDs(), name)
 	}
+
+	busy := corrections.Mismatch{Absent: deliveries("B-", 5000, 103*time.Millisecond), Total: 5000}
+	busy.Added = deliveries("A-", 15, 103*time.Millisecond)[5:]
+	require.Regexp(t, `"B-5".*"A-5"`, busy.String(), "the example is one delivery")
+
+	rounded := corrections.Mismatch{Absent: deliveries("B-", 5000, time.Minute+70*time.Millisecond), Total: 5000}
+	rounded.Added = deliveries("A-", 10, time.Minute)
+	require.True(t, rounded.ShowsOtherIDs(), "a file with whole seconds, for a quiet table")
 }
