@@ -55,9 +55,11 @@ func TestAChangedFileRepeatsTheTargetsThatReadIt(t *testing.T) {
 		"e2e/chaos/*_test.go":      {"vet", "chaos", "controls"},
 		"internal/topk/*_test.go":  {"vet", "test-fresh-seeds"},
 		"processors/*_test.go":     {"vet", "test-fresh-seeds", "test-every-order", "test-month", race, "controls"},
+		"e2e/bench/main.go":        {"vet", race},
 		"docs/*_test.go":           {"vet"},
 
 		"CHANGELOG.md":                 nil,
+		"README.md":                    {race, "e2e-databases"},
 		"BENCHMARKS.md":                nil,
 		"docs/start/tour.md":           {race},
 		"docs/reference/goka.md":       {race, "e2e-integrations"},

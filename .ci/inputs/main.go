@@ -2,10 +2,11 @@
 //
 //	go run ./.ci/inputs TARGET
 //
-// Every file that git does not ignore is an input, with two exceptions:
+// Every file that git does not ignore is an input, with three exceptions:
 //
 //   - A test file is an input only if the target tests or vets its package.
 //   - A page is an input only if the target's tests, their helpers or its scripts name the page.
+//   - A file of the benchmarks is an input only if the target tests or vets the benchmarks.
 package main
 
 import (

@@ -3,6 +3,7 @@ package main
 import (
 	"go/scanner"
 	"go/token"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -12,6 +13,9 @@ import (
 
 // mutationTests is the one package that runs tests of other packages. Its code has their names.
 const mutationTests = "e2e/controls"
+
+// benchmarks holds programs that no package outside of this folder imports or runs.
+const benchmarks = "e2e/bench"
 
 var (
 	commentLine = regexp.MustCompile(`(?m)^\s*#.*`)
@@ -41,9 +45,13 @@ func (t *target) dependsOn(name string) bool {
 		return t.compiled[path.Dir(name)]
 	case isPage(name):
 		return t.pages[name]
+	case isBenchmark(name):
+		return slices.ContainsFunc(slices.Collect(maps.Keys(t.compiled)), isBenchmark)
 	}
 	return true
 }
+
+func isBenchmark(name string) bool { return strings.HasPrefix(name+"/", benchmarks+"/") }
 
 func isTest(name string) bool { return strings.HasSuffix(name, "_test.go") }
 

@@ -123,7 +123,7 @@ func newDesk(t *testing.T) *desk {
 	deploy, err := filepath.Abs(filepath.Join("../..", "deploy"))
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(deploy, filepath.Join(dir, "deploy")))
-	pages := []string{filepath.Join(deploy, "README.md"), filepath.Join(deploy, "disasters.md"), filepath.Join("../..", "docs", "how-to", "rebuild.md")}
+	pages := []string{"../../deploy/README.md", "../../deploy/disasters.md", "../../docs/how-to/rebuild.md"}
 	read, err := guide.Read(pages, "my-kafka:9092", cluster.Addresses())
 	require.NoError(t, err)
 	require.NoError(t, read.Write(dir))
