@@ -48,3 +48,15 @@ func TestAReaderAndASnapshotEndAtACheckpointRow(t *testing.T) {
 	require.Equal(t, rows, rowsAt(2))
 	require.Equal(t, first, rowsAt(1))
 }
+
+// An epoch that kept its rows would apply them again at each checkpoint row, so a load would take quadratic time.
+func TestAnEpochIsEmptyOnceItIsApplied(t *testing.T) {
+	t.Parallel()
+	rows := map[string][]byte{"ended": {1}, "kept": {2}}
+	epoch := table.Epoch{"ended": nil, "new": {3}}
+
+	epoch.MoveTo(rows)
+
+	require.Equal(t, map[string][]byte{"kept": {2}, "new": {3}}, rows)
+	require.Empty(t, epoch)
+}
