@@ -16,7 +16,9 @@ import (
 
 func TestEachBrokenRuleIsCaught(t *testing.T) {
 	arguments := func(c *control, binary string) []string {
-		return []string{"test", "-c", "-vet=off", "-tags", "e2e,slow", "-o", binary, "./" + c.testedIn(t)}
+		// Most of these tests fail within a second, so optimizations would cost more time than they save.
+		const unoptimized = "-gcflags=deliverystat/...=-N -l -dwarf=false"
+		return []string{"test", "-c", unoptimized, "-vet=off", "-tags", "e2e,slow", "-o", binary, "./" + c.testedIn(t)}
 	}
 	forEachMutant(t, controls, arguments, func(t *testing.T, c *control, binary string) {
 		c.requireCaught(t, binary, c.testedIn(t))
@@ -64,19 +66,19 @@ func (c *control) pattern() string { return "^" + strings.ReplaceAll(c.caughtBy,
 // requireCaught runs the test of c, which is compiled into tests, with further environment variables.
 func (c *control) requireCaught(t *testing.T, tests, folder string, variables ...string) {
 	t.Helper()
-	run := func(failFast string) string {
+	run := func(failFast, shrinkTime string) string {
 		test := exec.CommandContext(t.Context(), tests, "-test.v", "-test.timeout=10m", failFast, "-test.run", c.pattern())
 		test.Dir = filepath.Join("../..", folder)
-		test.Env = append(test.Environ(), variables...)
+		test.Env = slices.Concat(test.Environ(), variables, []string{"RAPID_SHRINKTIME=" + shrinkTime})
 		out, err := test.CombinedOutput()
 		require.Error(t, err, "%s did not notice it:\n%s", c.caughtBy, out)
 		return string(out)
 	}
 	says := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(c.says), `\|`, "|")) // a bar separates alternatives
-	out := run("-test.failfast")
-	endedBySubtest := strings.Contains(out, "--- FAIL: "+c.caughtBy+"/")
-	if endedBySubtest && !says.MatchString(out) { // a later subtest may have the message
-		out = run("-test.failfast=false")
+	out := run("-test.failfast", "0s")
+	endedEarly := strings.Contains(out, "--- FAIL: "+c.caughtBy+"/") || strings.Contains(out, "[rapid]")
+	if endedEarly && !says.MatchString(out) { // a later subtest, or the smallest case of a property, may have the message
+		out = run("-test.failfast=false", "30s")
 	}
 	require.Contains(t, out, "--- FAIL: "+c.caughtBy)
 	require.Regexp(t, says, out)
