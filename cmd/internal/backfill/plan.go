@@ -22,7 +22,7 @@ type plan struct {
 	index      *corrections.Index
 	texts      *corrections.TextCheck
 	spellings  corrections.ValueSpellings
-	absent     map[string]corrections.Unmatched // the table's deliveries with a live status that the file lacks
+	absent     absentDeliveries
 	report     Report
 }
 
@@ -82,7 +82,7 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 	}
 	p.texts = corrections.NewTextCheck(file, p.index)
 	p.spellings = corrections.ValueSpellings{}
-	p.absent = map[string]corrections.Unmatched{}
+	p.absent.byID = map[string]corrections.Unmatched{}
 	return p
 }
 
@@ -98,10 +98,9 @@ func (p *plan) visit(id string, _ int32, row *codecs.Row) {
 	case found:
 		p.deliveries[i].known = keep(row)
 	case row == nil || p.settings.Lifecycle.Terminal(row.Winner.Status):
-		delete(p.absent, id)
+		delete(p.absent.byID, id)
 	default:
-		id = strings.Clone(id)
-		p.absent[id] = corrections.Unmatched{ID: id, Status: row.Winner.Status, At: row.Winner.OccurredAt}
+		p.absent.add(id, row)
 	}
 }
 

@@ -26,6 +26,7 @@ type Options struct {
 // ownership of the rows.
 func Run(ctx context.Context, table *corrections.Table, file *corrections.File, o Options) (*Report, error) {
 	p := newPlan(table.Settings, file)
+	p.absent.budget = table.Memory
 	p.report.dryRun, p.report.running = o.DryRun, !table.New
 	table.Progress.Show("reading the table")
 	if table.New {
