@@ -14,6 +14,7 @@ import (
 
 func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
 	harness.BeforeRelease(t, "TestACountsReplicaIsExactWithoutRows")
+	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--roles=processors,counts", "--dimensions=region,service")
 	d.Produce(d.Record("D-1", "CREATED", 0))

@@ -27,6 +27,11 @@ import (
 	"deliverystat/e2e/external/broker"
 )
 
+// toolbarFeatures render parts of Chromium's own window, also in headless mode. They take over half of the CPU time of
+// a start. Chromium ignores the names that it does not know.
+const toolbarFeatures = "WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup," +
+	"PreloadTopChromeWebUI,InitialWebUI,WebUIReloadButton"
+
 // patience bounds each action in the browser.
 const patience = 2 * time.Minute
 
@@ -53,7 +58,8 @@ func Open(ctx context.Context, url string) (*Page, error) {
 		return nil, fmt.Errorf("making a folder for Chromium: %w", err)
 	}
 	allocator, endAllocator := chromedp.NewExecAllocator(ctx, chromedp.ExecPath(path), chromedp.Headless, chromedp.NoSandbox,
-		chromedp.Flag("lang", "en-GB"), chromedp.Env("TMPDIR="+temporary))
+		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true),
+		chromedp.Flag("disable-features", toolbarFeatures), chromedp.Flag("lang", "en-GB"), chromedp.Env("TMPDIR="+temporary))
 	tab, endTab := chromedp.NewContext(allocator)
 	p := &Page{ctx: tab, end: func() { endTab(); endAllocator(); _ = os.RemoveAll(temporary) }}
 	if err := chromedp.Listen(tab, p.listen); err != nil {
