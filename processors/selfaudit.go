@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
+	"os"
 	"slices"
 	"time"
 
@@ -88,11 +89,14 @@ func (a *selfAudit) committed(at *exactlyonce.Assignment) {
 		if row, ok := errors.AsType[*rowError](err); ok {
 			err = row.err // logs have no delivery IDs
 		}
-		if err = cmp.Or(failed(), err); err != nil {
+		switch err = cmp.Or(failed(), err); {
+		case errors.Is(err, os.ErrClosed): // by a shutdown or a rebalance, after which the next owner audits the partition
+			a.log.Info("audit interrupted because the state store was closed")
+		case err != nil:
 			a.log.Warn("audit skipped", "err", err)
-			return
+		default:
+			a.result = &codecs.Audit{Rows: difference(recounted, counted)}
 		}
-		a.result = &codecs.Audit{Rows: difference(recounted, counted)}
 	}()
 }
 

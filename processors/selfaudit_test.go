@@ -2,7 +2,9 @@ package processors_test
 
 import (
 	"bytes"
+	"iter"
 	"log/slog"
+	"os"
 	"testing"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/processors"
+	"deliverystat/processors/exactlyonce"
 )
 
 // audited is a first stage that audits, some deliveries of it, and the second
@@ -295,4 +298,31 @@ func TestASkippedAuditLogsNoDeliveryID(t *testing.T) {
 	f.runAudit()
 	require.Contains(t, log.String(), "level=WARN")
 	require.NotContains(t, log.String(), "D-4711")
+}
+
+// closingTable is a table whose store may be closed while its rows are read.
+type closingTable struct {
+	mapTable
+	err error
+}
+
+func (t *closingTable) Rows() (int, iter.Seq2[string, []byte], func() error) {
+	n, rows, _ := t.mapTable.Rows()
+	return n, rows, func() error { return t.err }
+}
+
+func TestAShutdownDuringAnAuditIsNoWarning(t *testing.T) {
+	var log bytes.Buffer
+	f := newFirstStage(t, eternalSettings(), wire("a", "CREATED", 1))
+	f.cfg.AuditEvery = time.Hour
+	f.cfg.Runtime.Logger = slog.New(slog.NewTextHandler(&log, nil))
+	table := &closingTable{mapTable: f.table}
+	f.adjust = func(a *exactlyonce.Assignment) { a.Table = table }
+	f.assign()
+	f.drain()
+
+	table.err = os.ErrClosed
+	f.runAudit()
+
+	require.Contains(t, log.String(), `level=INFO msg="audit interrupted`)
 }
