@@ -28,8 +28,8 @@ CONCURRENT := $(addprefix ./processors/,exactlyonce/... tablestore kafka) \
 	./views/... ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./e2e/process
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
-# With the race detector, they are too slow for CI.
-CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync|httptest|clitest|kfake|fakebroker|sarama|goka|/kafka"
+# A sync.Once alone does not count. With the race detector, these packages are too slow for CI.
+CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync/|sync\.[^O]|httptest|clitest|kfake|fakebroker|sarama|goka|/kafka"
 WITH_CONCURRENCY = $(sort $(dir $(shell grep -rlE '$(CONCURRENCY)' --include=*.go --exclude-dir=testdata \
 	./cmd ./desk ./internal ./processors ./e2e/bench)))
 SEQUENTIAL = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(CONCURRENT)),$(shell go list $(WITH_CONCURRENCY))))
@@ -112,9 +112,10 @@ test-race: ## The tests of the concurrent packages, with the race detector and 1
 	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
 	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serve # a whole service in each role
 
+# With the detector, these tests compute more than they wait. More of them at once would only make sessions time out.
 .PHONY: test-race-sequential
 test-race-sequential: ## The other packages with any concurrency, with the race detector and 10 cases of each property
-	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 60m -tags slow $(SEQUENTIAL)
+	GOGC=400 RAPID_CHECKS=10 E2E_PATIENT=1 go test -race -short -shuffle=on -timeout 60m -tags slow $(SEQUENTIAL)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
