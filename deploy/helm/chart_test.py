@@ -167,12 +167,23 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual(want, {setting: got[setting] for setting in want})
 
     def test_the_templates_read_the_file_as_the_pods_do(self):
-        file = 'topic-prefix: 2027.\ndesk-topic: 007\nsources: [010]\nnotify: "false"\nstandby: on\n'
+        file = 'topic-prefix: "2027."\ndesk-topic: "007"\nsources: [010]\nnotify: "false"\nstandby: on\n'
         objects = render(configFile=file, strimzi={"enabled": True, "cluster": "main"})
         self.assertEqual((False, True), (settings(objects)["notify"], settings(objects)["standby"]))
         self.assertEqual("007", objects["KafkaTopic", "007"]["spec"]["topicName"])
         acls = objects["KafkaUser", "deliverystat"]["spec"]["authorization"]["acls"]
         self.assertLessEqual({"007", "010", "2027.delivery-events"}, {acl["resource"]["name"] for acl in acls})
+
+    def test_an_upgrade_never_moves_to_other_topics(self):
+        for name, written, former in (("topic-prefix", "2027.", "2027"), ("desk-topic", "007", "7"), ("history-topic", "no", "false")):
+            with self.subTest(name):
+                with self.assertRaises(subprocess.CalledProcessError) as refusal:
+                    render(configFile=f"{name}: {written}")
+                advised = re.findall(f'{name}: "[^"]*"', refusal.exception.stderr)
+                self.assertEqual([written, former], [settings(render(configFile=line))[name] for line in advised])
+        self.assertEqual("20270101", settings(render(configFile="topic-prefix: 20270101"))["topic-prefix"])
+        self.assertEqual("", settings(render(configFile="topic-prefix:"))["topic-prefix"])
+        self.assertEqual("a.", settings(render(configFile="topic-prefix: 2027.", config={"topic-prefix": "a."}))["topic-prefix"])
 
     def test_a_number_that_helm_has_rounded_is_refused(self):
         exact = {"api-jwt-audience": "269284719283746512", "api-jwt-read-groups": [2**53 - 1]}

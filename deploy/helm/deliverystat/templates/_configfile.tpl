@@ -26,7 +26,13 @@ The letters are then removed from the result.
 {{- if has (toString $value | lower) (list "false" "no" "0") }}{{ $_ := set $settings $name false }}{{ end }}
 {{- else if not (kindIs "string" $value) }}
 {{- if not (hasKey $texts $name) }}{{ fail (printf "configFile: put the value of %s in quotes" $name) }}{{ end }}
-{{- $_ := set $settings $name (kindIs "invalid" $value | ternary "" (get $texts $name)) }}
+{{- $text := kindIs "invalid" $value | ternary "" (get $texts $name) }}
+{{- $namesTopics := and $text (kindIs "string" $text) (contains "topic" $name) (not (hasKey $.Values.config $name)) }}
+{{- if and $namesTopics (ne $text (toYaml $value)) }}
+{{- /* A running deployment may have its data under either name, and a chart cannot see which. */ -}}
+{{- fail (printf "configFile: write %s: %q with quotes. To keep the topics of a deployment that the chart of 0.6.0 installed, write %s: %q instead" $name $text $name (toYaml $value)) }}
+{{- end }}
+{{- $_ := set $settings $name $text }}
 {{- end }}
 {{- end }}
 {{- toYaml $settings -}}
