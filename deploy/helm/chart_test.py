@@ -89,7 +89,9 @@ class ChartTest(unittest.TestCase):
         examples = sorted(self.work.glob("examples/*.yaml"))
         self.assertEqual(3, len(examples))
         for values in examples:
-            want = stable(render(values, chart=released))
+            former = render(values, chart=released)
+            pods(former)["Pod"]["spec"]["containers"][0]["args"].remove("--timeout=5m")  # too short for a large table
+            want = stable(former)
             for chart in (CHART, reused):
                 with self.subTest(values=values.name, chart=chart.name):
                     self.assertEqual(want, stable(render(values, chart=chart)))
