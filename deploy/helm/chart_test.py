@@ -169,7 +169,7 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual(want, {setting: got[setting] for setting in want})
 
     def test_the_templates_read_the_file_as_the_pods_do(self):
-        file = 'topic-prefix: "2027."\ndesk-topic: "007"\nsources: [010]\nnotify: "false"\nstandby: on\n'
+        file = 'topic-prefix: "2027."\ndesk-topic: "007"\nsources: ["010"]\nnotify: "false"\nstandby: on\n'
         objects = render(configFile=file, strimzi={"enabled": True, "cluster": "main"})
         self.assertEqual((False, True), (settings(objects)["notify"], settings(objects)["standby"]))
         self.assertEqual("007", objects["KafkaTopic", "007"]["spec"]["topicName"])
@@ -177,15 +177,31 @@ class ChartTest(unittest.TestCase):
         self.assertLessEqual({"007", "010", "2027.delivery-events"}, {acl["resource"]["name"] for acl in acls})
 
     def test_an_upgrade_never_moves_to_other_topics(self):
-        for name, written, former in (("topic-prefix", "2027.", "2027"), ("desk-topic", "007", "7"), ("history-topic", "no", "false")):
-            with self.subTest(name):
+        for name, written, text, former in (
+            ("topic-prefix", "2027.", "2027.", "2027"),
+            ("events-topic", "1.50", "1.50", "1.5"),
+            ("desk-topic", "007", "007", "7"),
+            ("history-topic", "no", "no", "false"),
+            ("sources", "010", "010", "8"),
+            ("sources", '[orders, 010, "007", 42]', ["orders", "010", "007", "42"], ["orders", "8", "007", "42"]),
+        ):
+            with self.subTest(f"{name}: {written}"):
                 with self.assertRaises(subprocess.CalledProcessError) as refusal:
                     render(configFile=f"{name}: {written}")
-                advised = re.findall(f'{name}: "[^"]*"', refusal.exception.stderr)
-                self.assertEqual([written, former], [settings(render(configFile=line))[name] for line in advised])
-        self.assertEqual("20270101", settings(render(configFile="topic-prefix: 20270101"))["topic-prefix"])
-        self.assertEqual("", settings(render(configFile="topic-prefix:"))["topic-prefix"])
-        self.assertEqual("a.", settings(render(configFile="topic-prefix: 2027.", config={"topic-prefix": "a."}))["topic-prefix"])
+                advised = re.findall(rf'{name}: (?:"[^"]*"|\[.*?\])', refusal.exception.stderr)
+                self.assertEqual([text, former], [settings(render(configFile=line))[name] for line in advised])
+
+    def test_a_value_that_selects_the_same_topics_needs_no_quotes(self):
+        for file, config, want in (
+            ("topic-prefix: 20270101\ndesk-topic: true", {}, {"topic-prefix": "20270101", "desk-topic": "true"}),
+            ("topic-prefix:\nsources: []", {}, {"topic-prefix": "", "sources": []}),
+            ('sources: [orders, 20270101, 1.5, "007"]', {}, {"sources": ["orders", "20270101", "1.5", "007"]}),
+            ("topic-prefix: 2027.\nsources: [010]", {"topic-prefix": "a.", "sources": ["b"]}, {"topic-prefix": "a.", "sources": ["b"]}),
+            ("topics-per-day: 007\napi-jwt-read-groups: [007]", {}, {"topics-per-day": "007", "api-jwt-read-groups": ["007"]}),
+        ):
+            with self.subTest(file):
+                got = settings(render(configFile=file, config=config))
+                self.assertEqual(want, {name: got[name] for name in want})
 
     def test_a_number_that_helm_has_rounded_is_refused(self):
         exact = {"api-jwt-audience": "269284719283746512", "api-jwt-read-groups": [2**53 - 1]}

@@ -17,6 +17,7 @@ The letters are then removed from the result.
 {{- $marked := regexReplaceAll $typedWord $untagged (print "${1}" $letters "${2}") -}}
 {{- $texts := fromYaml $marked | toJson | replace $letters "" | fromJson -}}
 {{- $switches := list "accept-new-meaning" "allow-unsafe" "kafka-tls-enable" "notify" "standby" -}}
+{{- $topicSettings := list "topic-prefix" "events-topic" "desk-topic" "history-topic" "sources" -}}
 {{- range $name, $value := $settings }}
 {{- if kindIs "map" $value }}
 {{- /* The templates look settings up by their full names, so they would miss a nested one. */ -}}
@@ -27,15 +28,30 @@ The letters are then removed from the result.
 {{- else if not (kindIs "string" $value) }}
 {{- if not (hasKey $texts $name) }}{{ fail (printf "configFile: put the value of %s in quotes" $name) }}{{ end }}
 {{- $text := kindIs "invalid" $value | ternary "" (get $texts $name) }}
-{{- $namesTopics := and $text (kindIs "string" $text) (contains "topic" $name) (not (hasKey $.Values.config $name)) }}
-{{- if and $namesTopics (ne $text (toYaml $value)) }}
-{{- /* A running deployment may have its data under either name, and a chart cannot see which. */ -}}
-{{- fail (printf "configFile: write %s: %q with quotes. To keep the topics of a deployment that the chart of 0.6.0 installed, write %s: %q instead" $name $text $name (toYaml $value)) }}
+{{- if and $text (has $name $topicSettings) (not (hasKey $.Values.config $name)) }}
+{{- include "deliverystat.refuseOtherTopics" (dict "name" $name "text" $text "value" $value) }}
 {{- end }}
 {{- $_ := set $settings $name $text }}
 {{- end }}
 {{- end }}
 {{- toYaml $settings -}}
+{{- end }}
+
+{{- /*
+Fails if the setting "name" is written as "text", but the chart of 0.6.0, which rendered Helm's "value", gave the pods another text.
+A running deployment may have its topics and consumer groups under either name, and a chart cannot see which.
+*/ -}}
+{{- define "deliverystat.refuseOtherTopics" -}}
+{{- $isList := kindIs "slice" .value -}}
+{{- $former := list -}}
+{{- range $item := $isList | ternary .value (list .value) }}
+{{- $isTyped := has (kindOf $item) (list "bool" "float64") }}
+{{- $former = append $former ($isTyped | ternary (toYaml $item) $item) }}
+{{- end }}
+{{- if not $isList }}{{ $former = first $former }}{{ end }}
+{{- if ne (toJson .text) (toJson $former) }}
+{{- fail (printf "configFile: write %s: %s with quotes. To keep the topics of a deployment that the chart of 0.6.0 installed, write %s: %s instead" .name (toJson .text) .name (toJson $former)) }}
+{{- end }}
 {{- end }}
 
 {{- /*
