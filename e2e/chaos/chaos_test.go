@@ -54,7 +54,8 @@ func TestNoFaultMakesANumberWrong(t *testing.T) {
 // soak is the minimum duration of a schedule that includes the slow faults.
 const soak = 10 * time.Minute
 
-// A mixed schedule: SEED repeats one, DURATION makes it longer.
+// A mixed schedule: SEED repeats one, DURATION makes it longer. It ends at the first wrong response. With UNTIL_DRIFT
+// it ends at the first finding of an audit instead, which comes seconds after the response.
 func TestAMixedSchedule(t *testing.T) {
 	seed, length := rand.Uint64(), 45*time.Second
 	if s := os.Getenv("SEED"); s != "" {
@@ -70,17 +71,21 @@ func TestAMixedSchedule(t *testing.T) {
 	t.Logf("SEED=%d DURATION=%s", seed, length)
 	r := deploy(t)
 	r.load(seed, length+10*time.Minute)
+	caught := t.Failed
+	if os.Getenv("UNTIL_DRIFT") != "" {
+		caught = r.drifted.Load
+	}
 	began := time.Now()
 	for _, step := range chaos.Plan(seed, names(length >= soak), int(length/time.Second)) {
 		r.inject(step)
-		if t.Failed() || time.Since(began) > length {
+		if caught() || time.Since(began) > length {
 			break
 		}
 	}
 	// Event time follows the writers, which a busy machine slows down. Without such events, no ending is looked up.
 	t.Logf("%d events of evicted deliveries were written during the faults", r.delayed.Load())
 	harness.Eventually(r.T, "evicted deliveries have had further events", func() (string, bool) {
-		return fmt.Sprint(r.delayed.Load()), t.Failed() || r.delayed.Load() >= 100
+		return fmt.Sprint(r.delayed.Load()), caught() || r.delayed.Load() >= 100
 	})
 
 	report := r.judge()

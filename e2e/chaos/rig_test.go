@@ -64,6 +64,7 @@ type rig struct {
 	modelled *referencemodel.History // of the input that checkSoFar has read
 
 	audits           atomic.Int64 // scrapes that showed an audit of every partition
+	drifted          atomic.Bool  // a scrape showed that an audit found wrong counts
 	delayed          atomic.Int64 // events that were written after their deliveries were evicted
 	mode             atomic.Int32 // of the writers
 	kills            int          // of replicas and brokers
@@ -458,6 +459,7 @@ func (r *rig) compareGauges(ctx context.Context, one *replica.Replica, before ch
 	for status, n := range metrics.By("deliverystat_count_drift", "status") {
 		if n != 0 {
 			r.T.Errorf("replica %s: an audit found %d deliveries in %s more than were counted", one.Name, n, status)
+			r.drifted.Store(true)
 		}
 	}
 	if _, audited := metrics["deliverystat_audit_last_success_timestamp_seconds"]; audited {

@@ -35,7 +35,11 @@ func TestEachSilenceIsCaught(t *testing.T) {
 	}
 	forEachMutant(t, silences, arguments, func(t *testing.T, c *control, binary string) {
 		// A shorter schedule may end before any event of an evicted delivery is written.
-		c.requireCaught(t, tests, folder, "E2E_BINARY="+binary, "SEED=1", "DURATION=40s")
+		variables := []string{"E2E_BINARY=" + binary, "SEED=1", "DURATION=40s"}
+		if c.says == auditFinding {
+			variables = append(variables, "UNTIL_DRIFT=1")
+		}
+		c.requireCaught(t, tests, folder, variables...)
 	})
 }
 

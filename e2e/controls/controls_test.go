@@ -290,13 +290,16 @@ var controls = []control{
 	},
 }
 
+// auditFinding is what the chaos suite says if a replica's own audit finds wrong counts.
+const auditFinding = "more than were counted"
+
 // silences make or hide a wrong result in the binary. The chaos suite must notice each.
 var silences = []control{
 	{"an eviction writes no ending", noEnding, "TestAMixedSchedule", "counts of replica|has no ending"}, // the counts are wrong only after a late event
 	{"endings are not looked up", noLookup, "TestAMixedSchedule", "counts of replica"},
 	{"arrival order decides the status", arrivalDecides, "TestAMixedSchedule", "counts of replica"},
-	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", "more than were counted"},
-	{"the old status is not retracted", noRetraction, "TestAMixedSchedule", "more than were counted"},
+	{"a completed delivery gets no tombstone", noTombstone, "TestAMixedSchedule", auditFinding},
+	{"the old status is not retracted", noRetraction, "TestAMixedSchedule", auditFinding},
 	{"the previous tally is not retracted", noTallyRetraction, "TestAMixedSchedule", "counts of replica"},
 	{
 		"incidents are not sent with the counts",
