@@ -13,17 +13,21 @@ const minPart = 75
 type pausePart struct {
 	from           int64
 	expected, late float64
+	// estimated means that most late events of the hour arrive without any outage, and that the part covers only some
+	// of that hour. Then late is what remains after the usual number is subtracted, and may be chance.
+	estimated bool
 }
 
-// parts divides the whole slots of a pause up to a time into hours. later includes the hours since the pause, and age
-// is the usual age of the events.
+// parts divides the whole slots of a pause up to a time into hours of event time, by which late events are counted.
+// later includes the hours since the pause, and age is the usual age of the events.
 func (s *stretch) parts(later *baseline, until, age int64) (all []pausePart) {
 	first, end := (s.end/slot+1)*slot, until/slot*slot
-	shift := (age + hour/2) / hour * hour // late events count by their event times
+	shift := age / slot * slot
+	nextHour := func(at int64) int64 { return ((at-shift)/hour+1)*hour + shift }
 	ordinary := float64(min(later.hourOf(s.end-shift-hour).late, later.hourOf(s.end-shift-2*hour).late))
 	var total float64
-	for from := first; from < end; from = (from/hour + 1) * hour {
-		to := min(end, (from/hour+1)*hour)
+	for from := first; from < end; from = nextHour(from) {
+		to := min(end, nextHour(from))
 		expected := usual(s.periods, func(period int64) (sum float64) {
 			for at := from; at < to; at += slot {
 				sum += s.expected(at, period)
@@ -31,7 +35,12 @@ func (s *stretch) parts(later *baseline, until, age int64) (all []pausePart) {
 			return sum
 		})
 		outside := ordinary * float64(hour-(to-from)) / float64(hour) // the late events of the rest of that hour
-		all = append(all, pausePart{from, expected, max(0, float64(later.hourOf(from-shift).late)-outside)})
+		all = append(all, pausePart{
+			from:      from,
+			expected:  expected,
+			late:      max(0, float64(later.hourOf(from-shift).late)-outside),
+			estimated: shift > 0 && to-from < hour,
+		})
 		total += expected
 	}
 	if len(all) == 0 {
@@ -55,6 +64,17 @@ func joined(parts []pausePart) pausePart {
 		whole.expected, whole.late = whole.expected+p.expected, whole.late+p.late
 	}
 	return whole
+}
+
+// showsOutage reports whether a part of a backlog has certainly arrived for a pause.
+func showsOutage(parts []pausePart) bool {
+	var late float64
+	for _, p := range parts {
+		if !p.estimated {
+			late += p.late
+		}
+	}
+	return outageOf*late >= joined(parts).expected
 }
 
 // firstUnfilled returns the start of the first part that has had no backlog. It joins parts that are too small.

@@ -126,10 +126,9 @@ func (s *stretch) gapOf(pause *stretch, to int64) (Gap, bool) {
 	if !found {
 		return Gap{}, false
 	}
-	whole := joined(parts)
 	return Gap{
 		From: time.UnixMilli(unfilled), To: time.UnixMilli(to), Silent: status.State == Silent, Live: s.hourOf(from).live,
-		outage: outageOf*whole.late >= whole.expected,
+		outage: showsOutage(parts),
 	}, true
 }
 

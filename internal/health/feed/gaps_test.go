@@ -281,3 +281,23 @@ func TestOneOldEventAfterAGapIsNotItsBacklog(t *testing.T) {
 
 	require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), 1)
 }
+
+// All events of a poller count as late. Those from before and after a loss are still not its backlog.
+func TestAShortLossOfAPollerIsAGapWhateverTheAgeOfItsEvents(t *testing.T) {
+	for _, minutes := range []time.Duration{20, 40, 80, 90} {
+		for _, begins := range []time.Duration{0, 25 * time.Minute} {
+			age := minutes * time.Minute
+			counts, midnight := nineDays(age)
+			stop := midnight.Add(begins)
+			resumed := stop.Add(40 * time.Minute)
+			counts.steady(midnight, stop, age)
+			counts.steady(resumed, resumed.Add(time.Hour), age)
+
+			require.Len(t, feed.Gaps(counts.commit(), time.UTC, nil), 1, "age %v, from %v", age, begins)
+
+			counts.backlog(stop.Add(-age), resumed.Add(-age), resumed.Add(time.Hour))
+
+			require.Empty(t, feed.Gaps(counts.commit(), time.UTC, nil), "age %v, from %v", age, begins)
+		}
+	}
+}

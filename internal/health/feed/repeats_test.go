@@ -119,3 +119,19 @@ func TestADayWithFewButSteadyEventsRepeatsNoPause(t *testing.T) {
 
 	require.Equal(t, []bool{false}, repeating(counts, 0))
 }
+
+func TestTheFirstNightsOfAPollerAreOpeningHours(t *testing.T) {
+	const age = 90 * time.Minute
+	for name, lastOrders := range map[string]int{"steady until the closing": 10, "busier before the closing": 14} {
+		counts := newTable()
+		for d := range 3 {
+			opens, closes := hourOfDecember(24*d+8), hourOfDecember(24*d+20)
+			counts.steady(opens.Add(age), closes.Add(age), age)
+			for at := closes; at.Before(closes.Add(25 * time.Minute)); at = at.Add(time.Minute) {
+				counts.send(at.Add(age), age, lastOrders)
+			}
+		}
+
+		require.Equal(t, []bool{true, true}, repeating(counts, 0), name)
+	}
+}
