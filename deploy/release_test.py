@@ -70,16 +70,9 @@ class ReleaseTest(unittest.TestCase):
         self.shell("git tag v1.2.0")
         self.assertIn("binaries report v1.2.0+dirty", self.assert_release("1.2.0", "DIRTY=+dirty deploy/release"))
 
-    def test_a_version_that_the_binaries_do_not_report_is_refused(self):
-        self.shell("git tag v1.1.0")
-        self.commit()
-        for command in ("deploy/release v1.1.0", "git tag v1.2.0; deploy/release v1.3.0", "DIRTY=+dirty deploy/release v1.2.0"):
-            with self.subTest(command):
-                with self.assertRaises(subprocess.CalledProcessError) as refusal:
-                    self.shell(f"{command} 2>&1")
-                self.assertEqual(2, refusal.exception.returncode)
-                self.assertIn("binaries report", refusal.exception.output)
-                self.assertFalse((self.root / "bin/release").exists())
+    def test_the_argument_needs_no_tag(self):
+        self.shell("git tag v1.2.0")
+        self.assertIn("binaries report v1.2.0,", self.assert_release("2.0.0-acme.1", "deploy/release v2.0.0-acme.1"))
 
     def test_a_version_that_is_no_image_tag_is_refused(self):
         with self.assertRaises(subprocess.CalledProcessError) as refusal:
