@@ -75,8 +75,6 @@ func (c *Command) verify(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return err
 	}
-	polls := &pollWatcher{Client: source.Client}
-	source.Client = polls
 	var report *audit.Report
 	if c.URL == "" {
 		report, err = source.Tables(ctx, c.From == "events")
@@ -85,7 +83,7 @@ func (c *Command) verify(ctx context.Context, p *command.Process) error {
 		report, err = source.Replica(ctx, &c.replica, c.From == "events")
 	}
 	if err != nil {
-		return polls.explain(ctx, err)
+		return err
 	}
 	state, err := deployment.NewReader(cluster, &c.Deployment, c.Zone()).Read(ctx)
 	if err != nil {

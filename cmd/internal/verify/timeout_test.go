@@ -21,7 +21,7 @@ func TestATableIsBehindOnlyIfTheBrokerRespondsUntilTheTimeout(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	const (
-		timeout      = 5 * time.Second // enough for a few polls on a busy machine
+		timeout      = 5 * time.Second // after that long, the client repeats a request that hangs
 		laterRequest = 15              // beyond the requests up to the end of the first read
 	)
 	for name, test := range map[string]struct {
@@ -31,8 +31,8 @@ func TestATableIsBehindOnlyIfTheBrokerRespondsUntilTheTimeout(t *testing.T) {
 		says    string
 	}{
 		"no request hangs":        {kmsg.Fetch, 0, exit.CheckFailed, "does not have all counts of partition 0"},
-		"a fetch hangs":           {kmsg.Fetch, timeout, exit.Unreachable, "no read from Kafka has finished"},
-		"an offset request hangs": {kmsg.ListOffsets, timeout, exit.Unreachable, "no read from Kafka has finished"},
+		"a fetch hangs":           {kmsg.Fetch, timeout, exit.Unreachable, "--timeout"},
+		"an offset request hangs": {kmsg.ListOffsets, timeout, exit.Unreachable, "--timeout"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
