@@ -3,7 +3,10 @@ package notify
 import "time"
 
 // observation says that the events seemed complete until a time. It counts once Kafka has been read up to the other.
-type observation struct{ completeUntil, countsAt time.Time }
+type observation struct {
+	completeUntil, countsAt time.Time
+	behind                  time.Duration // how far completeUntil was behind the wall clock
+}
 
 // advance moves the clock, which never goes back.
 //
@@ -20,14 +23,15 @@ func (s *State) advance(f *Facts) {
 		return
 	}
 	if !f.CompleteUntil.IsZero() && !s.readUntil.IsZero() {
-		o, behind := observation{f.CompleteUntil, f.Now}, f.Now.Sub(f.CompleteUntil)
-		if s.behind-behind > s.delay {
+		o := observation{completeUntil: f.CompleteUntil, countsAt: f.Now, behind: f.Now.Sub(f.CompleteUntil)}
+		if s.behind-o.behind > s.delay {
 			o.countsAt = f.Now.Add(s.delay)
 		}
-		s.observed, s.behind = append(s.observed, o), behind
+		s.observed, s.behind = append(s.observed, o), o.behind
 	}
 	for len(s.observed) > 0 && !s.observed[0].countsAt.After(s.readUntil) {
 		s.checkpoint.Clock = later(s.checkpoint.Clock, s.observed[0].completeUntil.Add(-s.delay))
+		s.checkpoint.Behind = s.observed[0].behind
 		s.observed = s.observed[1:]
 	}
 }

@@ -78,12 +78,19 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 		w, c := newWorld(t), &consumer{open: map[string]codecs.Notification{}, ids: map[string]bool{}}
 		var bound, resumed time.Time // of the clock, and the first round after an outage
 		held := false
+		writer := w.state
 		round := func(t *rapid.T) {
+			if w.state != writer { // a new writer repeats a wait for a backlog, unless its end was committed
+				writer = w.state
+				held = held || writer.Clock().Before(resumed.Add(-delay))
+			}
 			records, err := w.round(time.Second + minutes(t, "pause", 0, 0, 1, 6, 20, 70))
 			if held {
 				resumed = w.now
 			}
-			if held = !w.awaitedSince.IsZero(); w.staleness >= 0 {
+			unobserved := held && w.staleness < 0 // the end of the outage
+			held = !w.awaitedSince.IsZero() || unobserved
+			if w.staleness >= 0 {
 				complete := w.now.Add(-w.staleness)
 				if !w.awaitedSince.IsZero() && w.awaitedSince.Before(complete) {
 					complete = w.awaitedSince

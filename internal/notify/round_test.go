@@ -190,6 +190,54 @@ func TestABacklogThatFollowsACurrentEventGetsTheDelay(t *testing.T) {
 	w.expect(2*time.Second, "stuck stuck raised time_in_status")
 }
 
+func TestANewWriterGivesABacklogTheDelayToo(t *testing.T) {
+	for name, predecessorSawTheEnd := range map[string]bool{"during the outage": false, "during the delay": true} {
+		t.Run(name, func(t *testing.T) {
+			w := enabled(t)
+			w.event("in the backlog", "CREATED", 0)
+			w.event("stuck", "CREATED", 0)
+			w.awaitedSince = noon
+			w.expect(time.Hour)
+			w.awaitedSince = time.Time{}
+			if predecessorSawTheEnd {
+				w.expect(time.Minute) // writes a checkpoint
+			}
+			w.restart()
+			w.expect(2 * time.Second)
+			w.expect(58 * time.Second)
+			w.event("in the backlog", "DELIVERED", 40*time.Minute)
+			w.expect(2*time.Second, "stuck stuck raised time_in_status")
+		})
+	}
+}
+
+func TestOnlyTheLastCheckpointCounts(t *testing.T) {
+	w := enabled(t)
+	w.event("stuck", "CREATED", 0)
+	w.awaitedSince = noon
+	w.expect(10 * time.Minute)
+	duringTheOutage := w.open[notify.CheckpointKey]
+	w.awaitedSince = time.Time{}
+	w.expect(time.Minute)
+	w.expect(time.Minute)
+
+	w.state = notify.NewState(lifecycle, delay)
+	for _, checkpoint := range [][]byte{duringTheOutage, w.open[notify.CheckpointKey]} { // not compacted yet
+		require.NoError(t, w.state.Restore(notify.CheckpointKey, checkpoint))
+	}
+
+	w.expect(20*time.Minute, "stuck stuck raised time_in_status")
+}
+
+func TestAnOrdinaryFailoverDoesNotWaitForABacklog(t *testing.T) {
+	w := enabled(t)
+	w.event("stuck", "CREATED", 0)
+	w.expect(30 * time.Minute)
+	w.expect(59 * time.Second) // too early for another checkpoint
+	w.restart()
+	w.expect(30*time.Second, "stuck stuck raised time_in_status")
+}
+
 func TestAnInterruptedRoundLeavesTheRestAsNews(t *testing.T) {
 	w := enabled(t)
 	for i := range 5000 {
@@ -269,7 +317,8 @@ func TestALowerThresholdIsBackdatedAfterAFailoverToo(t *testing.T) {
 	w.event("due by the flag", "CREATED", -10*time.Minute)
 	w.restart()
 	w.awaitedSince = time.Time{}
-	w.expect(17*time.Minute, "due by the desk stuck raised time_in_status backdated", "news stuck raised time_in_status")
+	w.expect(17*time.Minute - delay) // a backlog may be arriving
+	w.expect(delay, "due by the desk stuck raised time_in_status backdated", "news stuck raised time_in_status")
 	w.rules.stuck = 6 * time.Minute
 	w.restart()
 	w.expect(time.Minute, "due by the flag stuck raised time_in_status backdated")

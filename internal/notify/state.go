@@ -26,6 +26,9 @@ type checkpoint struct {
 	WrittenAt time.Time `json:"written_at"`
 	InDoubt   int       `json:"in_doubt,omitempty"` // a copy of State.inDoubt, for readers of only this record
 
+	// Behind is that of the observation that has set Clock. It tells a new writer that a backlog may be arriving.
+	Behind time.Duration `json:"behind_ns,omitempty"`
+
 	Rules          uint64    `json:"rules"` // a hash
 	RulesChangedAt time.Time `json:"rules_changed_at"`
 
@@ -87,7 +90,9 @@ func (s *State) Restore(key string, value []byte) (err error) {
 	var c *condition
 	switch k := slices.Index(kinds[:], name); {
 	case key == CheckpointKey && value != nil:
+		s.checkpoint = checkpoint{} // or an omitted field would keep the value of an earlier checkpoint
 		err = json.Unmarshal(value, &s.checkpoint)
+		s.behind = s.checkpoint.Behind
 	case k >= 0 && value != nil:
 		if err = json.Unmarshal(value, &c); err == nil {
 			s.set(id, kind(k), c)
