@@ -20,6 +20,10 @@ const (
 	monthPromptly = 75 * time.Minute
 )
 
+// In the first two nights, nothing tells a closing from a loss. So a delivery from before or during those nights is in
+// doubt until the partner has opened again, and has sent the events of that hour.
+var nightsLearned = monthTime(2, 12*time.Hour)
+
 func TestAMonthOfNotificationsIsSafeToPageOn(t *testing.T) {
 	testtier.Slow(t)
 	for seed := range testtier.Seeds(t, 1) {
@@ -102,6 +106,9 @@ func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen f
 			if d.source == addedSource && c.from.Before(m.addedRead) {
 				deadline = m.addedRead.Add(within)
 			}
+			if deadline.Before(nightsLearned) {
+				deadline = nightsLearned
+			}
 			lasts := c.to.After(deadline) && monthDayOf(deadline) < monthDays
 			if isExemptSource(d.source) || !lasts || !chosen(c.from) {
 				continue
@@ -130,7 +137,6 @@ func (m *monthChecks) conditionsAreRaisedPromptly(t *testing.T) {
 	require.True(t, slices.ContainsFunc(m.warned, batchIsLate), "the late batch has a warning")
 	m.requireRaised(t, monthPromptly, func(from time.Time) bool { return monthDayOf(from) == lateBatchDay })
 	m.requireRaised(t, monthPromptly, func(from time.Time) bool {
-		// In the first two nights, nothing tells a closing from an outage.
 		return from.After(monthTime(2, monthOpens)) && isHealthyDay(from) && isHealthyDay(from.Add(monthPromptly))
 	})
 }

@@ -59,7 +59,7 @@ func runMonth(t *testing.T, seed uint64) *monthRun {
 
 func nextMonthRound(now time.Time) time.Time {
 	switch {
-	case now.Hour() < 7 || now.Hour() >= 22:
+	case now.Hour() < 7 || now.Hour() >= 23: // the partner is awaited until after 22:00
 		return now.Add(monthNightRound)
 	case isTroubledDay(now):
 		return now.Add(monthRound)

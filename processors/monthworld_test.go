@@ -129,15 +129,11 @@ func (w *monthWorld) planIncidents() {
 	w.addedRead = w.addedAt.Add(w.between(30*time.Minute, 50*time.Minute))
 }
 
-// addOrders adds the deliveries of a day, which begin at random times with a mean interval. The last one begins at the
-// closing, because a source that stops early by chance is rightly taken to be interrupted.
+// addOrders adds the deliveries of a day, one at a random time of each interval. With independent times, a source would
+// sometimes pause for 25 minutes by chance, and would rightly be taken to be interrupted.
 func (w *monthWorld) addOrders(source string, day int, interval time.Duration) {
-	times := []time.Duration{monthCloses}
-	for range (monthCloses - monthOpens) / interval {
-		times = append(times, w.between(monthOpens, monthCloses))
-	}
-	for _, timeOfDay := range times {
-		d := w.newDelivery(source, monthTime(day, timeOfDay))
+	for from := monthOpens; from < monthCloses; from += interval {
+		d := w.newDelivery(source, monthTime(day, w.between(from, from+interval)))
 		w.database = append(w.database, d)
 		for _, step := range d.steps {
 			w.send(d, step)
