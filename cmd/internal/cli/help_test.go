@@ -20,9 +20,24 @@ import (
 
 func model(t *testing.T) *kong.Application {
 	t.Helper()
-	parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{Args: []string{"version"}})
+	// With a flag before the command, the model has all commands.
+	parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{Args: []string{"--log-level=info", "version"}})
 	require.NoError(t, err)
+	require.Greater(t, len(parsed.Context.Model.Children), 1)
 	return parsed.Context.Model
+}
+
+func TestACommandIsParsedWithoutTheOthersAndStillKnowsTheirFlags(t *testing.T) {
+	t.Parallel()
+	parsed, err := config.Parse(&cli.Grammar{}, config.Invocation{
+		Args: []string{"dead-letters", "list", "--kafka-brokers=a:1"},
+		Env:  []string{"DELIVERYSTAT_STATE_DIR=state", "DELIVERYSTAT_STATE_FOLDER=state"},
+	})
+
+	require.NoError(t, err)
+	require.Len(t, parsed.Context.Model.Children, 1)
+	require.Equal(t, []string{"DELIVERYSTAT_STATE_FOLDER"}, parsed.UnknownVariables)
+	require.Equal(t, "deliverystat topics check --kafka-brokers=a:1", parsed.NextCommand("topics check"))
 }
 
 // forEachHelp runs a subtest for the program, each command and each subcommand, with the output of a help flag.

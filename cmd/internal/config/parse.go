@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/alecthomas/kong"
 
@@ -32,6 +33,7 @@ type Invocation struct {
 
 // Parsed is a valid invocation.
 type Parsed struct {
+	// Context may have a model without the other commands.
 	Context *kong.Context
 	// UnknownVariables are the variables with our prefix that no flag has.
 	UnknownVariables []string
@@ -43,6 +45,7 @@ type Parsed struct {
 	FileWarnings []string
 
 	withoutFlags map[string]string // the settings that only that file has, except secrets
+	models       models
 }
 
 // Common are the flags that every command has.
@@ -108,7 +111,8 @@ type parse struct {
 	problems Problems
 	sources  map[string]string // where a value not given by flag comes from
 	helped   bool
-	known    []string // names of the flags of all commands
+	models   models
+	known    func() []string // names of the flags of all commands
 }
 
 func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.Context, error) {
@@ -121,16 +125,17 @@ func (p *parse) parse(grammar any, in Invocation, options []kong.Option) (*kong.
 		kong.WithBeforeResolve(p.openFile),
 		kong.Resolvers(kong.ResolverFunc(p.resolve)),
 	}, p.mappers(), options)
-	k, err := kong.New(grammar, options...)
+	p.models = models{reflect.TypeOf(grammar).Elem(), options}
+	p.known = sync.OnceValue(p.models.allFlagNames)
+	k, err := kong.New(grammar, p.models.forArguments(in.Args)...)
 	if err != nil {
 		return nil, fmt.Errorf("building the command line: %w", err)
 	}
-	p.known = flagNames(k.Model.Node)
 	return k.Parse(in.Args)
 }
 
 func (p *parse) finish(ctx *kong.Context, unknown []string) (*Parsed, error) {
-	parsed := &Parsed{Context: ctx, UnknownVariables: p.unknownVariables()}
+	parsed := &Parsed{Context: ctx, UnknownVariables: p.unknownVariables(), models: p.models}
 	if p.file != nil {
 		parsed.FileWarnings = p.file.warnings
 	}
@@ -161,7 +166,7 @@ func (p *parse) openFile(ctx *kong.Context) error {
 		}
 	}
 	if path != "" && p.file == nil {
-		settings := slices.DeleteFunc(slices.Clone(p.known), func(flag string) bool { return flag == "config" })
+		settings := slices.DeleteFunc(slices.Clone(p.known()), func(flag string) bool { return flag == "config" })
 		p.file = readFile(path, settings, &p.problems)
 	}
 	return nil
@@ -202,7 +207,7 @@ func isUnusedConnection(ctx *kong.Context, flag *kong.Flag) bool {
 func (p *parse) unknownVariables() []string {
 	var unknown []string
 	for name := range p.env {
-		if strings.HasPrefix(name, EnvPrefix) && !slices.ContainsFunc(p.known, func(flag string) bool { return variable(flag) == name }) {
+		if strings.HasPrefix(name, EnvPrefix) && !slices.ContainsFunc(p.known(), func(flag string) bool { return variable(flag) == name }) {
 			unknown = append(unknown, name)
 		}
 	}
@@ -240,19 +245,6 @@ func helpWithEnv(v *kong.Value) string {
 
 func isHelp(flag *kong.Flag) bool { return flag.Name == "help" || flag.Name == HelpAll }
 
-func flagNames(node *kong.Node) []string {
-	var names []string
-	for _, flag := range node.Flags {
-		if !isHelp(flag) {
-			names = append(names, flag.Name)
-		}
-	}
-	for _, child := range node.Children {
-		names = append(names, flagNames(child)...)
-	}
-	return names
-}
-
 // Effective returns the effective settings of the selected command, by flag name.
 func (p *Parsed) Effective() map[string]string {
 	effective := map[string]string{}
@@ -277,7 +269,7 @@ func (p *Parsed) given() map[string]string {
 // CommandLine returns a command line for another command, with those of its flags that this invocation
 // has set, from any source.
 func (p *Parsed) CommandLine(command string) string {
-	return strings.Join(slices.Concat([]string{"deliverystat", command}, asArguments(p.flagsOf(command), p.given())), " ")
+	return strings.Join(slices.Concat([]string{"deliverystat", command}, asArguments(p.models.flagsOf(command), p.given())), " ")
 }
 
 // PrintACLs returns the command line of topics acls for this deployment. A SASL user name becomes the principal.
@@ -307,17 +299,8 @@ func (p *Parsed) NextCommand(command string, args ...string) string {
 	for _, arg := range args {
 		words = append(words, quoted(arg))
 	}
-	flags := slices.Concat(p.Context.Model.Flags, p.flagsOf(command))
+	flags := slices.Concat(p.Context.Model.Flags, p.models.flagsOf(command))
 	return strings.Join(append(words, asArguments(flags, given)...), " ")
-}
-
-// flagsOf returns the flags of a command, without those that all commands have.
-func (p *Parsed) flagsOf(command string) []*kong.Flag {
-	node := p.Context.Model.Node
-	for name := range strings.FieldsSeq(command) {
-		node = node.Children[slices.IndexFunc(node.Children, func(child *kong.Node) bool { return child.Name == name })]
-	}
-	return node.Flags
 }
 
 // asArguments returns an argument for each flag that has a value.
