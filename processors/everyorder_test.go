@@ -20,6 +20,9 @@ var maxRecords = flag.Int("records", 3, "the size of the largest sets of TestEve
 // of the exceptions. Agreement does not prove that a result is right: the tests with the reference model check that.
 func TestEveryOrderOfArrival(t *testing.T) {
 	testtier.Slow(t)
+	if testing.Short() {
+		t.Skip("it computes for minutes with the race detector, and shares no data between goroutines")
+	}
 	t.Parallel()
 	for _, f := range families {
 		for _, final := range []bool{false, true} {

@@ -26,6 +26,9 @@ var nightsLearned = monthTime(2, 12*time.Hour)
 
 func TestAMonthOfNotificationsIsSafeToPageOn(t *testing.T) {
 	testtier.Slow(t)
+	if testing.Short() {
+		t.Skip("it computes for minutes with the race detector, and shares no data between goroutines")
+	}
 	for seed := range testtier.Seeds(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			m := newMonthChecks(runMonth(t, seed))

@@ -22,6 +22,9 @@ const pagingGoal = 98.0
 // closing hours. The job's comparisons end most doubts, so each month also runs without the job.
 func TestAMonthOfACompanyLeavesNoTroubleUnpaged(t *testing.T) {
 	testtier.Slow(t)
+	if testing.Short() {
+		t.Skip("it computes for minutes with the race detector, and shares no data between goroutines")
+	}
 	if !*allCompanies {
 		sample := pagingParcels // their deliveries wait through every pause
 		sample.perDay = 200
