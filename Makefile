@@ -66,8 +66,11 @@ RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640)
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-BEFORE_RELEASE := vet test-fresh-seeds test-race-sequential e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) \
-	test-every-order test-mishaps test-month chaos controls check-image kubernetes
+# No timer affects the result of COMPUTING, so those targets can run in the background. check-image is first, because
+# it compiles the image for kubernetes.
+COMPUTING      := check-image vet test-month test-every-order
+BEFORE_RELEASE := $(COMPUTING) test-fresh-seeds test-mishaps e2e-exactlyonce e2e-service $(addprefix e2e-,$(SUITES)) \
+	chaos controls kubernetes test-race-sequential
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
@@ -138,7 +141,7 @@ test-fresh-seeds: ## The same with a random seed, and the 100 cases of the slow 
 
 .PHONY: test-every-order
 test-every-order: ## Every order of arrival of up to four records; the slow tier tries three
-	go test -count=1 -v -timeout 30m $(call TESTS_IN,processors/everyorder_test.go) ./processors -records=4
+	GOGC=400 go test -count=1 -v -timeout 4h $(call TESTS_IN,processors/everyorder_test.go) ./processors -records=4
 
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
@@ -146,7 +149,7 @@ test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tri
 
 .PHONY: test-month
 test-month: ## Precision and recall of the notifications in a month of three companies; the slow tier tries a sample
-	go test -count=1 -v -timeout 30m ./processors -run TestAMonthOfACompany -all-companies
+	go test -count=1 -v -timeout 4h ./processors -run TestAMonthOfACompany -all-companies
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
@@ -306,7 +309,7 @@ image: ## Build the container image into bin/image, without a container engine
 
 .PHONY: check-image
 check-image: ## Check that the image is reproducible, holds only the binary, and can be pushed
-	.ci/image
+	GOGC=400 .ci/image
 
 .PHONY: release
 release: ## What a release publishes, into bin/release (optionally TAG=vX.Y.Z)
@@ -369,7 +372,7 @@ ci: ## What CI runs
 
 .PHONY: before-release
 before-release: ## The full suites, which take too long for CI (root; .ci/install release); skips those that passed with the same input files
-	MAKE='$(MAKE)' .ci/before-release $(BEFORE_RELEASE)
+	MAKE='$(MAKE)' BACKGROUND='$(COMPUTING)' .ci/before-release $(BEFORE_RELEASE)
 
 # For the matrix of the release workflow.
 .PHONY: list-before-release

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -22,6 +23,14 @@ killed:
 	@echo $@ >>state/ran; test -e state/fixed || kill -KILL $$(cat state/pid)
 edits:
 	@echo $@ >>state/ran; echo changed >>source
+sends:
+	@chrt --pid $$$$ | grep SCHED_IDLE >state/pipe
+receives:
+	@grep SCHED_IDLE state/pipe
+holds:
+	@sleep 600 >state/pipe
+stops:
+	@exec <state/pipe; kill $$(cat state/pid); cat; touch state/ended
 .PHONY: first second
 first second:
 	@echo $@ >>state/ran; : go test ./$@
@@ -33,12 +42,14 @@ unclear:
 type repository struct {
 	t   *testing.T
 	dir string
+
+	background string // the targets that run beside the others
 }
 
 func newRepository(t *testing.T) repository {
 	t.Helper()
 	t.Parallel()
-	r := repository{t, t.TempDir()}
+	r := repository{t: t, dir: t.TempDir()}
 	require.NoError(t, os.Mkdir(filepath.Join(r.dir, "state"), 0o750))
 	r.write("Makefile", standIns)
 	r.write(".gitignore", "/state/\n/e2e/.cache/\n")
@@ -104,6 +115,7 @@ func (r repository) beforeRelease(targets ...string) run {
 	require.NoError(r.t, err)
 	r.write("state/ran", "")
 	cmd := r.command("sh", append([]string{"-c", `echo $$ >state/pid; exec "$@"`, "sh", script}, targets...)...)
+	cmd.Env = append(cmd.Env, "BACKGROUND="+r.background)
 	out, _ := cmd.Output() // the exit code is returned
 	var summary []string
 	for _, line := range summaryLine.FindAllStringSubmatch(string(out), -1) {
@@ -131,6 +143,27 @@ func TestBeforeReleaseResumesAfterAKill(t *testing.T) {
 	require.Equal(t, run{-1, "good killed", ""}, r.beforeRelease("good", "killed", "other"))
 	r.write("state/fixed", "")
 	require.Equal(t, run{0, "killed other", "good passed, killed passed, other passed"}, r.beforeRelease("good", "killed", "other"))
+}
+
+// Each end of a named pipe waits for the other, so its targets end only if they run at the same time.
+func TestTargetsInTheBackgroundRunBesideTheOthers(t *testing.T) {
+	r := newRepository(t)
+	r.background = "sends bad"
+	require.NoError(t, syscall.Mkfifo(filepath.Join(r.dir, "state/pipe"), 0o600))
+	targets := []string{"sends", "bad", "receives"}
+
+	require.Equal(t, run{1, "bad", "sends passed, bad FAILED, receives passed"}, r.beforeRelease(targets...))
+	r.write("state/fixed", "")
+	require.Equal(t, run{0, "bad", "sends passed, bad passed, receives passed"}, r.beforeRelease(targets...))
+}
+
+func TestStoppingBeforeReleaseStopsTheBackground(t *testing.T) {
+	r := newRepository(t)
+	r.background = "holds"
+	require.NoError(t, syscall.Mkfifo(filepath.Join(r.dir, "state/pipe"), 0o600))
+
+	require.Equal(t, run{-1, "", ""}, r.beforeRelease("holds", "stops"))
+	require.FileExists(t, filepath.Join(r.dir, "state/ended"), "the pipe ends with its writer")
 }
 
 func TestAResultLastsUntilTheInputsOfItsTargetChange(t *testing.T) {
