@@ -211,6 +211,22 @@ func TestANewWriterGivesABacklogTheDelayToo(t *testing.T) {
 	}
 }
 
+func TestANewWriterGivesABacklogTheDelayWhileTheTableLags(t *testing.T) {
+	w := enabled(t)
+	w.event("in the backlog", "CREATED", 0)
+	w.staleness = time.Second
+	w.awaitedSince = noon
+	w.expect(time.Hour)
+	w.awaitedSince = time.Time{}
+	w.expect(time.Minute) // the clock now follows an observation from the outage
+
+	w.restart()
+
+	w.expect(2 * time.Second)
+	w.expect(2 * time.Second)
+	w.expect(delay, "in the backlog stuck raised time_in_status")
+}
+
 func TestOnlyTheLastCheckpointCounts(t *testing.T) {
 	w := enabled(t)
 	w.event("stuck", "CREATED", 0)

@@ -13,8 +13,8 @@ const minPart = 75
 type pausePart struct {
 	from           int64
 	expected, late float64
-	// estimated means that most late events of the hour arrive without any outage, and that the part covers only some
-	// of that hour. Then late is what remains after the usual number is subtracted, and may be chance.
+	// estimated marks the first and the last part of a night, if all events of the feed are late. Then late is only what
+	// exceeds the usual number of that hour, and may be chance. The whole hours in between are better evidence.
 	estimated bool
 }
 
@@ -39,7 +39,7 @@ func (s *stretch) parts(later *baseline, until, age int64) (all []pausePart) {
 			from:      from,
 			expected:  expected,
 			late:      max(0, float64(later.hourOf(from-shift).late)-outside),
-			estimated: shift > 0 && to-from < hour,
+			estimated: shift > 0 && to-from < hour && end-first >= minNight,
 		})
 		total += expected
 	}

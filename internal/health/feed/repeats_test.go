@@ -135,3 +135,26 @@ func TestTheFirstNightsOfAPollerAreOpeningHours(t *testing.T) {
 		require.Equal(t, []bool{true, true}, repeating(counts, 0), name)
 	}
 }
+
+func TestAPartOfABacklogShowsThatARepeatedPauseIsAnOutage(t *testing.T) {
+	for name, c := range map[string]struct{ age, length, resent time.Duration }{
+		"a short pause of a poller": {6 * time.Minute, 55 * time.Minute, 55 * time.Minute},
+		"a long pause of a poller":  {20 * time.Minute, 5 * time.Hour, 5 * time.Hour},
+		"only the first minutes":    {0, 5 * time.Hour, 45 * time.Minute},
+	} {
+		counts, sent := nineDays(c.age)
+		monday := sent.Add(4*day + 12*time.Hour)
+		perMinute := int(2 * c.length / c.resent) // about a fifth of the backlog
+		for d := range 3 {
+			stop := monday.AddDate(0, 0, d)
+			counts.steady(sent, stop, c.age)
+			sent = stop.Add(c.length)
+			for at := stop.Add(time.Minute); at.Before(stop.Add(c.resent)); at = at.Add(time.Minute) {
+				counts.send(sent, sent.Sub(at)+c.age, perMinute)
+			}
+		}
+		counts.steady(sent, sent.Add(2*time.Hour), c.age)
+
+		require.Equal(t, []bool{false, false, false}, repeating(counts, 0), name)
+	}
+}
