@@ -191,6 +191,7 @@ func TestABacklogThatFollowsACurrentEventGetsTheDelay(t *testing.T) {
 }
 
 func TestANewWriterGivesABacklogTheDelayToo(t *testing.T) {
+	t.Parallel()
 	for name, predecessorSawTheEnd := range map[string]bool{"during the outage": false, "during the delay": true} {
 		t.Run(name, func(t *testing.T) {
 			w := enabled(t)

@@ -284,9 +284,8 @@ func TestOneOldEventAfterAGapIsNotItsBacklog(t *testing.T) {
 
 // All events of a poller count as late. Those from before and after a loss are still not its backlog.
 func TestAShortLossOfAPollerIsAGapWhateverTheAgeOfItsEvents(t *testing.T) {
-	for _, minutes := range []time.Duration{20, 40, 80, 90} {
+	for _, age := range []time.Duration{20 * time.Minute, 40 * time.Minute, 80 * time.Minute, 90 * time.Minute} {
 		for _, begins := range []time.Duration{0, 25 * time.Minute} {
-			age := minutes * time.Minute
 			counts, midnight := nineDays(age)
 			stop := midnight.Add(begins)
 			resumed := stop.Add(40 * time.Minute)
