@@ -66,11 +66,11 @@ RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640)
 TESTFLAGS ?=
 
 # What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-# No timer affects the result of COMPUTING, so those targets can run in the background. check-image is first, because
-# it compiles the image for kubernetes.
-COMPUTING      := check-image vet test-month test-every-order
+# The targets in COMPUTING have no timer and no download, so they can run in the background, where they may get no CPU
+# time for minutes. check-image compiles the image for kubernetes.
+COMPUTING      := test-month test-every-order vet
 BEFORE_RELEASE := $(COMPUTING) test-fresh-seeds test-mishaps e2e-exactlyonce e2e-service $(addprefix e2e-,$(SUITES)) \
-	chaos controls kubernetes test-race-sequential
+	chaos controls check-image kubernetes test-race-sequential
 NIGHTLY        := fuzz test-property test-anytime vuln
 
 .PHONY: help
