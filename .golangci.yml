@@ -76,6 +76,51 @@ linters:
             - {pkg: github.com/johannesboyne/gofakes3, desc: for tests only}
             - {pkg: deliverystat/internal/testtier, desc: for tests only}
             - {pkg: deliverystat/cmd/internal/clitest, desc: for tests only}
+        cmd-setup:
+          list-mode: lax
+          files: ["${base-path}/cmd/internal/setup/**", "!$test"]
+          allow:
+            - deliverystat/cmd/internal/setup/
+            - deliverystat/cmd/internal/operate/
+            - deliverystat/cmd/internal/serving/
+            - deliverystat/cmd/internal/repair/
+            - deliverystat/cmd/internal/base/
+          deny:
+            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
+        cmd-operate:
+          list-mode: lax
+          files: ["${base-path}/cmd/internal/operate/**", "!$test"]
+          allow:
+            - deliverystat/cmd/internal/operate/
+            - deliverystat/cmd/internal/serving/
+            - deliverystat/cmd/internal/repair/
+            - deliverystat/cmd/internal/base/
+          deny:
+            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
+        cmd-serving:
+          list-mode: lax
+          files: ["${base-path}/cmd/internal/serving/**", "!$test"]
+          allow:
+            - deliverystat/cmd/internal/serving/
+            - deliverystat/cmd/internal/repair/
+            - deliverystat/cmd/internal/base/
+          deny:
+            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
+        cmd-repair:
+          list-mode: lax
+          files: ["${base-path}/cmd/internal/repair/**", "!$test"]
+          allow:
+            - deliverystat/cmd/internal/repair/
+            - deliverystat/cmd/internal/base/
+          deny:
+            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
+        cmd-base:
+          list-mode: lax
+          files: ["${base-path}/cmd/internal/base/**", "!$test"]
+          allow:
+            - deliverystat/cmd/internal/base/
+          deny:
+            - {pkg: deliverystat/cmd, desc: it is in a higher group of cmd/internal}
         below-serving:
           list-mode: lax
           files: ["${base-path}/internal/**", "${base-path}/processors/**", "${base-path}/schemas/**", "!$test"]
@@ -173,7 +218,7 @@ linters:
         - pattern: ^fmt\.Print(|f|ln)$
           msg: write to the writer that the caller gave
         - pattern: ^os\.(Getenv|LookupEnv|Environ)$
-          msg: settings are read in cmd/internal/config
+          msg: settings are read in cmd/internal/base/config
         - pattern: ^time\.Sleep$
           msg: wait on a condition, a timer or a context
         - pattern: ^time\.(Now|Since|Until|Local)$
@@ -257,7 +302,7 @@ linters:
         text: black box
       # Programs print, and read the environment. The AWS and Go runtime variables are not flags.
       - linters: [forbidigo]
-        path: ^(cmd/(deliverystat|internal/(archive|command|serve))|e2e|examples)/
+        path: ^(cmd/(deliverystat|internal/(operate/archive|base/command|serving/serve))|e2e|examples)/
         text: write to the writer|settings are read
       # Fixed tables: names of topics, compiled expressions, embedded files.
       - linters: [gochecknoglobals]

@@ -24,7 +24,7 @@ TAGS := slow,e2e,chaos,controls,kubernetes
 
 # Packages whose tests run goroutines against each other. The longest are first, so that no core idles at the end.
 CONCURRENT := $(addprefix ./processors/,exactlyonce/... tablestore kafka) \
-	$(addprefix ./cmd/internal/,corrections config/oauth notifier service simulate) \
+	$(addprefix ./cmd/internal/,repair/corrections base/config/oauth serving/notifier serving/service setup/simulate) \
 	./views/... ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./e2e/process
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
@@ -113,7 +113,7 @@ test-ci: ## The tests of the scripts in .ci, which ./... leaves out
 .PHONY: test-race
 test-race: ## The tests of the concurrent packages, with the race detector and 10 cases of each property
 	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
-	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serve # a whole service in each role
+	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serving/serve # a whole service in each role
 
 # With the detector, these tests compute more than they wait. More of them at once would only make sessions time out.
 .PHONY: test-race-sequential
@@ -123,7 +123,7 @@ test-race-sequential: ## The other packages with any concurrency, with the race 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
 compile-race:
-	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/internal/serve >/dev/null
+	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/internal/serving/serve >/dev/null
 
 # The same for e2e-short and chaos, which compile and run one package at a time.
 .PHONY: compile-e2e
@@ -145,7 +145,7 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
-	go test -count=1 ./cmd/internal/reconcile -run TestEachMishap -all-mishaps
+	go test -count=1 ./cmd/internal/repair/reconcile -run TestEachMishap -all-mishaps
 
 .PHONY: test-month
 test-month: ## Precision and recall of the notifications in a month of three companies; the slow tier tries a sample

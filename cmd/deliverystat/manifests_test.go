@@ -20,12 +20,12 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"deliverystat/api"
-	"deliverystat/cmd/internal/archive"
+	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/serve"
-	"deliverystat/cmd/internal/service"
+	"deliverystat/cmd/internal/operate/archive"
+	"deliverystat/cmd/internal/serving/serve"
+	"deliverystat/cmd/internal/serving/service"
 	"deliverystat/processors/access"
 	"deliverystat/processors/topics"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/stretchr/testify/require"
 	"gopkg.in/yaml.v3"
 
+	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/cmd/internal/config"
 	"deliverystat/codecs"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"

@@ -11,9 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/cmd/internal/command"
 	"deliverystat/e2e/guide"
 	"deliverystat/internal/testtier"
 )

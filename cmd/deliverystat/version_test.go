@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/cmd/internal/buildinfo"
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/cmd/internal/serving/buildinfo"
 )
 
 // The linker records the versions of the libraries only for a main package, so these tests are not in package version.

@@ -26,7 +26,7 @@ const (
 	stores  = "processors/tablestore/"
 	counts  = "processors/"
 	rules   = "internal/counting/"
-	writer  = "cmd/internal/notifier/"
+	writer  = "cmd/internal/serving/notifier/"
 	awaited = "internal/health/warnings/completeness.go"
 )
 

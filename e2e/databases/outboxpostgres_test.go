@@ -19,7 +19,7 @@ import (
 )
 
 func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
-	harness.BeforeRelease(t, "TestWritersAreFound in cmd/internal/outbox")
+	harness.BeforeRelease(t, "TestWritersAreFound in cmd/internal/setup/outbox")
 	t.Parallel()
 	server, err := database.PostgreSQL(t.Context(), t.TempDir())
 	require.NoError(t, err)

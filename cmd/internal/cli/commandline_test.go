@@ -11,10 +11,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/cli"
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/cmd/internal/command"
-	"deliverystat/cmd/internal/config"
 	"deliverystat/internal/testtier"
 )
 

@@ -13,9 +13,9 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/alecthomas/kong"
 
-	"deliverystat/cmd/internal/command"
-	"deliverystat/cmd/internal/config"
-	"deliverystat/cmd/internal/exit"
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/desk"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/audit"

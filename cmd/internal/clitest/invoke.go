@@ -8,8 +8,8 @@ import (
 	"sync"
 	"testing"
 
+	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/cli"
-	"deliverystat/cmd/internal/command"
 )
 
 // Outcome is what an invocation left.

@@ -46,7 +46,7 @@ func goldenArchive(t *testing.T, versions ...string) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
 	for _, version := range versions {
-		require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../../cmd/internal/archive/testdata/"+version)))
+		require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../../cmd/internal/operate/archive/testdata/"+version)))
 	}
 	return folder
 }

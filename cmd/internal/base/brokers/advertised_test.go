@@ -1,0 +1,47 @@
+package brokers_test
+
+import (
+	"log/slog"
+	"net"
+	"net/netip"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/processors/kafka"
+)
+
+func TestOneReachableBrokerIsEnoughToConnect(t *testing.T) {
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	closed, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, closed.Close())
+	down := closed.Addr().String()
+	cluster.ControlKey(kmsg.Metadata.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		response := r.ResponseKind().(*kmsg.MetadataResponse)
+		response.ControllerID = 0
+		for id, text := range []string{down, down, cluster.ListenAddrs()[0]} {
+			address := netip.MustParseAddrPort(text)
+			response.Brokers = append(response.Brokers, kmsg.MetadataResponseBroker{
+				NodeID: int32(id), Host: address.Addr().String(), Port: int32(address.Port()),
+			})
+		}
+		return response, nil, true
+	})
+
+	config := kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}
+	connected, err := brokers.Connect(t.Context(), config, slog.New(slog.DiscardHandler))
+
+	require.NoError(t, err)
+	defer connected.Close()
+	var advertised *brokers.AdvertisedError
+	require.ErrorAs(t, connected.Require("orders"), &advertised, "a request to a broker that is down")
+	require.Equal(t, down, advertised.Address)
+}

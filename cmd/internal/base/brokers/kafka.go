@@ -1,0 +1,103 @@
+// Package brokers connects to a Kafka cluster: with one attempt for short-lived commands, and
+// with retries for the service.
+package brokers
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"strings"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/processors/kafka"
+)
+
+// Bounds of one attempt to reach one broker.
+const (
+	dialTimeout     = 3 * time.Second
+	responseTimeout = 5 * time.Second
+)
+
+// Cluster is a connection for look-ups.
+type Cluster struct {
+	Client sarama.Client
+	Admin  sarama.ClusterAdmin
+	Config kafka.ClientConfig // for further connections
+}
+
+// Close ends the connection.
+func (c *Cluster) Close() { _ = c.Admin.Close() } // closes the client too; nothing is lost with it
+
+// Connect connects, or returns an error with exit code exit.Unreachable that
+// names the addresses.
+func Connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
+	c, err := connect(ctx, cfg, logger)
+	if err != nil {
+		return nil, exit.With(exit.Unreachable, fmt.Errorf("connecting to Kafka at %s: %w", strings.Join(cfg.Brokers, ","), err))
+	}
+	return c, nil
+}
+
+func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
+	s := cfg.Sarama()
+	s.Net.ReadTimeout = responseTimeout
+	// Stopping must not wait for a broker that does not respond.
+	dialer := kafkaapi.DialerOf(s)
+	dialer.Open = func(network, address string) (net.Conn, error) {
+		conn, err := (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(ctx, network, address)
+		if ctx.Err() != nil { // the address is not at fault
+			return conn, err
+		}
+		return conn, nameAdvertised(err, address, cfg.Brokers)
+	}
+	dialer.Install(s)
+	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
+	s.Metadata.Full = true                         // to discover the brokers; the short retries below barely wait for leaders
+	s.Metadata.Retry.Max = 1
+	s.Metadata.Retry.BackoffFunc = nil
+	s.Metadata.Retry.Backoff = 100 * time.Millisecond
+	client, err := sarama.NewClient(cfg.Brokers, s)
+	if err != nil && cfg.Adapt != nil && cfg.Adapt(err) {
+		return connect(ctx, cfg, logger)
+	}
+	if err != nil {
+		return nil, advised(err, s, cfg.PropertiesFile)
+	}
+	admin, err := sarama.NewClusterAdminFromClient(client)
+	if err == nil {
+		err = reachAdvertised(client, cfg.Brokers)
+	}
+	if err != nil {
+		_ = client.Close() // err is the one to report
+		return nil, err
+	}
+	return &Cluster{Client: client, Admin: retryingAdmin{admin, client, logger}, Config: cfg}, nil
+}
+
+// Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends
+// first.
+func Await(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
+	const pause, logInterval = time.Second, 10 * time.Second
+	var logged time.Time
+	for {
+		c, err := connect(ctx, cfg, logger)
+		if err == nil {
+			if !logged.IsZero() {
+				logger.Info("connected to Kafka")
+			}
+			return c, nil
+		}
+		if time.Since(logged) >= logInterval {
+			logger.Warn("waiting for Kafka", "brokers", strings.Join(cfg.Brokers, ","), "err", err)
+			logged = time.Now()
+		}
+		if err := kafka.Pause(ctx, pause); err != nil {
+			return nil, err
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"strings"
+	"text/tabwriter"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/memory"
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/processors/kafka"
+	"deliverystat/processors/topics"
+)
+
+// Command is implemented by all commands. The fields of a command are its flags, which config.Parse sets.
+type Command interface {
+	Run(ctx context.Context, p *Process) error
+}
+
+// Process is the environment of a command.
+type Process struct {
+	Args, Env      []string
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+
+	Owned bool // the command has the process to itself, so it may change global state of libraries
+
+	// Set before the command runs.
+	Parsed *config.Parsed // nil for the comparison that the demo runs
+	Common *config.Common
+	Logger *slog.Logger
+
+	clusters []*brokers.Cluster // open until the command has run
+	progress *terminal.Progress
+	memory   *memory.Budget
+	heap     *heapPacer
+	printErr error // the first failure of Printf or PrintTable
+}
+
+// Execute runs a command, and then closes the connections that the command has opened.
+func (p *Process) Execute(ctx context.Context, c Command) error {
+	err := c.Run(ctx, p)
+	for _, cluster := range p.clusters {
+		cluster.Close()
+	}
+	if err == nil && p.printErr != nil {
+		return fmt.Errorf("printing: %w", p.printErr)
+	}
+	return err
+}
+
+// Connect connects to Kafka with the client ID deliverystat-NAME, and fails unless the required topics
+// exist. The connection lasts until the command has run.
+func (p *Process) Connect(ctx context.Context, name string, flags *config.Kafka, hasher kafka.Hasher, required ...string) (*brokers.Cluster, error) {
+	client, err := flags.Client("deliverystat-"+name, hasher, p.Logger)
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	cluster, err := brokers.Connect(ctx, client, p.Logger)
+	if err != nil {
+		return nil, err
+	}
+	p.clusters = append(p.clusters, cluster)
+	return cluster, cluster.Require(required...)
+}
+
+// RequireCreated is [brokers.Cluster.Require] for topics that topics create makes. If a topic is missing, the error has
+// that command.
+func (p *Process) RequireCreated(cluster *brokers.Cluster, names ...string) error {
+	err := cluster.Require(names...)
+	if exit.Code(err) != exit.Usage {
+		return err
+	}
+	create := topics.OnBrokers(p.Parsed.CommandLine("topics create"), cluster.Size())
+	return fmt.Errorf("%w; check --topic-prefix, or create the missing topics with: %s", err, create)
+}
+
+// Printf prints to standard output. If that fails, the command goes on, and fails at its end.
+func (p *Process) Printf(format string, args ...any) {
+	_, err := fmt.Fprintf(p.Stdout, format, args...)
+	p.printErr = cmp.Or(p.printErr, err)
+}
+
+// PrintTable is Printf for aligned columns.
+func (p *Process) PrintTable(rows [][]string) {
+	table := tabwriter.NewWriter(p.Stdout, 0, 0, 2, ' ', 0)
+	for _, row := range rows {
+		_, _ = fmt.Fprintln(table, strings.Join(row, "\t")) // Flush returns the error
+	}
+	p.printErr = cmp.Or(p.printErr, table.Flush())
+}
+
+// NewLogger returns the logger that --log-level and --log-format describe.
+func NewLogger(w io.Writer, c *config.Common) *slog.Logger {
+	var level slog.Level
+	_ = level.UnmarshalText([]byte(c.LogLevel)) // its four values were checked
+	options := &slog.HandlerOptions{Level: level, ReplaceAttr: config.RedactKeytab}
+	if c.LogFormat == "text" || c.LogFormat == "auto" && terminal.Is(w) {
+		return slog.New(slog.NewTextHandler(w, options))
+	}
+	return slog.New(slog.NewJSONHandler(w, options))
+}
+
+// Progress returns the progress of the command: a line if standard error is a terminal, and otherwise log entries.
+func (p *Process) Progress() *terminal.Progress {
+	switch {
+	case p.progress != nil:
+	case terminal.Is(p.Stderr):
+		p.progress = &terminal.Progress{Terminal: p.Stderr}
+	default:
+		p.progress = &terminal.Progress{Logger: p.Logger}
+	}
+	return p.progress
+}

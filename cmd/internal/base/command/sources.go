@@ -1,0 +1,41 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"strings"
+
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/codecs"
+	"deliverystat/processors/audit"
+	"deliverystat/schemas"
+)
+
+// WithSources lets an audit read the sources of a deployment as serve does.
+func WithSources(s *audit.Source, d *config.Deployment, registry *config.SchemaRegistry, p *Process) error {
+	s.Sources, s.SourceFormat = map[string]*codecs.Profile{}, d.EventsFormat
+	decoders := map[string]*codecs.Decoder{}
+	for _, source := range d.SourceList() {
+		profile, err := config.ReadProfile(cmp.Or(source.Profile, d.Profile))
+		if err != nil {
+			return fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+		decoder, err := profile.NewSourceDecoder(d.EventsFormat, d.Lifecycle())
+		if err != nil {
+			return fmt.Errorf("--sources: %s: %w", source.Topic, err)
+		}
+		s.Sources[source.Topic], decoders[source.Topic] = profile, decoder.AnyKey()
+	}
+	if len(registry.SchemaRegistryURL) == 0 {
+		return nil
+	}
+	client, err := registry.SchemaClient(p.Logger)
+	if err != nil {
+		return err
+	}
+	s.Schemas = schemas.New(schemas.Options{
+		Client: client, Name: strings.Join(registry.SchemaRegistryURL, ","), Decoders: decoders, Logger: slog.New(slog.NewTextHandler(p.Stderr, nil)),
+	})
+	return nil
+}

@@ -1,0 +1,107 @@
+package statuscmd
+
+import (
+	"cmp"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/kafkaio/sourceprogress"
+	"deliverystat/processors/topics"
+)
+
+// commandFor returns the first step for a warning, whose text has the whole repair. Where the repair needs a
+// decision, the command shows the evidence and changes nothing.
+func (in *inspection) commandFor(w *codecs.Warning) string {
+	switch w.Type {
+	case warnings.EventsRefused, warnings.EventsMisplaced:
+		return in.parsed.NextCommand("dead-letters list")
+	case warnings.UnknownStatuses, warnings.EventsIgnored, warnings.FieldMissing, warnings.EventTimeShifted:
+		return in.checkProfile(w.Source)
+	case warnings.SettingsDiffer, warnings.ClosedInexact:
+		return in.parsed.NextCommand("topics check")
+	case warnings.SourceUnverified:
+		return in.parsed.NextCommand("topics acls")
+	case warnings.SourceUnavailable:
+		if w.Reason == string(codecs.SourceNotFound) {
+			return in.listTopics()
+		}
+		if w.Reason == string(codecs.SourceStalled) {
+			return in.readiness()
+		}
+		return in.serve()
+	}
+	switch repair := warnings.Describing(w).Repair; {
+	case repair == warnings.RereadAll:
+		return in.parsed.NextCommand("reread")
+	case repair == warnings.RereadOffsets:
+		return in.parsed.NextCommand("reread", in.eventsTopic(w.Source))
+	default:
+		return in.reconcile("--repair")
+	}
+}
+
+// serve never advises a second deployment to start on the topics of the first, which would merge their counts.
+func (in *inspection) serve() string {
+	if in.otherDeployment {
+		return in.parsed.NextCommand("status") + " --topic-prefix=" + in.settings.Names()[0] + "."
+	}
+	if in.needsAllowUnsafe {
+		return in.parsed.NextCommand("serve") + " --allow-unsafe"
+	}
+	return in.parsed.NextCommand("serve")
+}
+
+func (in *inspection) createTopics(args ...string) string {
+	return topics.OnBrokers(in.parsed.NextCommand("topics create", args...), in.cluster.Size())
+}
+
+// exportFile is the name that the manual gives an export of the database.
+const exportFile = "export.csv"
+
+func (in *inspection) reconcile(args ...string) string {
+	return in.parsed.NextCommand("reconcile", append([]string{exportFile, "--as-of=now"}, args...)...)
+}
+
+// eventsTopic returns the topic to which the producers write: the given source, or else the first source, or else the input.
+func (in *inspection) eventsTopic(source string) string {
+	if source == "" && len(in.report.Sources) > 0 {
+		return in.report.Sources[0].Topic
+	}
+	return cmp.Or(source, in.topics.Events)
+}
+
+func (in *inspection) checkProfile(source string) string {
+	topic, profile := in.eventsTopic(source), in.settings.Profile
+	for _, s := range in.settings.SourceList() {
+		if s.Topic == topic {
+			profile = cmp.Or(s.Profile, profile)
+		}
+	}
+	return in.parsed.NextCommand("profile check", profile, "--topic="+topic)
+}
+
+func (in *inspection) listTopics() string {
+	words := []string{"kafka-topics.sh", "--bootstrap-server", strings.Join(in.settings.KafkaBrokers, ","), "--list"}
+	return config.Quoted(append(words, in.settings.ToolFlags()...)...)
+}
+
+// describeProducers returns the command that shows the producer ID of an open transaction.
+func (in *inspection) describeProducers(t sourceprogress.Transaction) string {
+	connection := []string{"kafka-transactions.sh", "--bootstrap-server", strings.Join(in.settings.KafkaBrokers, ",")}
+	action := []string{"describe-producers", "--topic", t.Topic, "--partition", strconv.Itoa(int(t.Partition))}
+	return config.Quoted(slices.Concat(connection, in.settings.ToolFlags(), action)...)
+}
+
+// readiness returns the request for the readiness of a replica on this machine.
+func (in *inspection) readiness() string {
+	host, port, _ := net.SplitHostPort(in.settings.AdminAddress) // serve has checked the address
+	if host == "" || net.ParseIP(host).IsUnspecified() {
+		host = "localhost"
+	}
+	return config.Quoted("curl", "http://"+net.JoinHostPort(host, port)+"/readyz")
+}

@@ -1,0 +1,142 @@
+package verify
+
+import (
+	"context"
+	"net/url"
+	"slices"
+	"time"
+
+	"deliverystat/api"
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/deployment"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/memory"
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/plural"
+	"deliverystat/processors/audit"
+)
+
+// Command is deliverystat verify.
+type Command struct {
+	config.Deployment
+	config.SchemaRegistry
+	config.ZoneFlag
+
+	URL          string        `name:"url" help:"Check this replica's API instead of the counts table." placeholder:"http://HOST:PORT"`
+	APITokenFile string        `name:"api-token-file" help:"Token file whose first token is sent to --url." placeholder:"FILE"`
+	APICAFile    string        `name:"api-ca-file" help:"Additional CA certificates for --url, or the replica's own certificate (PEM)." placeholder:"FILE"`
+	From         string        `help:"What to recount: table (the stored row of each delivery) or events (all events that the input and the sources retain)." default:"table" oneof:"table,events"`
+	Timeout      time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"10m"`
+
+	replica API // at --url; set by Check
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.CheckZone(problems)
+	if c.From == "events" {
+		c.SchemaRegistry.Check(problems)
+	}
+	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || u.Scheme == "" || u.Host == "") {
+		problems.Add("url", "want http://host:port, got %q", c.URL)
+	}
+	c.replica.URL = c.URL
+	if c.APITokenFile != "" {
+		tokens, err := api.ReadTokens(c.APITokenFile)
+		if problems.AddError("api-token-file", err); err == nil {
+			c.replica.Token = config.NewSecret(tokens[0].Secret)
+		}
+	}
+	var err error
+	c.replica.Client, err = config.HTTPClient("api-ca-file", c.APICAFile)
+	problems.AddEach(err)
+	command.CheckTimeout(c.Timeout, problems)
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	remedy := "raise the limit; see " + memory.Guide
+	if c.From == "events" {
+		remedy = "run verify without --from=events, which holds only one partition at a time, or " + remedy
+	}
+	return p.RunLong(ctx, c.Timeout, remedy, func(ctx context.Context) error { return c.verify(ctx, p) })
+}
+
+func (c *Command) verify(ctx context.Context, p *command.Process) error {
+	var registry *config.SchemaRegistry
+	if c.From == "events" {
+		registry = &c.SchemaRegistry
+	}
+	source, cluster, err := openAudit(ctx, p, "verify", &c.Deployment, registry, c.Topics().DeliveryTable, c.Topics().CountsTable)
+	if err != nil {
+		return err
+	}
+	var report *audit.Report
+	if c.URL == "" {
+		report, err = source.Tables(ctx, c.From == "events")
+	} else {
+		defer c.replica.Client.CloseIdleConnections()
+		report, err = source.Replica(ctx, &c.replica, c.From == "events")
+	}
+	if err != nil {
+		return err
+	}
+	state, err := deployment.NewReader(cluster, &c.Deployment, c.Zone()).Read(ctx)
+	if err != nil {
+		return err
+	}
+	report.Notes = append(report.Notes, state.Notes...)
+	// A warning is the only trace of records that were skipped or lost and then deleted, so it fails a comparison with the events.
+	var losses []string
+	for _, w := range state.Warnings() {
+		if c.From == "events" && warnings.Describing(&w).Unread {
+			losses = append(losses, deployment.WarningLine(&w))
+		} else {
+			report.Notes = append(report.Notes, deployment.WarningLine(&w))
+		}
+	}
+	var whyEmpty string
+	if report.Deliveries.Live+report.Deliveries.Closed == 0 {
+		whyEmpty = explainEmpty(state.Facts.Counts, p.Parsed)
+	}
+	p.Progress().Clear()
+	return Conclude(p.Stdout, report, losses, whyEmpty)
+}
+
+// explainEmpty returns why counts have no delivery although the topics have records, and what to run. It returns "" if
+// the counts show no such reason.
+func explainEmpty(counts *codecs.Counts, parsed *config.Parsed) string {
+	var rejected int64
+	for _, r := range counts.Rejected {
+		rejected += r.Count
+	}
+	switch {
+	case rejected > 0:
+		return "deliverystat has rejected " + plural.Count(int(rejected), "event") +
+			"; for the reasons, run: " + parsed.NextCommand("dead-letters list")
+	case slices.ContainsFunc(counts.Refusals, func(r codecs.Refusal) bool { return r.Reason == codecs.AllIgnored }):
+		return "the profile ignores all records; for the repair, run: " + parsed.NextCommand("status")
+	}
+	return ""
+}
+
+// openAudit connects, and returns the audit of a deployment whose tables exist and match its input.
+// With a nil registry, the audit does not read the sources.
+func openAudit(ctx context.Context, p *command.Process, name string, d *config.Deployment, registry *config.SchemaRegistry, tables ...string) (*audit.Source, *brokers.Cluster, error) {
+	source := &audit.Source{Topics: d.Topics(), Profiles: d.KnownProfiles()}
+	if registry != nil {
+		if err := command.WithSources(source, d, registry, p); err != nil {
+			return nil, nil, exit.With(exit.Usage, err)
+		}
+	}
+	cluster, err := p.Connect(ctx, name, &d.Kafka, d.Hasher(), tables...)
+	if err != nil {
+		return nil, nil, err
+	}
+	source.Client = cluster.Client
+	return source, cluster, source.CheckPartitions(ctx)
+}

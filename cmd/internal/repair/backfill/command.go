@@ -1,0 +1,53 @@
+package backfill
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/plural"
+)
+
+// Command is deliverystat import.
+type Command struct {
+	corrections.Flags
+	corrections.FileFlags
+	config.Semantics
+
+	DryRun      bool `help:"Report what would be published, and write nothing."`
+	SkipInvalid bool `help:"Publish the valid rows even if others are invalid."`
+	AcceptLate  bool `help:"Also publish rows that are too old to be counted (late). Use only if the file has the last event of every delivery in the file."`
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Flags.Check(problems)
+	c.CheckFile(problems)
+	c.CheckUnless(true, problems)
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	return c.WithTable(ctx, p, "import", c.Settings(c.Lifecycle()), func(ctx context.Context, table *corrections.Table) error {
+		file, err := c.ReadFile(ctx, p, c.Profile, true, table.Settings, &table.Deployment)
+		if err != nil {
+			return err
+		}
+		if file.Invalid.Count > 0 && !c.SkipInvalid {
+			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", plural.Count(file.Invalid.Count, "invalid row")))
+		}
+		report, err := Run(ctx, table, file, Options{
+			DryRun: c.DryRun, AcceptLate: c.AcceptLate, Overrides: c.Overrides(),
+			Mark: c.Mark(codecs.CorrectionImport, "imported from a file"),
+		})
+		if table.Progress.Clear(); err != nil {
+			return err
+		}
+		return cmp.Or(report.Write(p.Stdout), report.Err())
+	})
+}

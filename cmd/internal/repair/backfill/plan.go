@@ -1,0 +1,246 @@
+// Package backfill publishes a file of events to the input, for the command import.
+package backfill
+
+import (
+	"cmp"
+	"iter"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/processors"
+)
+
+// plan decides which events are published and in which order, and predicts the result.
+type plan struct {
+	settings   *processors.Settings
+	deliveries []delivery // ordered by ID until decide is called
+	index      *corrections.Index
+	texts      *corrections.TextCheck
+	spellings  corrections.ValueSpellings
+	absent     absentDeliveries
+	report     Report
+}
+
+// delivery has the rows of one delivery, oldest first.
+type delivery struct {
+	rows        []corrections.Row
+	known       *codecs.Row // in the table, without attributes; nil if there is none
+	ending      *codecs.Row // likewise
+	mayBeLate   int64       // the order time up to which an event can be late by the end of the import
+	hasNewer    bool        // the file has a newer event than the table
+	retained    bool        // certainly in the table until the import ends
+	newestFirst bool
+	evicted     bool // as soon as all its events are applied
+}
+
+// newPlan takes ownership of the rows of file.
+func newPlan(s *processors.Settings, file *corrections.File) *plan {
+	rows := file.Rows
+	for i := range rows {
+		rows[i].OccurredAt = cmp.Or(rows[i].ClosedAt, rows[i].OccurredAt)
+	}
+	slices.SortFunc(rows, func(a, b corrections.Row) int {
+		if c := strings.Compare(a.ID(), b.ID()); c != 0 {
+			return c
+		}
+		if !counting.Legacy(s.Rules) { // the rows may be of several deliveries, which Compare does not order
+			if c := cmp.Compare(s.OrderTime(a.OccurredAt, a.Status), s.OrderTime(b.OccurredAt, b.Status)); c != 0 {
+				return c
+			}
+		}
+		keyA, keyB := keyOf(&a), keyOf(&b)
+		return cmp.Or(s.Compare(&keyA, &keyB), cmp.Compare(a.Line, b.Line))
+	})
+	p := &plan{settings: s, report: Report{
+		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
+		settings: s,
+	}}
+	for len(rows) > 0 {
+		n := 1
+		for n < len(rows) && rows[n].ID() == rows[0].ID() {
+			n++
+		}
+		var kept []corrections.Row
+		if !rows[n-1].Removed { // else its earlier rows would make it live
+			kept = slices.DeleteFunc(rows[:n], func(r corrections.Row) bool { return r.Removed })
+			p.deliveries = append(p.deliveries, delivery{rows: kept, mayBeLate: math.MaxInt64})
+		}
+		if len(kept) == 1 && kept[0].Updated && kept[0].ClosedAt == 0 && s.Lifecycle.Terminal(kept[0].Status) {
+			p.report.undated++
+			kept[0].DropPromise() // a rating would make the delivery late
+		}
+		p.report.Removed, rows = p.report.Removed+n-len(kept), rows[n:]
+	}
+	p.index = corrections.NewIndex(len(p.deliveries), func(i int32) *corrections.Row { return &p.deliveries[i].rows[0] })
+	for i := range p.deliveries {
+		p.index.Add(p.deliveries[i].rows[0].ID(), int32(i))
+	}
+	p.texts = corrections.NewTextCheck(file, p.index)
+	p.spellings = corrections.ValueSpellings{}
+	p.absent.byID = map[string]corrections.Unmatched{}
+	return p
+}
+
+func keyOf(r *corrections.Row) codecs.OrderKey {
+	return codecs.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
+}
+
+// visit implements corrections.Visitor.
+func (p *plan) visit(id string, _ int32, row *codecs.Row) {
+	p.spellings.Add(row)
+	i, found := p.texts.Find(id, row)
+	switch {
+	case found:
+		p.deliveries[i].known = keep(row)
+	case row == nil || p.settings.Lifecycle.Terminal(row.Winner.Status):
+		delete(p.absent.byID, id)
+	default:
+		p.absent.add(id, row)
+	}
+}
+
+// inTable reports whether a delivery of the file has a row or an ending.
+func (p *plan) inTable(i int32) bool {
+	return p.deliveries[i].known != nil || p.deliveries[i].ending != nil
+}
+
+// keep returns a copy of a visited row without its attributes.
+func keep(row *codecs.Row) *codecs.Row {
+	if row == nil {
+		return nil
+	}
+	kept := *row
+	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
+	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
+	kept.Attributes, kept.RawStatus = [codecs.NumAttributes]codecs.AttributeValue{}, ""
+	kept.Corrections = codecs.Corrections(strings.Clone(string(row.Corrections)))
+	return &kept
+}
+
+// decide drops the events that must not be published, and orders the deliveries.
+func (p *plan) decide(times corrections.StreamTimes, partitionOf func(id string) int32, acceptLate bool, now time.Time) {
+	eventTime, _ := times.Newest()
+	for i := range p.deliveries {
+		for _, row := range p.deliveries[i].rows {
+			eventTime = max(eventTime, row.OccurredAt)
+		}
+	}
+	for i := range p.deliveries {
+		d := &p.deliveries[i]
+		at := times[partitionOf(d.rows[0].ID())]
+		after := at
+		after.Clock, after.LastRecord = eventTime, max(at.LastRecord, now.UnixNano())
+		if p.settings.HasEndings() {
+			p.decideWithEndings(d, at, after, acceptLate, now)
+		} else if row := p.fold(d, at, acceptLate); row != nil {
+			p.arrange(d, row, after, now)
+		}
+	}
+	p.deliveries = slices.DeleteFunc(p.deliveries, func(d delivery) bool { return len(d.rows) == 0 })
+	// An eviction raises the watermark, behind which a repeated import would find its remaining events.
+	slices.SortStableFunc(p.deliveries, func(a, b delivery) int {
+		if a.evicted != b.evicted {
+			if a.evicted {
+				return 1
+			}
+			return -1
+		}
+		return cmp.Compare(a.rows[len(a.rows)-1].OccurredAt, b.rows[len(b.rows)-1].OccurredAt)
+	})
+}
+
+// fold drops the late and duplicate rows of d. It returns the table row after applying the rest, or nil if
+// none remain.
+func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *codecs.Row {
+	s, r := p.settings, &p.report
+	row, kept := d.known, d.rows[:0]
+	if row != nil && s.RowState(row, at).Forgotten {
+		row = nil
+	}
+	for _, each := range d.rows {
+		e := each.Event()
+		e.Hash = s.Lifecycle.HashEvent(&e)
+		if !acceptLate && s.Apply(row, &e, at).Result == processors.Late {
+			r.late = append(r.late, each)
+			continue
+		}
+		if len(kept) > 0 && kept[len(kept)-1].Event() == each.Event() {
+			r.Redundant++
+			continue
+		}
+		r.noteStatus(&each)
+		t := s.Merge(row, &e, at)
+		row, kept, d.hasNewer = t.Row, append(kept, each), d.hasNewer || t.Result == processors.Applied
+	}
+	if d.rows = kept; len(kept) == 0 {
+		return nil
+	}
+	return row
+}
+
+// arrange chooses the order of a delivery's events. row and at are those after the import.
+func (p *plan) arrange(d *delivery, row *codecs.Row, at processors.StreamTime, now time.Time) {
+	s, r := p.settings, &p.report
+	st := s.RowState(row, at)
+	old := func(each corrections.Row) bool { return p.abandonedBy(&each, at) }
+	if d.evicted = st.Forgotten; d.evicted {
+		last := d.rows[len(d.rows)-1]
+		needed := append(slices.DeleteFunc(d.rows[:len(d.rows)-1], old), last)
+		r.Redundant += len(d.rows) - len(needed)
+		d.rows = needed
+	}
+	// Newest first avoids that, but if the delivery were evicted meanwhile, its older events would revive it.
+	later := processors.StreamTime{Clock: max(at.Clock, now.UnixNano()) + int64(min(time.Hour, s.Lateness/10)), LastRecord: now.UnixNano()}
+	d.retained = !s.RowState(row, later).Forgotten
+	d.newestFirst = d.retained && old(d.rows[0])
+	p.count(d, st)
+}
+
+// abandonedBy reports whether the delivery of an event would be abandoned before the next one arrives, with
+// a summary that says so.
+func (p *plan) abandonedBy(row *corrections.Row, at processors.StreamTime) bool {
+	return p.settings.AbandonsAt(max(row.OccurredAt, row.Event().StartsAt)) < at.Clock
+}
+
+// count adds a delivery whose rows are published to the report. st is its state after the import.
+func (p *plan) count(d *delivery, st processors.RowState) {
+	r := &p.report
+	r.Published += len(d.rows)
+	switch {
+	case st.Removed:
+		r.removed = append(r.removed, d.rows[len(d.rows)-1])
+	case st.Status == p.settings.Lifecycle.Abandoned():
+		r.abandoned = append(r.abandoned, d.rows[len(d.rows)-1])
+	case st.Closed:
+		r.Closed++
+	default:
+		r.Live++
+	}
+}
+
+// records returns the events to publish. They were not late when the plan was made, and the import's own
+// evictions must not make them late. But if the table has the latest event, a delivery that is evicted
+// meanwhile must stay evicted.
+func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*corrections.Record] {
+	return func(yield func(*corrections.Record) bool) {
+		for _, d := range p.deliveries {
+			rows := slices.All(d.rows)
+			if d.newestFirst {
+				rows = slices.Backward(d.rows)
+			}
+			for _, row := range rows {
+				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
+				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && (d.hasNewer || d.retained)}
+				p.spellings.Restore(&r.Event)
+				if r.Correction = mark; !yield(r) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,174 @@
+package closecmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// named is the state of a delivery that the user has named.
+type named struct {
+	latest   codecs.OrderKey
+	status   codecs.Status // in which it is counted: that of latest, unless it is abandoned
+	closedAt int64         // if its status is terminal
+	removed  bool
+}
+
+// change is what a command does to each named delivery.
+type change struct {
+	result string // such as "closed as CANCELLED"
+	// judge reports whether a delivery has the result, or why it cannot get it. If both are "", it needs its record.
+	judge  func(d *named) (already, obstacle string)
+	record func(id string, d *named, at processors.StreamTime) *corrections.Record
+}
+
+// closeDeliveries closes live and abandoned deliveries by hand, waits until that is counted, and prints the
+// result for each. It returns an error if any of them is not closed with that status afterwards.
+func closeDeliveries(ctx context.Context, t *corrections.Table, ids []string, status codecs.Status, mark *codecs.Correction, dryRun bool, out io.Writer) error {
+	l := t.Settings.Lifecycle
+	return apply(ctx, t, ids, dryRun, out, change{
+		result: "closed as " + l.Name(status),
+		judge: func(d *named) (already, obstacle string) {
+			switch {
+			case d.removed:
+				return "", "it was removed"
+			case d.latest.Status == status:
+				return l.Name(status), ""
+			case l.Terminal(d.latest.Status):
+				return "", "it is already closed as " + l.Name(d.latest.Status)
+			}
+			return "", ""
+		},
+		record: func(id string, d *named, at processors.StreamTime) *corrections.Record {
+			return corrections.Closing(t.Settings, at, id, &d.latest, status, mark)
+		},
+	})
+}
+
+// removeDeliveries is like closeDeliveries, but removes deliveries in any status from all counts.
+func removeDeliveries(ctx context.Context, t *corrections.Table, ids []string, mark *codecs.Correction, dryRun bool, out io.Writer) error {
+	if err := t.CheckRemovable(); err != nil {
+		return err
+	}
+	return apply(ctx, t, ids, dryRun, out, change{
+		result: "removed",
+		judge: func(d *named) (already, obstacle string) {
+			if d.removed {
+				return "removed", ""
+			}
+			return "", ""
+		},
+		record: func(id string, d *named, at processors.StreamTime) *corrections.Record {
+			return corrections.Removal(t.Settings, at, id, &d.latest, d.closedAt, *mark)
+		},
+	})
+}
+
+func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool, out io.Writer, c change) error {
+	deliveries, visit, err := find(ctx, t, ids)
+	if err != nil {
+		return err
+	}
+	times, notFound := t.StreamTimes(), "was evicted after it ended"
+	if t.Settings.HasEndings() {
+		notFound = "ended so long ago that the table has forgotten it"
+	}
+	var records []*corrections.Record
+	var report strings.Builder
+	seen, failed := map[string]bool{}, 0
+	for _, id := range ids {
+		if seen[id] {
+			continue
+		}
+		seen[id] = true
+		d := deliveries[id]
+		if d == nil {
+			failed++
+			fmt.Fprintf(&report, "%s: not found; it was never seen, or %s\n", id, notFound)
+			continue
+		}
+		switch already, obstacle := c.judge(d); {
+		case already != "":
+			fmt.Fprintf(&report, "%s: already %s\n", id, already)
+		case obstacle != "":
+			failed++
+			fmt.Fprintf(&report, "%s: not changed; %s\n", id, obstacle)
+		default:
+			records = append(records, c.record(id, d, times[t.PartitionOf(id)]))
+		}
+	}
+	t.Progress.Clear()
+	if _, err := io.WriteString(out, report.String()); err != nil {
+		return err
+	}
+	report.Reset()
+	if !dryRun && len(records) > 0 {
+		at, err := t.Publish(ctx, slices.Values(records), nil)
+		if err == nil {
+			err = t.AwaitCounted(ctx, at, visit)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, r := range records {
+		now, done := "", true // if it is evicted already
+		if d := deliveries[r.DeliveryID]; d != nil {
+			already, _ := c.judge(d)
+			now, done = t.Settings.Lifecycle.Name(d.status), already != ""
+		}
+		switch {
+		case dryRun:
+			fmt.Fprintf(&report, "%s: would be %s; it is %s\n", r.DeliveryID, c.result, now)
+		case done:
+			fmt.Fprintf(&report, "%s: %s\n", r.DeliveryID, c.result)
+		default:
+			failed++
+			verb, _, _ := strings.Cut(c.result, " ")
+			fmt.Fprintf(&report, "%s: not %s; it is %s, and deliverystat explain shows why\n", r.DeliveryID, verb, now)
+		}
+	}
+	t.Progress.Clear()
+	if _, err := io.WriteString(out, report.String()); err != nil || failed == 0 {
+		return err
+	}
+	return fmt.Errorf("%d of %d deliveries cannot be %s", failed, len(seen), c.result)
+}
+
+// find returns the current state of deliveries, nil for those that the table does not know, and the visitor that
+// keeps it current.
+func find(ctx context.Context, t *corrections.Table, ids []string) (map[string]*named, corrections.Visitor, error) {
+	deliveries := make(map[string]*named, len(ids))
+	for _, id := range ids {
+		deliveries[id] = nil
+	}
+	times := t.StreamTimes()
+	visit := func(id string, partition int32, row *codecs.Row) {
+		if _, wanted := deliveries[id]; !wanted {
+			return
+		}
+		if deliveries[id] = nil; row != nil {
+			d := &named{row.Winner, row.Winner.Status, t.Settings.ClosedAt(row), t.Settings.RowState(row, processors.NewStreamTime()).Removed}
+			if t.Settings.RowState(row, times[partition]).Status == t.Settings.Lifecycle.Abandoned() {
+				d.status = t.Settings.Lifecycle.Abandoned()
+			}
+			d.latest.EventID = "" // it shares the memory of the record
+			deliveries[id] = d
+		}
+	}
+	if err := t.SkipOtherRows(ctx, ids, visit); err != nil {
+		return nil, nil, err
+	}
+	if err := t.CatchUp(ctx, visit); err != nil {
+		return nil, nil, err
+	}
+	// Usually all have a row, and no ending is read.
+	rowless := slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return deliveries[id] != nil })
+	return deliveries, visit, t.FindEndings(ctx, rowless, visit)
+}

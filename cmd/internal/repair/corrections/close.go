@@ -1,0 +1,91 @@
+package corrections
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// Closing returns the event that closes a delivery in a partition whose stream time is at. It is
+// dated at that time, and only the mark has the wall clock: while the feed is behind, a later event
+// would abandon and evict other deliveries, and make the feed's backlog late.
+func Closing(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, status codecs.Status, mark *codecs.Correction) *Record {
+	e := codecs.Event{
+		DeliveryID: id, Status: status, OccurredAt: min(mark.AsOf.UnixNano(), at.Clock), Correction: mark,
+		Sequenced: s.OrderBy == processors.BySequence,
+	}
+	// A terminal status can follow any live one, and every status itself. The latest event is not after the stream
+	// time, so this passes it only by a nanosecond, to break a tie.
+	Supersede(s, &e, latest)
+	return &Record{Event: e, Timestamp: RecordTime(s, at, e.OccurredAt, time.Now())}
+}
+
+// Closer closes deliveries for the API. It connects for each request, because those are rare, and
+// a deployment that never closes a delivery needs neither a producer nor its ACL.
+type Closer struct {
+	Config   kafka.ClientConfig
+	Topic    string
+	Settings *processors.Settings
+	Logger   *slog.Logger
+}
+
+// Close publishes the event that closes a delivery whose row is in the given partition, which has
+// the stream time at, and returns the position that reflects it. A missing ACL is an *access.MissingError.
+func (c *Closer) Close(ctx context.Context, id string, partition int32, at processors.StreamTime, latest *codecs.OrderKey,
+	status codecs.Status, mark *codecs.Correction,
+) (codecs.Position, error) {
+	cluster, err := brokers.Connect(ctx, c.Config, c.Logger)
+	if err != nil {
+		return codecs.Position{}, err
+	}
+	defer cluster.Close()
+	if err := checkAccess(cluster.Client, c.Topic); err != nil {
+		return codecs.Position{}, err
+	}
+	identity, err := kafka.DescribeTopic(cluster.Client, c.Topic)
+	if err != nil {
+		return codecs.Position{}, err
+	}
+	in := input{config: c.Config, topic: c.Topic, partitions: int32(identity.Partitions), lifecycle: c.Settings.Lifecycle}
+	if in.keys, _, err = detectKeyFormat(ctx, cluster.Client, c.Topic); err != nil {
+		return codecs.Position{}, err
+	}
+	if in.partitionOf(id) != partition {
+		return codecs.Position{}, errors.New("the delivery was produced with another key encoding than the newest records of " + c.Topic)
+	}
+	return in.publish(ctx, slices.Values([]*Record{Closing(c.Settings, at, id, latest, status, mark)}), nil)
+}
+
+// UpgradeStep says how a table gets the semantics version in which corrections can remove deliveries and state closing times.
+const UpgradeStep = "run deliverystat topics create, and restart the replicas one at a time with --accept-new-meaning (docs/reference/upgrade-notes.md#enable-endings)"
+
+// ErrCannotRemove means that the table would read a removal as a repeat of the status.
+var ErrCannotRemove = errors.New("the table's semantics version is older than 4, and cannot remove deliveries: " + UpgradeStep)
+
+// CheckRemovable returns an error unless the table can remove deliveries.
+func (t *Table) CheckRemovable() error {
+	if counting.Legacy(t.Settings.Rules) {
+		return exit.With(exit.Usage, ErrCannotRemove)
+	}
+	return nil
+}
+
+// Removal returns the event that removes a delivery from a partition whose stream time is at. It is dated like a
+// closing by hand, so every event up to then leaves the delivery removed, even one that is read for the first time.
+// closedAt is kept for its return, if the delivery is closed.
+func Removal(s *processors.Settings, at processors.StreamTime, id string, latest *codecs.OrderKey, closedAt int64, mark codecs.Correction) *Record {
+	mark.Kind = codecs.CorrectionRemove
+	if s.Lifecycle.Terminal(latest.Status) {
+		mark.ClosedAt = time.Unix(0, closedAt)
+	}
+	return Closing(s, at, id, latest, latest.Status, &mark)
+}

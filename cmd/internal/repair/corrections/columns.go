@@ -1,0 +1,130 @@
+package corrections
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/codecs"
+)
+
+// column is a top-level field of a row that is recognized by its name, in any case and with any separators.
+type column int
+
+const (
+	columnID column = iota
+	columnStatus
+	columnOccurredAt
+	columnSequence
+	columnEventID
+	columnPromisedBy
+	columnStartsAt
+	columnAttributes // the first of them
+
+	// These are no fields of a native event.
+	columnUpdatedAt = columnAttributes + column(codecs.NumAttributes)
+	columnClosedAt  = columnUpdatedAt + 1
+	columnRemoved   = columnUpdatedAt + 2
+	columnChangedAt = columnUpdatedAt + 3 // status_changed_at, or a similar name
+	columnDeletedAt = columnUpdatedAt + 4 // this and the next two are only reported
+	numColumns      = columnUpdatedAt + 7
+)
+
+func columnNames() (names [numColumns]string) {
+	copy(names[:], []string{"delivery_id", "status", "occurred_at", "sequence", "event_id", "promised_by", "starts_at"})
+	for a := range codecs.NumAttributes {
+		names[columnAttributes+column(a)] = a.String()
+	}
+	copy(names[columnUpdatedAt:], []string{
+		"updated_at", "closed_at", "removed", "status_changed_at", "deleted_at", "deleted", "is_deleted",
+	})
+	return names
+}
+
+// columns holds the recognized fields of one row at a time.
+type columns struct {
+	names  [numColumns]string
+	byName map[string]meaning // names as written
+	object gjson.Result
+	values [numColumns]gjson.Result
+	exact  [numColumns]bool // the row has the field under its native name
+}
+
+// meaning is what the name of a field says.
+type meaning struct {
+	folded    string
+	column    column // -1 for other fields
+	anyStatus bool   // see timeName
+	subject   string
+}
+
+func newColumns() columns { return columns{names: columnNames(), byName: map[string]meaning{}} }
+
+// read replaces the row. A null is like an absent field. numbers makes text of numeric attributes, which a native event drops.
+func (c *columns) read(value []byte, numbers bool) {
+	c.object, c.values, c.exact = gjson.ParseBytes(value), [numColumns]gjson.Result{}, [numColumns]bool{}
+	if !c.object.IsObject() {
+		return
+	}
+	for name, v := range c.object.ForEach {
+		if i := c.named(name.Str).column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
+			c.values[i], c.exact[i] = v, name.Str == c.names[i]
+			if numbers && v.Type == gjson.Number && columnAttributes <= i && i < columnUpdatedAt {
+				c.values[i], c.exact[i] = gjson.Parse(`"`+v.Raw+`"`), false
+			}
+		}
+	}
+}
+
+func (c *columns) named(name string) meaning {
+	const maxNames = 10_000 // IDs may be used as names
+	found, known := c.byName[name]
+	if known {
+		return found
+	}
+	found.folded = samples.Fold(strings.Clone(name))
+	found.column = column(slices.IndexFunc(c.names[:], func(native string) bool { return samples.Fold(native) == found.folded }))
+	if m := timeName.FindStringSubmatch(found.folded); m != nil && found.folded != "status" && found.folded != "state" {
+		found.anyStatus, found.subject = m[1] != "", m[2]
+		isStatusColumn := strings.HasSuffix(found.folded, "status") || strings.HasSuffix(found.folded, "state")
+		if strings.HasPrefix(m[1], "stat") && !isStatusColumn {
+			found.column = columnChangedAt
+		}
+	}
+	if len(c.byName) < maxNames {
+		c.byName[strings.Clone(name)] = found
+	}
+	return found
+}
+
+func (c *columns) has(i column) bool { return c.values[i].Exists() }
+
+// time returns the row's main time by the native names.
+func (c *columns) time() gjson.Result {
+	for _, i := range []column{columnOccurredAt, columnUpdatedAt, columnChangedAt} {
+		if c.has(i) {
+			return c.values[i]
+		}
+	}
+	return gjson.Result{}
+}
+
+// native returns the row with the native name of each field, and another time in place of a missing occurred_at.
+func (c *columns) native() []byte {
+	if !c.object.IsObject() {
+		return []byte(c.object.Raw)
+	}
+	b := []byte(strings.TrimSuffix(strings.TrimSpace(c.object.Raw), "}")) // later members win, also over a null
+	for i := range columnUpdatedAt {
+		v := c.values[i]
+		if i == columnOccurredAt {
+			v = c.time()
+		}
+		if v.Exists() && !c.exact[i] {
+			b = append(append(append(append(b, `,"`...), c.names[i]...), `":`...), v.Raw...)
+		}
+	}
+	return append(b, '}')
+}

@@ -1,0 +1,79 @@
+package corrections
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/memory"
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/codecs"
+	"deliverystat/processors"
+)
+
+// FileFlags are the argument and the flags that describe a file of rows.
+type FileFlags struct {
+	File        string `arg:"" help:"JSON or CSV file, or - for standard input." name:"file"`
+	FileProfile string `help:"Profile of the file's columns (default: --profile)." placeholder:"FILE|NAME"`
+	Zone        string `help:"Time zone of the file's times that have no zone, such as Asia/Seoul (default: the profile's zone)." placeholder:"ZONE"`
+
+	Override []string `help:"Guards (checks of the file) to switch off: ids, question-marks; for reconcile also age, backwards, empty, zone, mass-change, mass-close, missing-region." placeholder:"GUARD" repeatable:""`
+}
+
+// CheckFile validates the flags. Commands call it from their own Check.
+func (o *FileFlags) CheckFile(problems *config.Problems) {
+	_, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
+	problems.AddError("file-profile", err)
+	problems.AddError("zone", CheckZone(o.Zone))
+	for _, guard := range o.Overrides() {
+		if !slices.Contains(Guards(), guard) {
+			problems.Add("override", "want one of %v, got %q", Guards(), guard)
+		}
+	}
+}
+
+// Overrides returns the guards that --override switches off.
+func (o *FileFlags) Overrides() (all Overrides) {
+	for _, name := range o.Override {
+		all = append(all, Guard(name))
+	}
+	return all
+}
+
+// ReadFile returns all rows of the file, and prints the invalid ones. imports is Format.Import.
+func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, profile string, imports bool, s *processors.Settings, d *Deployment) (*File, error) {
+	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	stdin := p.Stdin
+	if o.File == "-" {
+		stdin = terminal.Interruptible(ctx, stdin)
+	}
+	from, err := samples.Open(o.File, stdin)
+	if err != nil {
+		return nil, exit.With(exit.Usage, err)
+	}
+	p.KeepHeapCompact()
+	defer from.Close() //nolint:errcheck // only read
+	file, err := ReadFile(ctx, from, Format{Profile: columns, Zone: o.Zone, Import: imports}, s, d.Progress, d.Memory)
+	if d.Progress.Clear(); errors.As(err, new(*memory.ExceededError)) {
+		return nil, fmt.Errorf("reading %s: %w", o.File, err)
+	} else if err != nil {
+		return nil, exit.With(exit.Usage, fmt.Errorf("reading %s: %v", o.File, err)) //nolint:errorlint // an unexpected end of the file must not look like an unreachable broker
+	}
+	if len(file.Rows) == 0 && file.Invalid.Count == 0 && file.Ignored > 0 {
+		return nil, exit.With(exit.Usage, fmt.Errorf("the profile ignores all %d rows of %s: check its only and except, or set --file-profile", file.Ignored, o.File))
+	}
+	if err := o.Overrides().Check(file.TwoIDs); err != nil && o.FileProfile == "" { // which says how to read it
+		return nil, err
+	}
+	_, err = fmt.Fprint(p.Stderr, &file.Invalid)
+	return file, err
+}

@@ -1,0 +1,99 @@
+package corrections
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/syncproducer"
+	"deliverystat/processors"
+	"deliverystat/processors/access"
+	"deliverystat/processors/kafka"
+)
+
+// HeaderCorrection has the kind of a correction, so that other consumers of the input can skip it.
+const HeaderCorrection = "deliverystat.correction"
+
+// Record is an event to publish.
+type Record struct {
+	codecs.Event
+	// AcceptLate applies the event even beyond the reach of the endings. The caller must know that
+	// the delivery has not ended since.
+	AcceptLate bool
+	// Timestamp is that of the record; zero means now. See [RecordTime].
+	Timestamp time.Time
+}
+
+// input is the topic that corrections are published to.
+type input struct {
+	config     kafka.ClientConfig
+	topic      string
+	partitions int32
+	keys       keyFormat
+	lifecycle  *codecs.Lifecycle
+}
+
+func (in *input) partitionOf(id string) int32 {
+	return in.config.Hasher.Partition(in.keys.key(id), in.partitions)
+}
+
+// checkAccess returns an *access.MissingError unless the client may write the input.
+func checkAccess(client sarama.Client, topic string) error {
+	err := access.Check(client, []access.Permission{{
+		Resource: access.Resource{Kind: sarama.AclResourceTopic, Name: topic}, Operation: sarama.AclOperationWrite,
+	}})
+	if _, missing := errors.AsType[*access.MissingError](err); missing {
+		return exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections prints the commands that grant them", err))
+	}
+	return nil // if the check itself fails, the producer reports a missing ACL
+}
+
+// publish sends the records in order, and returns the position that reflects them. progress, if
+// not nil, is called with the number of acknowledged records.
+//
+// If the topic limits the age of timestamps, records get the current time. An event that is sent twice then counts once.
+func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progress func(sent int)) (codecs.Position, error) {
+	at := codecs.Position{Next: slices.Repeat([]int64{-1}, int(in.partitions))}
+	batch := &syncproducer.Batch{
+		Client: in.config, Partitioner: in.config.Hasher.Partitioner(),
+		Restamp: func(*sarama.ProducerMessage) time.Time { return time.Now() },
+		Written: func(p int32, offset int64) { at.Next[p] = max(at.Next[p], offset+1) },
+	}
+	defer batch.Close()
+	flush := func() error {
+		if err := batch.Flush(ctx); err != nil {
+			return fmt.Errorf("producing to %s after %d events: %w", in.topic, batch.Sent, err)
+		}
+		if progress != nil {
+			progress(batch.Sent)
+		}
+		return nil
+	}
+	for r := range records {
+		if batch.Add(in.message(r)); batch.Full() {
+			if err := flush(); err != nil {
+				return at, err
+			}
+		}
+	}
+	return at, flush()
+}
+
+func (in *input) message(r *Record) *sarama.ProducerMessage {
+	m := &sarama.ProducerMessage{
+		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: r.Timestamp,
+		Value:   sarama.ByteEncoder(codecs.EncodeNative(&r.Event, in.lifecycle)),
+		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
+	}
+	if r.AcceptLate {
+		m.Headers = append(m.Headers, sarama.RecordHeader{Key: []byte(processors.HeaderAcceptLate), Value: []byte("true")})
+	}
+	return m
+}

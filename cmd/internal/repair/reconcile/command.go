@@ -1,0 +1,215 @@
+package reconcile
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/desk/store"
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/plural"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// defaultReason is the reason of corrections without --reason.
+const defaultReason = "differed from the database export"
+
+// Command reads an export instead of the database, so it needs no driver or credentials.
+type Command struct {
+	corrections.Flags
+	corrections.FileFlags
+
+	AsOf           string        `help:"When the export's query began: an RFC 3339 time, a duration ago, or now. For a file, now is when the file was saved (default: the newest row's time)." placeholder:"TIME"`
+	InFlight       time.Duration `help:"How long an event may need to reach Kafka. Differences are reported only after this wait." default:"10s"`
+	Partial        bool          `help:"The export has only some deliveries: do not report missing deliveries."`
+	Record         string        `help:"Store the result for the API and the board. Give the time until the next run, or once. Exit code 1 then means the warning differs_from_database." placeholder:"INTERVAL"`
+	Output         string        `help:"Output format: text, json, or csv (the differences; the counts go to standard error)." default:"text" oneof:"text,json,csv"`
+	Repair         bool          `help:"Correct what lost or wrong events have caused. With --record, only if two runs in a row find it."`
+	Apply          bool          `help:"Correct every difference: also revive abandoned deliveries, and undo close and remove."`
+	CloseMissing   string        `help:"Give this terminal status to live deliveries that the export lacks." placeholder:"STATUS"`
+	RemoveMissing  bool          `help:"Remove the live and closed deliveries that the export lacks."`
+	AllowMassClose bool          `help:"Same as --override=mass-close."`
+
+	TimeZone   string `help:"As for serve. A delivery differs if its two closing times fall on different days in this zone." default:"UTC" placeholder:"ZONE"`
+	StuckAfter string `help:"As for serve. Two start times of a status differ if only one of the times makes the delivery stuck." default:"30m" placeholder:"DURATION|STATUS=DURATION,…"`
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Flags.Check(problems)
+	c.CheckFile(problems)
+	_, err := ParseAsOf(c.AsOf, time.Now(), time.Now())
+	problems.AddError("as-of", err)
+	if c.InFlight < 0 {
+		problems.Add("in-flight", "%v is negative", c.InFlight)
+	}
+	config.CheckTimeZone(c.TimeZone, problems)
+	if c.Record != "" {
+		_, err = parseInterval(c.Record)
+		problems.AddError("record", err)
+	}
+	if c.Record != "" && c.Partial {
+		problems.Add("record", "needs a complete export: remove --partial")
+	}
+	flag := "close-missing"
+	if c.RemoveMissing {
+		flag = "remove-missing"
+	}
+	if c.RemoveMissing && c.CloseMissing != "" {
+		problems.Add(flag, "conflicts with --close-missing: choose one")
+	}
+	if (c.RemoveMissing || c.CloseMissing != "") && !c.Apply && !c.Repair {
+		problems.Add(flag, "has no effect without --apply or --repair")
+	}
+	if c.Repair && c.Apply {
+		problems.Add("repair", "conflicts with --apply: choose one")
+	}
+	if (c.RemoveMissing || c.CloseMissing != "") && c.Partial {
+		problems.Add(flag, "needs a complete export: remove --partial")
+	}
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	o := c.options(p)
+	return c.WithTable(ctx, p, "reconcile", nil, func(ctx context.Context, table *corrections.Table) error {
+		defer o.Progress.Clear()
+		err := c.addTableOptions(ctx, &o, table)
+		if err != nil {
+			return err
+		}
+		recorder, err := c.openRecorder(ctx, p)
+		if err != nil {
+			return err
+		}
+		report, err := c.compare(ctx, p, table, &o)
+		o.Progress.Clear()
+		switch {
+		case report == nil && recorder != nil:
+			return recorder.recordRefusal(ctx, err)
+		case report == nil:
+			return err
+		case err != nil:
+		case recorder != nil:
+			err = recorder.record(ctx, report, &o)
+		default:
+			err = report.Err()
+		}
+		return cmp.Or(report.Write(p.Stdout, p.Stderr, c.Output), err)
+	})
+}
+
+// options returns those that need no connection. It is called first, because its time dates a pipe.
+func (c *Command) options(p *command.Process) Options {
+	mark := c.Mark(codecs.CorrectionReconcile, defaultReason)
+	o := Options{
+		Saved: mark.AsOf, InFlight: c.InFlight, Partial: c.Partial, Zone: codecs.Zone(c.TimeZone),
+		Apply: c.Apply, Repair: c.Repair, Records: c.Record != "", RemoveMissing: c.RemoveMissing,
+		Overrides: c.Overrides(), By: mark.By, Reason: mark.Reason, Progress: p.Progress(),
+	}
+	if c.AllowMassClose {
+		o.Overrides = append(o.Overrides, corrections.GuardMassClose)
+	}
+	info, err := os.Stat(c.File)
+	if stdin, ok := p.Stdin.(*os.File); ok && c.File == "-" {
+		info, err = stdin.Stat()
+	}
+	if err == nil && info.Mode().IsRegular() && info.ModTime().Before(o.Saved) {
+		o.Saved, o.Finished = info.ModTime(), info.ModTime()
+	}
+	o.AsOf, _ = ParseAsOf(c.AsOf, mark.AsOf, o.Saved) // Check has parsed it
+	return o
+}
+
+// addTableOptions adds the options that depend on the table's lifecycle.
+func (c *Command) addTableOptions(ctx context.Context, o *Options, table *corrections.Table) error {
+	lifecycle := table.Settings.Lifecycle
+	if c.CloseMissing != "" {
+		status, err := lifecycle.FindTerminal(c.CloseMissing)
+		if err != nil {
+			return exit.With(exit.Usage, fmt.Errorf("--close-missing: %w", err))
+		}
+		o.CloseMissing = &status
+	}
+	if err := table.CheckRemovable(); err != nil && c.RemoveMissing {
+		return fmt.Errorf("--remove-missing: %w", err)
+	}
+	defaults, err := (&config.Serve{StuckAfter: c.StuckAfter}).Stuck(lifecycle)
+	if err != nil {
+		return exit.With(exit.Usage, fmt.Errorf("--stuck-after: %w", err))
+	}
+	state, err := (&store.Topic{Name: table.Topics.Desk}).Read(ctx, table.Client)
+	switch {
+	case kafkaapi.Forbidden(err), errors.As(err, new(*kafka.TopicError)), errors.Is(err, sarama.ErrUnknownTopicOrPartition): // the desk topic is optional
+		state = &desk.State{}
+	case err != nil:
+		return fmt.Errorf("reading the thresholds: %w", err)
+	}
+	o.Limits = state.InForce(lifecycle, defaults, time.Now()).Limits
+	o.Previous = state.Comparison()
+	c.addProfiles(o, lifecycle)
+	return nil
+}
+
+// openRecorder returns nil without --record.
+func (c *Command) openRecorder(ctx context.Context, p *command.Process) (r *recorder, err error) {
+	if c.Record == "" {
+		return r, nil
+	}
+	r = &recorder{topics: c.Topics()}
+	r.interval, _ = parseInterval(c.Record) // Check has parsed it
+	r.topic, r.cluster, err = (&command.DeskFlags{Deployment: c.Deployment}).OpenDesk(ctx, p)
+	return r, err
+}
+
+// compare reads the export, and calls Run unless the export is invalid.
+func (c *Command) compare(
+	ctx context.Context, p *command.Process, table *corrections.Table, o *Options,
+) (*Report, error) {
+	settings := *table.Settings
+	settings.OrderBy = processors.ByEventTime // an export needs no sequence
+	export, err := c.ReadFile(ctx, p, c.Profile, false, &settings, &table.Deployment)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.Overrides.Check(checkFuture(export)); err != nil {
+		return nil, &refusedError{err, cmp.Or(o.AsOf, o.Saved)}
+	}
+	if export.Invalid.Count > 0 {
+		return nil, exit.With(exit.Usage, fmt.Errorf("the export has %s, so nothing was compared or written: "+
+			"fix the causes above", plural.Count(export.Invalid.Count, "invalid row")))
+	}
+	o.Finished = cmp.Or(o.Finished, time.Now())
+	return Run(ctx, table, export, *o)
+}
+
+// addProfiles sets what o needs from the profiles of the input and the sources. Errors are ignored: without
+// a decoder, the report only lacks the cause of some differences.
+func (c *Command) addProfiles(o *Options, l *codecs.Lifecycle) {
+	names := []string{c.Profile, codecs.BuiltinProfileName}
+	for _, source := range c.SourceList() {
+		names = append(names, source.Profile)
+	}
+	for _, name := range names {
+		if profile, err := config.ReadProfile(name); err == nil {
+			if d, err := profile.NewDecoder(codecs.FormatAuto); err == nil {
+				o.Decoders = append(o.Decoders, d)
+			}
+			if status, err := l.FindTerminal(profile.DeletedOutcome()); err == nil {
+				o.Deleted = append(o.Deleted, status)
+			}
+		}
+	}
+}

@@ -1,0 +1,91 @@
+package reread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/processors/audit"
+)
+
+// Command is deliverystat reread.
+type Command struct {
+	config.Deployment
+	config.SchemaRegistry
+
+	Source  string        `arg:"" optional:"" help:"A topic in --sources, or the input. Default: the input and all sources."`
+	Since   string        `help:"Begin at the first record with a timestamp since this RFC 3339 time, or since this long ago (default: all records that can be counted exactly). With this flag, the warning profile_changed ends only if the profile does not fit the earlier records." placeholder:"TIME|DURATION"`
+	DryRun  bool          `help:"Report which deliveries would change, and write nothing. The processors need not have the profile yet."`
+	Timeout time.Duration `help:"Timeout of the command. The default counts only time without progress." default:"24h"`
+
+	Override []string `help:"Guards (checks of the profile) to switch off, comma-separated: events-ignored, event-time-shifted, field-missing. Use only if the profile is right for the earlier events too." placeholder:"GUARD" repeatable:"" argsonly:""`
+
+	since time.Time // set by Check
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Deployment.Check(problems)
+	c.SchemaRegistry.Check(problems)
+	if c.since = command.ParseSince(c.Since, problems); c.since.After(time.Now()) {
+		problems.Add("since", "%q is in the future, so nothing would be read: want a past time, or a positive duration such as 2h", c.Since)
+	}
+	command.CheckTimeout(c.Timeout, problems)
+	for _, name := range c.Override {
+		if !slices.Contains(guards(), corrections.Guard(name)) {
+			problems.Add("override", "want one of %v, got %q", guards(), name)
+		}
+	}
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	o, err := c.options(p)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	connection := corrections.Flags{Deployment: c.Deployment, Timeout: c.Timeout, AnyProfile: c.DryRun}
+	err = connection.WithTable(ctx, p, "reread", nil, func(ctx context.Context, table *corrections.Table) error {
+		o.Progress = table.Progress.Show
+		report, err := Run(ctx, table, o)
+		table.Progress.Clear()
+		if err != nil {
+			return err
+		}
+		return cmp.Or(report.Write(p.Stdout), report.Err())
+	})
+	if errors.Is(err, audit.ErrProfile) {
+		return fmt.Errorf("%w; a new one applies once all processors have restarted with it", err)
+	}
+	return err
+}
+
+// options reads the profiles as serve does.
+func (c *Command) options(p *command.Process) (o Options, err error) {
+	o = Options{Topic: c.Source, Since: c.since, DryRun: c.DryRun, DefaultProfile: c.Profile == codecs.BuiltinProfileName}
+	for _, name := range c.Override {
+		o.Overrides = append(o.Overrides, corrections.Guard(name))
+	}
+	serve := config.Serve{Format: c.Format, Sourcing: c.Sourcing}
+	if o.Input, err = serve.Decoder(); err != nil {
+		return o, err
+	}
+	if o.Decoders, err = serve.SourceDecoders(); err != nil {
+		return o, err
+	}
+	if o.SourcesHash, err = serve.SourcesHash(); err != nil {
+		return o, err
+	}
+	var sources audit.Source
+	err = command.WithSources(&sources, &c.Deployment, &c.SchemaRegistry, p)
+	o.Schemas = sources.Schemas
+	return o, err
+}

@@ -1,0 +1,124 @@
+package reread
+
+import (
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/codecs"
+	"deliverystat/processors/kafka"
+)
+
+// plan returns the offsets to read of some topics.
+func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span, err error) {
+	for _, topic := range topics {
+		isInput := topic == r.accounts.input
+		if isInput && r.collection == nil && !r.covers("") {
+			continue
+		}
+		_, ranges, err := r.table.StableRanges(ctx, topic)
+		if errors.As(err, new(*kafka.TopicError)) {
+			r.report.Notes = append(r.report.Notes, "source "+topic+" does not exist, so only its dead letters were read")
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		for p, retained := range ranges {
+			span, to := brokers.Span{Topic: topic, Partition: int32(p), From: retained.Start, To: retained.End}, int64(math.MaxInt64)
+			switch skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition); {
+			// The input is read only as far as the table was read, because a later event would look like a difference.
+			case isInput && r.collection != nil:
+				to = r.collection.rows[p].Position
+			case !isInput || r.Topic == topic:
+			case skipped == nil:
+				continue
+			default:
+				span.From, to = max(span.From, skipped.From), skipped.To
+			}
+			span.To = max(span.From, min(span.To, to))
+			if err := r.planSpan(ctx, &span, to); err != nil {
+				return nil, err
+			}
+			spans = append(spans, span)
+		}
+	}
+	return spans, nil
+}
+
+// planSpan moves the start of a span past the records that are too old or before --since. planSpan also records in the
+// accounts that the remaining records are read up to the offset to.
+func (r *run) planSpan(ctx context.Context, span *brokers.Span, to int64) error {
+	useful, err := r.offsetAt(ctx, span, r.firstUseful())
+	if err != nil {
+		return err
+	}
+	from := useful
+	if !r.Since.IsZero() {
+		if from, err = r.offsetAt(ctx, span, r.Since); err != nil {
+			return err
+		}
+	}
+	isInput := span.Topic == r.accounts.input
+	holdsOnlyOldReadings := isInput && r.collection != nil && len(r.readers) > 0
+	if useful > span.From && r.Since.IsZero() && !holdsOnlyOldReadings {
+		r.report.topic(span.Topic).Older += useful - span.From
+	}
+	log := r.accounts.log(topicPartition{span.Topic, span.Partition})
+	log.read, log.from, log.to = !isInput || r.covers(""), from, to
+	wanted := r.scope.log(topicPartition{span.Topic, span.Partition})
+	wanted.end = span.To
+	if from > span.From { // otherwise the run wants the whole partition, including deleted records
+		wanted.from = from
+	}
+	span.From = from
+	switch {
+	// A replacement retracts all events at a time. Events from before --since may have such a time, and must be
+	// collected so that the replacement can add them again.
+	case isInput && r.collection != nil:
+		span.From = min(from, useful)
+		r.collection.dropPhasesBefore(span.Partition, span.From)
+	case !isInput && r.surveysEarlier():
+		span.From = min(from, useful)
+	}
+	return nil
+}
+
+// surveysEarlier reports whether the records before --since are read for the guards. The guards need those records to
+// decide whether the run may end the warning profile_changed.
+func (r *run) surveysEarlier() bool {
+	return !r.Since.IsZero() && r.changes.any() && whyOnlyAdd(r.accounts.rows) == ""
+}
+
+// firstUseful returns the record timestamp before which nothing is read, or zero to read everything. An event from
+// before r.limits cannot be published alone, because the table may have forgotten the delivery. But a replacement may
+// need such an event for a delivery that the table still has, so a run with replacements reads further back.
+func (r *run) firstUseful() time.Time {
+	s := r.table.Settings
+	first := r.limits.firstUseful(s)
+	switch oldest := time.Now().Add(-s.RememberEndings).Add(-s.AbandonAfter).Add(-s.Lateness); {
+	case whyOnlyAdd(r.rows) != "":
+	case s.AbandonAfter == 0:
+		return time.Time{}
+	case oldest.Before(first):
+		return oldest
+	}
+	return first
+}
+
+// offsetAt returns the first offset of a span whose record timestamp is not before since. Without such a record, the
+// result is the end of the span.
+func (r *run) offsetAt(ctx context.Context, span *brokers.Span, since time.Time) (int64, error) {
+	if since.UnixMilli() <= 0 || span.From >= span.To {
+		return span.From, nil
+	}
+	log := kafka.Log{Client: r.table.Client, Topic: span.Topic, Partition: span.Partition}
+	first, _, err := log.OffsetAt(ctx, since.UnixMilli(), sarama.ReadUncommitted)
+	if first < 0 || first > span.To {
+		first = span.To
+	}
+	return max(span.From, first), err
+}

@@ -1,0 +1,76 @@
+package reread
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/replacement"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
+)
+
+// A processor that has just restarted reports its profiles with its first tally, which is the counts of one partition.
+// compareSources waits this long for that tally.
+const (
+	tallyTimeout  = 3 * time.Second
+	tallyInterval = 100 * time.Millisecond
+)
+
+// compareSources returns the sources of a running processor. differ is true if the owner of any partition has another
+// hash of the sources and their profiles than the command has.
+func (r *run) compareSources(ctx context.Context) (sources string, differ bool, err error) {
+	tables := audit.Source{Client: r.table.Client, Topics: r.table.Topics}
+	for deadline := time.Now().Add(tallyTimeout); ; {
+		counted, err := tables.CountedPartitions(ctx)
+		if err != nil {
+			return "", false, err
+		}
+		i := slices.IndexFunc(counted, func(c codecs.PartitionCounts) bool { return c.SourcesHash != r.SourcesHash })
+		switch {
+		case i < 0 && len(counted) > 0:
+			return counted[0].Sources, false, nil
+		case time.Now().Before(deadline):
+			if err := kafka.Pause(ctx, tallyInterval); err != nil {
+				return "", false, err
+			}
+		case i < 0:
+			return "", false, exit.With(exit.Usage, fmt.Errorf("%s is empty: start deliverystat serve, and wait until it is ready", r.table.Topics.CountsTable))
+		case counted[i].SourcesHash == 0:
+			return "", false, exit.With(exit.Usage, corrections.ErrUpgrading)
+		default:
+			return counted[i].Sources, true, nil
+		}
+	}
+}
+
+// readsDifferently reports whether the processor that has written a checkpoint row has another profile than the run.
+func (r *run) readsDifferently(row *codecs.Progress) bool {
+	return len(r.profileHashes.Changed(replacement.RecordedIn(row))) > 0
+}
+
+// chooseProfile sets the decoder of the input. The decoder follows the table's profile, unless a dry run tries out the
+// profile that was given to the command.
+func (r *run) chooseProfile() (err error) {
+	settings := r.table.Settings
+	if _, err = r.table.Profiles.ParseSettings(settings.Values()); err == nil {
+		r.input, err = r.table.Profiles.NewDecoder(settings)
+	}
+	if r.DefaultProfile && err == nil { // a built-in profile need not be named
+		return nil
+	}
+	own := r.Input.Under(settings.Rules)
+	switch differs := own.Mapping() != settings.Mapping || own.Lifecycle().Version() != settings.Lifecycle.Version(); {
+	case differs && r.DryRun:
+		r.table.TryProfile(own)
+		r.input, r.trial, err = own, true, nil
+		r.report.Notes = append(r.report.Notes, "the processors have another profile: restart them with this one, which may already correct some deliveries, and run the command without --dry-run")
+	case differs && err == nil:
+		r.report.Notes = append(r.report.Notes, "--profile was ignored, because the processors run a built-in one: to apply it, restart them with it, and run the command again")
+	}
+	return err
+}

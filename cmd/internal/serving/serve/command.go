@@ -1,0 +1,54 @@
+package serve
+
+import (
+	"context"
+	"sync"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/serving/buildinfo"
+	"deliverystat/cmd/internal/serving/service"
+)
+
+// Command runs the service against a real Kafka.
+type Command struct {
+	config.Kafka
+	config.Serve
+	config.Instance
+	config.Listen
+}
+
+// Check implements config.Checker.
+func (c *Command) Check(problems *config.Problems) {
+	c.Kafka.Check(problems)
+	c.Serve.Check(problems)
+	c.CheckDirect(problems)
+	c.Instance.Check(problems)
+	c.Listen.Check(problems)
+}
+
+// Run implements command.Command.
+func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	pace, stop := context.WithCancel(ctx)
+	var pacer sync.WaitGroup
+	pacer.Go(func() { paceCollections(pace) })
+	defer pacer.Wait()
+	defer stop()
+	for _, warning := range c.ProfileWarnings() {
+		p.Logger.Warn("a profile setting has no effect", "finding", warning)
+	}
+	client, err := c.Client("deliverystat-"+c.Name(), c.Hasher(), p.Logger)
+	if err != nil {
+		return exit.With(exit.Usage, err)
+	}
+	s, err := service.New(ctx, service.Options{
+		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
+		Client: client, Effective: p.Parsed.Effective(), CreateTopics: p.Parsed.CommandLine("topics create"),
+		PrintACLs: p.Parsed.PrintACLs(), Build: buildinfo.Read().Build, Logger: p.Logger,
+	})
+	if err != nil {
+		return err
+	}
+	return s.Run(ctx)
+}

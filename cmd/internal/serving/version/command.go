@@ -1,0 +1,35 @@
+package version
+
+import (
+	"context"
+	_ "embed"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/serving/buildinfo"
+	"deliverystat/codecs"
+)
+
+//go:generate go -C ../../../../.ci/licenses run . ../../cmd/deliverystat ../../cmd/internal/serving/version/licenses.txt
+
+// licenses has the license texts of all modules in the binary. Most must accompany it, and the image
+// has no other file. A generator of our own collects them, because go-licenses needs the network.
+//
+//go:embed licenses.txt
+var licenses string
+
+// Command is deliverystat version.
+type Command struct {
+	Licenses bool `help:"Print the licenses of all included modules instead."`
+}
+
+// Run implements command.Command.
+func (c *Command) Run(_ context.Context, p *command.Process) error {
+	if c.Licenses {
+		p.Printf("%s", licenses)
+		return nil
+	}
+	b := buildinfo.Read()
+	p.Printf("deliverystat %s (revision %s)\ngo %s\ngoka %s\nsarama %s\ntzdata %s\n",
+		b.Version, b.Revision, b.GoVersion, b.Goka, b.Sarama, codecs.ZoneDatabase)
+	return nil
+}

@@ -1,0 +1,117 @@
+package demo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/terminal"
+	"deliverystat/cmd/internal/serving/service"
+	"deliverystat/cmd/internal/setup/demo/mirror"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/plural"
+)
+
+// Topic is a topic of a real cluster, which the demo only reads.
+type Topic struct {
+	Name     string
+	Cluster  *brokers.Cluster
+	Limit    mirror.Size
+	Progress *terminal.Progress // nil without a terminal
+	Repair   string             // says how to correct the profile
+}
+
+// follow copies the topic until ctx ends, and reports when the counts have caught up.
+func (o *Options) follow(ctx context.Context, s *service.Service, copied *mirror.Mirror) error {
+	group, ctx := errgroup.WithContext(ctx)
+	group.Go(func() error { return o.Topic.explain(copied.Run(ctx)) })
+	group.Go(func() error {
+		if err := o.awaitBacklog(ctx, s, copied); err != nil {
+			return err
+		}
+		if _, err := fmt.Fprint(o.Out, o.Topic.summary(copied.Backlog(), s.Read())); err != nil {
+			return fmt.Errorf("printing the counts: %w", err)
+		}
+		return nil
+	})
+	return group.Wait()
+}
+
+// explain adds the next step to the error that has ended the copying.
+func (t *Topic) explain(err error) error {
+	switch {
+	case errors.Is(err, mirror.ErrFull):
+		return fmt.Errorf("%w of %s records or %d MB, because it keeps topic %s in memory: start the demo again to count "+
+			"the newest records, or count the whole topic with deliverystat serve (docs/start/first-day.md)",
+			err, plural.Thousands(t.Limit.Records), t.Limit.Bytes/1e6, t.Name)
+	case errors.Is(err, mirror.ErrChanged):
+		return fmt.Errorf("following %s: %w: start the demo again", t.Name, err)
+	default:
+		return err
+	}
+}
+
+// progressLineInterval is the time between two lines of progress, if there is no terminal.
+const progressLineInterval = 5 * time.Second
+
+// awaitBacklog shows the progress until the counts reflect the backlog.
+func (o *Options) awaitBacklog(ctx context.Context, s *service.Service, copied *mirror.Mirror) error {
+	defer o.Topic.Progress.Clear()
+	var printed time.Time
+	return await(ctx, func() bool {
+		age := s.Read().Age
+		if age.Known && age.Staleness <= o.StaleAfter {
+			return true
+		}
+		line := o.Topic.progress(copied.Backlog(), age.Lag)
+		o.Topic.Progress.Show("%s", line)
+		if o.Topic.Progress == nil && time.Since(printed) >= progressLineInterval {
+			printed = time.Now()
+			_, _ = fmt.Fprintln(o.Out, line) // progress is not worth failing for
+		}
+		return false
+	})
+}
+
+func (t *Topic) progress(backlog mirror.Backlog, lag int64) string {
+	if !backlog.Selected || lag < 0 {
+		return fmt.Sprintf("Reading %s: %s records so far", t.Name, plural.Thousands(backlog.Records))
+	}
+	counted := max(0, backlog.Records-lag)
+	return fmt.Sprintf("Counting %s: %s of %s records", t.Name, plural.Thousands(counted), plural.Thousands(backlog.Records))
+}
+
+// summary says what has been counted, and what is missing.
+func (t *Topic) summary(backlog mirror.Backlog, r service.Reading) string {
+	var live int64
+	for _, status := range r.Counts.All.Counts {
+		live += status.Live
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "Caught up with %s after %s: %s. The demo keeps following the topic.\n",
+		t.Name, plural.Count(backlog.Records, "record"), plural.Count(live, "live delivery"))
+	if !backlog.Partial && !backlog.Since.IsZero() { // else a warning has the time
+		fmt.Fprintf(&b, "The topic starts at %s. Deliveries without a record since then are missing.\n",
+			backlog.Since.UTC().Format(time.RFC3339))
+	}
+	misread := len(r.Counts.Rejected) > 0
+	for _, rejected := range r.Counts.Rejected {
+		fmt.Fprintf(&b, "Rejected as %s: %s.\n", rejected.Reason, plural.Count(rejected.Count, "event"))
+	}
+	for _, w := range r.Warnings {
+		if w.Type == warnings.EventsRefused {
+			continue // reported above, and its advice is for a deployment
+		}
+		misread = misread || w.Type == warnings.UnknownStatuses || w.Type == warnings.EventsIgnored
+		fmt.Fprintf(&b, "Warning (%s): %s.\n", w.Type, w.Detail)
+	}
+	if misread {
+		b.WriteString(t.Repair)
+	}
+	return b.String()
+}

@@ -1,0 +1,126 @@
+package demo
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/repair/deadletters"
+	"deliverystat/cmd/internal/serving/service"
+	"deliverystat/cmd/internal/setup/simulate"
+	"deliverystat/cmd/internal/setup/trial"
+	"deliverystat/codecs"
+)
+
+// produceLines sends each record of Events, keyed by its delivery ID, and prints the results.
+func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster *brokers.Cluster) error {
+	decoder, err := o.Decoder()
+	if err != nil {
+		return err
+	}
+	o.Events.Split = decoder.Split       // the demo has no source to split records with several events
+	sent := map[[2]int64]samples.Place{} // the location of each record in the file, by partition and offset
+	producer, err := simulate.NewProducer(cluster.Config, o.Topics().Events, func(partition int32, offset, place int64) {
+		sent[[2]int64{int64(partition), offset}] = samples.Place(place)
+	})
+	if err != nil {
+		return err
+	}
+	feed, counted := samples.NewFeed(decoder), trial.NewReview(o.Semantics.Settings(o.Lifecycle()))
+	err = sendRecords(ctx, o.Events, feed, producer, simulate.NewPace(o.Rate), counted)
+	if err = errors.Join(err, producer.Close()); err != nil {
+		return err
+	}
+	read := func() bool { return sum(results(s.Gather())) >= producer.Sent() }
+	if err := await(ctx, read); err != nil {
+		return err
+	}
+	deadLetters, err := brokers.Last(ctx, cluster.Client, o.Topics().DeadLetters, brokers.All)
+	if err != nil {
+		return err
+	}
+	for _, m := range slices.Concat(deadLetters...) {
+		l := deadletters.FromRecord(m)
+		feed.Refuse(l.Reason, sent[[2]int64{int64(l.Source.Partition), l.Source.Offset}], l.Detail)
+	}
+	return o.report(results(s.Gather()), &feed.Summary, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
+}
+
+// tooLong is the rejection reason of a record that is too large for any topic, and is not sent.
+const tooLong codecs.Reason = "too_long"
+
+// sendRecords sends the records of a file, and adds their events to counted.
+func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, to *simulate.Producer, pace *simulate.Pace, counted *trial.Review) error {
+	for {
+		var read samples.Record
+		switch err := from.Read(&read); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("--events: %w", err)
+		case read.TooLong:
+			feed.Refuse(tooLong, read.Place, fmt.Sprintf("not sent: the record exceeds %d bytes", samples.MaxRecord))
+			continue
+		}
+		if err := pace.Wait(ctx); err != nil {
+			return err
+		}
+		decoded := feed.Decode(&read)
+		if decoded.Outcome == codecs.IsEvent {
+			counted.Add(&decoded.Event)
+		}
+		feed.Rekey(&read, &decoded)
+		record := simulate.Record{Key: read.Key, Value: read.Value, Headers: read.Headers, Time: read.Time, Tag: int64(read.Place)}
+		if err := to.Send(ctx, record); err != nil {
+			return err
+		}
+	}
+}
+
+// report prints how many records had each result.
+func (o *Options) report(results map[string]int64, summary *samples.Summary, notes []string) error {
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "%d events read:\n", sum(results))
+	for _, result := range []string{"applied", "duplicate", "stale", "ignored", "dead_letter"} {
+		fmt.Fprintf(&b, "  %-12s %d\n", result, results[result])
+	}
+	_, _ = summary.WriteTo(&b) // writes to a buffer cannot fail
+	for _, note := range notes {
+		fmt.Fprintf(&b, "Note: %s.\n", note)
+	}
+	if _, err := o.Out.Write(b.Bytes()); err != nil {
+		return fmt.Errorf("printing the event results: %w", err)
+	}
+	return nil
+}
+
+// results returns how many events had each result.
+func results(from prometheus.Gatherer) map[string]int64 {
+	out := map[string]int64{}
+	families, _ := from.Gather() // partial results are returned despite an error
+	i := slices.IndexFunc(families, func(f *dto.MetricFamily) bool { return f.GetName() == "deliverystat_events_total" })
+	if i < 0 {
+		return out
+	}
+	for _, m := range families[i].GetMetric() {
+		for _, l := range m.GetLabel() {
+			out[l.GetValue()] = int64(m.GetCounter().GetValue())
+		}
+	}
+	return out
+}
+
+func sum(results map[string]int64) (total int64) {
+	for _, n := range results {
+		total += n
+	}
+	return total
+}

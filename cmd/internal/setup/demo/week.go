@@ -1,0 +1,178 @@
+package demo
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"deliverystat/cmd/internal/setup/simulate"
+	"deliverystat/cmd/internal/setup/trial"
+	"deliverystat/codecs"
+	"deliverystat/desk"
+	"deliverystat/internal/closings"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// The history of the market goes back to the same weekday of last week.
+const (
+	week     = 8 * 24 * time.Hour
+	weekStep = 5 * time.Minute
+)
+
+// writeWeek writes the history that a replica would have recorded of these orders, which are in the order of their creation.
+func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, orders []*order, now time.Time) error {
+	lifecycle := o.Lifecycle()
+	thresholds, err := o.Stuck(lifecycle)
+	if err != nil {
+		return err
+	}
+	replay := &replay{lifecycle: lifecycle, thresholds: thresholds, future: orders, scopes: map[string]*scope{}}
+	var complete []string
+	for _, dimension := range o.Settings(lifecycle).Dimensions {
+		if dimension != codecs.StoreID { // a replica would not record all stores either
+			replay.dimensions, complete = append(replay.dimensions, dimension), append(complete, dimension.String())
+		}
+	}
+	producer, err := simulate.NewProducer(client, o.Topics().History, nil)
+	if err != nil {
+		return err
+	}
+	window := closings.NewLayout(lifecycle, o.AllowedLateness, 0)
+	for at := now.Add(-week).Truncate(weekStep); at.Before(now.Add(-time.Minute)); at = at.Add(weekStep) {
+		past := codecs.PastCounts{
+			Position: codecs.Position{Next: make([]int64, trial.Partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
+			ClosedSince: window.Since(at.UnixNano(), codecs.None), Complete: strings.Join(complete, ","),
+		}
+		replay.advance(at, time.Unix(0, past.ClosedSince))
+		replay.fill(&past, at)
+		if err := producer.Send(ctx, simulate.Record{Value: codecs.AppendPastCounts(nil, &past), Time: at.UnixNano()}); err != nil {
+			return errors.Join(err, producer.Close())
+		}
+	}
+	return producer.Close()
+}
+
+// replay counts the orders at one time after another.
+type replay struct {
+	lifecycle  *codecs.Lifecycle
+	thresholds map[codecs.Status]time.Duration
+	dimensions []codecs.Attribute
+
+	future, live []*order
+	closed       []*order // within the window, in the order of their closing
+	scopes       map[string]*scope
+}
+
+// scope has the counts of all deliveries, or of those with one value of a dimension.
+type scope struct {
+	closed   []int64           // by status
+	ages     [][]time.Duration // of the live deliveries, by status
+	promises codecs.PromiseCounts
+}
+
+func (r *replay) scopesOf(o *order, step int) (all []*scope) {
+	names, attributes := []string{processors.AllScope}, o.attributesAt(step)
+	for _, dimension := range r.dimensions {
+		names = append(names, processors.DimensionScope(dimension, attributes[dimension]))
+	}
+	for _, name := range names {
+		if r.scopes[name] == nil {
+			r.scopes[name] = &scope{closed: make([]int64, r.lifecycle.Len()), ages: make([][]time.Duration, r.lifecycle.Len())}
+		}
+		all = append(all, r.scopes[name])
+	}
+	return all
+}
+
+// advance moves the orders from future to live to closed, and out of the window.
+func (r *replay) advance(at, closedSince time.Time) {
+	for ; len(r.future) > 0 && !r.future[0].created().After(at); r.future = r.future[1:] {
+		r.live = append(r.live, r.future[0])
+	}
+	slices.SortFunc(r.live, func(a, b *order) int { return a.last().at.Compare(b.last().at) })
+	for ; len(r.live) > 0 && !r.live[0].last().at.After(at); r.live = r.live[1:] {
+		r.closed = append(r.closed, r.live[0])
+		r.countClosed(r.live[0], 1)
+	}
+	for ; len(r.closed) > 0 && r.closed[0].last().at.Before(closedSince); r.closed = r.closed[1:] {
+		r.countClosed(r.closed[0], -1)
+	}
+}
+
+// countClosed adds a closed order to its scopes, or retracts it if n is -1.
+func (r *replay) countClosed(o *order, n int32) {
+	last, promises := o.last(), codecs.PromiseCounts{Closed: n}
+	switch {
+	case !r.lifecycle.Successful(last.status):
+	case last.at.After(o.steps[0].promisedBy):
+		promises.Late = n
+	default:
+		promises.OnTime = n
+	}
+	for _, s := range r.scopesOf(o, len(o.steps)-1) {
+		s.closed[last.status] += int64(n)
+		s.promises.Add(promises)
+	}
+}
+
+// countLive counts the live orders anew.
+func (r *replay) countLive(at time.Time) {
+	for _, s := range r.scopes {
+		clear(s.ages)
+		s.promises.WithPromise, s.promises.Overdue, s.promises.AtRisk = 0, 0, 0
+	}
+	for _, o := range r.live {
+		i := o.stepAt(at)
+		current, promises := o.steps[i], codecs.PromiseCounts{WithPromise: 1}
+		switch left := current.promisedBy.Sub(at); {
+		case left < 0:
+			promises.Overdue = 1
+		case left < desk.DefaultMargin:
+			promises.AtRisk = 1
+		}
+		age := max(0, min(at.Sub(current.at), at.Sub(o.startsAt)))
+		for _, s := range r.scopesOf(o, i) {
+			s.ages[current.status] = append(s.ages[current.status], age)
+			s.promises.Add(promises)
+		}
+	}
+}
+
+// fill adds the counts of each scope to a point of the history.
+func (r *replay) fill(past *codecs.PastCounts, at time.Time) {
+	r.countLive(at)
+	for _, name := range slices.Sorted(maps.Keys(r.scopes)) {
+		s, counts := r.scopes[name], codecs.ScopeCounts{Scope: name}
+		stays := make([]codecs.Stays, r.lifecycle.Len())
+		for i, ages := range s.ages {
+			status := codecs.Status(i)
+			stays[i] = staysOf(ages, r.thresholds[status])
+			if len(ages) > 0 || s.closed[i] > 0 {
+				counts.Counts = append(counts.Counts, codecs.StatusCount{Status: r.lifecycle.Name(status), Live: int64(len(ages)), Closed: s.closed[i]})
+			}
+		}
+		slices.SortFunc(counts.Counts, func(a, b codecs.StatusCount) int { return cmp.Compare(a.Status, b.Status) })
+		past.Scopes = append(past.Scopes, counts)
+		past.Stays = append(past.Stays, codecs.NewScopeStays(r.lifecycle, stays))
+		past.Promises = append(past.Promises, s.promises)
+	}
+}
+
+// staysOf returns the statistics of one status. Without a threshold, no delivery is stuck.
+func staysOf(ages []time.Duration, threshold time.Duration) codecs.Stays {
+	if len(ages) == 0 {
+		return codecs.Stays{}
+	}
+	slices.Sort(ages)
+	stays := codecs.Stays{Live: int32(len(ages)), Median: int32(ages[len(ages)/2].Seconds()), P90: int32(ages[len(ages)*9/10].Seconds())}
+	if threshold > 0 {
+		within, _ := slices.BinarySearch(ages, threshold)
+		stays.Stuck = int32(len(ages) - within)
+	}
+	return stays
+}

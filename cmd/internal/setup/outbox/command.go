@@ -1,0 +1,102 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/processors/kafka"
+)
+
+// Command is deliverystat outbox.
+type Command struct {
+	Check checkCommand `cmd:"" help:"Check that each step from the outbox table to the topic keeps events complete and in order." example:"outbox check --kafka-brokers=localhost:9092 --connect=http://localhost:8083"`
+}
+
+// checkCommand checks each step from the outbox table to the input topic.
+type checkCommand struct {
+	config.Kafka
+	config.Naming
+
+	Connect       string        `help:"Kafka Connect REST URL, to check the connectors too." placeholder:"http://HOST:PORT"`
+	ConnectCAFile string        `name:"connect-ca-file" help:"Additional CA certificates for --connect (PEM)." placeholder:"FILE"`
+	Last          int           `help:"Number of latest records to check." default:"10000"`
+	Timeout       time.Duration `help:"Timeout of the command." default:"1m"`
+
+	connectClient *http.Client // set by Check
+}
+
+// maxLast bounds what is kept in memory, some hundred bytes a record.
+const maxLast = 10_000_000
+
+// Check implements config.Checker.
+func (c *checkCommand) Check(problems *config.Problems) {
+	c.Kafka.Check(problems)
+	c.Naming.Check(problems)
+	if u, err := url.Parse(c.Connect); c.Connect != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "") {
+		problems.Add("connect", "want http://host:port")
+	}
+	var err error
+	c.connectClient, err = config.HTTPClient("connect-ca-file", c.ConnectCAFile)
+	problems.AddEach(err)
+	if c.Last < 1 || c.Last > maxLast {
+		problems.Add("last", "want 1 to %d, got %d", maxLast, c.Last)
+	}
+	command.CheckTimeout(c.Timeout, problems)
+}
+
+// Run implements command.Command.
+func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
+	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
+	defer cancel()
+	cluster, err := p.Connect(ctx, "outbox", &c.Kafka, c.Hasher())
+	if err != nil {
+		return err
+	}
+	topic := Topic{Name: c.Topics().Events}
+	tail, err := Read(ctx, cluster.Client, topic.Name, c.Hasher(), c.Last)
+	if errors.Is(err, sarama.ErrUnknownTopicOrPartition) {
+		return exit.With(exit.Usage, fmt.Errorf("topic %s does not exist: set --events-topic to the outbox topic", topic.Name))
+	}
+	if err != nil {
+		return err
+	}
+	var connectors []Connector
+	if c.Connect != "" {
+		limit, _ := (&kafka.Cluster{Client: cluster.Client}).TopicConfig(topic.Name, "max.message.bytes")
+		topic.MaxMessageBytes, _ = strconv.Atoi(limit) // 0 after either error
+		connect := Connect{URL: c.Connect, Client: c.connectClient}
+		found, err := connect.Writers(ctx, topic.Name, tail.Connectors())
+		if err != nil {
+			return err
+		}
+		connectors = append([]Connector{}, found...) // nil would mean that Kafka Connect was not asked
+	}
+	return printLinks(p, Check(topic, tail, connectors))
+}
+
+// printLinks prints a line for each link. It returns an error if one is wrong.
+func printLinks(p *command.Process, links []Link) error {
+	var rows [][]string
+	wrong := 0
+	for _, l := range links {
+		if l.State == Wrong {
+			wrong++
+		}
+		rows = append(rows, []string{l.Name, string(l.State), l.Text})
+	}
+	p.PrintTable(rows)
+	if wrong > 0 {
+		return fmt.Errorf("%d of %d outbox checks failed", wrong, len(links))
+	}
+	return nil
+}

@@ -1,0 +1,84 @@
+package profile
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"strings"
+
+	"deliverystat/cmd/internal/base/command"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/exit"
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/internal/plural"
+)
+
+// Command is deliverystat profile.
+type Command struct {
+	Check   checkCommand   `cmd:"" help:"Validate a profile, and show how the profile reads a file or topic." example:"profile check korean --sample=events.jsonl"`
+	Propose proposeCommand `cmd:"" help:"Propose a profile for the events in a file or topic, with questions where the events are ambiguous." example:"profile propose events.jsonl"`
+}
+
+type checkCommand struct {
+	TopicSample
+
+	Last          int    `help:"Number of records to read from --topic; at least one of each partition." default:"10000"`
+	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
+	Sample        string `help:"JSON or CSV file of events to decode; - for standard input." placeholder:"FILE"`
+	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
+}
+
+// Check implements config.Checker.
+func (c *checkCommand) Check(problems *config.Problems) {
+	if c.Sample != "" && c.Topic != "" {
+		problems.AddLine("profile check: specify either --sample or --topic")
+		return
+	}
+	c.check(c.Last, problems)
+}
+
+// Run implements command.Command.
+func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
+	profile, err := config.ReadProfile(c.File)
+	if err != nil {
+		return c.printErrors(p.Stdout, err)
+	}
+	lines := profile.Describe()
+	for _, warning := range profile.Warnings() {
+		lines = append(lines, "Warning: "+warning+".")
+	}
+	if _, err := fmt.Fprintln(p.Stdout, strings.Join(lines, "\n")); err != nil {
+		return fmt.Errorf("printing profile: %w", err)
+	}
+	check := &sampleCheck{out: bufio.NewWriter(p.Stdout), profile: profile}
+	switch {
+	case c.Topic != "":
+		records, schemas, err := c.read(ctx, p)
+		if err != nil {
+			return err
+		}
+		return check.report(check.readTopic(c.Topic, records, schemas), c.FailOnUnknown)
+	case c.Sample != "":
+		sample, err := samples.OpenEvents(c.Sample, p.Stdin, func(r *samples.Reader) { r.KeepLists = profile.Several() })
+		if err != nil {
+			return exit.With(exit.Usage, fmt.Errorf("--sample: %w", err))
+		}
+		defer func() { _ = sample.Close() }() // only read from
+		return check.report(check.readFile(sample), c.FailOnUnknown)
+	}
+	return nil
+}
+
+// printErrors prints the errors of a profile, one per line.
+func (c *checkCommand) printErrors(w io.Writer, err error) error {
+	if errors.Is(err, fs.ErrNotExist) || errors.As(err, new(*fs.PathError)) {
+		return exit.With(exit.Usage, err)
+	}
+	if _, printErr := fmt.Fprintln(w, err); printErr != nil {
+		return fmt.Errorf("printing errors: %w", printErr)
+	}
+	return fmt.Errorf("profile %s is invalid: %s", c.File, plural.Count(strings.Count(err.Error(), "\n")+1, "error"))
+}

@@ -1,0 +1,165 @@
+package proposal
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"gopkg.in/yaml.v3"
+
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/setup/trial"
+	"deliverystat/codecs"
+)
+
+// MaxRecords is the number of records that are read from a file, and by default from a topic.
+const MaxRecords = 1_000_000
+
+// AddFunc takes a record, which needs to be valid only during the call. For a topic, reached is the latest record
+// timestamp so far in the record's partition, by which the partitions are merged. For a file, reached is 0.
+type AddFunc func(record *samples.Record, reached int64)
+
+// Source is a file or a topic.
+type Source struct {
+	Name       string // for the heading and for messages
+	Read       func(AddFunc) error
+	Repeatable bool      // Read may be called twice
+	Truncated  bool      // set by Read if it has left out the end of a file
+	Now        time.Time // until when the records are complete; zero for a file, where that is unknown
+}
+
+// Settings are the settings of serve that suit the events.
+type Settings struct {
+	trial.Thresholds
+
+	Dimensions []string // those of region, service and store_id that have several values
+}
+
+// Proposal is a proposed profile.
+type Proposal struct {
+	Settings
+
+	YAML      string          // with the evidence, the questions and the settings as comments
+	Profile   *codecs.Profile // nil if the YAML is invalid, which a question then explains
+	Native    bool            // the events need no profile
+	Assumed   []string        // the decisions, as short lines
+	Questions []string        // only those about the ID and the status, if there are any
+	InDoubt   bool            // the profile must not be used before the questions are answered
+
+	idPaths string // equal in proposals that read the same delivery ID
+}
+
+// Propose reads a source, and proposes a profile for a sample of whole deliveries. given may be nil.
+func Propose(source *Source, given Given) (*Proposal, error) {
+	var sampledBy *Proposal
+	first := newSampler(func(records []*entry) *codecs.Profile {
+		sampledBy = preliminary(records, given)
+		return sampledBy.Profile
+	})
+	p, err := first.propose(source, given)
+	if err != nil || sampledBy == nil || p.Profile == nil || p.idPaths == sampledBy.idPaths {
+		return p, err
+	}
+	// The first records have suggested another ID, so the sample may have only parts of deliveries.
+	if source.Repeatable {
+		return newSampler(func([]*entry) *codecs.Profile { return p.Profile }).propose(source, given)
+	}
+	sample := first.sample(source, given)
+	sample.origin.byOtherID = true
+	return sample.propose()
+}
+
+// Measure reads a source with a profile, and returns the settings that suit a sample of whole deliveries.
+func Measure(source *Source, profile *codecs.Profile) (Settings, error) {
+	s := newSampler(func([]*entry) *codecs.Profile { return profile })
+	if err := source.Read(s.add); err != nil {
+		return Settings{}, err
+	}
+	sample := Sample{origin: origin{now: source.Now}}
+	for _, e := range s.entries() {
+		sample.examined = append(sample.examined, e.Record)
+	}
+	return sample.replay(profile, false).settings, nil
+}
+
+// preliminary returns the proposal for the first records of a source, or an empty proposal if there is none. Only the
+// delivery ID is needed, for which a fifth of the records usually suffices.
+func preliminary(records []*entry, given Given) *Proposal {
+	found := &Proposal{}
+	for _, n := range []int{len(records) / 5, len(records)} {
+		sample := Sample{given: given}
+		for _, e := range records[:n] {
+			sample.Add(&e.Record)
+		}
+		p, err := sample.propose()
+		if err != nil {
+			continue // the final sample reports a lasting error
+		}
+		found = p
+		if !p.InDoubt {
+			break
+		}
+	}
+	return found
+}
+
+// summarize fills in the fields that repeat parts of the YAML.
+func (p *Proposal) summarize() {
+	for _, match := range questionLine.FindAllStringSubmatch(p.YAML, -1) {
+		p.Questions = append(p.Questions, match[1])
+	}
+	var written struct {
+		Extends string
+		Event   Given
+	}
+	if p.Profile == nil || yaml.Unmarshal([]byte(p.YAML), &written) != nil {
+		return
+	}
+	p.Native = written.Extends == codecs.BuiltinProfileName && len(written.Event) == 0
+	assume := func(what, value string) {
+		if value != "" {
+			p.Assumed = append(p.Assumed, oneLine(fmt.Sprintf("%s: %s", what, value)))
+		}
+	}
+	assume("format", written.Extends)
+	for _, key := range []string{
+		"events", keyID, keyStatus, keyTime, "zone", "dates", "region", "service", "store_id",
+		"promised_by", "starts_at", "closed_at", "only", "except", "deleted", "removed",
+	} {
+		if _, ok := written.Event[key]; ok {
+			assume(key, written.Event.text(key))
+		}
+	}
+	var live, terminal []string
+	l := p.Profile.Lifecycle()
+	for status := codecs.Status(1); status < l.Abandoned(); status++ {
+		switch {
+		case l.Successful(status):
+			terminal = append(terminal, l.Name(status)+" (successful)")
+		case l.Terminal(status):
+			terminal = append(terminal, l.Name(status))
+		default:
+			live = append(live, l.Name(status))
+		}
+	}
+	assume("live statuses", strings.Join(live, ", "))
+	assume("terminal statuses", strings.Join(terminal, ", "))
+}
+
+// comments returns the settings as YAML comments.
+func (s *Settings) comments() string {
+	var text string
+	if len(s.Dimensions) > 0 {
+		text += "#   dimensions: [" + strings.Join(s.Dimensions, ", ") + "]\n"
+	}
+	if s.StuckAfter != "" {
+		text += "#   stuck-after: " + s.StuckAfter + "\n"
+	}
+	if text != "" {
+		text = "# These settings suit the sample. Copy them to the configuration file of serve:\n" + text
+	}
+	for _, note := range s.Notes {
+		text += "# " + note + "\n"
+	}
+	return text
+}

@@ -1,0 +1,282 @@
+package proposal
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/codecs"
+)
+
+// ErrNoEvents is returned if nothing in the sample looks like an event of a delivery.
+var ErrNoEvents = errors.New("no field looks like the status of a delivery")
+
+// propose returns a profile for the sample. Comments in the YAML give the evidence for each choice. A comment that
+// starts with "?" asks the user about an uncertain choice.
+func (s *Sample) propose() (*Proposal, error) {
+	if err := s.checkGiven(); err != nil {
+		return nil, cmp.Or(s.whyUnread(), err)
+	}
+	r, filters := s.narrow()
+	w := writer{sample: s, roles: r, filters: filters}
+	if r.found() {
+		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
+	}
+	joinsFields := r.idPart != nil || r.statusPart != nil
+	hasOnlyStillTime := r.still != nil && r.time.field == nil && r.kind != deliveryTable
+	needsSettings := len(filters) > 0 || joinsFields || s.shift != 0
+	needsLifecycle := slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
+	plain := !needsSettings && !hasOnlyStillTime && !needsLifecycle
+	var name string
+	var vendor bool
+	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
+		name, vendor = s.builtin(!r.found())
+	}
+	switch {
+	case name != "" && (vendor || !r.found()):
+		w.base = name
+	case name != "" && plain:
+		w.base, w.native = name, true
+		w.attributes()
+		w.unmapped()
+		w.doubts()
+		w.writeRest(w.dimensionLabels, w.evidence)
+		w.otherTimes()
+	case r.status.field == nil:
+		return nil, cmp.Or(s.whyUnread(), fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint()))
+	case r.delivery.field == nil:
+		return nil, fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
+	default:
+		w.event()
+		w.writeRest(w.dimensionLabels, w.statuses)
+		w.otherTimes()
+	}
+	w.keepRest()
+	w.otherSettings()
+	return w.finish(), nil
+}
+
+// finish counts the sample with the written profile, and puts the results before the profile.
+func (w *writer) finish() *Proposal {
+	s, r := w.sample, w.roles
+	text := w.profile("")
+	profile, err := codecs.ParseProfile([]byte(text))
+	p := &Proposal{Profile: profile, InDoubt: err != nil || len(w.first) > 0, idPaths: w.base}
+	if r.found() {
+		p.idPaths = w.join(r.idPart, r.delivery.field) + fmt.Sprint(slices.Sorted(slices.Values(r.delivery.paths())))
+	}
+	var counted replayed
+	if err != nil {
+		counted.comments = "# ? " + oneLine(err.Error()) + "\n"
+	} else {
+		counted = s.replay(profile, r.kind != historyTable || r.updates == 0)
+	}
+	if !p.InDoubt {
+		p.Settings = counted.settings
+	}
+	text = w.withFirstQuestions(counted.comments + p.comments() + text)
+	head := s.heading(counted.deliveries)
+	if len(w.first) > 0 {
+		head += "# The delivery ID or the status is in doubt, and all else depends on them. Answer the comments with \"?\" first, and run\n" +
+			"# profile propose again with --profile, even if the paths are right. It keeps the paths, derives the rest again, and asks the other questions.\n"
+	} else if strings.Contains(text, "# ? ") {
+		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
+	}
+	p.YAML = head + text
+	p.summarize()
+	return p
+}
+
+// heading returns the comments that say which records were read and examined.
+func (s *Sample) heading(deliveries int) string {
+	o := s.origin
+	head := fmt.Sprintf("# Proposed for %s: %d records", oneLine(strings.ToValidUTF8(o.name, "?")), o.records)
+	switch {
+	case len(s.examined) >= o.records:
+		head += fmt.Sprintf(", %d deliveries.\n", deliveries)
+	case o.share > 0:
+		head += fmt.Sprintf(".\n# The sample has %d deliveries with their %d records: about %.3g%% of all deliveries.\n",
+			deliveries, len(s.examined), 100*o.share)
+	default:
+		head += fmt.Sprintf(".\n# Only %d records of %d deliveries were examined: consecutive records, "+
+			"and others with rare values.\n", len(s.examined), deliveries)
+	}
+	if o.truncated {
+		head += "# ? The rest of the file was not read. Does it have other statuses? profile check --sample lists them.\n"
+	}
+	return head
+}
+
+// names lists the fields of the sample.
+func (s *Sample) names() string {
+	var all []string
+	for _, f := range s.fields[:min(len(s.fields), 40)] {
+		all = append(all, f.path)
+	}
+	return cmp.Or(strings.Join(all, ", "), "none: the records are not JSON objects")
+}
+
+// exportHint returns the advice to export keys and headers too, if no record of the sample has either. Otherwise it
+// returns "".
+func (s *Sample) exportHint() string {
+	if len(s.fields) == 0 || slices.ContainsFunc(s.examined, func(r samples.Record) bool { return len(r.Key)+len(r.Headers) > 0 }) {
+		return ""
+	}
+	return ". If it is in the key or a header, export those too, for example with kcat -J"
+}
+
+// writer writes a profile as YAML. The embedded Builder holds the section event. rest holds the later sections, such as
+// lifecycle, so that keys can still be added to the section event after those sections are written.
+type writer struct {
+	strings.Builder
+	base     string // the built-in profile that the proposal extends, if any
+	rest     string
+	measured int        // the number of candidates for the promise that were tried
+	format   timeFormat // the settings that only the promise, the start or the closing time needs
+	sample   *Sample    // without the records that filters drop
+	roles    *roles
+	filters  []filter
+	all      []*status
+	list     string // path of the list whose elements are the events, "" if the records are
+	native   bool   // the fields with native names need no path
+
+	written []string // the optional keys that are decided
+	first   []string // the questions about the ID and the status
+}
+
+func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
+
+// field writes the paths of one field, the evidence for the choice, and the alternatives.
+func (w *writer) field(key string, c choice, why, paths string) {
+	if c.field == nil {
+		return
+	}
+	// Keep the paths of the user's profile (--profile) as written, because they may have a list index or an alternative
+	// that the sample does not show. That is not possible if the key events has changed, because paths are relative to
+	// the elements of that list.
+	g := w.sample.given
+	keepsGiven := c.given && key != keyTime && w.list == g["events"].Value
+	if keepsGiven && len(c.also) < len(g.paths(key)) {
+		paths = g.text(key)
+	}
+	w.line("  # %s, such as %s.\n  %s: %s", why, examples(c.field), key, cmp.Or(paths, w.paths(c.paths()...)))
+	w.askAlternatives(key, c)
+}
+
+// eventEntry matches a key of the section event, or a question whose answer may be one.
+var eventEntry = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
+
+// profile returns the whole profile as written so far, with the lines in more appended to the section event.
+func (w *writer) profile(more string) string {
+	event := w.String() + more
+	var head string
+	switch {
+	case w.base == "":
+		head = "name: proposed\nevent:\n"
+	case eventEntry.MatchString(event):
+		head = fmt.Sprintf("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:\n", w.base)
+	case w.base == codecs.BuiltinProfileName:
+		head = fmt.Sprintf("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s\n", w.base)
+	default:
+		head = fmt.Sprintf("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s\n", w.base)
+	}
+	return head + event + w.rest
+}
+
+// event writes the event section.
+func (w *writer) event() {
+	s, r := w.sample, w.roles
+	w.events()
+	changed, several := r.changes(s, r.status.field, nil)
+	w.field(keyID, r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(len(r.groups))), w.join(r.idPart, r.delivery.field))
+	w.doubtID(several > 0)
+	w.field(keyStatus, r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(len(r.status.values))), w.join(r.status.field, r.statusPart))
+	w.time()
+	w.keep("event_id", func() { w.field("event_id", r.event, "Unique for each event", "") })
+	w.keep("sequence", func() { w.field("sequence", r.sequence, "Changes with the status", "") })
+	w.attributes()
+	w.unmapped()
+	w.filter("only", false)
+	w.filter("except", true)
+	w.doubts()
+}
+
+// events handles records whose status or delivery ID is in a list. If each element is an event, it writes the key
+// events. Otherwise it explains how the list is read, or asks if the sample does not show the order of the list.
+func (w *writer) events() {
+	path, _, inList := strings.Cut(w.roles.status.path, ".-1.")
+	path = cmp.Or(w.sample.each, path)
+	switch l := cmp.Or(w.sample.lists[path], &list{}); {
+	case !inList && w.sample.each == "", strings.HasPrefix(path, "$"):
+	case w.roles.delivery.path == path+".-1":
+		w.line("  # A record names a list of deliveries, so its topic has to be read with --sources.")
+		w.roles.delivery.path = path
+	case w.sample.each != "", w.sample.given["events"].Value == path, l.notFirst > 0 && l.notLast > 0:
+		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", w.paths(path))
+		w.list = path
+	case l.timed == 0:
+		w.ask("%s is a list whose order the sample does not show: its last element is used. Or is each element an event (events: %s)?", path, scalar(path))
+	default:
+		w.line("  # %s is a history. Its times show at which end the newest element is.", oneLine(path))
+	}
+}
+
+// filter writes the entries of only or except.
+func (w *writer) filter(key string, except bool) {
+	for i, f := range slices.DeleteFunc(slices.Clone(w.filters), func(f filter) bool { return f.except != except }) {
+		if i == 0 {
+			w.line("  %s:", key)
+		}
+		var listed []string
+		for _, value := range f.listed {
+			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
+		}
+		path := f.path
+		if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // the status is absent only if its fallback is
+			path = f.fallback.path
+		}
+		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(path), strings.Join(listed, ", "))
+		if f.promise != nil {
+			w.ask("%s may be a promised time, but cannot be read from a record without a status. Send it with the delivery's current status, or in its next event.", w.path(f.promise.path))
+		}
+	}
+}
+
+// doubts writes how deletes are counted, and asks about records that are counted although the sample does not show that
+// they are status changes.
+func (w *writer) doubts() {
+	s, r := w.sample, w.roles
+	w.deletes()
+	w.removed()
+	w.doubtStream()
+	if question := r.hiddenEnd(s); question != "" {
+		w.ask("%s", question)
+	}
+	if r.partDoubt != "" {
+		w.line("  # %s", oneLine(r.partDoubt))
+	}
+	_, changing := r.changes(s, r.status.field, r.status.field)
+	for _, f := range s.kinds(r, slices.Concat(vocabulary().table, vocabulary().kind)) {
+		if len(f.values) > 1 && (changing == 0 || f.score(vocabulary().table) > 0) {
+			w.ask("Records with any %s are counted, such as %s. If some are no status changes, list them: except: {%s: [...]}", w.path(f.path), examples(f), w.paths(f.path))
+		}
+	}
+}
+
+// count returns "1 value" or "7 values". The values of a field are counted up to maxValues.
+func count(n int) string {
+	return fmt.Sprint(n, cmp.Or(map[int]string{1: " value", maxValues: " values or more"}[n], " values"))
+}
+
+// examples returns up to three values of f, quoted for a comment.
+func examples(f *field) string {
+	var all []string
+	for _, text := range f.order[:min(len(f.order), 3)] {
+		all = append(all, fmt.Sprintf("%.60q", text))
+	}
+	return strings.Join(all, ", ")
+}

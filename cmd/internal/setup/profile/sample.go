@@ -1,0 +1,173 @@
+package profile
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/setup/trial"
+	"deliverystat/codecs"
+	"deliverystat/internal/plural"
+	"deliverystat/processors"
+	"deliverystat/processors/kafka"
+)
+
+// maxLeadingRejections ends the check of a sample in which no record has been accepted yet.
+const maxLeadingRejections = 100_000
+
+// maxShown is the number of events of a sample that are printed individually.
+const maxShown = 20
+
+// sampleCheck shows how a profile reads a file or a topic: the first events, and a summary.
+type sampleCheck struct {
+	out     *bufio.Writer // Flush returns the error of any write
+	profile *codecs.Profile
+
+	feed            *samples.Feed
+	order           *trial.LogOrder
+	events, ignored int
+	notes           []string
+}
+
+// readFile decodes a file as if each record were keyed by its delivery ID.
+func (c *sampleCheck) readFile(sample *samples.Reader) error {
+	decoder, err := c.profile.NewDecoder(codecs.FormatAuto)
+	if err != nil {
+		return err
+	}
+	sample.Split, c.feed = decoder.Split, samples.NewFeed(decoder)
+	defer func() { c.notes = sample.Notes() }()
+	settings := trial.SettingsOf(c.profile)
+	c.order = trial.NewLogOrder(settings, decoder.ForSamples())
+	for c.events+c.ignored > 0 || c.feed.Refused() < maxLeadingRejections {
+		var record samples.Record
+		switch err := sample.Read(&record); {
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return fmt.Errorf("--sample: %w", err)
+		case record.TooLong:
+			c.feed.Refuse("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
+			continue
+		}
+		decoded := c.feed.Decode(&record)
+		verdict := settings.ValidateEvent(&decoded, record.AsWritten().Timestamp, false)
+		if verdict.Reason != "" && record.Why() != "" {
+			verdict.Detail += ": " + record.Why()
+		}
+		c.add(&decoded, verdict, record.Place)
+		c.order.Add(new(record.AsWritten()))
+	}
+	return fmt.Errorf("--sample: stopped, because the first %d records were all rejected", maxLeadingRejections)
+}
+
+// readTopic decodes records with the reader that serve uses for a source.
+func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas processors.Schemas) error {
+	settings := trial.SettingsOf(c.profile)
+	decoder, err := c.profile.NewSourceDecoder(codecs.FormatAuto, settings.Lifecycle)
+	if err != nil {
+		return err
+	}
+	c.order = trial.NewLogOrder(settings, decoder.AnyKey())
+	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
+	reader := processors.NewSourceReader(&processors.NormalizeConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
+	for _, r := range records {
+		at := samples.PlaceInTopic(r.Partition, r.Offset)
+		reader.Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict processors.Verdict) {
+			if decoded.Outcome == codecs.IsEvent {
+				c.feed.Event(decoded, at)
+			}
+			c.add(decoded, verdict, at)
+		})
+		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: topic}
+		if reason, _ := processors.OpenRecord(schemas, r, &opened); reason == "" {
+			c.order.Add(&opened)
+		}
+	}
+	return nil
+}
+
+func (c *sampleCheck) add(decoded *codecs.Decoded, verdict processors.Verdict, at samples.Place) {
+	switch {
+	case verdict.Reason != "":
+		c.feed.Refuse(verdict.Reason, at, verdict.Detail)
+		return
+	case decoded.Outcome == codecs.IsIgnored:
+		c.ignored++
+	default:
+		c.events++
+	}
+	if c.events+c.ignored <= maxShown {
+		_, _ = fmt.Fprintf(c.out, "%s: %s\n", at, describeDecoded(decoded, c.profile.Lifecycle())) // see out
+	}
+}
+
+// report prints the summary. It returns readErr, or else an error if the profile does not fit the sample.
+func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
+	if c.feed == nil {
+		return readErr
+	}
+	rejected := c.feed.Refused()
+	total := c.events + c.ignored + rejected
+	_, _ = fmt.Fprintf(c.out, "%s: %s, %d ignored, %d rejected\n", plural.Count(total, "record"), plural.Count(c.events, "event"), c.ignored, rejected) // see out
+	_, _ = c.feed.WriteTo(c.out)                                                                                                                        // see out
+	for _, note := range append(c.notes, c.feed.Notes()...) {
+		_, _ = fmt.Fprintf(c.out, "Note: %s.\n", note) // see out
+	}
+	if err := c.out.Flush(); err != nil {
+		return fmt.Errorf("printing sample: %w", err)
+	}
+	switch contradiction := c.order.Contradiction(); {
+	case readErr != nil:
+		return readErr
+	case total == 0:
+		return errors.New("the sample has no records")
+	case total == 1 && rejected == 1:
+		return errors.New("the record was rejected")
+	case rejected > 0:
+		return fmt.Errorf("%d of %d records were rejected", rejected, total)
+	case total == 1 && c.events == 0:
+		return errors.New("the record was ignored: check only and except in the profile")
+	case c.events == 0:
+		return fmt.Errorf("all %d records were ignored: check only and except in the profile", total)
+	case contradiction != "":
+		return errors.New(contradiction)
+	case failOnUnknown && c.feed.UnknownStatuses() == 1:
+		return errors.New("1 status is not in the profile")
+	case failOnUnknown && c.feed.UnknownStatuses() > 0:
+		return fmt.Errorf("%d statuses are not in the profile", c.feed.UnknownStatuses())
+	}
+	return nil
+}
+
+// describeDecoded formats a decoded record as one line.
+func describeDecoded(out *codecs.Decoded, l *codecs.Lifecycle) string {
+	if out.Outcome == codecs.IsIgnored {
+		return "ignored"
+	}
+	e := &out.Event
+	text := fmt.Sprintf("%s %s at %s", e.DeliveryID, l.Name(e.Status), time.Unix(0, e.OccurredAt).UTC().Format(time.RFC3339Nano))
+	add := func(name, value string) {
+		if value != "" {
+			text += ", " + name + " " + value
+		}
+	}
+	add("sent as", e.RawStatus)
+	add("event_id", e.EventID)
+	if e.Sequenced {
+		add("sequence", strconv.FormatInt(e.Sequence, 10))
+	}
+	for a, value := range e.Attributes {
+		add(codecs.Attribute(a).String(), value)
+	}
+	for i, at := range []int64{e.PromisedBy, e.StartsAt} {
+		if at != 0 {
+			add([]string{"promised_by", "starts_at"}[i], time.Unix(0, at).UTC().Format(time.RFC3339Nano))
+		}
+	}
+	return text
+}
