@@ -26,6 +26,450 @@ type Cause struct {
 	Text        string // what has happened and the fix; [incidentValues] or the detecting code has the value of each ${name}
 }
 
+// causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
+var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
+	{
+		Type:        EventsSkipped,
+		Reason:      codecs.CauseOffsetReset,
+		Repair:      RereadOffsets,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Unread:      true,
+		Text:        "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile,
+	},
+	{
+		Type:   EventsSkipped,
+		Reason: codecs.CauseSourceRemoved,
+		Expiry: Never,
+		Reach:  AnyRow,
+		Unread: true,
+		Text: "no processor consumes ${topic} any more, and ${unread}: add it to --sources again, or, " +
+			"if it is retired, run " + acknowledge,
+	},
+	{
+		Type:        EventsSkipped,
+		Reason:      codecs.CauseLate,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Unread:      true,
+		Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): run " +
+			reconcile + "${afterwards}",
+	},
+	{
+		Type:        EventsSkipped,
+		Reason:      codecs.CauseDelayed,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Unread:      true,
+		Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind " +
+			"(input ${offsets}): when it has caught up, run " + reconcile + "${afterwards}",
+	},
+
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseRetention,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Unread:      true,
+		Text: "Kafka deleted up to ${records} unread (${offsets}): " +
+			"publish the current status of the affected deliveries again, or run " + reconcile + "${afterwards}",
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseTopicReplaced,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
+			"if there were some, publish them again, or run " + reconcile + "${afterwards}",
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseTableRebuilt,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
+			"if live deliveries are older than its retention, publish their status again, or run " + reconcile +
+			"${afterwards}",
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseRowsMissing,
+		Merge:       MergeCounts,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
+			"as when Kafka deletes its records: set its cleanup.policy to compact, and run " + reconcile +
+			"${afterwards}",
+	},
+	{
+		Type:   EventsLost,
+		Reason: codecs.CauseEndingsMissing,
+		Merge:  MergeCounts,
+		Expiry: WithEndings,
+		Reach:  RowsBefore,
+		Text: "the table has lost its endings (partition ${partitions}), " +
+			"so a delivery that ended or was removed may be counted again: " +
+			"set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
+			"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", " +
+			"then " + acknowledge,
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseTransactionLost,
+		Repair:      RereadOffsets,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Unread:      true,
+		Text:        "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile,
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseTruncated,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " + removeDeleted + ". " +
+			"If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile",
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseDeleteWithoutID,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), " +
+			"so their deliveries stay live: have the database log whole rows " +
+			"(PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " +
+			removeDeleted,
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseDeleteWithoutTime,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), " +
+			"so rows that have only moved to another partition count as deleted: have the connector send that time " +
+			"(ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + restoreDeleted,
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseDeleteAsTombstone,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
+			"and its key does not tell which delivery that was, so the delivery stays live: " +
+			"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and " +
+			"add.fields=op,source.ts_ms,source.lsn), " + removeDeleted,
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseDeleteUndecided,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "deletes of ${topic} have a key that is not the delivery ID, " +
+			"and too little of their rows to tell which delivery they concern (near ${offsets}), " +
+			"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
+			"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), " +
+			"and list a time column that is never null in occurred_at, " + restoreDeleted,
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseDeleteIgnored,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, " +
+			"because the profile does not set deleted: set deleted: remove, or deleted: STATUS, " +
+			"under event in the profile, restart, and run deliverystat reread; or, " +
+			"if a delete does not end a delivery, set deleted: ignore, and restart",
+	},
+	{
+		Type:        EventsLost,
+		Reason:      codecs.CauseIDChanged,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
+			"read this topic with --sources under a new --topic-prefix; or " + removeDeleted,
+	},
+
+	{
+		Type:   EventsMisplaced,
+		Reason: codecs.CauseWrongPartition,
+		Repair: RereadMisplaced,
+		Reach:  RowsBefore,
+		Text: "rejected ${records} because a producer uses a different partitioner than --key-partitioner " +
+			"(${offsets}): " + fixKeys,
+	},
+	{
+		Type:   EventsMisplaced,
+		Reason: codecs.CauseKeyMismatch,
+		Repair: RereadMisplaced,
+		Reach:  RowsBefore,
+		Text:   "rejected ${records} because the key is not the delivery ID (${offsets}): " + fixKeys,
+	},
+
+	{
+		Type:   StreamTimeAhead,
+		Reason: codecs.CauseFutureEvent,
+		Merge:  KeepLatest,
+		Reach:  RowsBefore,
+		Text: "stream time was moved into the future (${future}), " +
+			"so later events can be treated as out of order or rejected as late, deliveries expire early, " +
+			"and closed counts are too low: fix the producer's clock, and rebuild without that record; or, " +
+			"once that time has passed, correct the delivery and run " + acknowledge,
+	},
+
+	{
+		Type:   EventsRefused,
+		Reason: codecs.CauseBeforeUpgrade,
+		Reach:  RowsBefore,
+		Text: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events: " +
+			"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge,
+	},
+	{ // last of its type, because it has any other reason
+		Type:   EventsRefused,
+		Repair: RereadRejected,
+		Reach:  RowsBefore,
+		Text:   "${rejection}",
+	},
+
+	{
+		Type:   ProfileChanged,
+		Reason: CauseProfileChanged,
+		Repair: RereadAll,
+		Reach:  RowsBefore,
+		Text: "the profile or the settings with which ${topic} is counted have changed, " +
+			"and earlier events are still counted as they were read then: run deliverystat reread",
+	},
+	{
+		Type:        ProfileChanged,
+		Reason:      CauseInDoubt,
+		Merge:       MergeCounts,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversTimes,
+		Text: "reread could not correct everything, so some deliveries may be missing, " +
+			"or still be counted as an earlier profile read them: run " + RepairCommand +
+			" with a current and complete export" + followOutput,
+	},
+
+	{
+		Type:   EventTimeShifted,
+		Reason: codecs.CauseZone,
+		Repair: RereadShift,
+		Reach:  RowsBefore,
+		Text: "event times of ${topic} that have no zone of their own have been ${shift} their " +
+			"record timestamps for an hour or more, so closed and stuck counts may be wrong: " +
+			"correct zone in the profile, restart, and run ${reread}; or, if the times are right, run " +
+			acknowledge,
+	},
+	{
+		Type:   EventTimeShifted,
+		Reason: codecs.CauseUnixTimes,
+		Repair: RereadShift,
+		Reach:  RowsBefore,
+		Text: "the times of the rows of ${topic} are ${shift} their commit times, " +
+			"because numbers in a row are read as local times, so closed, stuck, " +
+			"overdue and on-time counts may be wrong: set unix_times: utc under event in the profile, restart, " +
+			"and run deliverystat reread",
+	},
+	{
+		Type:   EventTimeShifted,
+		Reason: codecs.CauseCommitTime,
+		Repair: RereadShift,
+		Reach:  RowsBefore,
+		Text: "the commit times of ${topic} are ${shift} their record timestamps, as if they were local times, " +
+			"so closed, stuck and on-time counts may be wrong: correct the time zone of the connector; " +
+			"or date the changes by a column " +
+			"(remove the commit time from occurred_at in the profile, and replace deleted by removed: {op: [d]}), " +
+			"restart, and run deliverystat reread; or, if the connector lags by exactly that much, run " +
+			acknowledge,
+	},
+
+	{
+		Type:   FieldMissing,
+		Reason: feed.Absent,
+		Repair: RereadField,
+		Reach:  RowsWithoutField,
+		Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, " +
+			"so ${effect}: if the producer has renamed it, list both the new and the old path in the profile, " +
+			fixField,
+	},
+	{
+		Type:   FieldMissing,
+		Reason: feed.Unreadable,
+		Repair: RereadField,
+		Reach:  RowsWithoutField,
+		Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; " +
+			"correct the profile, " + fixField,
+	},
+
+	{
+		Type:   SourceSilent,
+		Expiry: WithSilence,
+		Reach:  RowsBefore,
+		Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, " +
+			"stuck and overdue counts may be too high, and closed ones too low: check its connector or producer, " +
+			"and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, " +
+			"run ${acknowledge}",
+	},
+	{
+		Type:   SourceGap,
+		Expiry: WithSilence,
+		Reach:  RowsBefore,
+		Text: "${topic} was silent from ${from} to ${to} and has sent no backlog, " +
+			"and about ${count} live deliveries have had no event since, so live, " +
+			"stuck and overdue counts may be too high, and closed ones too low: " +
+			"have the producer send the missing events, or run " + RepairCommand +
+			" with a current and complete export; once the counts are repaired, or if no events are missing, " +
+			"run ${acknowledge}",
+	},
+	{
+		Type:   EventsIgnored,
+		Expiry: WithSilence,
+		Reach:  AnyRow,
+		Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
+			"check only and except in the profile with deliverystat profile check, restart with the corrected one, " +
+			"and run ${reread}; or, if none of them is a delivery event, run ${acknowledge}",
+	},
+
+	{
+		Type:   DiffersFromDatabase,
+		Reason: reasonDeliveries,
+		Expiry: WithComparison,
+		Reach:  LargeShare,
+		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): " +
+			"deliverystat reconcile FILE --as-of=now lists them; run " + reconcile +
+			" that has the recently closed rows too; the output says what to do about any that remain, " +
+			"and the next recorded comparison then ends this warning",
+	},
+	{
+		Type:   DiffersFromDatabase,
+		Reason: reasonZone,
+		Expiry: WithComparison,
+		Reach:  AnyRow,
+		Text: "two database exports in a row could not be compared, because ${refusal}; if the profile is wrong, " +
+			"correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning",
+	},
+	{
+		Type:   DiffersFromDatabase,
+		Reason: reasonIDs,
+		Expiry: WithComparison,
+		Reach:  AnyRow,
+		Text: "two database exports in a row could not be compared, because ${refusal}; " +
+			"if the export has the wrong IDs, correct its query; otherwise run " + reconcile + ", " +
+			"and follow its output; the next recorded comparison ends this warning",
+	},
+
+	{
+		Type:   UnknownStatuses,
+		Expiry: WithCondition,
+		Reach:  UnknownRows,
+		Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does " +
+			"not list their statuses${names}, and some may have ended: add the statuses to the profile",
+	},
+	{
+		Type:   SourceUnavailable,
+		Reason: "not_found",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text:   "${topic} does not exist: create it, or remove it from --sources",
+	},
+	{
+		Type:   SourceUnavailable,
+		Reason: "stalled",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text: "${topic} has unread records and does not advance in partition ${partitions}: " +
+			"check /readyz and the logs of the processors, the schema registry if there is one, " +
+			"and the source for a hanging transaction",
+	},
+	{
+		Type:   SourceUnavailable,
+		Reason: "unassigned",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text: "${topic} has no consumer for partition ${partitions}: " +
+			"start a replica with the processors role and this topic in --sources, or check its /readyz",
+	},
+	{
+		Type:   SourceUnavailable,
+		Reason: "unread",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text: "the newest counted event of ${topic} is ${age} old, " +
+			"and the processors have not read the topic up to the present: " +
+			"check that deliverystat serve is running and ready, and let it catch up",
+	},
+	{
+		Type:   SourceUnverified,
+		Reason: "unauthorized",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
+			"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints",
+	},
+	{
+		Type:   EventsSkipped,
+		Reason: CauseDemoLimit,
+		Expiry: WithCondition,
+		Reach:  NoRow,
+		Text: "${topic} is larger than the demo's limit, so the counts are from the records since ${since}, " +
+			"and older deliveries are missing: " +
+			"count the whole topic with deliverystat serve (docs/start/first-day.md)",
+	},
+	{
+		Type:   InputRepartitioned,
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text:   "${error}",
+	},
+	{
+		Type:   ClosedInexact,
+		Expiry: WithCondition,
+		Reach:  NoRow,
+		Text: "closed counts may include deliveries from before the window, " +
+			"because a partition was last processed by an older release or with different settings: " +
+			"finish the rollout; live counts are exact",
+	},
+	{
+		Type:   SettingsDiffer,
+		Reason: "sources",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text: "the processors have had different --sources or source profiles since ${since}, " +
+			"so whether an event is counted depends on who reads it: ${advice}",
+	},
+	{
+		Type:   SettingsDiffer,
+		Reason: "table",
+		Expiry: WithCondition,
+		Reach:  AnyRow,
+		Text: "this replica has other settings than the table, " +
+			"so it may show a delivery in another status than the table counts it in: finish the rollout, " +
+			"because new settings apply once all processors have them; " +
+			"or restart this replica with the settings of the table",
+	},
+
+	{
+		Type:   TooManyValues,
+		Expiry: WithRequest,
+		Reach:  NoRow,
+		Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; " +
+			"the counts are exact, but each value needs memory: correct its field in the profile or the producer, " +
+			"or restart the replicas with --dimensions=${others} --accept-new-meaning",
+	},
+	{
+		Type:   UnknownValue,
+		Expiry: WithRequest,
+		Reach:  NoRow,
+		Text: "no live or recently closed delivery has this value of ${reason}: a filter matches one value exactly, " +
+			"including its case, and /v1/counts?by=${reason} lists the values",
+	},
+	{
+		Type:   ValuesLeftOut,
+		Expiry: WithRequest,
+		Reach:  NoRow,
+		Text:   "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete",
+	},
+}
+
 // Merge says how another occurrence changes the incident of the same cause, topic and partition.
 type Merge uint8
 
@@ -106,125 +550,6 @@ const (
 		"If you are replacing the sources, finish the rollout"
 	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
 )
-
-// causes has every cause of a warning. TestTheManualAndTheAPIDescribeEachCause says where else a new one belongs.
-var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
-	{Type: EventsSkipped, Reason: codecs.CauseOffsetReset, DisprovedBy: comparison.CoversCounts, Unread: true, Repair: RereadOffsets, Reach: RowsBefore, Text: "a consumer group offset reset skipped up to ${records} (${offsets}): " + rereadOrReconcile},
-	{Type: EventsSkipped, Reason: codecs.CauseSourceRemoved, Unread: true, Expiry: Never, Reach: AnyRow, Text: "no processor consumes ${topic} any more, and ${unread}: " +
-		"add it to --sources again, or, if it is retired, run " + acknowledge},
-	{Type: EventsSkipped, Reason: codecs.CauseLate, DisprovedBy: comparison.CoversCounts, Unread: true, Reach: RowsBefore, Text: "up to ${records} that an offset reset had skipped came too late when read again (${offsets}): " +
-		"run " + reconcile + "${afterwards}"},
-	{Type: EventsSkipped, Reason: codecs.CauseDelayed, DisprovedBy: comparison.CoversCounts, Unread: true, Reach: RowsBefore, Text: "rejected ${records} as late because the source was consumed more than --allowed-lateness behind (input ${offsets}): " +
-		"when it has caught up, run " + reconcile + "${afterwards}"},
-
-	{Type: EventsLost, Reason: codecs.CauseRetention, DisprovedBy: comparison.CoversCounts, Unread: true, Reach: RowsBefore, Text: "Kafka deleted up to ${records} unread (${offsets}): " +
-		"publish the current status of the affected deliveries again, or run " + reconcile + "${afterwards}"},
-	{Type: EventsLost, Reason: codecs.CauseTopicReplaced, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "${topic} was recreated or truncated, so any records that were still unread are lost: " +
-		"if there were some, publish them again, or run " + reconcile + "${afterwards}"},
-	{Type: EventsLost, Reason: codecs.CauseTableRebuilt, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "the table was rebuilt from an input that lacks its oldest records (${offsets}): " +
-		"if live deliveries are older than its retention, publish their status again, or run " + reconcile + "${afterwards}"},
-	{Type: EventsLost, Reason: codecs.CauseRowsMissing, DisprovedBy: comparison.CoversCounts, Merge: MergeCounts, Reach: RowsBefore, Text: "the restored latest-delivery table lacks ${count} rows (partition ${partitions}), " +
-		"as when Kafka deletes its records: set its cleanup.policy to compact, and run " + reconcile + "${afterwards}"},
-	{Type: EventsLost, Reason: codecs.CauseEndingsMissing, Merge: MergeCounts, Expiry: WithEndings, Reach: RowsBefore, Text: "the table has lost its endings (partition ${partitions}), " +
-		"so a delivery that ended or was removed may be counted again: set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
-		"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", then " + acknowledge},
-	{Type: EventsLost, Reason: codecs.CauseTransactionLost, DisprovedBy: comparison.CoversCounts, Unread: true, Repair: RereadOffsets, Reach: RowsBefore, Text: "a broker lost up to ${records} from a committed transaction (${offsets}): " + rereadOrReconcile},
-	{Type: EventsLost, Reason: codecs.CauseTruncated, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " +
-		removeDeleted + ". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile"},
-	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutID, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "the delivery ID is not in the key of deleted rows (${records}, ${offsets}), so their deliveries stay live: " +
-		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL; MySQL: binlog_row_image=FULL; MongoDB: pre-images), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteWithoutTime, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "deletes have only a composite key and no commit time (${records}, ${offsets}), so rows that have only moved " +
-		"to another partition count as deleted: have the connector send that time (ExtractNewRecordState: add.fields=op,source.ts_ms,source.lsn), " + restoreDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteAsTombstone, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "${topic} has only a tombstone for a deleted row (${offsets}), " +
-		"and its key does not tell which delivery that was, so the delivery stays live: " +
-		"have the connector send deletes (ExtractNewRecordState: delete.tombstone.handling.mode=rewrite and add.fields=op,source.ts_ms,source.lsn), " + removeDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteUndecided, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "deletes of ${topic} have a key that is not the delivery ID, and too little of their rows to tell which delivery they concern (near ${offsets}), " +
-		"so the delete of another row may have ended a delivery, or that of its own row may have been ignored: " +
-		"have the database log whole rows (PostgreSQL: REPLICA IDENTITY FULL), and list a time column that is never null in occurred_at, " + restoreDeleted},
-	{Type: EventsLost, Reason: codecs.CauseDeleteIgnored, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "rows of ${topic} were deleted (${offsets}), and their deliveries are still live, because the profile does not set deleted: " +
-		"set deleted: remove, or deleted: STATUS, under event in the profile, restart, and run deliverystat reread; " +
-		"or, if a delete does not end a delivery, set deleted: ignore, and restart"},
-	{Type: EventsLost, Reason: codecs.CauseIDChanged, DisprovedBy: comparison.CoversCounts, Reach: RowsBefore, Text: "updates have changed delivery IDs (${records}, ${offsets}), and the former IDs are still counted: " +
-		"read this topic with --sources under a new --topic-prefix; or " + removeDeleted},
-
-	{Type: EventsMisplaced, Reason: codecs.CauseWrongPartition, Repair: RereadMisplaced, Reach: RowsBefore, Text: "rejected ${records} because a producer uses " +
-		"a different partitioner than --key-partitioner (${offsets}): " + fixKeys},
-	{Type: EventsMisplaced, Reason: codecs.CauseKeyMismatch, Repair: RereadMisplaced, Reach: RowsBefore, Text: "rejected ${records} because the key is not the delivery ID (${offsets}): " + fixKeys},
-
-	{Type: StreamTimeAhead, Reason: codecs.CauseFutureEvent, Merge: KeepLatest, Reach: RowsBefore, Text: "stream time was moved into the future (${future}), " +
-		"so later events can be treated as out of order or rejected as late, deliveries expire early, and closed counts are too low: " +
-		"fix the producer's clock, and rebuild without that record; or, once that time has passed, correct the delivery and run " + acknowledge},
-
-	{Type: EventsRefused, Reason: codecs.CauseBeforeUpgrade, Reach: RowsBefore, Text: "most recent events of ${topic} were rejected before the upgrade, and are not in rejected_events: " +
-		"fix what deliverystat dead-letters list shows, run ${reread}, then " + acknowledge},
-	{Type: EventsRefused, Repair: RereadRejected, Reach: RowsBefore, Text: "${rejection}"}, // last of its type, because it has any other reason
-
-	{Type: ProfileChanged, Reason: CauseProfileChanged, Repair: RereadAll, Reach: RowsBefore, Text: "the profile or the settings with which ${topic} is counted have changed, " +
-		"and earlier events are still counted as they were read then: run deliverystat reread"},
-	{Type: ProfileChanged, Reason: CauseInDoubt, Merge: MergeCounts, DisprovedBy: comparison.CoversTimes, Reach: RowsBefore, Text: "reread could not correct everything, " +
-		"so some deliveries may be missing, or still be counted as an earlier profile read them: " +
-		"run " + RepairCommand + " with a current and complete export" + followOutput},
-
-	{Type: EventTimeShifted, Reason: codecs.CauseZone, Repair: RereadShift, Reach: RowsBefore, Text: "event times of ${topic} that have no zone of their own have been ${shift} their record timestamps " +
-		"for an hour or more, so closed and stuck counts may be wrong: correct zone in the profile, restart, and run ${reread}; " +
-		"or, if the times are right, run " + acknowledge},
-	{Type: EventTimeShifted, Reason: codecs.CauseUnixTimes, Repair: RereadShift, Reach: RowsBefore, Text: "the times of the rows of ${topic} are ${shift} their commit times, because numbers in a row " +
-		"are read as local times, so closed, stuck, overdue and on-time counts may be wrong: set unix_times: utc under event in the profile, restart, and run deliverystat reread"},
-	{Type: EventTimeShifted, Reason: codecs.CauseCommitTime, Repair: RereadShift, Reach: RowsBefore, Text: "the commit times of ${topic} are ${shift} their record timestamps, " +
-		"as if they were local times, so closed, stuck and on-time counts may be wrong: correct the time zone of the connector; or date the changes by a column " +
-		"(remove the commit time from occurred_at in the profile, and replace deleted by removed: {op: [d]}), restart, and run deliverystat reread; " +
-		"or, if the connector lags by exactly that much, run " + acknowledge},
-
-	{Type: FieldMissing, Reason: feed.Absent, Repair: RereadField, Reach: RowsWithoutField, Text: "${count} new deliveries of ${topic} have had no ${field} since ${since}, although most used to, so ${effect}: " +
-		"if the producer has renamed it, list both the new and the old path in the profile, " + fixField},
-	{Type: FieldMissing, Reason: feed.Unreadable, Repair: RereadField, Reach: RowsWithoutField, Text: "${field} was dropped from ${count} events of ${topic} since ${since}, so ${effect}: it ${problem}; correct the profile, " + fixField},
-
-	{Type: SourceSilent, Expiry: WithSilence, Reach: RowsBefore, Text: "the newest event of ${topic} is ${age} old, which is unusual for it, so live, stuck and overdue counts may be too high, and closed ones too low: " +
-		"check its connector or producer, and let it catch up; if it has lost events, run " + reconcile + "; or, if the silence is expected, run ${acknowledge}"},
-	{Type: SourceGap, Expiry: WithSilence, Reach: RowsBefore, Text: "${topic} was silent from ${from} to ${to} and has sent no backlog, and about ${count} live deliveries have had no event since, " +
-		"so live, stuck and overdue counts may be too high, and closed ones too low: have the producer send the missing events, " +
-		"or run " + RepairCommand + " with a current and complete export; once the counts are repaired, or if no events are missing, run ${acknowledge}"},
-	{Type: EventsIgnored, Expiry: WithSilence, Reach: AnyRow, Text: "all recent records of ${topic} were ignored, so it adds nothing to the counts: " +
-		"check only and except in the profile with deliverystat profile check, restart with the corrected one, and run ${reread}; " +
-		"or, if none of them is a delivery event, run ${acknowledge}"},
-
-	{Type: DiffersFromDatabase, Reason: reasonDeliveries, Expiry: WithComparison, Reach: LargeShare, Text: "${count} deliveries differ from the database export of ${exported} (${causes}): " +
-		"deliverystat reconcile FILE --as-of=now lists them; " +
-		"run " + reconcile + " that has the recently closed rows too; " +
-		"the output says what to do about any that remain, and the next recorded comparison then ends this warning"},
-	{Type: DiffersFromDatabase, Reason: reasonZone, Expiry: WithComparison, Reach: AnyRow, Text: "two database exports in a row could not be compared, because ${refusal}; " +
-		"if the profile is wrong, correct it, restart, and run deliverystat reread; the next recorded comparison ends this warning"},
-	{Type: DiffersFromDatabase, Reason: reasonIDs, Expiry: WithComparison, Reach: AnyRow, Text: "two database exports in a row " +
-		"could not be compared, because ${refusal}; if the export has the wrong IDs, correct its query; otherwise run " +
-		reconcile + ", and follow its output; the next recorded comparison ends this warning"},
-
-	{Type: UnknownStatuses, Expiry: WithCondition, Reach: UnknownRows, Text: "${count} of ${live} live deliveries are counted as UNKNOWN because the profile does not list " +
-		"their statuses${names}, and some may have ended: add the statuses to the profile"},
-	{Type: SourceUnavailable, Reason: "not_found", Expiry: WithCondition, Reach: AnyRow, Text: "${topic} does not exist: create it, or remove it from --sources"},
-	{Type: SourceUnavailable, Reason: "stalled", Expiry: WithCondition, Reach: AnyRow, Text: "${topic} has unread records and does not advance in partition ${partitions}: " +
-		"check /readyz and the logs of the processors, the schema registry if there is one, and the source for a hanging transaction"},
-	{Type: SourceUnavailable, Reason: "unassigned", Expiry: WithCondition, Reach: AnyRow, Text: "${topic} has no consumer for partition ${partitions}: " +
-		"start a replica with the processors role and this topic in --sources, or check its /readyz"},
-	{Type: SourceUnavailable, Reason: "unread", Expiry: WithCondition, Reach: AnyRow, Text: "the newest counted event of ${topic} is ${age} old, and the processors have not read the topic up to the present: " +
-		"check that deliverystat serve is running and ready, and let it catch up"},
-	{Type: SourceUnverified, Reason: "unauthorized", Expiry: WithCondition, Reach: AnyRow, Text: "this replica cannot tell whether ${topic} is up to date, so lag and staleness exclude it: " +
-		"grant Read on the topic and Describe on its consumer group, as deliverystat topics acls prints"},
-	{Type: EventsSkipped, Reason: CauseDemoLimit, Expiry: WithCondition, Reach: NoRow, Text: "${topic} is larger than the demo's limit, so the counts are from " +
-		"the records since ${since}, and older deliveries are missing: count the whole topic with deliverystat serve (docs/start/first-day.md)"},
-	{Type: InputRepartitioned, Expiry: WithCondition, Reach: AnyRow, Text: "${error}"},
-	{Type: ClosedInexact, Expiry: WithCondition, Reach: NoRow, Text: "closed counts may include deliveries from before the window, " +
-		"because a partition was last processed by an older release or with different settings: finish the rollout; live counts are exact"},
-	{Type: SettingsDiffer, Reason: "sources", Expiry: WithCondition, Reach: AnyRow, Text: "the processors have had different --sources or source profiles since ${since}, " +
-		"so whether an event is counted depends on who reads it: ${advice}"},
-	{Type: SettingsDiffer, Reason: "table", Expiry: WithCondition, Reach: AnyRow, Text: "this replica has other settings than the table, so it may show a delivery in another status than the table " +
-		"counts it in: finish the rollout, because new settings apply once all processors have them; or restart this replica with the settings of the table"},
-
-	{Type: TooManyValues, Expiry: WithRequest, Reach: NoRow, Text: "the dimension ${reason} has more than ${limit} values, so it probably holds an ID; the counts are exact, but each value needs memory: " +
-		"correct its field in the profile or the producer, or restart the replicas with --dimensions=${others} --accept-new-meaning"},
-	{Type: UnknownValue, Expiry: WithRequest, Reach: NoRow, Text: "no live or recently closed delivery has this value of ${reason}: " +
-		"a filter matches one value exactly, including its case, and /v1/counts?by=${reason} lists the values"},
-	{Type: ValuesLeftOut, Expiry: WithRequest, Reach: NoRow, Text: "only the 30 values of ${dimension} with the most deliveries are kept: the groups are incomplete"},
-}
 
 // CauseOf returns the row of an incident.
 func CauseOf(in *codecs.Incident) Cause {
