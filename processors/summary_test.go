@@ -207,9 +207,9 @@ func TestSummariesAreAsTheirSchemaSays(t *testing.T) {
 	require.NoError(t, err)
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
 	require.NoError(t, err)
-	require.NoError(t, compiler.AddResource("summary.json", document))
+	require.NoError(t, compiler.AddResource("urn:summary", document))
 	compiler.AssertFormat()
-	schema, err := compiler.Compile("summary.json")
+	schema, err := compiler.Compile("urn:summary")
 	require.NoError(t, err)
 	valid := func(value string) bool {
 		v, err := jsonschema.UnmarshalJSON(bytes.NewReader([]byte(value)))

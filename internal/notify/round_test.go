@@ -296,8 +296,8 @@ func TestRecordsAreAsTheirSchemaSaysAndSurviveTheCodec(t *testing.T) {
 	require.NoError(t, err)
 	compiler := jsonschema.NewCompiler()
 	compiler.AssertFormat()
-	require.NoError(t, compiler.AddResource("notification.json", document))
-	schema := compiler.MustCompile("notification.json")
+	require.NoError(t, compiler.AddResource("urn:notification", document))
+	schema := compiler.MustCompile("urn:notification")
 
 	d := w.event(`D-"1"`, "CREATED", 0)
 	w.promise(d, 0)

@@ -65,6 +65,8 @@ func TestArchiveNamesWhatIsWrong(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	require.Contains(t, got.Stderr, file+" is not a directory")
 	if os.Getuid() != 0 { // who may write everywhere
+		// The folder stays empty, because the cleanup could not remove a file from it.
+		dir := t.TempDir()
 		require.NoError(t, os.Chmod(dir, 0o500)) //nolint:gosec // G302: a folder
 		got = clitest.Invoke(t, "archive", broker, "--to="+dir+"/books")
 		require.Equal(t, 2, got.Code)
