@@ -2,7 +2,6 @@ package docs_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -17,9 +16,6 @@ import (
 // The rules of the guide fire as it says, both as printed and with its changes for regions.
 func TestAlertsOfTheGuide(t *testing.T) {
 	testtier.Slow(t)
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Skipf("the rules need promtool: %v", err)
-	}
 	const page = "how-to/alert-on-deliveries.md"
 	rules, dir := example(t, page, "rules"), t.TempDir()
 	byRegion := regexp.MustCompile(`deliverystat_\w*deliveries`).ReplaceAllString(rules, "${0}_by_region")

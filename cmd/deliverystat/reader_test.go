@@ -39,9 +39,8 @@ type reader struct {
 func newReader(t *testing.T, page string) *reader {
 	t.Helper()
 	for _, program := range []string{"bash", "curl", "jq"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("the guides need %s: %v", program, err)
-		}
+		_, err := exec.LookPath(program)
+		require.NoError(t, err, "the guides need %s", program)
 	}
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(3)) // so that no command warns of unsafe topics
 	require.NoError(t, err)

@@ -29,9 +29,6 @@ const (
 func TestTourRunsAsPrinted(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skipf("the tour needs curl: %v", err)
-	}
 	self, err := os.Executable()
 	require.NoError(t, err)
 	httpAddress, admin := clitest.FreeAddress(t), clitest.FreeAddress(t)

@@ -192,7 +192,6 @@ func TestTheBoardShowsTheTruth(t *testing.T) {
 //
 // It has a broker of its own, and the machine to itself.
 func TestTheBoardSaysWhenItIsNotCurrent(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
@@ -274,7 +273,6 @@ func TestTheBoardAsksForTheToken(t *testing.T) {
 // Ten hours of a response a second, with a clock of its own: past midnight,
 // with a sleep of an hour, and no more memory in the end than after one hour.
 func TestTenHoursOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	d := harness.Install(t)
 	r := d.Serve("one")
 	harness.AwaitReady(t, r)
@@ -359,7 +357,6 @@ func TestTenHoursOnTheBoard(t *testing.T) {
 // Over HTTP/1.1 a browser has six connections to a host: hidden pages keep none, or the seventh would wait for
 // ever.
 func TestAHiddenBoardKeepsNoConnection(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one")
@@ -393,7 +390,6 @@ func TestAHiddenBoardKeepsNoConnection(t *testing.T) {
 // The page keeps the rules of axe-core in every language, colour and width, and
 // can be used by keyboard. The pictures are for people.
 func TestTheBoardIsAccessible(t *testing.T) {
-	harness.BeforeRelease(t, "TestPromisesOnTheBoard, which runs axe-core on its pages")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--dimensions=region", "--stuck-after=2s")

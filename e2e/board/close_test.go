@@ -21,7 +21,6 @@ import (
 // A deployment with the ACLs of an older release counts as before. Once it has those of
 // corrections, the board closes a delivery without a restart, and settlement can tell.
 func TestClosingByHand(t *testing.T) {
-	harness.BeforeRelease(t, "TestClosingChangesNoOtherDelivery in cmd")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)

@@ -45,7 +45,6 @@ func inEachFont(t *testing.T, page *browser.Page, check func(font string)) {
 
 // Each screen has its columns and whole IDs, in both languages, themes and fonts.
 func TestTheColumnsOfTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestTroubleComesFirstOnTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := serveEvening(d)

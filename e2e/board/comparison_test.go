@@ -17,7 +17,6 @@ import (
 
 // The page gets its stream from the test, because a real comparison is overdue only after three intervals.
 func TestTheComparisonOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestEachWarningHasWordsForTheDesk")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--dimensions=region")

@@ -13,7 +13,6 @@ import (
 )
 
 func TestTheBoardOfTheDemoShowsACompanysTopic(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheDemoCountsAndFollowsATopicThatItOnlyReads and TestATopicBeyondTheLimit in cmd")
 	t.Parallel()
 	for _, name := range scenario.Companies {
 		t.Run(name, func(t *testing.T) {
@@ -33,7 +32,6 @@ func TestTheBoardOfTheDemoShowsACompanysTopic(t *testing.T) {
 
 // It does not run in parallel, because a million records keep two cores busy.
 func TestTheBoardOfTheDemoSaysFromWhenALargeTopicIsCounted(t *testing.T) {
-	harness.BeforeRelease(t, "TestATopicBeyondTheLimit in cmd")
 	harness.AllowLongWaits(t)
 	c := scenario.NewCompany(harness.NewDeployment(t), "meals")
 	options := c.World.Options

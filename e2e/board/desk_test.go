@@ -31,7 +31,6 @@ func openDesk(t *testing.T, r *replica.Replica, token string) *browser.Page {
 // Two users have the boards of two replicas open. Each sees what the other sets, and if both claim a delivery,
 // one is told who has it.
 func TestTwoPeopleAtTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheDeskOfTwoReplicas")
 	t.Parallel()
 	d := harness.Install(t)
 	file := filepath.Join(t.TempDir(), "tokens")

@@ -18,7 +18,6 @@ func zoneAt(now time.Time, hour int) string {
 }
 
 func TestTheFirstScreenIsTheSameInEveryTimeZone(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	now := time.Now()
 	zone := zoneAt(now, 6)

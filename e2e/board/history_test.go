@@ -17,7 +17,6 @@ import (
 // The line of last week is drawn with its gap, though the first request for it fails. An
 // ingress stands in for an install that is a week old.
 func TestLastWeekOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one")

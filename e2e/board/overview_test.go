@@ -16,7 +16,6 @@ import (
 
 // From the worst region to its deliveries, a store among many, and what closed today.
 func TestTheOverviewOfTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--dimensions=region,service,store_id", "--stuck-after=2h")
@@ -108,7 +107,6 @@ func zoneAtNoon() string { return fmt.Sprintf("Etc/GMT%+d", time.Now().UTC().Hou
 
 // A window that does not reach back to midnight is shown whole, with its start.
 func TestTheBoardWithAShortWindow(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--allowed-lateness=2h")

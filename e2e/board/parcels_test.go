@@ -27,7 +27,6 @@ delivery_url: https://parcels.example/{delivery_id}?order={order_id}
 `
 
 func TestParcelsOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestPromisesOnTheBoard")
 	t.Parallel()
 	const day = 24 * 60
 	profile := filepath.Join(t.TempDir(), "parcels.yaml")

@@ -110,7 +110,6 @@ func visibleText(selector string) string {
 
 // A first deployment has neither tokens nor claims.
 func TestABoardWithoutTokensSaysThatItIsReadOnly(t *testing.T) {
-	harness.BeforeRelease(t, "TestTroubleComesFirstOnTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--stuck-after=5h")

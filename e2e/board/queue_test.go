@@ -225,7 +225,6 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 }
 
 func TestSelectingOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheQueueOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := serveQueue(d, "one")
@@ -356,7 +355,6 @@ func TestSelectingOnTheBoard(t *testing.T) {
 
 // Kim and Park work at the boards of two replicas, without a mouse, until nothing is unclaimed.
 func TestAShiftByKeyboard(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheQueueOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	one, two := serveQueue(d, "one"), serveQueue(d, "two")
@@ -448,7 +446,6 @@ func TestAShiftByKeyboard(t *testing.T) {
 
 // During an upgrade, a replica of an older release rejects attention=true. So does one whose table ignores promises.
 func TestTheBoardFallsBackToTheStuckDeliveries(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheQueueOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--stuck-after=5h")

@@ -13,7 +13,6 @@ import (
 )
 
 func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
-	harness.BeforeRelease(t, "TestACountsReplicaIsExactWithoutRows")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--roles=processors,counts", "--dimensions=region,service")
@@ -33,7 +32,6 @@ func TestTheBoardOfACountsReplicaNamesTheRoleThatHasTheRest(t *testing.T) {
 }
 
 func TestTheBoardNamesADimensionThatHoldsAnID(t *testing.T) {
-	harness.BeforeRelease(t, "TestADimensionWithTooManyValuesWarnsOnlyWhereItIsGroupedBy in api")
 	d := harness.Install(t)
 	r := d.Serve("one", "--dimensions=store_id")
 	records := make([]kafka.Record, 100_001)

@@ -21,7 +21,6 @@ const inSight = `window.seen = (selector) => Array.from(document.querySelectorAl
 
 // The work is on the first screen of a laptop, a phone and a wall, in both languages and themes.
 func TestTheFirstScreenOfTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestPromisesOnTheBoard, which runs axe-core on its pages")
 	t.Parallel()
 	d := harness.Install(t)
 	r := serveQueue(d, "one")

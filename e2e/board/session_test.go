@@ -17,7 +17,6 @@ import (
 // An EventSource reads by the cookie of a session: on the board's own origin, on one that is
 // allowed, and on no other.
 func TestAnEventSourceBesideTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestASessionReadsOnly and TestPagesOfOtherOrigins in api")
 	t.Parallel()
 	origin := func() string {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

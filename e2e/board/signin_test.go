@@ -156,7 +156,6 @@ func openAt(t *testing.T, first string, then ...string) *browser.Page {
 const shownOf = `["login", "sign-in", "signed-in"].filter((id) => document.getElementById(id).checkVisibility())`
 
 func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
-	harness.BeforeRelease(t, "TestGroupsGrantPermissionsAndTheNameIsRecorded and TestAnInvalidJWTIsUnauthorized in api")
 	t.Parallel()
 	p := startProvider(t)
 	r := serveWithSignIn(t, p)
@@ -240,7 +239,6 @@ func TestTwoPeopleSignInThroughOAuth2Proxy(t *testing.T) {
 
 // Other proxies redirect every request of an expired session, or forward the expired JWT.
 func TestTheBoardBehindAProxyThatRedirects(t *testing.T) {
-	harness.BeforeRelease(t, "TestGroupsGrantPermissionsAndTheNameIsRecorded and TestAnInvalidJWTIsUnauthorized in api")
 	t.Parallel()
 	p := startProvider(t)
 	var jwt atomic.Value // "": redirect

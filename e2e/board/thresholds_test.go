@@ -32,7 +32,6 @@ func setThreshold(t *testing.T, page *browser.Page, after, until string) {
 // A temporary threshold is shown above the permanent one, and they are removed one by one. A request that
 // times out at an ingress is not reported as lost.
 func TestThresholdsOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", append(harness.DeskFlags(t), "--stuck-after=1h")...)

@@ -14,7 +14,6 @@ import (
 
 // A wall display needs no attention: it stays logged in, keeps the screen on, and follows an upgrade.
 func TestTheBoardOnAWall(t *testing.T) {
-	harness.BeforeRelease(t, "TestModulesOfTheBoard")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", harness.DeskFlags(t)...)

@@ -86,7 +86,6 @@ func TestTheBoardSaysThatASourceIsGone(t *testing.T) {
 
 // The input has had an event a minute for six hours, and none for half an hour.
 func TestTheBoardIsAmberWhileANewFeedIsInterrupted(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheBoardSaysThatAFeedHasStopped")
 	t.Parallel()
 	f := scenario.NewFeed(t, false)
 	f.SendBackdated(scenario.Orders("P", 360, 390*time.Minute, 29*time.Minute, ""))
@@ -158,7 +157,6 @@ func TestTheBoardSaysThatAFeedHasStopped(t *testing.T) {
 
 // The page gets its stream from the test, because no deployment has all these warnings at once.
 func TestWarningsOnTheBoard(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheBoardSaysThatAFeedHasStopped and TestEachWarningHasWordsForTheDesk")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--dimensions=region")

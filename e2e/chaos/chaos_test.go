@@ -18,28 +18,42 @@ import (
 	"deliverystat/e2e/proxy"
 )
 
-// Each fault is injected separately, under continuous load. Killing each broker in turn covers the leaders of
-// all partitions and both coordinators. FAULT selects faults, including the slow ones that otherwise run only
-// in a soak.
 func TestNoFaultMakesANumberWrong(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make chaos runs it; CI has TestAMixedSchedule, which draws from the same faults")
-	}
-	r := deploy(t)
-	r.load(1, 40*time.Minute)
-	r.During("nothing", func() { r.awaitPositions(time.Now()) })
+	injectEachFault(t, func(variant int) bool { return variant == 0 })
+}
+
+// The variants kill the other brokers too, which covers the leaders of all partitions and both coordinators.
+func TestNoVariantOfAFaultMakesANumberWrong(t *testing.T) {
+	injectEachFault(t, func(variant int) bool { return variant > 0 })
+}
+
+// injectEachFault injects faults separately, under continuous load. FAULT selects faults, including the slow ones
+// that otherwise run only in a soak.
+func injectEachFault(t *testing.T, wanted func(variant int) bool) {
 	chosen, err := regexp.Compile(os.Getenv("FAULT"))
 	require.NoError(t, err)
+	var steps []chaos.Step
 	for i, fault := range faults {
 		if fault.slow && chosen.String() == "" || !chosen.MatchString(fault.name) {
 			continue
 		}
 		for way := range max(1, fault.ways) {
-			if t.Failed() {
-				break
+			if wanted(way) {
+				steps = append(steps, chaos.Step{Fault: fault.name, Target: (i + way) % 3, Variant: way, Lasts: 3 * time.Second})
 			}
-			r.inject(chaos.Step{Fault: fault.name, Target: (i + way) % 3, Variant: way, Lasts: 3 * time.Second})
 		}
+	}
+	if len(steps) == 0 {
+		t.Skip("FAULT selects none of this test's faults")
+	}
+	r := deploy(t)
+	r.load(1, 40*time.Minute)
+	r.During("nothing", func() { r.awaitPositions(time.Now()) })
+	for _, step := range steps {
+		if t.Failed() {
+			break
+		}
+		r.inject(step)
 	}
 
 	report := r.judge()

@@ -58,9 +58,6 @@ func TestAResponseIsCorrectOrSaysWhyNot(t *testing.T) {
 		{"a quiet night and a rolling restart", source, slow, quietNight},
 	} {
 		t.Run(fault.name, func(t *testing.T) {
-			if testing.Short() && !fault.quick {
-				t.Skip("make chaos runs it")
-			}
 			t.Parallel()
 			if !fault.quick {
 				harness.AllowLongWaits(t)

@@ -22,7 +22,6 @@ import (
 
 // TestAChangeStreamCountsLikeItsTable follows docs/reference/change-streams.md with PostgreSQL and Debezium.
 func TestAChangeStreamCountsLikeItsTable(t *testing.T) {
-	harness.BeforeRelease(t, "TestAChangeStreamCountsLikeItsTableInAnyOrder in cmd/internal/setup/trial")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.sql(t, `DROP TABLE deliveries;

@@ -82,7 +82,6 @@ SELECT delivery_id, depot, kind, CASE status WHEN 'DELIVERED' THEN status ELSE '
 // TestAChangeStreamWithDefaultSettingsCountsLikeItsTable runs PostgreSQL and Debezium as they are installed. Each
 // partition of the table then has its own topic, so the two halves of a move arrive in any order.
 func TestAChangeStreamWithDefaultSettingsCountsLikeItsTable(t *testing.T) {
-	harness.BeforeRelease(t, "TestDeletesRemovalsAndGuessesInAnyOrderOfArrival in processors")
 	t.Parallel()
 	s := &shopDatabase{outbox: newOutbox(t, "postgres", database.PostgreSQL), tables: map[string][]string{}, marks: shopMarks, undecided: true}
 	s.sql(t, shopSchema)

@@ -39,7 +39,6 @@ const (
 
 // TestAChangeStreamFollowsOneRuleForDeletes compares the counts with PostgreSQL after each kind of delete that Debezium sends.
 func TestAChangeStreamFollowsOneRuleForDeletes(t *testing.T) {
-	harness.BeforeRelease(t, "TestDeletesRemovalsAndGuessesInAnyOrderOfArrival in processors")
 	t.Parallel()
 	s := &shopDatabase{outbox: newOutbox(t, "postgres", database.PostgreSQL), tables: map[string][]string{}, marks: deletesMarks}
 	s.sql(t, deletesSchema)

@@ -4,7 +4,6 @@ package databases_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -55,7 +54,6 @@ func (v *comparisonValues) export(d *harness.Deployment, secret map[string]strin
 
 // The clients, arguments and queries of the chart's examples run as they are written, with a user that may only read.
 func TestTheChartsExamplesCompareWithTheDatabase(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheComparisonJobPassesTheExportAndItsTime and TestAFailedQueryStopsTheComparisonJob in cmd")
 	t.Parallel()
 	for dialect, c := range map[string]struct {
 		start          func(context.Context, string) (*database.Server, error)
@@ -81,9 +79,6 @@ func TestTheChartsExamplesCompareWithTheDatabase(t *testing.T) {
 			var example struct{ Comparison comparisonValues }
 			require.NoError(t, yaml.Unmarshal([]byte(scenario.DeployedFile(t, "helm/examples/compare-"+dialect+".yaml")), &example))
 			server, err := c.start(t.Context(), t.TempDir())
-			if dialect == "mysql" && errors.Is(err, database.ErrMissing) {
-				t.Skip("make e2e-databases installs MySQL, which is in no package of Debian")
-			}
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, server.Close()) })
 			_, err = server.Run(t.Context(), fmt.Sprintf(`

@@ -18,7 +18,6 @@ import (
 
 // Each company runs the commands of the README and of First day as printed, and edits no proposal.
 func TestOrdinaryCompaniesFollowTheREADMEAndFirstDay(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheDemoCountsAndFollowsATopicThatItOnlyReads and TestReconcileComparesClosingsAndAttributes in cmd")
 	t.Parallel()
 	recipe, err := guide.Examples("../../README.md", "own-topic")
 	require.NoError(t, err)

@@ -77,7 +77,6 @@ type comparedFeed struct {
 
 // TestAnOutboxAndAChangeStreamAreComparedUnderTraffic runs the job of docs/how-to/compare-with-the-database.md.
 func TestAnOutboxAndAChangeStreamAreComparedUnderTraffic(t *testing.T) {
-	harness.BeforeRelease(t, "TestLastingDifferencesWarnUntilTheyAreRepaired in cmd")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.settings = map[string]string{"poll.interval.ms": "2000"}

@@ -28,7 +28,6 @@ import (
 
 // TestTheFirstDayEndsWithTheCountsOfTheDatabase runs the commands of docs/start/first-day.md as they are printed.
 func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
-	harness.BeforeRelease(t, "TestReconcileComparesClosingsAndAttributes and TestAWrongExportDoesNoHarm in cmd")
 	t.Parallel()
 	for name, c := range map[string]struct {
 		dialect  string
@@ -82,7 +81,6 @@ func TestTheFirstDayEndsWithTheCountsOfTheDatabase(t *testing.T) {
 
 // The command adds the open deliveries to a deployment whose topic has none of them.
 func TestTheShortReconcileOfFirstDay(t *testing.T) {
-	harness.BeforeRelease(t, "TestReconcileNamesEachDifferenceAndCorrectsIt in cmd")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.sql(t, "INSERT INTO deliveries SELECT 'OLD-' || n, 'PICKED_UP', now() - n * interval '1 hour' FROM generate_series(1, 50) n;")

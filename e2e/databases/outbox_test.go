@@ -44,7 +44,6 @@ type outbox struct {
 
 // TestAnOutboxIsCountedExactly goes the way of docs/reference/outbox.md with each database.
 func TestAnOutboxIsCountedExactly(t *testing.T) {
-	harness.BeforeRelease(t, "TestLinksAreCheckedFromRecords and TestDebeziumRecordsGiveTheFinalStatuses")
 	t.Parallel()
 	for dialect, start := range map[string]func(context.Context, string) (*database.Server, error){
 		"postgres": database.PostgreSQL, "mysql": database.MySQL,
@@ -71,9 +70,7 @@ func newOutbox(t *testing.T, dialect string, start func(context.Context, string)
 	harness.AllowLongWaits(t) // Kafka Connect is slow to start and to recover
 	o := &outbox{Deployment: harness.Install(t), dialect: dialect, password: `se"cret`}
 	var err error
-	if o.database, err = start(t.Context(), o.Dir); dialect == "mysql" && errors.Is(err, database.ErrMissing) {
-		t.Skip("make e2e-databases installs MySQL, which is in no package of Debian")
-	}
+	o.database, err = start(t.Context(), o.Dir)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, o.database.Close()) })
 	zone := map[string]string{"postgres": " with time zone"}[dialect]

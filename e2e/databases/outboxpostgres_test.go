@@ -19,7 +19,6 @@ import (
 )
 
 func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
-	harness.BeforeRelease(t, "TestWritersAreFound in cmd/internal/setup/outbox")
 	t.Parallel()
 	server, err := database.PostgreSQL(t.Context(), t.TempDir())
 	require.NoError(t, err)
@@ -60,7 +59,6 @@ func TestAnOutboxNeedsOnlyTheInsertPrivilege(t *testing.T) {
 }
 
 func TestAnOutboxSurvivesAFailover(t *testing.T) {
-	harness.BeforeRelease(t, "TestLinksAreCheckedFromConnectors, which checks slot.failover")
 	t.Parallel()
 	ordinary := map[string]string{"slot.failover": "false"}
 	const warning = "a PostgreSQL failover loses the replication slot of outbox"

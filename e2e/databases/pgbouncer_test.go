@@ -21,7 +21,6 @@ import (
 )
 
 func TestTheChartsExampleWorksBehindPgBouncer(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheComparisonJobPassesTheExportAndItsTime in cmd")
 	t.Parallel()
 	var example struct{ Comparison comparisonValues }
 	require.NoError(t, yaml.Unmarshal([]byte(scenario.DeployedFile(t, "helm/examples/compare-postgres.yaml")), &example))

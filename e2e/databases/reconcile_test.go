@@ -53,7 +53,6 @@ const olderThanTopic = 30_000
 
 // TestAnOutboxIsReconciled follows docs/start/first-day.md while the application keeps writing.
 func TestAnOutboxIsReconciled(t *testing.T) {
-	harness.BeforeRelease(t, "TestReconcileNamesEachDifferenceAndCorrectsIt in cmd")
 	t.Parallel()
 	o := newOutbox(t, "postgres", database.PostgreSQL)
 	o.sql(t, fmt.Sprintf("INSERT INTO deliveries SELECT 'OLD-' || n, 'PICKED_UP', now() - (n %% 10 * 24 + 1) * interval '1 hour' FROM generate_series(1, %d) n;", olderThanTopic))

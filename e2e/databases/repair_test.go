@@ -37,7 +37,6 @@ func losingWorld(name string) *companytest.World {
 
 // The job of the guide runs as printed. Only its clock is simulated, so that ten hours pass in a few minutes.
 func TestTheJobRepairsLostEventsWithoutAPerson(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheVerdictDisclosesEachMishapThatDoesNotWarn in cmd")
 	t.Parallel()
 	job := scenario.ReferenceExample(t, "../how-to/compare-with-the-database.md", "job")
 	for _, name := range scenario.Companies {

@@ -25,7 +25,7 @@ type ClusterAt string
 // Addresses implements [Cluster].
 func (c ClusterAt) Addresses() string { return string(c) }
 
-// lazyBroker starts at its first use, because a start takes seconds and CI skips some suites almost entirely.
+// lazyBroker starts at its first use, because a start takes seconds and some tests need no shared broker.
 type lazyBroker struct {
 	dir     string
 	once    sync.Once

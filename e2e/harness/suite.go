@@ -36,12 +36,3 @@ func Main(m *testing.M) int {
 	shared.stop(code != 0)
 	return code
 }
-
-// BeforeRelease skips a test in CI, which passes -short. instead names the cheaper tests that show the same.
-// CI fails unless instead names at least one test, and each of them has passed in that run.
-func BeforeRelease(t *testing.T, instead string) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("make e2e runs it; CI has " + instead)
-	}
-}

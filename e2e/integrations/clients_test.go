@@ -30,7 +30,6 @@ func output(t *testing.T, name string, args ...string) string {
 // Each client is generated from the served description, makes the same requests through its
 // typed methods, and prints the values that curl and jq find.
 func TestGeneratedClients(t *testing.T) {
-	harness.BeforeRelease(t, "TestEveryRouteIsDescribedAndTheReverse, the validation of every response in api, and Schemathesis")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", harness.DeskFlags(t)[0], "--dimensions=region,service,store_id", "--stuck-after=2h")

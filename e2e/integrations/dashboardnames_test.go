@@ -11,13 +11,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-
-	"deliverystat/e2e/harness"
 )
 
 // Grafana formats text that looks like a number with the panel's unit and value mappings, unless the panel prevents it.
 func TestTheDashboardKeepsNamesAsTheyAreSpelled(t *testing.T) {
-	harness.BeforeRelease(t, "TestPanelsDoNotFormatNamesAsNumbers in cmd")
 	t.Parallel()
 	regions := []string{"seoul", "11", "06236", "", "-1", "1.50", "1e3", "강남 & 서초"} // the worst first
 	statuses := []string{"010", "2000"}

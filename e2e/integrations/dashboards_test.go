@@ -53,7 +53,6 @@ func (p *prometheus) render(t *testing.T, at time.Time, views ...string) (panels
 // Prometheus scrapes three replicas, one with only the role counts, with the labels and the relabeling that the Operator makes of the
 // chart. The dashboards then show the API's values, and the stuck region reaches a receiver.
 func TestDashboardsAndTheStuckAlert(t *testing.T) {
-	harness.BeforeRelease(t, "TestPrometheusIsExactThroughATakeover, and make rules")
 	t.Parallel()
 	harness.AllowLongWaits(t) // for the timers of Prometheus and Alertmanager
 	d := harness.Install(t)

@@ -310,7 +310,6 @@ func requireStates(t *testing.T, at time.Time) {
 
 // The samples are backfilled, because a real comparison is overdue only after three intervals.
 func TestTheDashboardShowsTheComparison(t *testing.T) {
-	harness.BeforeRelease(t, "TestDashboardsFollowTheRulesOfTheLinter")
 	t.Parallel()
 	const compared = "Compared with the database "
 	cases := map[string]struct {

@@ -19,7 +19,6 @@ import (
 )
 
 func TestTheDemoNeedsOnlyThePermissionToRead(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheDemoCountsAndFollowsATopicThatItOnlyReads in cmd")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	c := scenario.NewCompany(harness.NewDeploymentOn(t, s.Cluster), "parcels")
@@ -42,7 +41,6 @@ func TestTheDemoNeedsOnlyThePermissionToRead(t *testing.T) {
 }
 
 func TestTheDemoReadsAvro(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheClientFileNamesTheSchemaRegistryOfTheTopic and TestASourceInAvroWaitsForItsRegistry in cmd")
 	t.Parallel()
 	r, err := registry.New(t.Context(), t.TempDir())
 	require.NoError(t, err)

@@ -44,7 +44,6 @@ func buildExamples(t *testing.T) string {
 }
 
 func TestGokaExamplesWorkFromAnotherModule(t *testing.T) {
-	harness.BeforeRelease(t, "TestAProcessorLooksUpAndJoinsIdleTransactionalTopics and TestAnEmitterPartitionsLikeJavaAndIsIdempotent")
 	t.Parallel()
 	bin := buildExamples(t)
 	d := harness.Install(t)

@@ -24,7 +24,6 @@ import (
 
 // The example is killed while its receiver fails, and its next run posts the same notification.
 func TestTheWebhookExampleLosesNoNotification(t *testing.T) {
-	harness.BeforeRelease(t, "TestGuideNotifyYourServices and TestAShutdownWaitsForAFailingReceiver")
 	t.Parallel()
 	harness.AllowLongWaits(t) // consumers are killed, and their sessions must expire
 	bin := buildExamples(t)

@@ -25,7 +25,6 @@ import (
 // every install serves what the model makes of the input, and in the end what the simulator says: rebuilding,
 // other partitions and the loss of all pods have cost nothing.
 func TestTheGuideHolds(t *testing.T) {
-	harness.BeforeRelease(t, "TestGuideRebuild and TestRunbookCommandsExist in cmd")
 	t.Parallel()
 	harness.AllowLongWaits(t) // consumers are killed, and their sessions must expire
 	d := newDesk(t)

@@ -28,7 +28,6 @@ import (
 
 // The steps of deploy/disasters.md run as printed, with MirrorMaker 2 between two brokers.
 func TestAMoveKeepsWhatOnlyThreeTopicsHave(t *testing.T) {
-	harness.BeforeRelease(t, "TestGuideRebuild in cmd")
 	t.Parallel()
 	harness.AllowLongWaits(t) // the history has one record a minute
 	m := newMove(t)

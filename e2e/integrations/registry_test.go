@@ -23,7 +23,6 @@ import (
 // Connect, give the final statuses, though the schema registry is down in mid-stream and
 // the replica is killed meanwhile. What needs a schema waits then, and all else is counted.
 func TestSourcesInAvroOutliveTheirRegistry(t *testing.T) {
-	harness.BeforeRelease(t, "TestASourceInAvroWaitsForItsRegistry in cmd")
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	r, err := registry.New(t.Context(), t.TempDir())

@@ -30,7 +30,6 @@ const tooSlow = 700 * time.Millisecond
 
 // A broker responds without a batch when a remote read is slow, or its quota is used up.
 func TestTieredStorage(t *testing.T) {
-	harness.BeforeRelease(t, "TestAnEmptyFetchIsRepeated and TestAnIncompleteArchiveIsFoundAndRepaired")
 	t.Parallel()
 	harness.AllowLongWaits(t) // for periodic tasks of the broker
 	cluster, err := broker.StartTiered(t.Context(), t.TempDir())
@@ -127,9 +126,7 @@ func TestTieredStorage(t *testing.T) {
 func TestAnIncompleteArchiveIsFoundAndRepaired(t *testing.T) {
 	t.Parallel()
 	duckdb, err := exec.CommandContext(t.Context(), "../external/duckdb/install").Output()
-	if err != nil {
-		t.Skipf("no DuckDB: %v", err)
-	}
+	require.NoError(t, err, "installing DuckDB")
 	d := harness.NewDeployment(t)
 	d.CreateTopics("--partitions=1")
 	for daysAgo := 3; daysAgo > 0; daysAgo-- {

@@ -24,7 +24,6 @@ import (
 
 // The route and the commands are those of the guide. Camel is stopped while the service fails, and its next run posts the same record.
 func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
-	harness.BeforeRelease(t, "TestGuideNotifyYourServices")
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	example := func(name string) string {

@@ -18,7 +18,6 @@ import (
 
 // The user has only the ACLs that the guide names.
 func TestTheWebhookExampleLogsIn(t *testing.T) {
-	harness.BeforeRelease(t, "TestALoginAlwaysUsesTLS and TestAnUnusableLoginIsReported")
 	t.Parallel()
 	program := filepath.Join(buildExamples(t), "webhook")
 	s := harness.StartSecured(t, time.Hour)

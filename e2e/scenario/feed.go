@@ -61,14 +61,11 @@ func (f *Feed) StartWith(profile string, flags ...string) {
 	f.RestartWith(profile, flags...)
 }
 
-// OnSourceAndInput runs a test with a source and without one. CI runs the one that inCI names, if any.
-func OnSourceAndInput(t *testing.T, inCI, instead string, test func(*testing.T, *Feed)) {
+// OnSourceAndInput runs a test with a source and without one.
+func OnSourceAndInput(t *testing.T, test func(*testing.T, *Feed)) {
 	t.Helper()
 	for _, topic := range []string{"source", "input"} {
 		t.Run(topic, func(t *testing.T) {
-			if topic != inCI {
-				harness.BeforeRelease(t, instead)
-			}
 			t.Parallel()
 			test(t, NewFeed(t, topic == "source"))
 		})

@@ -14,11 +14,10 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// The types of the warnings about a feed, and the tests of silence that CI runs.
+// The types of the warnings about a feed.
 const (
 	SourceSilent  = "source_silent"
 	EventsIgnored = "events_ignored"
-	SilenceInCI   = "TestADeadFeedWarnsUntilItsEventsAreRecent/input and TestOneOfTwoSourcesDies"
 )
 
 // AwaitWarnings waits until a replica reflects all topics and has exactly these warnings, and returns them with

@@ -16,11 +16,8 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// The --notify-delay of a [Notifying] deployment, and the test of notifications that CI runs.
-const (
-	NotifyDelay = time.Second
-	NotifyInCI  = "TestAnOutageAndACrashRaiseOnlyWhatIsStuck/source"
-)
+// NotifyDelay is the --notify-delay of a [Notifying] deployment.
+const NotifyDelay = time.Second
 
 // Notifying is a feed with a read_committed consumer of its notifications.
 //

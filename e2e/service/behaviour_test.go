@@ -20,7 +20,6 @@ import (
 // Two processes on a real Kafka behave as the model says. The behaviour that
 // restarts brokers has some of its own.
 func TestBehaviour(t *testing.T) {
-	harness.BeforeRelease(t, "TestBehaviour on the fake broker, and TestAMixedSchedule on three real ones")
 	t.Parallel()
 	behavior.Run(t, func(t *testing.T, rules referencemodel.Rules) behavior.Harness {
 		t.Parallel()

@@ -22,7 +22,6 @@ import (
 
 const (
 	fieldMissing = "field_missing"
-	fieldsInCI   = "TestARenamedFieldWarnsUntilItIsReread/region/source and TestTimesWithoutAZoneWarn/input"
 	withoutZone  = "2006-01-02T15:04:05"
 )
 
@@ -43,16 +42,16 @@ func renameField(f *scenario.Feed, field string) (renamed string) {
 func TestARenamedFieldWarnsUntilItIsReread(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
-		field, inCI   string
+		field         string
 		view          scenario.View
 		before, after string
 	}{
-		{"region", "source", byRegion, `[["",72]]`, `[["north",72]]`},
-		{"promised_by", "", scenario.View{Query: "promises=true", Path: "[live,promises.overdue]"}, "[72,0]", "[72,72]"},
+		{"region", byRegion, `[["",72]]`, `[["north",72]]`},
+		{"promised_by", scenario.View{Query: "promises=true", Path: "[live,promises.overdue]"}, "[72,0]", "[72,72]"},
 	} {
 		t.Run(tt.field, func(t *testing.T) {
 			t.Parallel()
-			scenario.OnSourceAndInput(t, tt.inCI, fieldsInCI, func(t *testing.T, f *scenario.Feed) {
+			scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 				t.Helper()
 				renameField(f, tt.field)
 				f.Start()
@@ -72,7 +71,7 @@ func TestARenamedFieldWarnsUntilItIsReread(t *testing.T) {
 
 func TestAMissingFieldWarnsEverywhereUntilItIsAcknowledged(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", fieldsInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		renamed := renameField(f, "region")
 		f.Start()
@@ -98,7 +97,7 @@ func TestAMissingFieldWarnsEverywhereUntilItIsAcknowledged(t *testing.T) {
 // The 72 stay in the wrong region when the producer sends the field again.
 func TestAMissingFieldStillWarnsAfterTheProducerIsRepaired(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", fieldsInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		f.Now = f.Now.Add(-3 * time.Hour)
 		renameField(f, "region")
@@ -115,7 +114,7 @@ func TestAMissingFieldStillWarnsAfterTheProducerIsRepaired(t *testing.T) {
 // The profile has no zone, and a producer writes local times. That is noticed without any past.
 func TestTimesWithoutAZoneWarn(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "input", fieldsInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		yesterday, tomorrow := f.Now.Add(-scenario.Day).Format(withoutZone), f.Now.Add(scenario.Day).Format(withoutZone)
 		f.SendBackdated(
@@ -144,7 +143,7 @@ func TestTimesWithoutAZoneWarn(t *testing.T) {
 
 func TestUnreadablePromisesWarnFromTheThresholdOfRejectedEvents(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", fieldsInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		local := fmt.Sprintf(`,"promised_by":%q`, f.Now.Add(-scenario.Day).Format(withoutZone))
 		f.SendBackdated(scenario.Orders("zoned", 20, 0, 0, fmt.Sprintf(`,"promised_by":%q`, f.Ago(-scenario.Day))), scenario.Orders("first", 2, 0, 0, local))
@@ -166,7 +165,7 @@ func TestUnreadablePromisesWarnFromTheThresholdOfRejectedEvents(t *testing.T) {
 // Among 1,000 live parcels, the producer ends 12 a day with a new status: far less than 5%.
 func TestAFewDeliveriesWithANewStatusWarn(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", "TestTenDeliveriesWithOneUnknownStatusForAnHourWarn", func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const status = "LEFT_WITH_NEIGHBOR"
 		left := scenario.Orders("left", 36, 3*scenario.Day, 0, "")
@@ -200,7 +199,7 @@ func TestAFewDeliveriesWithANewStatusWarn(t *testing.T) {
 
 func TestARejectedListCountsAsItsEvents(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", "TestARejectedListCountsAsItsEventsAndIsSettledAsAWhole", func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		ids := make([]string, 10_001)
 		for i := range ids {
@@ -238,7 +237,7 @@ func TestRejectedEventsStayOutstandingWhileAScheduledOrderCouldBeLive(t *testing
 	}{{"with start times", ", starts_at: starts_at", 7}, {"without start times", "", 0}} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			scenario.OnSourceAndInput(t, "", "TestRejectedEventsOfAFeedWithStartTimesStayWhileAnOrderCouldBeLive", func(t *testing.T, f *scenario.Feed) {
+			scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 				t.Helper()
 				traffic := scenario.RoundTheClock("P", 11*scenario.Day)
 				f.SendBackdated(scenario.Between(traffic, 11*scenario.Day, 10*scenario.Day))
@@ -275,7 +274,7 @@ func TestRejectedEventsStayOutstandingWhileAScheduledOrderCouldBeLive(t *testing
 // An event that is 70 hours ahead is accepted, and expires nine recent closings and six live deliveries.
 func TestAnAcceptedFutureEventWarns(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", "TestAnEventThatALongMaxFutureAdmitsMovesStreamTimeWithAWarning", func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		closed := scenario.Orders("closed", 9, 10*time.Hour, 10*time.Hour, "")
 		for i := range closed {

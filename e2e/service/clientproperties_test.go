@@ -127,7 +127,6 @@ func continued(pem []byte) string {
 
 // The file with which Kafka's console tools connect is all that the commands need.
 func TestClientPropertiesOfTheConsoleTools(t *testing.T) {
-	harness.BeforeRelease(t, "TestIgnoredPropertiesAreListed and TestEachFormatGivesTheSameIdentity")
 	t.Parallel()
 	kdc, err := broker.StartKDC(t.Context(), t.TempDir())
 	require.NoError(t, err)
@@ -268,7 +267,6 @@ sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginMo
 // replica counting.
 func TestCredentialsChangeUnderLoad(t *testing.T) {
 	t.Parallel()
-	harness.BeforeRelease(t, "TestARotatedClientSecretIsUsedForTheNextToken and TestAKeystoreRotatesWithItsPassword")
 	s := harness.StartSecuredWith(t, 4*time.Second, nil, "connections.max.reauth.ms=2000")
 	authority := s.WriteFile("authority.pem", s.Authority.PEM)
 	common := "bootstrap.servers=" + s.Login + "\nsecurity.protocol=sasl_ssl\nssl.ca.location=" + authority + "\n"

@@ -23,7 +23,6 @@ import (
 // correction is a wrong profile, the events that it has read, and what a view shows before and after the repair.
 type correction struct {
 	name          string
-	inCI          bool
 	withoutSource bool
 	version3      bool // the table has no endings until the restart
 	wrong, right  string
@@ -38,9 +37,6 @@ func TestRereadCorrectsWhatAWrongProfileHasCounted(t *testing.T) {
 	t.Parallel()
 	for _, tt := range slices.Concat(correctedMappings(), correctedLifecycles(), enabledEndings()) {
 		t.Run(tt.name, func(t *testing.T) {
-			if !tt.inCI {
-				harness.BeforeRelease(t, "TestRereadCorrectsWhatAWrongProfileHasCounted, with other changes")
-			}
 			t.Parallel()
 			c := scenario.NewCorrecting(t, !tt.withoutSource)
 			if tt.version3 {
@@ -118,7 +114,7 @@ func correctedMappings() []correction {
 			view: liveAndClosed, before: "[2,0]", after: "[9,0]",
 		},
 		{
-			name: "a renamed field beside a record from the future", inCI: true, invalid: 1,
+			name: "a renamed field beside a record from the future", invalid: 1,
 			wrong: scenario.IDFromParcel, right: strings.Replace(scenario.IDFromParcel, "status: status", "status: [status, phase]", 1),
 			write: func(c *scenario.Correcting) {
 				renamed := c.Parcels("renamed", 5, "CREATED", time.Hour, "")
@@ -140,7 +136,7 @@ func sendOrdersOfTwoParcels(c *scenario.Correcting) {
 func correctedLifecycles() []correction {
 	hub := func(name string, withoutSource bool, threeDaysAgo func(*scenario.Correcting)) correction {
 		return correction{
-			name: name, inCI: withoutSource, withoutSource: withoutSource, wrong: scenario.HubIsTerminal, right: scenario.HubIsLive,
+			name: name, withoutSource: withoutSource, wrong: scenario.HubIsTerminal, right: scenario.HubIsLive,
 			write: func(c *scenario.Correcting) {
 				c.Send("P", 12, "CREATED", 3*scenario.Day+time.Hour, "")
 				threeDaysAgo(c)
@@ -152,7 +148,7 @@ func correctedLifecycles() []correction {
 	}
 	return []correction{
 		{
-			name: "an alias of a terminal status", inCI: true, right: "aliases: {SETTLED: DELIVERED}",
+			name: "an alias of a terminal status", right: "aliases: {SETTLED: DELIVERED}",
 			write: func(c *scenario.Correcting) {
 				c.Send("P", 8, "DELIVERED", 3*scenario.Day, "")
 				c.Send("recent", 3, "DELIVERED", 2*time.Hour, "")
@@ -189,7 +185,7 @@ func enabledEndings() []correction {
 	overdue, missed := scenario.View{Query: "promises=true", Path: "[live,promises.overdue]"}, harness.BaseTime.Format(time.RFC3339)
 	older := func(name, field, right string) correction {
 		return correction{
-			name: name, inCI: right == "", version3: true, right: right,
+			name: name, version3: true, right: right,
 			write: func(c *scenario.Correcting) {
 				promise := fmt.Sprintf(",%q:%q", field, missed)
 				c.Send("old", 9, "CREATED", 3*scenario.Day, promise)

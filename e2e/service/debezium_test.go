@@ -27,15 +27,9 @@ func TestDebeziumRecordsGiveTheFinalStatuses(t *testing.T) {
 	t.Parallel()
 	fixtures := codecstest.Fixtures()
 	require.NotEmpty(t, fixtures)
-	if testing.Short() { // reports one skip for all that the loop leaves out
-		t.Run("five of six fixtures", func(t *testing.T) { harness.BeforeRelease(t, "TestCapturedRecordsEndInTheStatedStatuses in codecs") })
-	}
-	for i, f := range fixtures {
+	for _, f := range fixtures {
 		if f.OtherKeys {
 			continue // its events are strays here, see below
-		}
-		if testing.Short() && i%6 != 0 {
-			continue // the tests of codecs read them all
 		}
 		t.Run(f.Name, func(t *testing.T) {
 			t.Parallel()

@@ -116,7 +116,6 @@ func TestTheDeskOfTwoReplicas(t *testing.T) {
 // The broker is killed among changes. A replica that starts afterwards has each one that was
 // confirmed, and none of which it was said that nothing was saved.
 func TestTheDeskOutlivesItsBroker(t *testing.T) {
-	harness.BeforeRelease(t, "TestTheDeskOfTwoReplicas, whose broker cannot be reached")
 	t.Parallel()
 	harness.AllowLongWaits(t)                                           // retries back off for up to a minute
 	cluster := harness.StartBroker(t, "broker.session.timeout.ms=6000") // it cannot come back before its session has ended
@@ -210,7 +209,6 @@ func TestTheDeskAndTheHistorySurviveARebuild(t *testing.T) {
 // An install of a release without the desk has neither its topic nor the permissions on it. It
 // runs as before, and says why nothing can be changed. Whatever comes later needs no restart.
 func TestAnInstallWithoutTheDesk(t *testing.T) {
-	harness.BeforeRelease(t, "TestTopicsOfFeaturesMayBeMissing, with a broker in memory")
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	s := harness.StartSecured(t, time.Hour)

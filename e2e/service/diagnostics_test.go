@@ -155,7 +155,6 @@ func TestAddingAStatusAndADimension(t *testing.T) {
 			}
 			d.Flags = []string{"--profile=" + file}
 			if kind == "source" {
-				harness.BeforeRelease(t, "TestAddingAStatusAndADimension/input")
 				topic = d.Topic("orders")
 				d.Flags = append(d.Flags, "--sources="+topic)
 				require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: harness.Partitions}))

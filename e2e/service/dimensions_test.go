@@ -22,7 +22,6 @@ import (
 // 300,000 events counted by two dimensions, then ten thousand values of one of
 // them: every value is exact, and the groups of each response add up to its total.
 func TestEveryGroupSeesTheTruth(t *testing.T) {
-	harness.BeforeRelease(t, "TestEveryReaderSeesTheTruth")
 	t.Parallel()
 	d := harness.Install(t)
 	r := d.Serve("one", "--dimensions=region,service")

@@ -17,7 +17,6 @@ import (
 // Four parcels were delivered two hours ago, but the connector is behind. reconcile closes them at their last events,
 // 30 hours ago, and the real closings must still count when they arrive.
 func TestARealClosingReplacesTheGuessOfReconcile(t *testing.T) {
-	harness.BeforeRelease(t, "TestDeletesRemovalsAndGuessesInAnyOrderOfArrival and TestDeletesAndGuessesAfterAnEviction in processors")
 	t.Parallel()
 	live := "delivery_id,status,updated_at\n" + scenario.ExportRows("recent", 6, "CREATED", time.Hour)
 	for name, guess := range map[string]struct {
@@ -53,7 +52,6 @@ func TestARealClosingReplacesTheGuessOfReconcile(t *testing.T) {
 }
 
 func TestARemovalHoldsAgainstAnOlderFinalStatus(t *testing.T) {
-	harness.BeforeRelease(t, "TestDeletesRemovalsAndGuessesInAnyOrderOfArrival in processors")
 	t.Parallel()
 	c := scenario.NewCorrecting(t, true)
 	c.RestartWith("final: [DELIVERED]")

@@ -20,7 +20,6 @@ import (
 //
 // It counts responses, so it has the machine to itself.
 func TestResponsesStayExactThroughKills(t *testing.T) {
-	harness.BeforeRelease(t, "TestOnKafka/killed_at_each_point_of_an_epoch and TestAMixedSchedule")
 	d := harness.Install(t)
 	one, two := d.Serve("one", "--audit-interval=1s"), d.Serve("two", "--audit-interval=1s")
 	harness.AwaitReady(t, one, two)
@@ -80,7 +79,6 @@ func TestResponsesStayExactThroughKills(t *testing.T) {
 // When it wakes it believes that they are still its own: what it goes on to
 // write must count for nothing, and it must find its way back.
 func TestAFrozenReplicaDoesNoHarm(t *testing.T) {
-	harness.BeforeRelease(t, "TestAMixedSchedule")
 	t.Parallel()
 	harness.AllowLongWaits(t) // some faults outlast the timeouts of sessions and transactions
 	d := harness.Install(t)

@@ -17,7 +17,6 @@ import (
 // longer than this test waits for anything; leave ends it, and its partitions move at once, to their standbys.
 // It comes back all the same, and is one of three again; and so is one that lives when leave is called.
 func TestPartitionsOfALeaverMoveAtOnce(t *testing.T) {
-	harness.BeforeRelease(t, "TestAReplicaThatLeftIsInNoGroup in cmd")
 	t.Parallel()
 	d := harness.Install(t)
 	flags := []string{"--session-timeout=" + (2 * harness.LongPatience).String(), "--standby"}

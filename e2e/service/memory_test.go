@@ -19,7 +19,6 @@ import (
 
 // The table is what does not fit, so only more memory helps.
 func TestTheAdviceOnMemoryHelps(t *testing.T) {
-	harness.BeforeRelease(t, "TestAFileBeyondTheMemoryLimitIsRefused in cmd/internal/repair/corrections")
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
 	const rows, header = 300_000, "delivery_id,status,occurred_at\n"

@@ -25,7 +25,7 @@ func requireHeld(n *scenario.Notifying, newest time.Duration) {
 // The source of a parcel every five minutes died five hours ago. By the wall clock, all its 25 live parcels are stuck.
 func TestASilentSourceHoldsTheClockUntilThatIsAcknowledged(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.NotifyInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const died = 5 * time.Hour
 		n := scenario.NewNotifying(f)
@@ -57,7 +57,6 @@ func TestASilentSourceHoldsTheClockUntilThatIsAcknowledged(t *testing.T) {
 
 // Seven of eight slots have events, so 50 minutes without one are too few for source_silent. The other source is healthy.
 func TestAUsuallyBusySourceHoldsTheClockUntilItReplays(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	const died = 50 * time.Minute
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
@@ -95,7 +94,7 @@ func TestAUsuallyBusySourceHoldsTheClockUntilItReplays(t *testing.T) {
 // The shop is open for 16 hours a day, and closed three hours ago.
 func TestTheLastOrderOfTheNightIsReported(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.NotifyInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const closed = 3 * time.Hour
 		n := scenario.NewNotifying(f)
@@ -116,7 +115,6 @@ func TestTheLastOrderOfTheNightIsReported(t *testing.T) {
 }
 
 func TestASourceWithoutAPastHoldsTheClockForTwentyMinutes(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.StuckAfter("10m")

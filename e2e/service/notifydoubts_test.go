@@ -25,7 +25,6 @@ func printedCommand(t *testing.T, text, after, until string) []string {
 }
 
 func TestJunkRecordsDelayOnlyThePagesOfEarlierDeliveries(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.StuckAfter("3s")
@@ -57,7 +56,6 @@ func TestJunkRecordsDelayOnlyThePagesOfEarlierDeliveries(t *testing.T) {
 
 // A source loses two hours of events. Of the deliveries that then look stuck, only one is.
 func TestAnAcknowledgedLossIsPagedOnlyAfterItsRepair(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	const died = 2 * time.Hour
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
@@ -99,7 +97,6 @@ func TestAnAcknowledgedLossIsPagedOnlyAfterItsRepair(t *testing.T) {
 
 // Ten deliveries arrive a second before their promise, and one does not.
 func TestASoleSourceThatIsAlwaysBehindPagesOnlyForLateDeliveries(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	const age = 20 * time.Second
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))

@@ -40,7 +40,7 @@ func runWithout(r *scenario.Rush, absent *replica.Replica, meanwhile func()) {
 // successor is killed while the backlog is processed.
 func TestAnOutageAndACrashRaiseOnlyWhatIsStuck(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "source", scenario.NotifyInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		r := newRush(f, 600)
 		stopped := r.TimeOf(270)
@@ -72,9 +72,8 @@ func TestAnOutageAndACrashRaiseOnlyWhatIsStuck(t *testing.T) {
 }
 
 func TestNotificationsAlternateThroughFailovers(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI+" and TestAMixedSchedule")
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.NotifyInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		r := newRush(f, math.MaxInt)
 
@@ -116,7 +115,6 @@ func TestNotificationsAlternateThroughFailovers(t *testing.T) {
 // The writer is frozen when it has decided on some notifications, and before the broker knows of that transaction. So no
 // timeout ends it, and only fencing keeps it from committing what its successor has written too.
 func TestAZombieCommitsNoNotification(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	harness.AllowLongWaits(t) // some faults outlast the timeouts of sessions and transactions
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
@@ -150,7 +148,6 @@ func TestAZombieCommitsNoNotification(t *testing.T) {
 
 // The table's topic loses the rows of two stuck deliveries, and the replica its disk.
 func TestALostRowClearsNoNotification(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	harness.AllowLongWaits(t) // a recount or a checkpoint can take a minute
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))

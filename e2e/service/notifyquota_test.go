@@ -28,7 +28,6 @@ func incompressible(length int) string {
 }
 
 func TestNotificationsAdvanceUnderAWriteQuota(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	for name, c := range map[string]struct{ deliveries, idLength, valueLength int }{
 		"many":  {2500, 36, 1},

@@ -36,7 +36,6 @@ func awaitWallClock(n *scenario.Notifying, at time.Time) {
 }
 
 func TestAPromiseIsAtRiskThenOverdueThenPostponed(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	const margin = 3 * time.Second
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
@@ -69,7 +68,6 @@ func TestAPromiseIsAtRiskThenOverdueThenPostponed(t *testing.T) {
 }
 
 func TestEachEndOfBeingStuckHasItsReason(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.StuckAfter("CREATED=2s,ASSIGNED=2s")
@@ -110,7 +108,6 @@ func TestEachEndOfBeingStuckHasItsReason(t *testing.T) {
 
 // In each step, one delivery was due long ago, and another just after the clock, which the producer holds.
 func TestWhatWasAlreadyDueIsBackdated(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	const threshold = 10 * time.Minute
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
@@ -173,7 +170,6 @@ func TestWhatWasAlreadyDueIsBackdated(t *testing.T) {
 
 // The profile ignores the events of one delivery. Nothing is raised until that is corrected.
 func TestWhatRereadFindsIsBackdated(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.SendBackdated([]scenario.FeedEvent{{ID: "found", Status: "CREATED", Ago: 5 * time.Hour, Members: `,"type":"status.v2"`}, {ID: "known", Status: "CREATED", Ago: 2 * time.Hour, Members: statusType}})

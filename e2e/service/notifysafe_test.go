@@ -100,7 +100,6 @@ func TestAnOutageWithoutABacklogRaisesNothingSafe(t *testing.T) {
 
 // The producer renames its status field, and 40 deliveries end in rejected events. Two others are really stuck.
 func TestTheRepairOfARenamedFieldRaisesOnlyWhatIsTrue(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.StuckAfter("3s")
@@ -146,7 +145,6 @@ func TestTheRepairOfARenamedFieldRaisesOnlyWhatIsTrue(t *testing.T) {
 
 // Our own source is healthy. The other one has never seen its deliveries.
 func TestASlowPartnerOrALateBatchDelaysNoNotification(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	for name, records := range map[string]func(n *scenario.Notifying, topic string) []kafka.Record{
 		"a poller whose events are 45 minutes old": func(n *scenario.Notifying, topic string) []kafka.Record {
@@ -198,7 +196,6 @@ func delivered(scans []scenario.FeedEvent) []scenario.FeedEvent {
 
 // All deliveries in the history of the new source have closed, each long after it was due.
 func TestTheHistoryOfANewSourceRaisesNothing(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
 	n.StartHeartbeats()
@@ -221,7 +218,7 @@ func TestTheHistoryOfANewSourceRaisesNothing(t *testing.T) {
 // The producer goes on while serve is down for eight hours.
 func TestASourceWithUnreadRecordsIsNotSilent(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const down = 8 * time.Hour
 		events := scenario.RoundTheClock("P", 3*scenario.Day)

@@ -23,7 +23,6 @@ import (
 )
 
 func TestNotificationsStartOnceTheirTopicsExist(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	n := scenario.ConsumeNotifications(scenario.NewFeed(t, true))
@@ -76,7 +75,6 @@ func TestNotificationsStartOnceTheirTopicsExist(t *testing.T) {
 // Each user lacks one of the ACLs that --notify adds, or the one on the thresholds. DescribeConfigs only serves checks
 // of the topics. TestThePermissionsAreMinimal shows that none is superfluous.
 func TestNotificationsStartOnceTheirACLsAreGranted(t *testing.T) {
-	harness.BeforeRelease(t, "TestThePermissionsAreMinimal")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	for i, lacks := range []string{

@@ -15,7 +15,6 @@ import (
 )
 
 func TestCommandsNameTheTransactionThatBlocksASource(t *testing.T) {
-	harness.BeforeRelease(t, "TestAnOpenTransactionIsAProblemOnceItHangs")
 	harness.AllowLongWaits(t) // a transaction hangs after two minutes
 	t.Parallel()
 	d := harness.Install(t)

@@ -18,7 +18,6 @@ import (
 // A broker with Redpanda's message size, which expires idle transactional IDs after seconds
 // instead of a week.
 func TestAnIdleReplicaOutlivesItsTransactionalIDs(t *testing.T) {
-	harness.BeforeRelease(t, "TestAnExpiredTransactionalIDIsRenewed in processors, and TestServeRunsOnWhatTopicsCheckAccepts")
 	t.Parallel()
 	harness.AllowLongWaits(t) // for periodic tasks of the broker
 	cluster, err := broker.Start(t.Context(), t.TempDir(), 1, "message.max.bytes=1048576",

@@ -20,7 +20,6 @@ import (
 // The broker is not there when serve starts: it lives, is not ready, says what
 // it waits for, and goes on once the broker is there.
 func TestServeWaitsForAnAbsentBroker(t *testing.T) {
-	harness.BeforeRelease(t, "TestServeWaitsForABroker in cmd")
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	cluster := harness.StartBroker(t)
@@ -59,7 +58,6 @@ func lastLine(log []byte) string {
 // meanwhile, says that this is stale, and is exact again by itself. The broker lives on: one that is killed
 // alone may lose the markers of transactions (KAFKA-20734), which needs an operator.
 func TestABrokerOutageHealsByItself(t *testing.T) {
-	harness.BeforeRelease(t, "TestAMixedSchedule")
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)

@@ -15,7 +15,6 @@ import (
 )
 
 func TestABacklogAdvancesUnderAWriteQuota(t *testing.T) {
-	harness.BeforeRelease(t, "TestThrottledEpochsFitOneRequestUntilTheQuotaIsLifted")
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
 	for _, kind := range []string{"input", "source"} {

@@ -18,7 +18,6 @@ import (
 
 func TestARackIsReadFromItsFollower(t *testing.T) {
 	t.Parallel()
-	harness.BeforeRelease(t, "TestTuningPropertiesAreListedAndTwoApply, which checks that the rack reaches the clients")
 	harness.AllowLongWaits(t) // clients refresh their metadata once a minute
 	ctx, cancel := context.WithTimeout(t.Context(), harness.LongPatience)
 	defer cancel()
@@ -66,7 +65,6 @@ func TestARackIsReadFromItsFollower(t *testing.T) {
 
 func TestEachCompressionCountsExactly(t *testing.T) {
 	t.Parallel()
-	harness.BeforeRelease(t, "TestTransactionsUseTheConfiguredCompression")
 	for attribute, name := range []string{"none", "gzip", "snappy", "lz4", "zstd"} {
 		t.Run(name, func(t *testing.T) {
 			d := harness.NewDeployment(t)

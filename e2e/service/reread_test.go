@@ -93,7 +93,6 @@ func (d *renaming) requireRepaired(want harness.Truth) {
 
 // The first reread is killed while it publishes. It has settled nothing, and repeating it counts nothing twice.
 func TestARenamedFieldIsExactAfterARestartAndReread(t *testing.T) {
-	harness.BeforeRelease(t, "TestRereadTakesTheDeletedHeadOfASourceFromTheDeadLetters, with a hundredth of the events")
 	harness.AllowLongWaits(t) // restarts are slow beside the other tests
 	t.Parallel()
 	d := newRenaming(t)

@@ -18,7 +18,6 @@ import (
 )
 
 func TestRereadSurvivesKillsLiveEventsAndASecondRun(t *testing.T) {
-	harness.BeforeRelease(t, "TestACorrectedIDIsRetractedRebuiltAndUndone")
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
 	c := scenario.NewCorrecting(t, true)

@@ -49,7 +49,6 @@ func TestInputDeletedBeforeItWasReadIsReported(t *testing.T) {
 
 // The last offset of a partition is a transaction marker, in a source as in the input. Retention removes it while no replica runs.
 func TestADeletedTransactionMarkerIsNoLostEvent(t *testing.T) {
-	harness.BeforeRelease(t, "TestAStoppedProcessorHasPassedTheTrailingMarkers in processors/exactlyonce")
 	t.Parallel()
 	harness.AllowLongWaits(t) // a recount or a checkpoint can take a minute
 	a := scenario.NewBackdated(t)
@@ -141,7 +140,6 @@ func endOffsets(d *harness.Deployment, topic string) []int64 {
 // A replica is down until its rows are evicted and compaction has removed both rows and tombstones. It returns
 // on its old disk, serves none of the evicted rows, and takes over.
 func TestEvictedRowsDoNotReturnFromAnOldDisk(t *testing.T) {
-	harness.BeforeRelease(t, "TestOnKafka/compaction_past_a_standby")
 	t.Parallel()
 	harness.AllowLongWaits(t) // for periodic tasks of the broker
 	cluster := harness.StartBroker(t, "log.cleaner.backoff.ms=200")
@@ -225,7 +223,6 @@ func TestEvictedRowsDoNotReturnFromAnOldDisk(t *testing.T) {
 // A disk comes from another cluster, where the topics have the same names: what it
 // holds is not used.
 func TestAStateOfAnotherClusterIsNotUsed(t *testing.T) {
-	harness.BeforeRelease(t, "TestStoreIsWipedWhenItCannotBeUsed in processors/tablestore")
 	t.Parallel()
 	d := harness.Install(t)
 	there := d.Serve("one")

@@ -17,7 +17,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-// Both replicas are restarted in turn, as a deployment rolls (twice, but once in CI), in the midst
+// Both replicas are restarted in turn, twice, as a deployment rolls, in the midst
 // of the load. A client that sends its requests to those that say they are ready
 // sees no error, no partition moves, and all is exact.
 //
@@ -28,10 +28,7 @@ func TestARollingDeployLosesNoRequest(t *testing.T) {
 	one, two := d.Serve("one", flags...), d.Serve("two", flags...)
 	harness.AwaitReady(t, one, two)
 	d.AwaitShared(one, two)
-	rounds := 2
-	if testing.Short() {
-		rounds = 1
-	}
+	const rounds = 2
 	simulation := d.Simulate(fmt.Sprint("--events=", 60_000*rounds), fmt.Sprint("--deliveries=", 10_000*rounds), "--rate=3000", "--seed=29", "--duplicates=0.1", "--out-of-order=0.1")
 	waitProduced(d, 5000)
 

@@ -21,7 +21,6 @@ import (
 // A deployment counts exactly by each way to log in, with the permissions that
 // `topics acls` prints and no other.
 func TestEachLoginCountsExactly(t *testing.T) {
-	harness.BeforeRelease(t, "TestThePermissionsAreMinimal, which logs in with a password over TLS")
 	t.Parallel()
 	s := harness.StartSecured(t, 10*time.Second)
 	certificate, key, err := s.Authority.Issue("by-certificate")
@@ -137,7 +136,6 @@ func operation(logged string) string {
 
 // Without any one of the permissions serve names the one that is missing.
 func TestAMissingPermissionIsNamed(t *testing.T) {
-	harness.BeforeRelease(t, "TestThePermissionsAreMinimal and TestEachPermissionIsNamedOnce")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)
@@ -178,7 +176,6 @@ func TestAMissingPermissionIsNamed(t *testing.T) {
 // A password and a CA that are changed under a running replica are read from their files
 // again; nobody restarts anything.
 func TestARenewedPasswordOrCANeedsNoRestart(t *testing.T) {
-	harness.BeforeRelease(t, "TestARotatedClientSecretIsUsedForTheNextToken and TestARunningClientTrustsARenewedCA")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)

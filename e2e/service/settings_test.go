@@ -129,7 +129,6 @@ func TestAnAdditionNeedsOnlyARollingRestart(t *testing.T) {
 
 func TestAChangeOfMeaningNeedsARollingRestartWithTheFlag(t *testing.T) {
 	t.Parallel()
-	harness.BeforeRelease(t, "TestAnAdditionNeedsOnlyARollingRestart, which rolls back with the flag")
 	for _, c := range []struct {
 		name, profile, effect string
 		flags                 []string
@@ -166,7 +165,6 @@ func TestAChangeOfMeaningNeedsARollingRestartWithTheFlag(t *testing.T) {
 
 func TestTheSemanticsVersionIsUpgradedByARollingRestart(t *testing.T) {
 	t.Parallel()
-	harness.BeforeRelease(t, "TestATableWithoutEndingsIsUpgraded, with one replica")
 	r := newRollout(t)
 	require.NoError(t, r.Client.DeleteTopic(t.Context(), r.Topic(scenario.EndingsTopic)))
 	flags := r.settingsOf(firstProfile)
@@ -185,7 +183,6 @@ func TestTheSemanticsVersionIsUpgradedByARollingRestart(t *testing.T) {
 
 func TestASourceIsAddedByARollingRestart(t *testing.T) {
 	t.Parallel()
-	harness.BeforeRelease(t, "TestASourceIsAddedWithTwoWeeksOfHistory, with one replica")
 	r := newRollout(t)
 	native, _, _ := strings.Cut(moreStatuses, "event:")
 	first := r.settingsOf(native)

@@ -21,7 +21,7 @@ import (
 // A connector sends for a week, and then nothing for 48 hours.
 func TestADeadFeedWarnsUntilItsEventsAreRecent(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "input", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const died = 48 * time.Hour
 		database := scenario.RoundTheClock("P", scenario.Week+died)
@@ -113,7 +113,7 @@ func TestOneOfTwoSourcesDies(t *testing.T) {
 
 func TestASilenceIsTheSameOnAllReplicasAndAfterACrash(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const died = 5 * time.Hour
 		events := scenario.RoundTheClock("P", scenario.Week)
@@ -150,7 +150,7 @@ func TestASilenceIsTheSameOnAllReplicasAndAfterACrash(t *testing.T) {
 
 func TestAnAcknowledgmentCoversOnlyThePresentSilence(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		events := scenario.RoundTheClock("P", 3*scenario.Week)
 		f.SendBackdated(scenario.Between(events, 3*scenario.Week, 30*time.Hour))
@@ -178,7 +178,7 @@ func TestAnAcknowledgmentCoversOnlyThePresentSilence(t *testing.T) {
 // The replica reads three weeks within seconds. Until it is done, the newest event that it knows is days old.
 func TestAHealthyBacklogNeverLooksSilent(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		var backlog []scenario.FeedEvent
 		for i := range 15 {
@@ -201,7 +201,7 @@ func TestAHealthyBacklogNeverLooksSilent(t *testing.T) {
 
 func TestAListedHolidayIsNoSilence(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		_, midnight := f.NoonZone()
 		closed := (midnight + scenario.Day + 5*time.Minute).Truncate(5 * time.Minute) // the last parcel before yesterday
@@ -221,7 +221,6 @@ func TestAListedHolidayIsNoSilence(t *testing.T) {
 
 // Each source has its own habits, and is judged by them.
 func TestOnlyAnUnusualSilenceWarns(t *testing.T) {
-	harness.BeforeRelease(t, "TestADeadFeedIsNoticedInTimeAndAHealthyOneRaisesNothing")
 	t.Parallel()
 	const past = 15 * scenario.Day
 	// each returns an event a minute in the periods that recur at an interval, of which the last one ended some time ago.
@@ -281,7 +280,7 @@ const (
 // A carrier that rests sends only pings. It has too little past to be judged by that.
 func TestIgnoredRecordsOnDaysOffDoNotWarn(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		f.SendBackdated(scenario.Orders("P", 100, 30*time.Hour, 30*time.Hour, statusType), pings(30*time.Hour))
 		f.StartWith(onlyStatuses)
@@ -303,7 +302,7 @@ func TestIgnoredRecordsOnDaysOffDoNotWarn(t *testing.T) {
 // The producer has renamed the type of its events, which is noticed long before a day has passed.
 func TestIgnoredRecordsAreNoSignOfLife(t *testing.T) {
 	t.Parallel()
-	scenario.OnSourceAndInput(t, "", scenario.SilenceInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const renamed = 4 * time.Hour
 		events := scenario.RoundTheClock("P", scenario.Week)

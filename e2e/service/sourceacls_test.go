@@ -20,7 +20,6 @@ import (
 // An API-only replica that has the ACLs of an older release keeps serving, says that it cannot see the
 // source, and needs no restart once it may.
 func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
-	harness.BeforeRelease(t, "TestSourceFreshness in views")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)
@@ -58,7 +57,6 @@ func TestAReplicaSaysThatACLsHideASource(t *testing.T) {
 
 // The Strimzi user of the chart has these ACLs too, so that reread runs in a pod.
 func TestRereadNeedsOnlyTheACLsOfCorrections(t *testing.T) {
-	harness.BeforeRelease(t, "TestStrimziMakesTheSameTopicsAndPermissions in cmd")
 	t.Parallel()
 	s := harness.StartSecured(t, time.Hour)
 	d := harness.NewDeploymentOn(t, s.Cluster)

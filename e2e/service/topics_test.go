@@ -93,7 +93,6 @@ func requireStartupError(d *harness.Deployment, r *replica.Replica) string {
 
 // The output of a dry run is enough to create the topics by other means.
 func TestWhatADryRunPrintsMakesTheTopics(t *testing.T) {
-	harness.BeforeRelease(t, "TestADryRunPrintsCommandsAndChangesNothing in cmd")
 	t.Parallel()
 	d := harness.NewDeployment(t)
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{

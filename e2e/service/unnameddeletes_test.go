@@ -24,15 +24,15 @@ import (
 func TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t) // some warnings about deletes take a minute
-	for _, tt := range []struct{ reason, inCI, id, change string }{
-		{"table_truncated", "source", "gone", `"op":"t"`},
-		{"delete_without_id", "", "gone", `"op":"d","before":{"serial":1,"delivery_id":"","status":"CREATED","updated_at":0}`},
-		{"delete_as_tombstone", "", "gone", ""},
-		{"id_changed", "input", "kept", `"op":"u","before":{"delivery_id":"gone","status":"CREATED"},"after":{"delivery_id":"kept","status":"CREATED"}`},
+	for _, tt := range []struct{ reason, id, change string }{
+		{"table_truncated", "gone", `"op":"t"`},
+		{"delete_without_id", "gone", `"op":"d","before":{"serial":1,"delivery_id":"","status":"CREATED","updated_at":0}`},
+		{"delete_as_tombstone", "gone", ""},
+		{"id_changed", "kept", `"op":"u","before":{"delivery_id":"gone","status":"CREATED"},"after":{"delivery_id":"kept","status":"CREATED"}`},
 	} {
 		t.Run(tt.reason, func(t *testing.T) {
 			t.Parallel()
-			scenario.OnSourceAndInput(t, tt.inCI, "TestADeleteThatNamesNoDeliveryWarnsUntilItIsRepaired/table_truncated/source", func(t *testing.T, f *scenario.Feed) {
+			scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 				t.Helper()
 				send := func(id string, ago time.Duration, change string) {
 					r := kafka.Record{Topic: f.ProducerTopic, Partition: kafka.JavaPartition([]byte(id), scenario.Partitions), Key: []byte(id)}

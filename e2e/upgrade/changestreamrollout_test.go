@@ -22,7 +22,6 @@ import (
 // Release 0.5.0 counts three kinds of change streams wrongly. Whether it did so alone, beside this release or after a
 // rollback, reread must repair that. It must also read all that this release has stored, once the new keys are removed.
 func TestARollingUpgradeRepairsTheOrderAndTheDeletesOfChangeStreams(t *testing.T) {
-	harness.BeforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	t.Parallel()
 	harness.AllowLongWaits(t) // sessions last a minute
 	previous := binaryOf(t, release050)

@@ -23,7 +23,6 @@ import (
 // Release 0.4.0 takes a cleanup for the delete of a live row, and can lose the second of two deletes in one
 // transaction. Whether it did so alone, beside this release or after a rollback, the upgrade notes must repair it.
 func TestARollingUpgradeRepairsTheDeletesOfAChangeStream(t *testing.T) {
-	harness.BeforeRelease(t, "TestDeletesAndGuessesAfterAnEviction in processors")
 	t.Parallel()
 	harness.AllowLongWaits(t) // sessions last a minute
 	previous := binaryOf(t, release040)

@@ -12,7 +12,6 @@ import (
 
 // After a rollback, release 0.5.0 shows exactly the claims that hold, and can change them.
 func TestARollingUpgradeAndRollbackKeepClaims(t *testing.T) {
-	harness.BeforeRelease(t, "TestAReleasedClaimIsStoredAsAnExpiredOne in desk")
 	t.Parallel()
 	previous := binaryOf(t, release050)
 	d := harness.Install(t)

@@ -13,7 +13,6 @@ import (
 )
 
 func TestARollingUpgradeKeepsARecordedComparisonThatThePreviousReleaseIgnores(t *testing.T) {
-	harness.BeforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	t.Parallel()
 	previous := binaryOf(t, release050)
 	d := harness.Install(t)

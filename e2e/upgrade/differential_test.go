@@ -19,7 +19,6 @@ const thisRelease = "this release"
 // Each stream must give its right counts, and an earlier release may differ only as its case says. So a change
 // that breaks what a release has counted rightly cannot go unnoticed.
 func TestChangeStreamsDifferFromEarlierReleasesOnlyAsListed(t *testing.T) {
-	harness.BeforeRelease(t, "TestAChangeStreamCountsLikeItsTableInAnyOrder in cmd/internal/setup/trial")
 	t.Parallel()
 	harness.AllowLongWaits(t) // some warnings about deletes take a minute
 	for _, c := range slices.Concat(writtenComparisons(t), capturedComparisons(t)) {

@@ -17,7 +17,6 @@ import (
 
 // The upgrade notes prescribe reread for the rows that release 0.6.0 has counted wrongly.
 func TestRereadRepairsTheTiesOfRelease060AndARollbackKeepsTheCounts(t *testing.T) {
-	harness.BeforeRelease(t, "TestAReplacementRepairsTheWrongRowsOfRelease060 in processors")
 	t.Parallel()
 	now := time.Now().UTC().Truncate(time.Second)
 	c := comparisonOfTies(t, now)

@@ -22,7 +22,6 @@ import (
 // With --accept-new-meaning, release 0.3.0 opens a table of semantics version 4 and discards its endings. After
 // the next upgrade the counts are wrong, so they must warn, and the repair in the warning must correct them.
 func TestARollingUpgradeAfterALossOfEndingsWarnsUntilItIsRepaired(t *testing.T) {
-	harness.BeforeRelease(t, "TestATableThatComesBackWithoutItsEndingsIsReportedOnce")
 	t.Parallel()
 	previous := binaryOf(t, release030)
 	a := scenario.NewBackdated(t)

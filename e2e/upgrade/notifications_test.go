@@ -17,7 +17,6 @@ import (
 
 // Release 0.4.0 knows nothing of notifications. What happens while it runs is reported afterwards.
 func TestARollingUpgradeAfterARollbackResumesNotifications(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	previous := binaryOf(t, release040)
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))
@@ -53,7 +52,6 @@ func TestARollingUpgradeAfterARollbackResumesNotifications(t *testing.T) {
 // Two replicas go from an earlier release to this one and back, one at a time. Notifications are open at each step, so
 // each release clears some that the other one has raised.
 func TestARollingUpgradeAndRollbackNotifyExactlyOnce(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	forReleasesSince(t, release050, notifiesExactlyOnce)
 }
@@ -81,7 +79,6 @@ func notifiesExactlyOnce(t *testing.T, release string) {
 
 // Release 0.6.0 marks a notification as in doubt, but never raises it again.
 func TestADoubtIsRaisedAgainOnceAcrossUpgradesAndRollbacks(t *testing.T) {
-	harness.BeforeRelease(t, scenario.NotifyInCI)
 	t.Parallel()
 	previous := binaryOf(t, release060)
 	n := scenario.NewNotifying(scenario.NewFeed(t, true))

@@ -18,7 +18,6 @@ import (
 
 // Release 0.4.0 knows no replacements. It must reject those that it finds, so that responses warn.
 func TestARollingUpgradeRepairsARereadThatARollbackInterrupted(t *testing.T) {
-	harness.BeforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
 	previous := binaryOf(t, release040)

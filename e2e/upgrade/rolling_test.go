@@ -26,7 +26,6 @@ import (
 // same replica goes first both times, so each stage runs in each release beside the other one.
 // Every response has the live counts of its position, and the closed ones if it names closed_since.
 func TestARollingUpgradeAndRollbackKeepCountsExact(t *testing.T) {
-	harness.BeforeRelease(t, "TestWhatReleasesHaveStoredOpens")
 	t.Parallel()
 	forReleasesSince(t, release020, keepsCountsExact)
 }

@@ -13,19 +13,16 @@ import (
 	"deliverystat/e2e/scenario"
 )
 
-const rollbackInCI = "TestAfterARollbackThePastIsLearnedAnew"
-
 // The feed goes on while an earlier release runs. Releases since 0.5.0 continue the record of its past. Release 0.4.0
 // knows nothing of the record, which is therefore outdated afterwards.
 func TestARollingUpgradeAfterARollbackRaisesNoFalseSilence(t *testing.T) {
-	harness.BeforeRelease(t, rollbackInCI)
 	t.Parallel()
 	forReleasesSince(t, release040, raisesNoFalseSilence)
 }
 
 func raisesNoFalseSilence(t *testing.T, release string) {
 	previous := binaryOf(t, release)
-	scenario.OnSourceAndInput(t, "", rollbackInCI, func(t *testing.T, f *scenario.Feed) {
+	scenario.OnSourceAndInput(t, func(t *testing.T, f *scenario.Feed) {
 		t.Helper()
 		const rolledBack = 6 * time.Hour
 		events := scenario.RoundTheClock("P", 3*scenario.Week)

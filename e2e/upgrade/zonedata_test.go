@@ -19,7 +19,6 @@ import (
 // Release 0.4.0 reads local times in Morocco an hour early outside Ramadan, so these parcels look stuck. In Vancouver
 // it reads them an hour late in winter, and rejects them. The upgrade notes prescribe reread for both.
 func TestARollingUpgradeRepairsTimesThatOldZoneDataHasMisread(t *testing.T) {
-	harness.BeforeRelease(t, "TestLocalTimesFollowTheRulesOfLate2026")
 	t.Parallel()
 	previous := binaryOf(t, release040)
 	for _, zone := range []string{"Africa/Casablanca", "America/Vancouver"} {

@@ -18,9 +18,6 @@ import (
 const patience = 10 * time.Minute
 
 func TestOneNode(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make e2e runs it; CI has TestOnKafka, which starts a node")
-	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	cluster, err := broker.Start(ctx, t.TempDir(), 1, "broker.session.timeout.ms=6000") // it is killed
@@ -85,9 +82,6 @@ func onlyCommittedRecordsAreRead(ctx context.Context, t *testing.T, client *kafk
 
 // Three nodes form one cluster and go on without one of them, also where it led.
 func TestThreeNodesSurviveOne(t *testing.T) {
-	if testing.Short() {
-		t.Skip("make e2e runs it; CI has TestAMixedSchedule, which starts three nodes")
-	}
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	cluster, err := broker.Start(ctx, t.TempDir(), 3)
