@@ -83,10 +83,14 @@ func (s *session) watch() {
 	}
 }
 
+// markerLookupTimeout allows for a busy or distant broker. The service gives a processor five seconds to stop, and the
+// last commit needs the rest.
+const markerLookupTimeout = 2500 * time.Millisecond
+
 // skipMarkers advances all partitions past their trailing markers before the last commit of a stopping processor, which
-// may stay away until retention has removed them. That commit needs most of the second for which connections stay open.
+// may stay away until retention has removed them.
 func (s *session) skipMarkers() {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.a.ctx), 250*time.Millisecond)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(s.a.ctx), markerLookupTimeout)
 	defer cancel()
 	var lookups sync.WaitGroup
 	for _, op := range s.owned() {

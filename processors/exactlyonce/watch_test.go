@@ -267,7 +267,18 @@ func TestIdlePartitionIsNotReportedAsStalled(t *testing.T) {
 
 // No watchdog runs while all replicas are stopped, and retention may remove the markers meanwhile.
 func TestAStoppedProcessorHasPassedTheTrailingMarkers(t *testing.T) {
-	w := newWorld(t, fakeBroker(t))
+	t.Run("an idle broker", func(t *testing.T) { stopBeforeAMarker(t, 0) })
+	t.Run("a busy broker", func(t *testing.T) {
+		testtier.Slow(t)
+		stopBeforeAMarker(t, 1100*time.Millisecond) // outlasts the connections of the consumer group
+	})
+}
+
+func stopBeforeAMarker(t *testing.T, lookupDelay time.Duration) {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	w := newWorld(t, cluster.ListenAddrs())
 	r := w.replica(t, "a")
 	stop := r.inProcess(t, func(c *Config) { c.StallAfter = time.Hour })
 	w.produce(t, 400)
@@ -275,6 +286,11 @@ func TestAStoppedProcessorHasPassedTheTrailingMarkers(t *testing.T) {
 	aborted := w.open(t, "aborted-in-"+w.Input)
 	aborted.add(t, w.Input, 1)
 	aborted.abort(t)
+	delay := sync.OnceFunc(func() { _ = kafka.Pause(t.Context(), lookupDelay) })
+	cluster.ControlKey(int16(kmsg.ListOffsets), func(kmsg.Request) (kmsg.Response, error, bool) {
+		delay()
+		return nil, nil, false
+	})
 
 	stop()
 
