@@ -90,7 +90,7 @@ func startTourDemo(t *testing.T, flags ...string) (events io.Writer, export stri
 		require.NoError(t, keyboard.Close())
 		require.NoError(t, stdin.Close())
 	})
-	exportCommand := regexp.MustCompile(`export DELIVERYSTAT_KAFKA_BROKERS=\S+ `)
+	exportCommand := regexp.MustCompile(`export DELIVERYSTAT_KAFKA_BROKERS=[^#]+`)
 	clitest.Eventually(t, "the demo is ready", func() (string, bool) {
 		export = exportCommand.FindString(out.String())
 		return out.String(), export != ""

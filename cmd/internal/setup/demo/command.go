@@ -80,7 +80,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 
 func (c *Command) options(p *command.Process) Options {
 	options := Options{
-		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed),
+		Serve: c.Serve, Listen: c.Listen, Rate: c.Rate, Seed: uint64(c.Seed), Exports: c.exports(p.Parsed),
 		Out: p.Stdout, Effective: p.Parsed.Effective(), Build: buildinfo.Read().Build, Logger: p.Logger,
 	}
 	if p.Common.LogLevel == "info" { // the demo logs only warnings, unless debug logging is enabled

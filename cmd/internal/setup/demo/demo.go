@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -35,6 +36,7 @@ type Options struct {
 	Events    *samples.Reader // events to produce instead of the simulated market; nil for none
 	Topic     *Topic          // to count instead of the simulated market; nil for none
 	Out       io.Writer       // receives the URLs, and the results of Events
+	Exports   []string        // the settings for other commands, as shell assignments
 	Effective map[string]string
 	Build     service.Build
 	Logger    *slog.Logger
@@ -141,7 +143,8 @@ func (o *Options) baseURL(s *service.Service) string {
 // welcome prints the addresses of the demo.
 func (o *Options) welcome(s *service.Service, broker string) error {
 	baseURL, past := o.baseURL(s), ""
-	commands := fmt.Sprintf("  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s    # for commands such as explain and verify\n", broker)
+	commands := fmt.Sprintf("  broker   export DELIVERYSTAT_KAFKA_BROKERS=%s %s    # for commands such as status and explain\n",
+		broker, strings.Join(o.Exports, " "))
 	switch {
 	case o.Topic != nil:
 		commands = "" // the variable would divert the user's next commands from the real cluster

@@ -1,0 +1,47 @@
+package demo_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
+)
+
+// awaitAllIsWell runs status with the variables that a demo has printed, and returns its output.
+func awaitAllIsWell(t *testing.T, out *clitest.Buffer) (report string) {
+	awaitOutput(t, out, "/metrics\n")
+	var env []string
+	for _, assignment := range regexp.MustCompile(`DELIVERYSTAT_\w+=('[^']*'|\S+)`).FindAllString(out.String(), -1) {
+		env = append(env, strings.ReplaceAll(assignment, "'", ""))
+	}
+	clitest.Eventually(t, "status is content", func() (string, bool) {
+		got := clitest.InvokeWith(t, env, "status")
+		report = got.Stdout
+		return got.Stdout + got.Stderr, got.Code == 0
+	})
+	return report
+}
+
+func TestStatusIsContentWithTheExportedSettings(t *testing.T) {
+	testtier.Slow(t)
+	t.Chdir(t.TempDir())
+	clitest.WriteFile(t, "my profile.yaml", "name: mine\nlifecycle: [{name: OPEN}, {name: DONE, terminal: true}]\n")
+	clitest.WriteFile(t, "events.jsonl", clitest.Event("a", "OPEN", time.Minute).Value)
+	for name, flags := range map[string][]string{
+		"simulated": nil,
+		"a file":    {"--events=events.jsonl", "--profile=my profile.yaml", "--topic-prefix=x.", "--allowed-lateness=2h"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out, _ := clitest.Background(t, append([]string{"demo", "--http-address=127.0.0.1:0", "--admin-address=127.0.0.1:0"}, flags...)...)
+			awaitOutput(t, out, "is ready")
+			t.Chdir(t.TempDir())
+
+			require.Regexp(t, `Notifications +on`, awaitAllIsWell(t, out))
+		})
+	}
+}
