@@ -47,6 +47,7 @@ const (
 // Facts are the inputs from which a replica derives its warnings. Only Counts is required.
 type Facts struct {
 	Counts       *codecs.Counts
+	Input        string // the name of the input topic, for advice
 	Acknowledged func(*codecs.Incident) bool
 	Calendar     *codecs.Calendar // see [GeneralCalendar]
 	// ReadUntil returns the time up to which the counts reflect a topic, or the zero time if that is unknown. [Of] calls
