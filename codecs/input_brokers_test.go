@@ -297,7 +297,7 @@ func TestFramesBeforeJSON(t *testing.T) {
 		d.AnyKey().Decode(record(key, []byte(outbox), "id", "e-1"), &out)
 		require.Equal(t, "D-1", out.Event.DeliveryID, "%q: %s", key, out.Detail)
 	}
-	require.Contains(t, rejected(t, codecs.KeyMismatch, "\x00\x00\x00\x00\x07\"D-1\"", event), "--sources")
+	require.Contains(t, rejected(t, codecs.KeyMismatch, "\x00\x00\x00\x00\x07\"D-1\"", event), "use the delivery ID as the record key")
 
 	for value, want := range map[string]string{
 		"\x00\x00\x00\x01\x00\x06D-1": "ID 256", "\x00": "not valid JSON", "\x00\x00\x00\x00\x07": "not valid JSON",

@@ -8,6 +8,7 @@ import (
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/internal/changeevent"
+	"deliverystat/internal/keyadvice"
 )
 
 // check validates the fields of record r, and sets out to an event or a rejection.
@@ -145,7 +146,7 @@ func (f *fields) checkID(key string, anyKey bool, out *Decoded) (string, bool) {
 	case !ValidID(id):
 		out.reject(InvalidID, fmt.Sprintf("delivery_id %.64q has %d bytes; it must be 1 to 256 bytes of UTF-8 without control characters", id, len(id)))
 	case !anyKey && key != id && unwrapText(key) != id && !f.keyedByColumn(key, id):
-		out.reject(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: use --sources for a topic that is not keyed by delivery ID", key, id))
+		out.reject(KeyMismatch, fmt.Sprintf("record key %.300q is not the delivery_id %.300q: %s", key, id, keyadvice.SetKey))
 	default:
 		return id, true
 	}

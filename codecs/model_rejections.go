@@ -2,6 +2,8 @@ package codecs
 
 import (
 	"fmt"
+
+	"deliverystat/internal/keyadvice"
 )
 
 // Rejected is the number of rejected events of a topic that have not been counted since.
@@ -74,11 +76,11 @@ func (r Reason) Remedy() string {
 	case UnknownSchema:
 		return "the schemas are not in the schema registry: set --schema-registry-url to the registry that the producers use"
 	case KeyMismatch:
-		return "the record keys are not the delivery IDs: read this topic with --sources"
+		return "the record keys are not the delivery IDs: " + keyadvice.FixProducer
 	case NoSequence:
 		return "the events have no sequence: map its field with --profile, or use --order-by=event-time"
 	case WrongPartition:
-		return "the records are not in the partitions that --key-partitioner expects: set it to the producers' partitioner, or read this topic with --sources"
+		return "the records are not in the partitions of their keys: " + keyadvice.FixProducer
 	case Future:
 		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
 	case TooLate:

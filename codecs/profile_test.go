@@ -227,7 +227,8 @@ func TestRejectedMappedEvents(t *testing.T) {
 		{"no number of an ID", `{"data":{"id":7.0,"state":"NEW","at":1796000400}}`, codecs.WrongType, "delivery_id is a number, not a string"},
 		{"a truth as an ID", `{"data":{"id":true,"state":"NEW","at":1796000400}}`, codecs.WrongType, "delivery_id is a boolean, not a string"},
 		{"an object as a status", `{"data":{"id":"7","state":{},"at":1796000400}}`, codecs.WrongType, "status is an object, not a string"},
-		{"another key", `{"data":{"id":"8","state":"NEW","at":1796000400}}`, codecs.KeyMismatch, `record key "7" is not the delivery_id "8": use --sources for a topic that is not keyed by delivery ID`},
+		{"another key", `{"data":{"id":"8","state":"NEW","at":1796000400}}`, codecs.KeyMismatch, `record key "7" is not the delivery_id "8": ` +
+			"have the producer use the delivery ID as the record key (console producer: parse.key=true)"},
 		{
 			"a time as text", `{"data":{"id":"7","state":"NEW","at":"1796000400"}}`, codecs.InvalidTime,
 			`occurred_at "1796000400" is not an RFC 3339 timestamp with a time zone or an integer Unix time`,

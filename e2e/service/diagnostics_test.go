@@ -50,7 +50,7 @@ func TestDiagnosticsShowASecondPartitioner(t *testing.T) {
 	d.CountsAtEnd(one)
 
 	for _, command := range []string{"verify --from=events", "verify --from=events --url=http://" + one.HTTP} {
-		require.NotContains(t, diagnose(d, command, 1, `rejected as wrong_partition: 1 event of \S+/5 .* never took effect; .*--sources`), "no difference")
+		require.NotContains(t, diagnose(d, command, 1, `rejected as wrong_partition: 1 event of \S+/5 .* never took effect; .*partitioner=murmur2_random`), "no difference")
 	}
 	const shown = `delivery-events/5 +0 .* DELIVERED .* refused: wrong_partition`
 	require.NotContains(t, diagnose(d, "explain "+id, 0, shown), "the table agrees")

@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/keyadvice"
 	"deliverystat/internal/plural"
 	"deliverystat/processors/kafka"
 )
@@ -70,7 +71,8 @@ func (all spans) lines() (faults, notes []string) {
 			if key.reason == "" {
 				faults = append(faults, "skipped: "+where+" never took effect")
 			} else {
-				faults = append(faults, fmt.Sprintf("rejected as %s: %s never took effect; read this topic with --sources", key.reason, where))
+				faults = append(faults, fmt.Sprintf("rejected as %s: %s never took effect; %s; then run deliverystat reread",
+					key.reason, where, keyadvice.FixProducer))
 			}
 		case liveAgain:
 			faults = append(faults, "revived: "+where+" ended deliveries that are live again from older events; run "+

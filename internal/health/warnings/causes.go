@@ -10,6 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
+	"deliverystat/internal/keyadvice"
 )
 
 // Cause describes one cause of a warning. Code that detects it only has to name its row of [causes].
@@ -110,8 +111,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Text: "the table has lost its endings (partition ${partitions}), " +
 			"so a delivery that ended or was removed may be counted again: " +
 			"set cleanup.policy of the topic delivery-endings to compact, or, after a rollback to release 0.3.0, " +
-			"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile + ", " +
-			"then " + acknowledge,
+			"enable endings again (docs/reference/upgrade-notes.md#enable-endings); then run " + reconcile +
+			", then " + acknowledge,
 	},
 	{
 		Type:        EventsLost,
@@ -127,8 +128,8 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason:      codecs.CauseTruncated,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,
-		Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " + removeDeleted + ". " +
-			"If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile",
+		Text: "a table of ${topic} was truncated (${offsets}), and its deliveries are still counted: " + removeDeleted +
+			". If that table has no deliveries, only acknowledge, and add a filter on the table's name to the profile",
 	},
 	{
 		Type:        EventsLost,
@@ -202,7 +203,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: codecs.CauseKeyMismatch,
 		Repair: RereadMisplaced,
 		Reach:  RowsBefore,
-		Text:   "rejected ${records} because the key is not the delivery ID (${offsets}): " + fixKeys,
+		Text:   "rejected ${records} because the key is missing or is not the delivery ID (${offsets}): " + fixKeys,
 	},
 
 	{
@@ -548,7 +549,7 @@ const (
 	stopOtherDeployment = "two processors have no source in common. If two deployments use these topics, their counts are being merged: " +
 		"stop the newer deployment, give it its own --topic-prefix, and undo the merge (docs/troubleshooting/two-deployments.md). " +
 		"If you are replacing the sources, finish the rollout"
-	fixKeys = "read this topic with --sources under a new --topic-prefix; or fix the producer, and " + rereadOrReconcile
+	fixKeys = keyadvice.FixProducer + "; then " + rereadOrReconcile + "${start_over}"
 )
 
 // CauseOf returns the row of an incident.

@@ -29,6 +29,7 @@ func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 			all = append(all, in)
 		}
 	}
+	all = append(all, refusalsShownAsMisplaced(f, types)...)
 	if slices.Contains(types, SourceSilent) {
 		all = append(all, f.Cache.feeds(f).presentStops(f)...)
 	}
@@ -56,7 +57,7 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 	return func(yield func(codecs.Incident, codecs.Warning) bool) {
 		for _, r := range f.Counts.Refusals {
 			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
-			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) {
+			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) || isShownAsMisplaced(f, &r) {
 				continue
 			}
 			if !yield(r.Incident(), Described(w, map[string]string{"rejection": describeRefusal(f, &r)})) {
@@ -129,6 +130,9 @@ func incidentValues(f *Facts, w *codecs.Warning, incidents []codecs.Incident) ma
 	}
 	if w.Count == 0 {
 		values["unread"] = "ACLs or errors hide whether it has unread records"
+	}
+	if w.Type == EventsMisplaced {
+		values["start_over"] = startOver(f, "", w.Count)
 	}
 	needed := Describing(w).DisprovedBy
 	if needed != comparison.CoversLittle && f.Comparison.Scheduled(needed, f.Now) {

@@ -9,6 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/keyadvice"
 	"deliverystat/processors"
 )
 
@@ -52,11 +53,21 @@ func (s *Sourcing) CheckSources(topics processors.Topics, problems *Problems) {
 		case slices.Contains(topics.Outputs(), name):
 			problems.Add("sources", "%s is written by this deployment: its rejected records would loop forever", name)
 		case name == topics.Events:
-			problems.Add("sources", "%s is the input itself: remove --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or set it to another topic", name)
+			problems.Add("sources", "%s is the input itself: remove it from %s; or, %s", name, flagsWithInput(topics), keyadvice.StartOver(name))
 		case slices.Contains(names[:i], name):
 			problems.Add("sources", "%s is listed twice", name)
 		}
 	}
+}
+
+// flagsWithInput returns the flags that name an input which is also listed as a source.
+func flagsWithInput(topics processors.Topics) string {
+	defaults := processors.NewTopics("", "")
+	prefix := strings.TrimSuffix(topics.DeliveryTable, defaults.DeliveryTable)
+	if topics.Events == prefix+defaults.Events {
+		return "--sources"
+	}
+	return "--sources or from --events-topic (and DELIVERYSTAT_EVENTS_TOPIC)"
 }
 
 // CheckDirect reports a problem if the profile reads several events per record of the input. An input

@@ -218,7 +218,8 @@ func (t *Table) checkKeys() error {
 	first := slices.MinFunc(slices.Collect(maps.Keys(t.strays)), func(a, b stray) int { return cmp.Compare(a.id, b.id) })
 	return exit.With(exit.Usage, fmt.Errorf(
 		"%d deliveries were produced with another key encoding than the newest records of %s, so they may be counted twice: "+
-			"%q is in partition %d, but the key %s hashes to partition %d; read the topic with --sources",
+			"%q is in partition %d, but the key %s hashes to partition %d; "+
+			"rebuild with this topic in --sources, under a new --topic-prefix (docs/how-to/rebuild.md)",
 		len(t.strays), t.Topics.Events, first.id, first.partition, t.input.keys.key(first.id), t.input.partitionOf(first.id)))
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/keyadvice"
 	"deliverystat/internal/testtier"
 )
 
@@ -107,7 +108,7 @@ func TestLeaveNeedsAName(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{
 		"deliverystat: --kafka-brokers: required: give at least one broker as host:port",
-		"deliverystat: --sources: delivery-events is the input itself: remove --events-topic (and DELIVERYSTAT_EVENTS_TOPIC), or set it to another topic",
+		"deliverystat: --sources: delivery-events is the input itself: remove it from --sources; or, " + keyadvice.StartOver("delivery-events"),
 		"deliverystat: --instance-id: required",
 	}, got.Lines())
 }

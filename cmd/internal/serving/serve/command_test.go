@@ -230,9 +230,9 @@ func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 	got := clitest.Invoke(t, append(serve, "--events-topic=orders", "--admin-address=127.0.0.1:0")...)
 
 	require.Equal(t, 2, got.Code)
-	const advice = "--sources=orders --events-topic=delivery-events"
-	require.Equal(t, []string{"deliverystat: the keys of topic orders are not the delivery IDs, in 50 of 50 sampled records: " +
-		"read this topic with " + advice + ", and pass the same flags to deliverystat topics create"}, got.Lines())
+	const advice = "--sources=orders --topic-prefix=orders-v2-"
+	require.Contains(t, got.Stderr, "the keys of topic orders are not the delivery IDs, in 50 of 50 sampled records")
+	require.Contains(t, got.Stderr, "run topics create and serve with "+advice+" and without --events-topic")
 
 	created := clitest.Invoke(t, append([]string{"topics", "create", broker, "--replication-factor=1"}, strings.Fields(advice)...)...)
 	require.Equal(t, 0, created.Code, created.Stderr)

@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
+	"deliverystat/internal/keyadvice"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/access"
@@ -187,9 +188,9 @@ func (s *Service) checkKeys(ctx context.Context, cluster *brokers.Cluster, parti
 	}
 	if 2*sample.Foreign > sample.Records {
 		return exit.With(exit.Usage, fmt.Errorf("the keys of topic %s are not the delivery IDs, in %d of %d sampled records: %s",
-			s.topics.Events, sample.Foreign, sample.Records, s.readAsSource()))
+			s.topics.Events, sample.Foreign, sample.Records, keyadvice.StartOver(s.topics.Events)))
 	}
-	advice := "partitions were added, or the producers use an unknown partitioner: " + s.readAsSource()
+	advice := "partitions were added, or the producers use an unknown partitioner: " + keyadvice.StartOver(s.topics.Events)
 	if better != "" {
 		advice = "--key-partitioner=" + string(better) + " would match"
 	}
@@ -202,16 +203,6 @@ func (s *Service) hasForeignKey(m *kafka.Record) bool {
 	var decoded codecs.Decoded
 	s.decoder.Decode(table.Record(m), &decoded)
 	return decoded.Reason == codecs.KeyMismatch
-}
-
-// readAsSource returns the advice for an input whose records have to be republished by
-// delivery ID first.
-func (s *Service) readAsSource() string {
-	input := processors.NewTopics(s.o.TopicPrefix, "").Events
-	if input == s.topics.Events {
-		input += "-by-id"
-	}
-	return fmt.Sprintf("read this topic with --sources=%s --events-topic=%s, and pass the same flags to deliverystat topics create", s.topics.Events, input)
 }
 
 // tableIsEmpty reports whether the table has no records. Then the input is read from its beginning,

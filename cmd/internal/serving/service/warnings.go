@@ -200,16 +200,14 @@ func (s *Service) rejectionWarnings() []codecs.Warning {
 			return in.Cause == codecs.CauseRejected && time.Since(time.Unix(0, in.At)) > unacknowledgedFor
 		}
 	}
-	return slices.DeleteFunc(warnings.Of(f), func(w codecs.Warning) bool {
-		return w.Type != warnings.EventsRefused && w.Type != warnings.EventsIgnored
-	})
+	return warnings.OfRejections(f)
 }
 
 func (s *Service) rejectionMetrics(f promauto.Factory) {
 	for _, reason := range codecs.Reasons() {
 		f.NewGaugeFunc(prometheus.GaugeOpts{
 			Name:        "deliverystat_events_mostly_refused",
-			Help:        "1 while there is an events_refused warning with this reason and a share of more than half.",
+			Help:        "1 while there is a warning about events rejected for this reason, with a share of more than half.",
 			ConstLabels: prometheus.Labels{"reason": string(reason)},
 		}, func() float64 {
 			if slices.ContainsFunc(s.rejectionWarnings(), func(w codecs.Warning) bool { return w.Reason == string(reason) && w.Share > 0.5 }) {
