@@ -18,6 +18,14 @@ import (
 	"deliverystat/internal/testtier"
 )
 
+func TestWithoutArgumentsTheHelpIsPrinted(t *testing.T) {
+	got := clitest.Invoke(t)
+
+	require.Equal(t, 2, got.Code)
+	require.Contains(t, got.Stderr, "Usage: deliverystat")
+	require.Equal(t, clitest.Invoke(t, "--help").Stdout, got.Stderr)
+}
+
 func TestWrongUsageIsOneLineEach(t *testing.T) {
 	testtier.Slow(t)
 	dir := t.TempDir()
@@ -30,9 +38,6 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 		args string
 		want []string
 	}{
-		{"no command", "", []string{
-			`expected one of "demo", "serve", "simulate", "topics", "status", ...`,
-		}},
 		{"unknown command", "count", []string{
 			`unexpected argument count`,
 		}},

@@ -24,6 +24,11 @@ import (
 // Run executes one invocation and returns its exit code. Each error is one line
 // on stderr; several usage errors are one line each.
 func Run(ctx context.Context, p command.Process) int {
+	if len(p.Args) == 0 { // a script that has lost its command must still fail
+		p.Args, p.Stdout = []string{"--help"}, p.Stderr
+		Run(ctx, p)
+		return exit.Usage
+	}
 	var grammar Grammar
 	parsed, err := config.Parse(&grammar, config.Invocation{Args: resolveAliases(p.Args), Env: p.Env, Stdout: p.Stdout, Stderr: p.Stderr},
 		kong.Description("Exact live counts of deliveries per status, from Kafka."), kong.Help(printHelp))
@@ -48,11 +53,10 @@ func Run(ctx context.Context, p command.Process) int {
 
 // resolveAliases rewrites the forms in which other programs are asked for their help and their version.
 func resolveAliases(args []string) []string {
-	switch {
-	case len(args) == 0:
-	case args[0] == "help":
+	switch args[0] {
+	case "help":
 		return slices.Concat(args[1:], []string{"--help"})
-	case args[0] == "--version":
+	case "--version":
 		return slices.Concat([]string{"version"}, args[1:])
 	}
 	return args
