@@ -221,7 +221,8 @@ func visit(r *rig, s chaos.Step) {
 // end by itself, with an alarm; whichever is left, the replica goes on alone.
 func twin(r *rig, s chaos.Step) {
 	target := r.replicas[s.Target]
-	twin := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: target.Name})
+	// As on another machine, the twin does not see the lock of the name, so Kafka has to fence one of the two.
+	twin := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: target.Name, Env: []string{"TMPDIR=" + r.T.TempDir()}})
 	require.NoError(r.T, twin.Start())
 	select {
 	case <-target.Process().Done():

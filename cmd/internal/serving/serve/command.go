@@ -2,6 +2,9 @@ package serve
 
 import (
 	"context"
+	"fmt"
+	"maps"
+	"strings"
 	"sync"
 
 	"deliverystat/cmd/internal/base/command"
@@ -42,13 +45,24 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
+	given := p.Parsed.Effective()
+	maps.DeleteFunc(given, func(flag, _ string) bool { return !p.Parsed.IsSet(flag) })
 	s, err := service.New(ctx, service.Options{
 		Serve: c.Serve, Instance: c.Instance, Listen: c.Listen,
-		Client: client, Effective: p.Parsed.Effective(), CreateTopics: p.Parsed.CommandLine("topics create"),
+		Client: client, Effective: p.Parsed.Effective(), Given: given, CreateTopics: p.Parsed.CommandLine("topics create"),
 		PrintACLs: p.Parsed.PrintACLs(), Build: buildinfo.Read().Build, Logger: p.Logger,
 	})
+	if service.IsConflict(err) {
+		return c.explainConflicts(err)
+	}
 	if err != nil {
 		return err
 	}
 	return s.Run(ctx)
+}
+
+// explainConflicts gives each conflict a line, and adds the last setting in which a second replica has to differ.
+func (c *Command) explainConflicts(err error) error {
+	name := fmt.Sprintf("--instance-id: if the other process is a replica, each also needs its own name; this one has %q", c.Name())
+	return &config.UsageError{Problems: append(strings.Split(err.Error(), "\n"), name)}
 }

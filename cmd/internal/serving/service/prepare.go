@@ -10,6 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/keyadvice"
@@ -29,7 +30,7 @@ func (s *Service) prepare(ctx context.Context) (partitions int32, err error) {
 	s.checkSchemaRegistry(ctx)
 	for {
 		partitions, err = s.inspectCluster(ctx)
-		if err == nil || ctx.Err() != nil || exit.Code(err) == exit.Usage {
+		if err == nil || ctx.Err() != nil || exit.Code(err) == exit.Usage || errors.Is(err, errInstanceInUse) {
 			return partitions, err
 		}
 		s.log.Warn("failed to check the topics; retrying", "err", err)
@@ -45,6 +46,9 @@ func (s *Service) inspectCluster(ctx context.Context) (partitions int32, err err
 		return 0, err
 	}
 	defer cluster.Close()
+	if err := s.lockInstance(cluster); err != nil {
+		return 0, err
+	}
 	s.createTopics = topics.OnBrokers(s.o.CreateTopics, cluster.Size())
 	if err := s.checkAccess(cluster); err != nil {
 		return 0, err
@@ -137,20 +141,30 @@ func (s *Service) checkAccess(cluster *brokers.Cluster) error {
 // checkFindings logs warnings, and returns all other findings as one error that names the command to
 // repair them.
 func (s *Service) checkFindings(cluster *brokers.Cluster, findings []topics.Finding) error {
-	var problems []string
-	var missing, unsafe, broken bool
+	var accepted, tolerated, failures []topics.Finding
 	for _, f := range findings {
 		switch {
 		case f.Missing && f.Without != "": // see logDisabledFeatures
 		case f.Weight == topics.Unsafe && s.o.AllowUnsafe:
-			s.log.Info("unsafe topic accepted", "topic", f.Topic, "finding", f.Text)
+			accepted = append(accepted, f)
 		case f.Weight == topics.Warning, f.Without != "":
-			s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
+			tolerated = append(tolerated, f)
 		default:
-			missing, unsafe = missing || f.Missing, unsafe || f.Weight == topics.Unsafe
-			broken = broken || f.Weight == topics.Broken
-			problems = append(problems, f.Text)
+			failures = append(failures, f)
 		}
+	}
+	for _, f := range deployment.ByCause(accepted) {
+		s.log.Info("unsafe topic accepted", "topic", f.Topic, "finding", f.Text)
+	}
+	for _, f := range deployment.ByCause(tolerated) {
+		s.log.Warn("topic is misconfigured; continuing", "topic", f.Topic, "finding", f.Text)
+	}
+	var problems []string
+	var missing, unsafe, broken bool
+	for _, f := range deployment.ByCause(failures) {
+		missing, unsafe = missing || f.Missing, unsafe || f.Weight == topics.Unsafe
+		broken = broken || f.Weight == topics.Broken
+		problems = append(problems, f.Text)
 	}
 	if len(problems) == 0 {
 		return nil

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/base/config"
-	"deliverystat/cmd/internal/base/exit"
 )
 
 // component is something that runs until its context ends.
@@ -51,12 +50,9 @@ func (p *component) stop(timeout time.Duration) error {
 
 // Run serves until ctx ends, and then shuts down gracefully. It must be called once.
 func (s *Service) Run(ctx context.Context) error {
-	lock, err := lockStateDir(s.o.StateDir)
-	if err != nil {
-		return exit.With(exit.Usage, errors.Join(err, s.close()))
-	}
-	defer func() { _ = lock.Close() }() // releases the lock
-	s.log.Info("starting", "instance", s.o.Name(), "roles", s.o.Roles, "settings", s.o.Effective,
+	defer func() { _ = s.stateLock.Close() }() // releases the lock
+	defer s.unlockInstance()
+	s.log.Info("starting", "instance", s.o.Name(), "roles", s.o.Roles, "settings", s.o.Given,
 		"http_address", s.HTTPAddress(), "admin_address", s.AdminAddress())
 	ctx, fail := context.WithCancel(ctx)
 	defer fail()

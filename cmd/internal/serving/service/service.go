@@ -8,11 +8,11 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -72,6 +72,9 @@ type Service struct {
 	history  *history.History // nil without the role counts
 	notifier *notifier.Writer // nil without --notify or the role processors
 
+	stateLock    *os.File
+	instanceLock *os.File // nil if the instance ID is not locked; set by prepare
+
 	httpListener, adminListener net.Listener
 	httpServer, adminServer     *http.Server
 
@@ -86,8 +89,8 @@ type Service struct {
 	sources  map[string]*exactlyonce.Runtime // by group; the processors that republish sources
 }
 
-// New wires a service and listens on its addresses. It does not connect to Kafka. ctx bounds
-// the look-up of host names.
+// New wires a service, listens on its addresses and locks its state directory. It does not connect to Kafka.
+// ctx bounds the look-up of host names.
 func New(ctx context.Context, o Options) (*Service, error) {
 	s := &Service{
 		o: o, log: o.Logger, topics: o.Topics(),
@@ -112,7 +115,7 @@ func New(ctx context.Context, o Options) (*Service, error) {
 		return nil, err
 	}
 	s.recoveryMetrics() // the registration already reads the views
-	if err := s.listen(ctx); err != nil {
+	if err := s.reserve(ctx); err != nil {
 		return nil, exit.With(exit.Usage, errors.Join(err, s.close()))
 	}
 	return s, nil
@@ -322,67 +325,6 @@ func (s *Service) explain(group string, err error) error {
 	}
 }
 
-// listen binds the addresses early, so that a port in use fails the start immediately.
-func (s *Service) listen(ctx context.Context) (err error) {
-	open := func(flag, address string) (net.Listener, error) {
-		l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
-		if err != nil {
-			return nil, fmt.Errorf("--%s: %w%s", flag, err, adviceFor(flag, err))
-		}
-		return l, nil
-	}
-	if s.adminListener, err = open("admin-address", s.o.AdminAddress); err != nil {
-		return err
-	}
-	s.adminServer = api.NewAdminServer(s.o.AdminAddress, s.adminHandler(), s.log)
-	if s.api == nil {
-		return nil
-	}
-	if s.httpListener, err = open("http-address", s.o.HTTPAddress); err != nil {
-		return err
-	}
-	s.httpServer = api.NewServer(s.o.HTTPAddress, s.api, s.log)
-	if s.o.HTTPTLSCertFile != "" {
-		if s.httpServer.TLSConfig, err = api.NewTLS(s.o.HTTPTLSCertFile, s.o.HTTPTLSKeyFile, s.log); err != nil {
-			return fmt.Errorf("--http-tls-cert-file, --http-tls-key-file: %w", err)
-		}
-	}
-	if s.unprotected(s.httpListener.Addr()) {
-		s.log.Warn("API authentication is disabled; set --api-token-file or --api-jwt-issuer to enable it", "address", s.HTTPAddress())
-	}
-	return nil
-}
-
-// adviceFor returns what to do if the service cannot listen on an address.
-func adviceFor(flag string, err error) string {
-	switch {
-	case errors.Is(err, syscall.EADDRINUSE):
-		return "; change --" + flag
-	case errors.Is(err, syscall.EACCES):
-		return "; set --" + flag + " to a port above 1023"
-	case errors.Is(err, syscall.EADDRNOTAVAIL):
-		return "; this machine does not have that address: change --" + flag
-	}
-	return ""
-}
-
-// unprotected reports whether other machines can use the API at a without authentication.
-func (s *Service) unprotected(a net.Addr) bool {
-	tcp, ok := a.(*net.TCPAddr)
-	return s.o.APITokenFile == "" && s.o.APIJWTIssuer == "" && (!ok || !tcp.IP.IsLoopback())
-}
-
-// close releases the listeners of a service that never ran.
-func (s *Service) close() error {
-	var errs []error
-	for _, l := range []net.Listener{s.httpListener, s.adminListener} {
-		if l != nil {
-			errs = append(errs, l.Close())
-		}
-	}
-	return errors.Join(errs...)
-}
-
 // The shutdown timeouts. They total less than 10 s, the default grace period of container runtimes. A
 // timeout has the effect of a crash, and loses no data.
 const (
@@ -408,7 +350,8 @@ type Options struct {
 	config.Listen
 
 	Client       kafka.ClientConfig
-	Effective    map[string]string // the effective settings, for the log and /config
+	Effective    map[string]string // the effective settings, for /config
+	Given        map[string]string // those that the user has set, for the log
 	CreateTopics string            // the command line that makes the topics
 	PrintACLs    string            // the command line that prints the ACLs
 	OpenToAll    bool              // without tokens, allow writes by everybody

@@ -10,6 +10,8 @@ import (
 	"syscall"
 )
 
+var errStateDirLocked = errors.New("locked by another process: each replica needs its own --state-dir")
+
 // lockStateDir creates the state directory and locks it until the process ends. It runs before any
 // group is joined: a replica that cannot use its disk would take partitions from one that can.
 func lockStateDir(dir string) (*os.File, error) {
@@ -25,7 +27,7 @@ func lockStateDir(dir string) (*os.File, error) {
 		return lock, nil
 	}
 	if errors.Is(err, syscall.EWOULDBLOCK) {
-		err = errors.New("locked by another process: each replica needs its own --state-dir")
+		err = errStateDirLocked
 	}
 	return nil, errors.Join(fmt.Errorf("--state-dir: %s: %w", dir, err), lock.Close())
 }
