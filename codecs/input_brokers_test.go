@@ -314,7 +314,7 @@ func TestRejectionsNameTheFix(t *testing.T) {
 		`{"delivery_id":"D-1","state":"CREATED","occurred_at":1796032800}`:                      "--profile",
 		`{"delivery_id":"D-1","status":"CREATED","at":1796032800}`:                              "--profile",
 		`{"delivery_id":"D-1","status":3,"occurred_at":1796032800}`:                             "aliases",
-		`{"delivery_id":"D-2","status":"CREATED","occurred_at":1796032800}`:                     "--sources",
+		`{"delivery_id":"D-2","status":"CREATED","occurred_at":1796032800}`:                     "parse.key=true",
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":"2026-12-24T19:15:00"}`:          "zone: Asia/Seoul",
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":[2026,12,24,19,15]}`:             "zone: Asia/Seoul",
 		`{"delivery_id":"D-1","status":"CREATED","occurred_at":"01/02/2026 19:15:00 +09:00"}`:   "1 February 2026 or 2 January 2026",

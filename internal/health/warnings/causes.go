@@ -335,7 +335,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: reasonDeliveries,
 		Expiry: WithComparison,
 		Reach:  LargeShare,
-		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): " +
+		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): ${trailing}" +
 			"deliverystat reconcile FILE --as-of=now lists them; run " + reconcile +
 			" that has the recently closed rows too; the output says what to do about any that remain, " +
 			"and the next recorded comparison then ends this warning",
