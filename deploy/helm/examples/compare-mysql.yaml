@@ -21,6 +21,7 @@ comparison:
     secret: orders-database
   # MySQL prints times without a zone. TIMESTAMP columns are in the zone of the session, and DATETIME columns in that of your application.
   flags: {zone: UTC}
+  # 8 days is abandon-after plus a day: raise both together.
   # Above 100,000 deliveries a day, set interval to 1h, and replace 8 DAY by 25 HOUR.
   query: |
     SELECT delivery_id, status, status_changed_at AS occurred_at, updated_at, closed_at, promised_by, starts_at, region,

@@ -15,6 +15,7 @@ comparison:
       PGHOST: orders-db.shop
       PGDATABASE: shop
       PGCONNECT_TIMEOUT: "10"
+  # 8 days is abandon-after plus a day: raise both together.
   # Above 100,000 deliveries a day, set interval to 1h, and replace '8 days' by '25 hours'.
   # The limits are those of the transaction, because PgBouncer refuses PGOPTIONS and shares sessions.
   query: |

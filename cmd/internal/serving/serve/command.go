@@ -41,6 +41,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	for _, warning := range c.ProfileWarnings() {
 		p.Logger.Warn("a profile setting has no effect", "finding", warning)
 	}
+	if finding := c.UnreachableThresholds(nil); finding != "" {
+		p.Logger.Warn("a stuck threshold cannot be reached", "finding", finding)
+	}
 	client, err := c.Client("deliverystat-"+c.Name(), c.Hasher(), p.Logger)
 	if err != nil {
 		return exit.With(exit.Usage, err)

@@ -359,4 +359,6 @@ type Options struct {
 	Copy         Copy              // nil unless the only source is a copy
 	Build        Build
 	Logger       *slog.Logger
+
+	Reword func(detail string) string // changes the detail of each warning, for the demo; may be nil
 }

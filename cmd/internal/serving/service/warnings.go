@@ -21,6 +21,11 @@ import (
 // warningsOf returns the warnings of a response with these counts.
 func (s *Service) warningsOf(counts *codecs.Counts) []codecs.Warning {
 	all := warnings.Of(s.factsOf(counts))
+	if s.o.Reword != nil {
+		for i := range all {
+			all[i].Detail = s.o.Reword(all[i].Detail)
+		}
+	}
 	if s.o.Copy != nil {
 		return append(s.o.Copy.Warnings(), all...)
 	}
