@@ -4,6 +4,8 @@ package upgrade_test
 
 import (
 	"archive/zip"
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -155,11 +157,20 @@ func TestCapture(t *testing.T) {
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour), // reconcile reads the wall clock
 		},
+		{
+			Prefix: "courier-", Partitions: 2, Serve: []string{"--notify", "--notify-delay=1s", "--stuck-after=876000h"},
+			Paths: []string{"counts", "deliveries?limit=500"},
+			IDs:   []string{"repaired", "doubted"},
+
+			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
-	for i, work := range []func(*harness.Deployment, *installation, *replica.Replica){workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify, reportAndCompare} {
+	for i, work := range []func(*harness.Deployment, *installation, *replica.Replica){
+		workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify, reportAndCompare, repairAndDoubt,
+	} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)
 		d.CreateTopics("--partitions=" + strconv.Itoa(int(in.Partitions)))
@@ -183,7 +194,7 @@ func TestCapture(t *testing.T) {
 	kept := filepath.Join(released, *captureAs)
 	require.NoError(t, os.MkdirAll(kept, 0o750))
 	pack(t, filepath.Join(kept, "data.zip"), dir, folders)
-	keepJSON(t, filepath.Join(kept, "logs.json"), logs)
+	keepJSON(t, filepath.Join(kept, "logs.json.gz"), logs)
 
 	harness.RestartBroker(t, cluster)
 	for i, in := range all {
@@ -193,14 +204,16 @@ func TestCapture(t *testing.T) {
 		in.Then = in.goOn(d, replicas[i])
 		in.requireNotifications(d, in.Notified, in.NotifiedNext)
 	}
-	keepJSON(t, filepath.Join(kept, "answers.json"), all)
+	keepJSON(t, filepath.Join(kept, "answers.json.gz"), all)
 }
 
 func keepJSON(t *testing.T, path string, value any) {
 	t.Helper()
-	text, err := json.MarshalIndent(value, "", " ")
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(path, append(text, '\n'), 0o600))
+	var compressed bytes.Buffer
+	text := gzip.NewWriter(&compressed)
+	require.NoError(t, json.NewEncoder(text).Encode(value))
+	require.NoError(t, text.Close())
+	require.NoError(t, os.WriteFile(path, compressed.Bytes(), 0o600))
 }
 
 // logged is a record of the input or of a table, for tests that have no Kafka.

@@ -3,6 +3,8 @@
 package upgrade_test
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -35,10 +37,12 @@ func TestWhatReleasesHaveStoredOpens(t *testing.T) {
 }
 
 func opens(t *testing.T, release string) {
-	text, err := os.ReadFile(filepath.Join(release, "answers.json"))
+	compressed, err := os.ReadFile(filepath.Join(release, "answers.json.gz"))
+	require.NoError(t, err)
+	text, err := gzip.NewReader(bytes.NewReader(compressed))
 	require.NoError(t, err)
 	var all []*installation
-	require.NoError(t, json.Unmarshal(text, &all))
+	require.NoError(t, json.NewDecoder(text).Decode(&all))
 	dir := t.TempDir()
 	unpack(t, filepath.Join(release, "data.zip"), dir)
 	cluster, err := broker.Reopen(t.Context(), dir, frozen...)

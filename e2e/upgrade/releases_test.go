@@ -21,10 +21,11 @@ const (
 	release040 = "5e38299"
 	release050 = "63e04dbb"
 	release060 = "302ac640"
+	release070 = "55f95daa"
 )
 
 // allReleases begins with the oldest release.
-var allReleases = []string{release010, release020, release030, release040, release050, release060}
+var allReleases = []string{release010, release020, release030, release040, release050, release060, release070}
 
 // A release that is missing from allReleases would be left out of the upgrade tests.
 func TestEachCapturedReleaseIsListed(t *testing.T) {

@@ -1,6 +1,8 @@
 package audit_test
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"math"
 	"os"
@@ -38,7 +40,7 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 	require.NotEmpty(t, releases)
 	for _, release := range releases {
 		var logs []map[string][][]logged
-		read(t, filepath.Join(release, "logs.json"), &logs)
+		read(t, filepath.Join(release, "logs.json.gz"), &logs)
 		var installations []struct {
 			Prefix  string
 			Profile string
@@ -51,7 +53,7 @@ func TestTablesOfReleasesGiveTheSameCounts(t *testing.T) {
 				}
 			}
 		}
-		read(t, filepath.Join(release, "answers.json"), &installations)
+		read(t, filepath.Join(release, "answers.json.gz"), &installations)
 		for i, in := range installations {
 			t.Run(filepath.Base(release)+"/"+in.Prefix, func(t *testing.T) {
 				profiles := profiles
@@ -136,7 +138,9 @@ func countAgain(t *testing.T, profiles audit.Profiles, partition int32, log []lo
 
 func read(t *testing.T, path string, into any) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Clean(path))
+	compressed, err := os.ReadFile(filepath.Clean(path))
 	require.NoError(t, err)
-	require.NoError(t, json.Unmarshal(text, into))
+	text, err := gzip.NewReader(bytes.NewReader(compressed))
+	require.NoError(t, err)
+	require.NoError(t, json.NewDecoder(text).Decode(into))
 }
