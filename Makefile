@@ -13,7 +13,12 @@ GOLANGCI_LINT := GOGC=200 .ci/tool golangci-lint github.com/golangci/golangci-li
 GOVULNCHECK   := go run golang.org/x/vuln/cmd/govulncheck@v1.9.0
 ACTIONLINT    := .ci/tool actionlint github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 MYSQLD        := e2e/external/install mysqld mysql-server=8.4 mysql-client=8.4
+NODE_VERSION  := 22.22.3
+NODE          := e2e/.cache/nodejs-$(NODE_VERSION)
 NODE_TOOLS    := .ci/node/node_modules/.package-lock.json
+
+# Grafana's libraries do not load in the Node of Debian 12.
+export PATH := $(CURDIR)/$(NODE)/bin:$(PATH)
 
 # The linter's cache holds absolute paths, but its keys do not. In a shared cache, the exceptions of one checkout would
 # not match the findings of another. It is inside the build cache, so that whatever keeps one keeps both.
@@ -22,17 +27,15 @@ lint fmt: export GOLANGCI_LINT_CACHE ?= $(shell go env GOCACHE)/lint$(CURDIR)
 # All build tags, so that no file escapes a check.
 TAGS := slow,e2e,chaos,controls,kubernetes
 
-# Packages whose tests run goroutines against each other. The longest are first, so that no core idles at the end.
-CONCURRENT := $(addprefix ./processors/,exactlyonce/... tablestore kafka) \
-	$(addprefix ./cmd/internal/,repair/corrections base/config/oauth serving/notifier serving/service setup/simulate) \
-	./views/... ./api/... ./desk/store ./gokaclient ./history ./internal/reload ./e2e/process
+# The transactions, stores and views. The longest are first, so that no core idles at the end.
+RACE_IN_CI := ./processors/exactlyonce/... ./views/... ./processors/tablestore ./desk/store ./internal/kafkaio/...
 
 # The other packages in which a race is possible: their code or tests start a goroutine, synchronize, or use a server.
 # A sync.Once alone does not count. With the race detector, these packages are too slow for CI.
 CONCURRENCY := ^[[:space:]]*go |\.Go\(|AfterFunc|"sync/|sync\.[^O]|httptest|clitest|kfake|fakebroker|sarama|goka|/kafka"
 WITH_CONCURRENCY = $(sort $(dir $(shell grep -rlE '$(CONCURRENCY)' --include=*.go --exclude-dir=testdata \
-	./cmd ./desk ./internal ./processors ./e2e/bench)))
-SEQUENTIAL = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(CONCURRENT)),$(shell go list $(WITH_CONCURRENCY))))
+	./api ./cmd ./desk ./gokaclient ./history ./internal ./processors ./e2e/bench ./e2e/process)))
+RACE_REMAINING = $(patsubst deliverystat/%,./%,$(filter-out $(shell go list $(RACE_IN_CI)),$(shell go list $(WITH_CONCURRENCY))))
 
 # Packages below e2e that need a real Kafka.
 ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --include=*_test.go e2e))))
@@ -40,7 +43,12 @@ ON_KAFKA = $(addprefix ./,$(sort $(dir $(shell grep -rl '^//go:build e2e$$' --in
 # The suites that need more than Kafka. e2e-service runs the rest of ON_KAFKA, so a new package cannot be left out.
 SUITES := board databases integrations upgrade
 
-E2E = go test -tags e2e -count=1 -p 1 -parallel 4 -timeout 90m $(TESTFLAGS) $(E2EFLAGS)
+# The targets SUITE.ci, SUITE.release and SUITE.extended set PART. Without it, a suite runs all its tests.
+PART :=
+SELECTED = $(if $(PART),"$$(.ci/select $(PART))")
+
+# $(call E2E,N) runs N tests at once. Most tests wait for timers, but they all start together, so each gets long waits.
+E2E = E2E_PATIENT=1 go test -tags e2e -count=1 -p 1 -parallel $1 -timeout 90m $(SELECTED) $(TESTFLAGS) $(E2EFLAGS)
 
 # $(call TESTS_IN,FILES) selects all tests of some files, whatever their names are.
 TESTS_IN = -run '^($(or $(call TEST_NAMES,$1),$(error no tests in the files "$1")))$$'
@@ -54,24 +62,20 @@ WAITING := -p 3 -parallel 4
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= 302ac640
+PREVIOUS ?= 55f95daa
 
 # The last release that stores no endings.
 WITHOUT_ENDINGS := 3375c1c
 
 # The binaries that e2e/upgrade runs: those of all releases since 0.2.0.
-RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640)
+RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640 55f95daa)
 
-# Flags of go test for the targets that .ci/run calls.
+# Further flags of go test, such as -v.
 TESTFLAGS ?=
 
-# What .ci/run leaves out, in whole or in part. The release and nightly workflows run it.
-# The targets in COMPUTING have no timer and no download, so they can run in the background, where they may get no CPU
-# time for minutes. check-image compiles the image for kubernetes.
-COMPUTING      := test-month test-every-order vet
-BEFORE_RELEASE := $(COMPUTING) test-fresh-seeds test-mishaps e2e-exactlyonce e2e-service $(addprefix e2e-,$(SUITES)) \
-	chaos controls check-image kubernetes test-race-sequential
-NIGHTLY        := fuzz test-property test-anytime vuln
+# What .ci/run leaves out. The release workflow requires both lists.
+BEFORE_RELEASE := test-month test-mishaps schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
+EXTENDED       := test-fresh-seeds test-every-order e2e-extended chaos.extended controls test-race-remaining check-image
 
 .PHONY: help
 help: ## List the targets
@@ -90,13 +94,14 @@ run: ## Run the demo: broker, simulator and service in one process
 test: ## The default tier: the quick tests, and 10 cases of each property
 	go test ./...
 
-.PHONY: test-slow
-test-slow: check-controls ## The slow tier: all tests that need only Go, and 100 cases of each property; checks that the mutations still apply
-	go test -tags slow $(WAITING) -timeout 30m $(TESTFLAGS) ./...
+# Most tests have tiny heaps, and would collect garbage all the time.
+.PHONY: test-newcomer
+test-newcomer: ## The default tier as an ordinary user, in a copy of the source with a space and Korean letters in its path
+	GOGC=400 .ci/newcomer
 
-.PHONY: test-slow-only
-test-slow-only: check-controls ## What the slow tier adds to the default tier
-	selection=$$(go run ./.ci/slowtests); go test -tags slow $(WAITING) -timeout 30m $(TESTFLAGS) $$selection
+.PHONY: test-slow
+test-slow: check-controls ## The slow tier: all tests without a real server, and 100 cases of each property; checks that the mutations still apply
+	GOGC=400 go test -tags slow $(WAITING) -timeout 30m $(TESTFLAGS) ./...
 
 .PHONY: check-controls
 check-controls:
@@ -108,27 +113,21 @@ test-anytime: ## The default tier beside four busy loops, around midnight and in
 
 .PHONY: test-ci
 test-ci: ## The tests of the scripts in .ci, which ./... leaves out
-	go test -count=1 $(TESTFLAGS) ./.ci ./.ci/report ./.ci/slowtests # the cache would not see a change of a script
+	go test -count=1 $(TESTFLAGS) ./.ci # the cache would not see a change of a script
 
 .PHONY: test-race
-test-race: ## The tests of the concurrent packages, with the race detector and 10 cases of each property
-	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(CONCURRENT)
-	go test -race -short -tags slow -run '^TestRejectedEventsAre' $(TESTFLAGS) ./cmd/internal/serving/serve # a whole service in each role
+test-race: ## The transactions, stores and views, with the race detector and 10 cases of each property
+	GOGC=400 RAPID_CHECKS=10 go test -race -short -shuffle=on $(WAITING) -timeout 30m -tags slow $(TESTFLAGS) $(RACE_IN_CI)
 
 # With the detector, these tests compute more than they wait. More of them at once would only make sessions time out.
-.PHONY: test-race-sequential
-test-race-sequential: ## The other packages with any concurrency, with the race detector and 10 cases of each property
-	GOGC=400 RAPID_CHECKS=10 E2E_PATIENT=1 go test -race -short -shuffle=on -timeout 60m -tags slow $(SEQUENTIAL)
+.PHONY: test-race-remaining
+test-race-remaining: ## The other packages with any concurrency, with the race detector and 10 cases of each property
+	GOGC=400 RAPID_CHECKS=10 E2E_PATIENT=1 go test -race -short -shuffle=on -timeout 60m -tags slow $(TESTFLAGS) $(RACE_REMAINING)
 
 # Fills the build cache for test-race, without linking or running anything.
 .PHONY: compile-race
 compile-race:
-	go list -race -tags slow -test -deps -export $(CONCURRENT) ./cmd/internal/serving/serve >/dev/null
-
-# The same for e2e-short and chaos, which compile and run one package at a time.
-.PHONY: compile-e2e
-compile-e2e:
-	go list -tags e2e,chaos -test -deps -export $(ON_KAFKA) ./processors/exactlyonce ./e2e/chaos >/dev/null
+	go list -race -tags slow -test -deps -export $(RACE_IN_CI) >/dev/null
 
 .PHONY: test-property
 test-property: ## The properties, with a random seed and more cases (CHECKS=2000)
@@ -173,8 +172,9 @@ bench-releases: bin/0.4.0 bin/0.5.0 ## Compare a backlog with 0.4.0 and 0.5.0, a
 REVISION_0.4.0 := 5e38299
 REVISION_0.5.0 := 63e04dbb
 REVISION_0.6.0 := 302ac640
+REVISION_0.7.0 := 55f95daa
 
-bin/0.4.0 bin/0.5.0 bin/0.6.0:
+bin/0.4.0 bin/0.5.0 bin/0.6.0 bin/0.7.0:
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(REVISION_$(@F)) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -trimpath -pgo cmd/deliverystat/release.pgo -o $(abspath $@) ./cmd/deliverystat
@@ -227,39 +227,51 @@ figures: ## Draw the figures of docs/reference/archive.md from a simulated month
 .PHONY: e2e
 e2e: e2e-service e2e-exactlyonce $(addprefix e2e-,$(SUITES)) ## All black-box tests on a real Kafka (E2EFLAGS; E2E_RACE=1 builds with -race)
 
-.PHONY: e2e-short
-e2e-short: override TESTFLAGS += -short
-e2e-short: $(NODE_TOOLS) e2e-exactlyonce ## The part of each e2e suite that CI runs
-	$(E2E) $(ON_KAFKA)
+%.ci:
+	$(MAKE) $* PART=ci
+%.release:
+	$(MAKE) $* PART=release
+%.extended:
+	$(MAKE) $* PART=extended
+
+.PHONY: e2e-ci
+e2e-ci: PART := ci
+e2e-ci: $(NODE_TOOLS) ## The end-to-end tests in e2e/ci.txt
+	$(call E2E,8) $(ON_KAFKA)
+
+.PHONY: e2e-extended
+e2e-extended: PART := extended
+e2e-extended: $(NODE_TOOLS) ## The end-to-end tests in e2e/extended.txt
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} $(call E2E,8) $(ON_KAFKA)
 
 .PHONY: e2e-service
 e2e-service: ## Counts, warnings, repairs, notifications and logins; the helpers of the suites
-	$(E2E) $(filter-out $(SUITES:%=./e2e/%/),$(ON_KAFKA))
+	$(call E2E,10) $(filter-out $(SUITES:%=./e2e/%/),$(ON_KAFKA))
 
 .PHONY: e2e-exactlyonce
 e2e-exactlyonce: ## A failure at each step of a transaction, on a real Kafka
-	$(E2E) -parallel 8 $(call TESTS_IN,$(EXACTLY_ONCE)) $(E2EFLAGS) ./processors/exactlyonce
+	$(call E2E,8) $(call TESTS_IN,$(EXACTLY_ONCE)) $(E2EFLAGS) ./processors/exactlyonce
 
 .PHONY: e2e-board
 e2e-board: $(NODE_TOOLS) ## The board in Chromium
-	$(E2E) ./e2e/board
+	$(call E2E,4) ./e2e/board
 
 # Each test runs a database and Kafka Connect, so fewer of them run at once.
 .PHONY: e2e-databases
 e2e-databases: ## Outboxes and change streams on PostgreSQL and MySQL 8.4, and a failover of PostgreSQL 17
-	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} $(E2E) -parallel 2 ./e2e/databases
+	mysqld=$$($(MYSQLD)); PATH=$$PATH:$${mysqld%/*} $(call E2E,2) ./e2e/databases
 
 .PHONY: e2e-integrations
 e2e-integrations: $(NODE_TOOLS) ## Prometheus, the archive, a schema registry, generated clients and the examples
-	$(E2E) ./e2e/integrations
+	$(call E2E,6) ./e2e/integrations
 
 .PHONY: e2e-upgrade
 e2e-upgrade: $(RELEASES) ## Upgrades from earlier releases and rollbacks; their stored data; their counts of change streams
-	$(E2E) ./e2e/upgrade
+	$(call E2E,6) ./e2e/upgrade
 
 .PHONY: compare-releases
 compare-releases: $(filter-out bin/02ee008 bin/3375c1c,$(RELEASES)) ## The part of e2e-upgrade that compares the counts of change streams
-	$(E2E) $(call TESTS_IN,$(wildcard e2e/upgrade/differential*_test.go)) $(E2EFLAGS) ./e2e/upgrade
+	$(call E2E,6) $(call TESTS_IN,$(wildcard e2e/upgrade/differential*_test.go)) $(E2EFLAGS) ./e2e/upgrade
 
 .PHONY: upgrade outbox
 upgrade: e2e-upgrade ## Short for e2e-upgrade
@@ -276,7 +288,7 @@ $(sort bin/$(PREVIOUS) bin/$(WITHOUT_ENDINGS) $(RELEASES)):
 
 .PHONY: chaos
 chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DURATION=45s, CHAOSFLAGS)
-	go test -tags chaos -count=1 -p 1 -v -timeout 90m $(TESTFLAGS) $(CHAOSFLAGS) ./e2e/chaos
+	go test -tags chaos -count=1 -parallel 6 -v -timeout 90m $(SELECTED) $(TESTFLAGS) $(CHAOSFLAGS) ./e2e/chaos
 
 .PHONY: soak
 soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes to a source)
@@ -331,19 +343,22 @@ apidiff: ## Fail if the exported Go API is incompatible with a release, or grows
 
 .PHONY: lint
 lint: ## golangci-lint, which includes go vet, for every build tag; the workflows
-	$(GOLANGCI_LINT) run --build-tags $(TAGS) --timeout 0 # .ci/run gives it only idle CPU time
+	$(GOLANGCI_LINT) run --build-tags $(TAGS) --timeout 0 ./... ./.ci # .ci/run gives it only idle CPU time
 	$(ACTIONLINT)
 	! grep -rE 'uses: [^./]' .github/workflows | grep -vE '@[0-9a-f]{40} # v[0-9.]+$$' # not pinned
 
 .PHONY: lint-js
-lint-js: $(NODE_TOOLS) ## ESLint and strict type checks of the board's modules (needs npm)
+lint-js: $(NODE_TOOLS) ## ESLint and strict type checks of the board's modules
 	.ci/node/node_modules/.bin/eslint --config .ci/node/eslint.config.js --max-warnings 0 api/board e2e .ci/node --no-error-on-unmatched-pattern
 	node .ci/node/typecheck.js
 
 .PHONY: node-tools
 node-tools: $(NODE_TOOLS)
 
-$(NODE_TOOLS): .ci/node/package-lock.json
+$(NODE)/bin/node:
+	.ci/conda "$(CURDIR)/$(NODE)" nodejs=$(NODE_VERSION)
+
+$(NODE_TOOLS): .ci/node/package-lock.json | $(NODE)/bin/node
 	cd .ci/node && npm ci
 
 .PHONY: fmt
@@ -371,19 +386,17 @@ ci: ## What CI runs
 	.ci/run
 
 .PHONY: before-release
-before-release: ## The full suites, which take too long for CI (root; .ci/install release); skips those that passed with the same input files
-	MAKE='$(MAKE)' BACKGROUND='$(COMPUTING)' .ci/before-release $(BEFORE_RELEASE)
+before-release: ## Each real component, each fault once, and the upgrades (root; .ci/install release)
+	.ci/each $(BEFORE_RELEASE)
+
+.PHONY: extended
+extended: ## Mutants, the remaining race tests, variants and large inputs (.ci/install release)
+	.ci/each $(EXTENDED)
 
 # For the matrix of the release workflow.
-.PHONY: list-before-release
-list-before-release:
-	@echo $(BEFORE_RELEASE)
-
-# Lists the targets that .ci/run leaves out, for the end of its output.
-.PHONY: not-in-ci
-not-in-ci:
-	@list() { for target in $${@:2}; do sed -n "s/^$$target:.*## /make $$target ($$1): /p" Makefile; done; }; \
-		list 'before a release' $(BEFORE_RELEASE); list nightly $(NIGHTLY)
+.PHONY: list-release-targets
+list-release-targets:
+	@echo $(BEFORE_RELEASE) $(EXTENDED)
 
 .PHONY: clean
 clean: ## Delete what was built, fetched or left by failed tests

@@ -1,7 +1,6 @@
 package ci_test
 
 import (
-	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,10 +17,8 @@ func TestSeeded(t *testing.T) {
 	r.write("none/a_test.go", "func TestSlow(t *testing.T) { testtier.Slow(t) }")
 	r.write("with/helper/a_test.go", "func TestFirst(t *testing.T) {}\nfunc check() { testtier.Check(t, rule) }")
 	r.write("with/helper/b_test.go", "func TestSecond(t *testing.T) { check() }")
-	script, err := filepath.Abs("properties")
-	require.NoError(t, err)
 
-	out, err := r.command(script).CombinedOutput()
+	out, err := r.script("properties").CombinedOutput()
 
 	require.NoError(t, err, "%s", out)
 	require.Equal(t, "-run=^(TestChecked|TestSeeded|TestFirst|TestSecond)$ ./direct ./with/helper\n", string(out))

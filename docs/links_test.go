@@ -61,12 +61,6 @@ func TestPrintedLinksLeadSomewhere(t *testing.T) {
 	pages, checked := files(t, ".md"), map[string]bool{}
 	for _, suffix := range []string{".go", ".yaml", ".json", ".js", ".html", ".tpl", "NOTES.txt"} {
 		for path, text := range files(t, suffix) {
-			if strings.HasPrefix(path, "e2e/testdata/released/") {
-				continue // what earlier releases printed
-			}
-			if path == ".ci/beforerelease_test.go" {
-				continue // names the pages of a repository that the test creates
-			}
 			for _, link := range printedLink.FindAllStringSubmatch(text, -1) {
 				to, runbook, anchor, quotedTitle := link[1], link[2], link[3], link[4]
 				if runbook != "" {

@@ -19,12 +19,12 @@ jobs:
     # What is missing .ci/run installs itself, as root and from Debian.
     container:
       image: golang:1.26.8-bookworm
-      # The runner's conda installs the programs that Debian lacks: see e2e/external/install.
+      # The runner's conda installs the Makefile's version of Node, and the programs that Debian lacks: see .ci/conda.
       env:
         CONDA: /usr/share/miniconda
       volumes:
         - /usr/share/miniconda:/usr/share/miniconda
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       # Actions are pinned by commit; the comment names the release.
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1

@@ -25,9 +25,10 @@ jobs:
           persist-credentials: false
       - id: list
         run: |
-          targets=$(make list-before-release)
+          targets=$(make list-release-targets)
           echo "list=$(jq --raw-input --compact-output 'split(" ")' <<<"$targets")" >>"$GITHUB_OUTPUT"
 
+  # Each target of make before-release and make extended.
   before-release:
     needs: targets
     strategy:
@@ -37,7 +38,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: golang:1.26.8-bookworm
-      # The runner's conda installs the programs that Debian lacks: see e2e/external/install.
+      # The runner's conda installs the Makefile's version of Node, and the programs that Debian lacks: see .ci/conda.
       env:
         CONDA: /usr/share/miniconda
       volumes:
@@ -54,7 +55,7 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install release
-      - run: .ci/before-release "$TARGET"
+      - run: .ci/each "$TARGET"
         env:
           TARGET: ${{ matrix.target }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0

@@ -72,15 +72,20 @@ func TestDebeziumChangeEventsGiveTheFinalStatusesAsSources(t *testing.T) {
 
 func replay(t *testing.T, f codecstest.Fixture, want map[string]string, flags ...string) {
 	t.Helper()
+	const partitions = 2 // divides the eight of the captures, so each key is still where Java's partitioner puts it
 	d := harness.NewDeployment(t)
 	require.NoError(t, d.Client.CreateTopics(t.Context(), kafka.Topic{
-		Name: d.Events(), Partitions: harness.Partitions,
+		Name: d.Events(), Partitions: partitions,
 		// Some connectors stamp records with the event time, which is older than
 		// the default retention.
 		Configs: map[string]string{"retention.ms": "-1"},
 	}))
 	d.CreateTopics()
-	d.Produce(scenario.AsCaptured(f, d.Events())...)
+	records := scenario.AsCaptured(f, d.Events())
+	for i := range records {
+		records[i].Partition %= partitions
+	}
+	d.Produce(records...)
 
 	r := d.Serve("one", flags...)
 	harness.AwaitReady(t, r)

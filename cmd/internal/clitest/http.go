@@ -47,15 +47,15 @@ func Eventually(t *testing.T, what string, probe func() (state string, ok bool))
 	t.Helper()
 	deadline := time.NewTimer(patience)
 	defer deadline.Stop()
-	ticker := time.NewTicker(20 * time.Millisecond)
-	defer ticker.Stop()
-	for {
+	for began := time.Now(); ; {
 		state, ok := probe()
 		if ok {
 			return
 		}
+		// The pause grows, because some probes run a whole command.
+		pause := min(max(time.Since(began)/5, 20*time.Millisecond), 250*time.Millisecond)
 		select {
-		case <-ticker.C:
+		case <-time.After(pause):
 		case <-deadline.C:
 			t.Fatalf("%s: not within %v; last seen: %s", what, patience, state)
 		}
