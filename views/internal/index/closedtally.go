@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/intern"
 )
 
 // closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.
@@ -14,8 +15,9 @@ import (
 // knows, at one position. And here a change of the successful outcomes applies to all deliveries at the next start.
 type closedTally struct {
 	layout *closings.Layout
-	groups map[string]*closedCounts // by closedRecord.dimensions
-	err    error                    // the file could not be read
+	groups *intern.Table[closedCounts] // by closedRecord.dimensions
+	codes  valueCodes
+	err    error // the file could not be read
 }
 
 // closedCounts are those of one group, by key and without zeros.
@@ -34,10 +36,10 @@ func (s closedCounts) search(key int64) (int, bool) {
 }
 
 func (t *closedTally) add(r *closedRecord, n int32) {
-	counts := t.groups[string(r.dimensions)]
-	if counts == nil {
-		counts = new(closedCounts)
-		t.groups[string(r.dimensions)] = counts
+	group := t.groups.AddBytes(r.dimensions)
+	counts := t.groups.Value(group)
+	if *counts == nil {
+		t.codes.add(uint32(group), new(t.values(uint32(group))))
 	}
 	key := t.layout.Bucket(r.closedAt)<<16 | int64(r.status)<<8 | int64(r.punctuality)
 	switch i, found := counts.search(key); {
@@ -48,33 +50,38 @@ func (t *closedTally) add(r *closedRecord, n int32) {
 	case len(*counts) > 1:
 		*counts = slices.Delete(*counts, i, i+1)
 	default:
-		delete(t.groups, string(r.dimensions))
+		t.groups.Remove(group)
 	}
 }
 
-// each calls visit with the values of each group, and its counts from the start of a bucket on.
-func (t *closedTally) each(since int64, visit func(values *attributes, counts closedCounts)) {
-	var values attributes
-	for dimensions, counts := range t.groups {
-		first, _ := counts.search(t.layout.Bucket(since) << 16)
-		if first == len(*counts) {
-			continue
+// each calls visit with each group that matches where, and its counts from the start of a bucket on.
+func (t *closedTally) each(where []codecs.DimensionValue, since int64, visit func(group uint32, counts closedCounts)) {
+	from := t.layout.Bucket(since) << 16
+	t.codes.find(where, t.groups.End(), t.values, func(group uint32) {
+		counts := *t.groups.Value(intern.ID(group))
+		if first, _ := counts.search(from); first < len(counts) {
+			visit(group, counts[first:])
 		}
-		encoded := []byte(dimensions)
-		for a, at := codecs.OrderID+1, 0; a < codecs.NumAttributes; a++ {
-			var value []byte
-			value, at = readPart(encoded, at)
-			values[a] = dimensions[at-len(value) : at]
-		}
-		visit(&values, (*counts)[first:])
+	})
+}
+
+// values returns the values of a group. Those of an unused group are empty.
+func (t *closedTally) values(group uint32) (values attributes) {
+	dimensions := t.groups.Key(intern.ID(group))
+	encoded := []byte(dimensions)
+	for a, at := codecs.OrderID+1, 0; a < codecs.NumAttributes && at < len(encoded); a++ {
+		var value []byte
+		value, at = readPart(encoded, at)
+		values[a] = dimensions[at-len(value) : at]
 	}
+	return values
 }
 
 // counted returns the tally. The first call builds it, so that it costs nothing unless promises are
 // queried. A read lock of the partition is enough, because that excludes add and remove.
 func (c *closedRows) counted(layout *closings.Layout) *closedTally {
 	c.countOnce.Do(func() {
-		t, buffer := &closedTally{layout: layout, groups: map[string]*closedCounts{}}, make([]byte, closedBlockSize)
+		t, buffer := &closedTally{layout: layout, groups: intern.New[closedCounts]()}, make([]byte, closedBlockSize)
 		all := c.snapshot("", codecs.None)
 		defer all.release()
 		for i := 0; i < len(all.blocks) && t.err == nil; i++ {

@@ -11,48 +11,80 @@ import (
 type attributes = [codecs.NumAttributes]string
 
 // judge applies the desk's rules to the live rows of a partition at one time. Each rule becomes a cutoff for each
-// status and group, so that a row costs a comparison instead of a search in thresholds and calendars.
+// status and class, so that a row costs a comparison instead of a search in thresholds and calendars.
 type judge struct {
-	rows *liveRows
-	now  int64
+	rows    *liveRows
+	limits  *codecs.Limits
+	classes *ruleClasses // of limits
+	now     int64
 
 	status, silence []statusCutoffs // by status; a row is stuck if its clock has started before either
 	atRisk          []statusCutoffs // of the promise
 }
 
-func newJudge(rows *liveRows, limits *codecs.Limits, now int64) *judge {
-	calendarsDiffer := slices.ContainsFunc(limits.Calendars, func(c codecs.ValueCalendar) bool { return c.Where != nil })
-	before := func(threshold time.Duration, values *attributes) int64 {
-		return limits.CalendarOf(values).Sub(now, threshold)
+// newJudge returns the judge of stuck thresholds and of at-risk margins. Either may be nil.
+func newJudge(rows *liveRows, limits, margins *codecs.Limits, now int64) *judge {
+	j := (&judge{rows: rows, limits: limits, classes: rows.stuckClasses.get(rows, limits)}).stuckBy(now)
+	if rows.plans == nil {
+		return j
 	}
-	j := &judge{rows: rows, now: now, status: rows.cutoffs(limits, calendarsDiffer, before), silence: rows.cutoffs(limits.Silence, calendarsDiffer, before)}
-	if rows.plans != nil {
-		j.atRisk = rows.cutoffs(limits.AtRisk, false, func(margin time.Duration, _ *attributes) int64 { return now + int64(margin) + 1 })
-	}
+	j.atRisk = rows.marginClasses.get(rows, margins).cutoffs(func(c *ruleClass, status int) int64 {
+		if c.threshold[status] <= 0 {
+			return math.MinInt64
+		}
+		return now + int64(c.threshold[status]) + 1
+	})
 	return j
 }
 
-// cutoffs returns the cutoff of each threshold, by status. byGroup says that cutoff depends on the values.
-func (t *liveRows) cutoffs(limits *codecs.Limits, byGroup bool, cutoff func(threshold time.Duration, values *attributes) int64) []statusCutoffs {
-	all := make([]statusCutoffs, len(t.spans))
-	for i := range all {
-		status, u := codecs.Status(i), &all[i]
-		u.latest = math.MinInt64
-		switch least, same := limits.Least(status); {
-		case least == 0:
-		case same && !byGroup:
-			u.latest = cutoff(least, &attributes{})
-		default:
-			u.by, u.distinct = make([]int64, t.groups.End()), true
-			var values attributes
-			for g := range uint32(len(u.by)) {
-				u.by[g], values = math.MinInt64, t.values(g)
-				if threshold := limits.Of(status, &values); threshold > 0 {
-					u.by[g] = cutoff(threshold, &values)
-					u.latest = max(u.latest, u.by[g])
-				}
-			}
+// stuckBy returns a judge of the same thresholds at another time. That judge knows nothing of promises.
+func (j *judge) stuckBy(now int64) *judge {
+	before := func(c *ruleClass, threshold time.Duration) int64 {
+		if threshold <= 0 {
+			return math.MinInt64
 		}
+		return j.calendar(c).Sub(now, threshold)
+	}
+	return &judge{
+		rows: j.rows, limits: j.limits, classes: j.classes, now: now,
+		status:  j.classes.cutoffs(func(c *ruleClass, status int) int64 { return before(c, c.threshold[status]) }),
+		silence: j.classes.cutoffs(func(c *ruleClass, status int) int64 { return before(c, c.silence[status]) }),
+	}
+}
+
+func (j *judge) calendar(c *ruleClass) *codecs.Calendar {
+	if c.calendar < 0 {
+		return nil
+	}
+	return j.limits.Calendars[c.calendar].Calendar
+}
+
+// statusCutoffs has the cutoffs of one status. math.MinInt64 matches no row, math.MaxInt64 every row.
+type statusCutoffs struct {
+	earliest, latest int64    // of all classes
+	byClass          []int64  // only needed if earliest and latest differ
+	classOf          []uint32 // by group
+}
+
+// precedes reports whether a time is before the cutoff of a group.
+func (u *statusCutoffs) precedes(at int64, group uint32) bool {
+	return at < u.latest && (at < u.earliest || at < u.byClass[u.classOf[group]])
+}
+
+// until returns the cutoffs, with none later than end.
+func (u *statusCutoffs) until(end int64) statusCutoffs {
+	return statusCutoffs{min(u.earliest, end), min(u.latest, end), u.byClass, u.classOf}
+}
+
+// cutoffs returns the cutoffs of all classes, by status.
+func (c *ruleClasses) cutoffs(cutoff func(class *ruleClass, status int) int64) []statusCutoffs {
+	all, times := make([]statusCutoffs, c.statuses), make([]int64, c.statuses*len(c.all))
+	for status := range all {
+		byClass := times[status*len(c.all):][:len(c.all)]
+		for i := range byClass {
+			byClass[i] = cutoff(&c.all[i], status)
+		}
+		all[status] = statusCutoffs{slices.Min(byClass), slices.Max(byClass), byClass, c.ofGroup}
 	}
 	return all
 }
@@ -64,7 +96,21 @@ func (j *judge) needsRows() bool {
 
 func (j *judge) stuck(n uint32) bool {
 	r := &j.rows.rows[n]
-	return j.rows.waitingSince(n) < j.status[r.status].of(r.group) || j.rows.silentSince(n) < j.silence[r.status].of(r.group)
+	return j.status[r.status].precedes(j.rows.waitingSince(n), r.group) ||
+		j.silence[r.status].precedes(j.rows.silentSince(n), r.group)
+}
+
+// stuckAt is [codecs.Limits.StuckAt] for a row.
+func (j *judge) stuckAt(n uint32) int64 {
+	r := &j.rows.rows[n]
+	at, class := int64(math.MaxInt64), j.classes.of(r.group)
+	if after := class.threshold[r.status]; after > 0 {
+		at = j.calendar(class).Add(j.rows.waitingSince(n), after)
+	}
+	if after := class.silence[r.status]; after > 0 {
+		at = min(at, j.calendar(class).Add(j.rows.silentSince(n), after))
+	}
+	return at
 }
 
 func (j *judge) punctuality(n uint32) codecs.Punctuality {
@@ -72,7 +118,7 @@ func (j *judge) punctuality(n uint32) codecs.Punctuality {
 	case promise == 0:
 	case promise < j.now:
 		return codecs.Overdue
-	case promise < j.atRisk[r.status].of(r.group):
+	case j.atRisk[r.status].precedes(promise, r.group):
 		return codecs.AtRisk
 	}
 	return codecs.NotJudged
@@ -81,7 +127,7 @@ func (j *judge) punctuality(n uint32) codecs.Punctuality {
 // Attention yields the live rows that are stuck, at risk or overdue at now.
 func (l *Locked) Attention(limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) {
 	for _, p := range l.partitions {
-		j := newJudge(p.rows, limits, now)
+		j := newJudge(p.rows, limits, limits.AtRisk, now)
 		for n := range uint32(len(p.rows.rows)) {
 			r := &p.rows.rows[n]
 			if r.text == 0 {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"math/bits"
-	"slices"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
@@ -14,14 +13,19 @@ import (
 
 // liveFilter selects the rows of a partition that match a query, apart from its status filter.
 //
-// Filters by dimension, time and threshold reduce to one test: did the row enter its status before a
+// Filters by time and threshold reduce to one test: did the row enter its status before a
 // cutoff that depends on its status and group? Only promises, starts and silence need a look at each row.
 type liveFilter struct {
 	*partitionIndex
 
-	q       *codecs.LiveQuery
-	cutoffs []statusCutoffs // by status
-	judge   *judge          // nil if the cutoffs say everything
+	q          *codecs.LiveQuery
+	groups     groupSet        // of q.Where; nil if namesRows
+	cutoffs    []statusCutoffs // by status
+	judge      *judge          // nil without a filter by threshold or promise
+	judgesRows bool            // the cutoffs do not say everything
+
+	pageEnd  *judge // see stuckBeyondPage; may be nil
+	admitted int    // rows that pageEnd has not ruled out
 
 	search   *textMatches // nil without a search
 	searched []int        // bytes of each text block that search covers
@@ -29,85 +33,54 @@ type liveFilter struct {
 	snoozed map[uint32]bool // rows that are listed last
 }
 
-// statusCutoffs has the cutoffs of one status. math.MinInt64 matches no row, math.MaxInt64 every row.
-type statusCutoffs struct {
-	latest   int64   // of all groups
-	by       []int64 // by group; nil if all have latest
-	distinct bool    // some group has a cutoff other than latest and math.MinInt64
-}
-
-func (u *statusCutoffs) of(group uint32) int64 {
-	if u.by == nil {
-		return u.latest
-	}
-	return u.by[group]
-}
-
 func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) *liveFilter {
 	f := &liveFilter{partitionIndex: p, q: q, cutoffs: make([]statusCutoffs, len(p.rows.spans)), search: search}
 	if search != nil {
 		f.searched = search.searched(&p.rows.texts)
 	}
-	wanted := statusCutoffs{latest: cmp.Or(q.Before, math.MaxInt64)}
-	if len(q.Where) > 0 {
-		wanted.by = make([]int64, p.rows.groups.End())
-		for g := range uint32(len(wanted.by)) {
-			if wanted.by[g] = math.MinInt64; matchesAll(q.Where, new(p.rows.values(g))) {
-				wanted.by[g] = wanted.latest
-			}
+	if !f.namesRows() {
+		f.groups = p.rows.groupsWith(q.Where)
+	}
+	if q.Stuck != nil || q.Promise != codecs.NotJudged {
+		f.judge = newJudge(p.rows, q.Stuck, q.Margins, q.Now)
+		f.judgesRows = q.Promise != codecs.NotJudged || attention.Ranks(q.Order) || f.judge.needsRows()
+	}
+	before := cmp.Or(q.Before, math.MaxInt64)
+	for i := range f.cutoffs {
+		if f.judge == nil || f.judgesRows {
+			f.cutoffs[i] = statusCutoffs{earliest: before, latest: before}
+		} else {
+			f.cutoffs[i] = f.judge.status[i].until(before)
 		}
-	}
-	for i := range f.cutoffs {
-		f.cutoffs[i] = wanted
-	}
-	if q.Stuck == nil && q.Promise == codecs.NotJudged {
-		return f
-	}
-	limits := *cmp.Or(q.Stuck, &codecs.Limits{})
-	limits.AtRisk = q.Margins
-	j := newJudge(p.rows, &limits, q.Now)
-	if q.Promise != codecs.NotJudged || attention.Ranks(q.Order) || j.needsRows() {
-		f.judge = j
-		return f
-	}
-	for i := range f.cutoffs {
-		f.cutoffs[i] = wanted.intersect(&j.status[i])
 	}
 	return f
-}
-
-// intersect returns the earlier cutoff of each group.
-func (u *statusCutoffs) intersect(other *statusCutoffs) statusCutoffs {
-	both := statusCutoffs{latest: min(u.latest, other.latest), distinct: u.distinct || other.distinct}
-	if n := max(len(u.by), len(other.by)); n > 0 && both.latest != math.MinInt64 {
-		both.by = make([]int64, n)
-		for g := range uint32(n) {
-			both.by[g] = min(u.of(g), other.of(g))
-		}
-	}
-	return both
-}
-
-func matchesAll(where []codecs.DimensionValue, values *attributes) bool {
-	return !slices.ContainsFunc(where, func(w codecs.DimensionValue) bool { return values[w.Dimension] != w.Value })
 }
 
 func (f *liveFilter) ignoresTime() bool { return f.q.Before == 0 && f.q.Stuck == nil }
 
 // needsLookup reports whether matching rows must be visited one by one instead of counted in bulk.
-func (f *liveFilter) needsLookup() bool { return f.judge != nil || f.hasCandidates() }
+func (f *liveFilter) needsLookup() bool { return f.judgesRows || f.hasCandidates() }
 
 // hasCandidates reports whether the query names rows that can be found without a scan.
-func (f *liveFilter) hasCandidates() bool {
+func (f *liveFilter) hasCandidates() bool { return f.namesRows() || f.search != nil }
+
+// namesRows reports whether the query is about a few rows, whose values are cheaper to compare than those of all groups.
+func (f *liveFilter) namesRows() bool {
 	namesDeliveries := f.q.OrderID != "" || f.q.IDs != nil
 	namesClaimant := f.q.TakenBy != nil && *f.q.TakenBy != ""
-	return namesDeliveries || namesClaimant || f.search != nil
+	return namesDeliveries || namesClaimant
+}
+
+// inScope reports whether a row is in f.groups, and before its cutoff.
+func (f *liveFilter) inScope(r *liveRow) bool {
+	return f.groups.has(r.group) && f.cutoffs[r.status].precedes(r.since, r.group)
 }
 
 func (f *liveFilter) matches(n uint32) bool {
 	r := &f.rows.rows[n]
-	return r.since < f.cutoffs[r.status].of(r.group) &&
-		(f.judge == nil || f.judged(n)) &&
+	return f.inScope(r) &&
+		(!f.namesRows() || matchesAll(f.q.Where, new(f.rows.values(r.group)))) &&
+		(!f.judgesRows || f.judged(n)) &&
 		(f.search == nil || f.found(r.text)) &&
 		(f.q.OrderID == "" || string(f.rows.texts.get(r.text).order) == f.q.OrderID) &&
 		(f.q.IDs == nil || f.q.IDs[string(f.rows.id(n))]) &&
@@ -150,11 +123,7 @@ func (f *liveFilter) candidates(yield func(n uint32)) {
 	case f.q.TakenBy != nil && *f.q.TakenBy != "":
 		f.rowsOf(maps.Keys(f.q.Taken), yield)
 	case f.search == nil || f.search.n > len(f.rows.rows)/16:
-		for n := range f.rows.rows {
-			if f.rows.rows[n].text != 0 {
-				yield(uint32(n))
-			}
-		}
+		f.rows.eachRow(f.groups, yield)
 	default:
 		f.foundRows(yield)
 	}
@@ -204,7 +173,7 @@ func (f *liveFilter) count(counts []int64) {
 	}
 	for id := range f.q.Taken { // the query is for unclaimed rows; claims are few
 		if n := f.rows.find(id); n != 0 && f.claimedBy(n) != "" {
-			if r := &f.rows.rows[n]; r.since < f.cutoffs[r.status].of(r.group) {
+			if r := &f.rows.rows[n]; f.inScope(r) {
 				counts[r.status]--
 			}
 		}
@@ -221,12 +190,12 @@ func (f *liveFilter) countStatus(status codecs.Status) int64 {
 
 // countGroups counts the rows of a status in the matching groups, regardless of time.
 func (f *liveFilter) countGroups(status codecs.Status) (n int64) {
-	by, counts := f.cutoffs[status].by, f.rows.counts[status]
-	if by == nil && len(counts) > 0 {
+	counts := f.rows.counts[status]
+	if f.groups == nil && len(counts) > 0 {
 		return int64(counts[0])
 	}
 	for g := 1; g < len(counts); g++ {
-		if by[g] != math.MinInt64 {
+		if f.groups[g] {
 			n += int64(counts[g])
 		}
 	}
@@ -241,12 +210,12 @@ func (f *liveFilter) countSpans(status codecs.Status) (n int64) {
 		return 0
 	}
 	edge := u.latest >> spanBits
-	if newest, _, _ := spans.Max(); u.by != nil && !u.distinct && newest-edge < edge-oldest {
+	if newest, _, _ := spans.Max(); f.groups != nil && u.earliest == u.latest && newest-edge < edge-oldest {
 		// Most spans match, so subtracting the newer rows is faster.
 		n = f.countGroups(status)
 		spans.Descend(newest, func(key int64, s *span) bool {
 			for i := range s.rows {
-				if r := &s.rows[i]; r.since >= u.latest && u.by[r.group] != math.MinInt64 {
+				if r := &s.rows[i]; r.since >= u.latest && f.groups[r.group] {
 					n--
 				}
 			}
@@ -258,18 +227,11 @@ func (f *liveFilter) countSpans(status codecs.Status) (n int64) {
 		switch {
 		case key > edge:
 			return false
-		case key < edge && u.by == nil:
+		case key < u.earliest>>spanBits && f.groups == nil:
 			n += int64(len(s.rows))
-		case u.by == nil:
-			for i := range s.rows {
-				if s.rows[i].since < u.latest {
-					n++
-				}
-			}
 		default:
-			by := u.by
 			for i := range s.rows {
-				if r := &s.rows[i]; r.since < by[r.group] {
+				if r := &s.rows[i]; f.groups.has(r.group) && u.precedes(r.since, r.group) {
 					n++
 				}
 			}

@@ -69,40 +69,36 @@ type sampledClosings struct {
 }
 
 func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
-	s := liveSample{groups: p.rows.groups.End()}
+	s, wanted := liveSample{groups: p.rows.groups.End()}, p.rows.groupsWith(q.Where)
 	for _, dimension := range slices.Concat(q.By...) {
 		if s.values[dimension] != nil {
 			continue
 		}
 		s.values[dimension] = make([]string, s.groups)
 		for g := range uint32(s.groups) {
-			s.values[dimension][g] = p.rows.values(g)[dimension]
+			if wanted.has(g) {
+				s.values[dimension][g] = p.rows.values(g)[dimension]
+			}
 		}
 	}
 	if len(q.Where) == 0 {
 		s.rows = make([]sampledRow, 0, p.rows.byID.Len())
 	}
-	wanted, judge := newLiveFilter(&codecs.LiveQuery{Where: q.Where}, p, nil), newJudge(p.rows, q.Limits, q.Now)
-	for n := range uint32(len(p.rows.rows)) {
+	judge := newJudge(p.rows, q.Limits, q.Limits.AtRisk, q.Now)
+	p.rows.eachRow(wanted, func(n uint32) {
 		r := &p.rows.rows[n]
-		if r.text == 0 || r.since >= wanted.cutoffs[r.status].of(r.group) {
-			continue
-		}
 		plan, seconds := p.rows.plan(n), min(max(0, (q.Now-p.rows.waitingSince(n))/int64(time.Second)), math.MaxInt32)
 		if plan.start > q.Now {
 			seconds = notStarted
 		}
 		s.rows = append(s.rows, sampledRow{int32(seconds), r.group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
-	}
+	})
 	return s
 }
 
 // addClosed adds the matching groups of a tally.
 func (s *liveSample) addClosed(q *codecs.GroupQuery, tally *closedTally) {
-	tally.each(q.ClosedSince, func(values *attributes, counts closedCounts) {
-		if !matchesAll(q.Where, values) {
-			return
-		}
+	tally.each(q.Where, q.ClosedSince, func(group uint32, counts closedCounts) {
 		first := len(s.closed)
 		for _, c := range counts {
 			i := slices.IndexFunc(s.closed[first:], func(o sampledClosings) bool { return o.status == c.status() && o.punctuality == c.punctuality() })
@@ -114,7 +110,7 @@ func (s *liveSample) addClosed(q *codecs.GroupQuery, tally *closedTally) {
 		}
 		for a := range s.values {
 			if s.values[a] != nil {
-				s.values[a] = append(s.values[a], values[a])
+				s.values[a] = append(s.values[a], tally.values(group)[a])
 			}
 		}
 		s.groups++

@@ -127,7 +127,7 @@ func (f *liveFilter) addSnoozed(first *firstRows) {
 
 // add offers a matching row, unless addSnoozed has.
 func (l *firstRows) add(f *liveFilter, n uint32) {
-	if !f.snoozed[n] {
+	if !f.snoozed[n] && !f.stuckBeyondPage(l, n) {
 		l.addLater(f, n, 0)
 	}
 }
@@ -179,22 +179,42 @@ func (f *liveFilter) sortKey(n uint32) int64 {
 	case order == codecs.BySince:
 		return r.since
 	case order == codecs.ByExcess:
-		return f.stuckAt(n)
+		return f.judge.stuckAt(n)
 	case order == codecs.ByPromise:
 		return f.rows.plan(n).promise
 	case attention.Ranks(order):
 		return f.urgency(n)
 	case order == codecs.ByRecency && f.q.Stuck != nil:
-		return -f.stuckAt(n)
+		return -f.judge.stuckAt(n)
 	case order == codecs.ByRecency:
 		return -f.rows.plan(n).promise
 	}
 	return 0
 }
 
-func (f *liveFilter) stuckAt(n uint32) int64 {
-	r := &f.rows.rows[n]
-	return f.q.Stuck.StuckAt(r.status, new(f.rows.values(r.group)), f.rows.waitingSince(n), f.rows.silentSince(n))
+// stuckBeyondPage reports whether the time at which a row became stuck is known to sort the row after the page. That time
+// takes searches in a calendar, whereas a judge at the time of the page's last row takes a comparison. The end of the page
+// only moves forward in the list, so an outdated judge is still right.
+func (f *liveFilter) stuckBeyondPage(first *firstRows, n uint32) bool {
+	const renewAfter = 256 // admitted rows, which cost about as much as a judge
+	oldestFirst := f.q.Order == codecs.ByExcess
+	byStuckTime := oldestFirst || f.q.Order == codecs.ByRecency
+	allStuck := f.q.Stuck != nil && f.q.Promise != attention.Any
+	if !byStuckTime || !allStuck || first.last == nil {
+		return false
+	}
+	if f.pageEnd == nil || f.admitted == renewAfter {
+		at := -first.last.time
+		if oldestFirst {
+			at = first.last.time + 1
+		}
+		f.pageEnd, f.admitted = f.judge.stuckBy(at), 0
+	}
+	if f.pageEnd.stuck(n) != oldestFirst {
+		return true
+	}
+	f.admitted++
+	return false
 }
 
 // lookUp adds the matching rows to first, and counts them by status.
@@ -265,7 +285,8 @@ func (f *liveFilter) collect(first *firstRows) {
 			}
 			for j := range s.rows {
 				r := &s.rows[j]
-				if r.since >= u.of(r.group) || from != nil && bytes.Compare(f.rows.id(r.row), from) < 0 ||
+				if !f.groups.has(r.group) || !u.precedes(r.since, r.group) ||
+					from != nil && bytes.Compare(f.rows.id(r.row), from) < 0 ||
 					f.q.TakenBy != nil && f.claimedBy(r.row) != "" {
 					continue
 				}

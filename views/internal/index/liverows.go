@@ -37,6 +37,9 @@ type liveRows struct {
 	key    []byte               // buffer for the key of a group
 	counts [][]int32            // of rows, by status and group; group 0 has the totals. Terminal statuses need none.
 
+	codes                       valueCodes
+	stuckClasses, marginClasses classCache
+
 	spans []btree.Map[int64, *span] // by status, and by start
 	due   int64                     // a lower bound of the due times of all rows
 
@@ -314,7 +317,11 @@ func (t *liveRows) group(row *codecs.Row, before uint32) uint32 {
 	if before != 0 && t.groups.Key(intern.ID(before)) == string(t.key) {
 		return before
 	}
-	return uint32(t.groups.AddBytes(t.key))
+	id := t.groups.AddBytes(t.key)
+	if rows := *t.groups.Value(id); rows == 0 {
+		t.addGroup(uint32(id), new(t.counted(row)))
+	}
+	return uint32(id)
 }
 
 // values returns the values of a group's counted dimensions. Those of an unused group are empty.

@@ -9,7 +9,7 @@ import (
 func (f *liveFilter) urgency(n uint32) int64 {
 	promise := f.judge.punctuality(n)
 	if promise == codecs.NotJudged {
-		return attention.Key(f.q.Order, true, promise, f.stuckAt(n), f.q.Now)
+		return attention.Key(f.q.Order, true, promise, f.judge.stuckAt(n), f.q.Now)
 	}
 	return attention.Key(f.q.Order, promise == codecs.AtRisk && f.judge.stuck(n), promise, f.rows.plan(n).promise, f.q.Now)
 }
@@ -23,24 +23,34 @@ func (f *liveFilter) urgency(n uint32) int64 {
 func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 	const sample = 64 // every so many rows
 	var tooEarly *judge
-	for _, step := range []int{sample, 1} {
+	findTooEarly := func() {
 		if tooEarly == nil && first.last != nil && first.last.time < snoozedLater {
 			if from, some := attention.StuckFrom(f.q.Order, first.last.time, f.q.Now); some {
-				tooEarly = newJudge(f.rows, f.q.Stuck, from)
-			}
-		}
-		for i := 0; i < len(f.rows.rows); i += step {
-			n, r := uint32(i), &f.rows.rows[i]
-			if step == 1 && i%sample == 0 || r.text == 0 || r.since >= f.cutoffs[r.status].of(r.group) {
-				continue
-			}
-			onlyIfStuck := f.judge.punctuality(n) == codecs.NotJudged
-			if onlyIfStuck && !f.judge.stuck(n) || f.q.TakenBy != nil && f.claimedBy(n) != *f.q.TakenBy {
-				continue
-			}
-			if counts[r.status]++; !onlyIfStuck || tooEarly == nil || !tooEarly.stuck(n) {
-				first.add(f, n)
+				tooEarly = f.judge.stuckBy(from)
 			}
 		}
 	}
+	visit := func(n uint32) {
+		r := &f.rows.rows[n]
+		if r.text == 0 || !f.inScope(r) {
+			return
+		}
+		onlyIfStuck := f.judge.punctuality(n) == codecs.NotJudged
+		if onlyIfStuck && !f.judge.stuck(n) || f.q.TakenBy != nil && f.claimedBy(n) != *f.q.TakenBy {
+			return
+		}
+		if counts[r.status]++; !onlyIfStuck || tooEarly == nil || !tooEarly.stuck(n) {
+			first.add(f, n)
+		}
+	}
+	findTooEarly()
+	for n := 0; n < len(f.rows.rows); n += sample {
+		visit(uint32(n))
+	}
+	findTooEarly()
+	f.rows.eachRow(f.groups, func(n uint32) {
+		if n%sample != 0 {
+			visit(n)
+		}
+	})
 }

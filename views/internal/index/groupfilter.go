@@ -1,0 +1,43 @@
+package index
+
+import "deliverystat/codecs"
+
+// addGroup records what queries need to know of a new group, which may have the number of a removed one.
+func (t *liveRows) addGroup(group uint32, values *attributes) {
+	t.codes.add(group, values)
+	t.stuckClasses.addGroup(group, values)
+	t.marginClasses.addGroup(group, values)
+}
+
+// setAt sets an element, and extends the slice if necessary.
+func setAt[T any](s []T, i uint32, value T) []T {
+	if missing := int(i) + 1 - len(s); missing > 0 {
+		s = append(s, make([]T, missing)...)
+	}
+	s[i] = value
+	return s
+}
+
+// groupSet says, by group, whether the group matches a filter. The nil set has all groups.
+type groupSet []bool
+
+func (s groupSet) has(group uint32) bool { return s == nil || s[group] }
+
+// groupsWith returns the groups that have all these values.
+func (t *liveRows) groupsWith(where []codecs.DimensionValue) groupSet {
+	if len(where) == 0 {
+		return nil
+	}
+	set := make(groupSet, t.groups.End())
+	t.codes.find(where, len(set), t.values, func(group uint32) { set[group] = true })
+	return set
+}
+
+// eachRow yields the rows of a set of groups.
+func (t *liveRows) eachRow(groups groupSet, yield func(n uint32)) {
+	for n := range t.rows {
+		if r := &t.rows[n]; groups.has(r.group) && r.text != 0 {
+			yield(uint32(n))
+		}
+	}
+}
