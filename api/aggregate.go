@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"time"
 
@@ -20,11 +19,11 @@ import (
 
 // aggregateKey identifies equal aggregates.
 type aggregateKey struct {
-	path, query string         // the query in canonical form, without consistencyParams
+	path, query string         // see query.canonical
 	thresholds  *codecs.Limits // nil unless the query needs the index
 }
 
-// aggregate is the shared part of a response.
+// aggregate is the shared part of a response, also of a list.
 type aggregate struct {
 	reading
 
@@ -58,11 +57,7 @@ type indexedGroups struct {
 
 // getAggregate serves an aggregate.
 func (a *API) getAggregate(w http.ResponseWriter, r *http.Request, newest *codecs.Counts, q *query) *problemError {
-	values := maps.Clone(q.values)
-	for _, name := range consistencyParams() {
-		values.Del(name)
-	}
-	key := aggregateKey{path: r.URL.Path, query: values.Encode()}
+	key := aggregateKey{path: r.URL.Path, query: q.canonical()}
 	var current func(*reading) bool
 	if q.needsIndex() || q.combined() {
 		if problem := a.awaitRows(r, q); problem != nil {

@@ -29,6 +29,7 @@ type API struct {
 
 	bodies       atomic.Pointer[bodies]
 	aggregates   flights[aggregateKey, *aggregate]
+	lists        flights[listKey, *aggregate]
 	indexReads   flights[indexKey, *indexedGroups]
 	encoder      *encoder
 	feed         feed

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,7 @@ type breakdown struct {
 	groups   []group
 	window   closedWindow
 	lastWeek *pastMinute                                 // nil if not requested or not recorded
-	narrow   func(codecs.ScopeCounts) codecs.ScopeCounts // applies closed_since; nil without it
+	narrow   func(codecs.ScopeCounts) codecs.ScopeCounts // returns the counts to show; may be nil
 }
 
 // group is the deliveries with one value of a dimension, or all that were requested.
@@ -42,24 +43,41 @@ type pastMinute struct {
 
 // encodeCounts returns the head of a response with the counts of a scope, and the groups of q.
 func (a *API) encodeCounts(snapshot *codecs.Counts, scope string, q *query) []byte {
-	b := countedBreakdown(snapshot, scope, q.by, a.windowOf(snapshot.Window, q.closedSince))
-	if q.closedSince != 0 { // the order does not depend on it, so only the page is narrowed
-		b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts { return snapshot.Window.Narrow(c, q.closedSince) }
+	b := countedBreakdown(snapshot, scope, "", a.windowOf(snapshot.Window, q.closedSince))
+	if q.paged { // no order depends on the closed deliveries, so only those of the page are counted
+		b.groups = countedGroups(snapshot, q.by, snapshot.LiveGroupsOf)
+	} else {
+		b.groups = countedGroups(snapshot, q.by, snapshot.GroupsOf)
+	}
+	b.narrow = func(c codecs.ScopeCounts) codecs.ScopeCounts {
+		if q.paged && c.Scope != "" {
+			c = scopeOf(snapshot, c.Scope)
+		}
+		if q.closedSince != 0 {
+			c = snapshot.Window.Narrow(c, q.closedSince)
+		}
+		return c
 	}
 	return a.encodeBreakdown(q, &b)
 }
 
 // countedBreakdown returns a scope of a snapshot and the groups of a dimension, without status statistics.
 func countedBreakdown(snapshot *codecs.Counts, scope, dimension string, window closedWindow) breakdown {
-	b := breakdown{total: group{counts: new(scopeOf(snapshot, scope))}, window: window}
-	if dimension != "" {
-		scopes := slices.AppendSeq(make([]codecs.ScopeCounts, 0, snapshot.Values(dimension)), snapshot.GroupsOf(dimension))
-		b.groups = make([]group, len(scopes))
-		for i := range scopes {
-			b.groups[i] = group{value: scopes[i].Scope[len(dimension)+1:], counts: &scopes[i]}
-		}
+	groups := countedGroups(snapshot, dimension, snapshot.GroupsOf)
+	return breakdown{total: group{counts: new(scopeOf(snapshot, scope))}, groups: groups, window: window}
+}
+
+// countedGroups returns the groups that read yields for a dimension, which may be "".
+func countedGroups(snapshot *codecs.Counts, dimension string, read func(string) iter.Seq[codecs.ScopeCounts]) []group {
+	if dimension == "" {
+		return nil
 	}
-	return b
+	scopes := slices.AppendSeq(make([]codecs.ScopeCounts, 0, snapshot.Values(dimension)), read(dimension))
+	groups := make([]group, len(scopes))
+	for i := range scopes {
+		groups[i] = group{value: scopes[i].Scope[len(dimension)+1:], counts: &scopes[i]}
+	}
+	return groups
 }
 
 // weekBefore returns the record of 168 hours before now, or else the last one of the five minutes

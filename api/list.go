@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/desk"
 	"deliverystat/internal/attention"
 )
 
@@ -35,29 +36,57 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	if problem := a.awaitRows(r, &q); problem != nil {
 		return problem
 	}
-	now := time.Now().UnixNano()
-	q.judgedAt = cmp.Or(q.judgedAt, now)
-	view := a.viewDesk()
-	page, ready := a.options.Deliveries.List(r.Context(), ignoreNameCase(a.liveQuery(&q, view)))
-	if !ready {
-		return problemRecovering.with(detailNoLists)
-	}
-	if page.IgnoresPromises {
-		return problemPromisesUnavailable.with(detailPromises)
+	list, err := a.shareList(r.Context(), &q)
+	if err != nil {
+		return aggregateProblem(err)
 	}
 	warnings := a.rowWarnings()
-	if page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0 {
+	if list.empty {
 		warnings = a.withUnknownValues(warnings, &q)
 	}
-	head := slices.Concat([]byte{'{'}, members(a.showPage(&q, view, &page, now)), []byte(warnings))
-	f := a.freshnessOf(page.At.Position)
+	f := a.freshnessOf(list.at.Position)
 	if problem := staleProblem(w, q, f); problem != nil {
 		return problem
 	}
-	position := page.At.String()
-	etag := etagOf(page.At.TopicID, position, r.URL.RawQuery, string(head))
-	respond(w, r, etag, a.appendAsOf(head, position, page.At.EventTime, f))
+	tail := a.appendAsOf([]byte(warnings), list.position, list.at.EventTime, f)
+	list.head.respond(w, r, typeJSON, etagOf(list.tag, warnings), tail)
 	return nil
+}
+
+// listKey identifies equal lists. No list depends on its caller: a query for a person's deliveries has that person's name.
+type listKey struct {
+	query string        // see query.canonical
+	desk  *desk.InForce // is another one after each claim, so people see their own claims at once
+}
+
+// shareList lets equal lists share one scan and its encoding, as aggregates do.
+func (a *API) shareList(ctx context.Context, q *query) (*aggregate, error) {
+	key := listKey{q.canonical(), a.inForce()}
+	compute := func() (*aggregate, error) { return a.computeList(ctx, key, q) }
+	if q.cursor != "" { // a cursor has one reader, whose pages would only fill the memory
+		return compute()
+	}
+	current := a.currentInIndex()
+	return a.lists.get(ctx, key, func(got *aggregate) bool { return current(&got.reading) }, compute)
+}
+
+func (a *API) computeList(ctx context.Context, key listKey, q *query) (*aggregate, error) {
+	now, view := time.Now(), a.viewDesk()
+	q.judgedAt = cmp.Or(q.judgedAt, now.UnixNano())
+	page, ready := a.options.Deliveries.List(ctx, ignoreNameCase(a.liveQuery(q, view)))
+	if !ready {
+		return nil, problemRecovering.with(detailNoLists)
+	}
+	if page.IgnoresPromises {
+		return nil, problemPromisesUnavailable.with(detailPromises)
+	}
+	head := slices.Concat([]byte{'{'}, members(a.showPage(q, view, &page, now.UnixNano())))
+	position := page.At.String()
+	return &aggregate{
+		reading: reading{at: page.At, now: now}, head: &content{bytes: head}, position: position,
+		tag:   etagOfHead(head, page.At.TopicID, position, key.query),
+		empty: page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0,
+	}, nil
 }
 
 // listsWholeOrder reports whether q asks for the first page of an order's live deliveries, without a filter by

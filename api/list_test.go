@@ -1,12 +1,10 @@
 package api_test
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"testing"
 	"testing/synctest"
@@ -14,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/api"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 )
@@ -206,37 +203,21 @@ func TestListIsConditionalAndWaits(t *testing.T) {
 	})
 }
 
-// blockingDeliveries signals a list request, and blocks it until held is closed.
-type blockingDeliveries struct {
-	api.Deliveries
-
-	entered, held chan struct{}
-}
-
-func (b *blockingDeliveries) List(ctx context.Context, q *codecs.LiveQuery) (codecs.LivePage, bool) {
-	close(b.entered)
-	<-b.held
-	return b.Deliveries.List(ctx, q)
-}
-
 func TestListsDoNotStarveCounts(t *testing.T) {
 	t.Parallel()
-	w := listWorld(t, 1)
-	b := &blockingDeliveries{w.deliveries, make(chan struct{}), make(chan struct{})}
-	w.options.Deliveries, w.options.MaxInFlight = b, 1
-	a := w.api(t)
-	first := httptest.NewRecorder()
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		a.ServeHTTP(first, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/deliveries", nil))
-	}()
-	<-b.entered
-	require.Equal(t, http.StatusOK, get(t, a, "/v1/counts").StatusCode)
-	requireProblem(t, get(t, a, "/v1/deliveries"), "overloaded")
-	close(b.held)
-	<-done
-	require.Equal(t, http.StatusOK, first.Code)
+	synctest.Test(t, func(t *testing.T) {
+		w := listWorld(t, 1)
+		rows := &scannedDeliveries{fakeDeliveries: w.deliveries, open: make(chan struct{})}
+		w.options.Deliveries, w.options.MaxInFlight = rows, 1
+		a := w.api(t)
+		admitted := begin(t.Context(), t, a, "/v1/deliveries", 8)
+		require.Equal(t, http.StatusOK, get(t, a, "/v1/counts").StatusCode)
+		requireProblem(t, get(t, a, "/v1/deliveries"), "overloaded")
+		close(rows.open)
+		for _, got := range admitted() {
+			require.Equal(t, http.StatusOK, got.StatusCode)
+		}
+	})
 }
 
 // A cursor of release 0.1.0 for /v1/deliveries?limit=1&status=PICKED_UP&region=seoul&order_id=O-77&older_than=60s.

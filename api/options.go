@@ -45,7 +45,7 @@ type Options struct {
 	// Groups aggregates live deliveries, and is ready when Deliveries.List is; nil: never.
 	Groups func(context.Context, *codecs.GroupQuery) (groups codecs.LiveGroups, ready bool)
 	// RowsPosition returns the position of all partitions of Deliveries. Requests at one position share a result
-	// of Groups; nil: only requests that arrive before its computation begins.
+	// of Groups or of a list; nil: only requests that arrive before its computation begins.
 	RowsPosition func() (position codecs.Position, known bool)
 	// HasPromises reports whether a delivery has had a promise; nil: never.
 	HasPromises func() bool

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -99,6 +100,15 @@ type query struct {
 
 	at, from, to time.Time // for the history; zero if not given
 	step         time.Duration
+}
+
+// canonical returns the query string in a form that equal questions share: sorted, and without consistencyParams.
+func (q *query) canonical() string {
+	values := maps.Clone(q.values)
+	for _, name := range consistencyParams() {
+		values.Del(name)
+	}
+	return values.Encode()
 }
 
 // scope returns the scope of the first filter in the counts table, or "" for all deliveries.

@@ -16,15 +16,16 @@ const (
 	classPlain        requestClass = iota // counts of one scope, which are small and never block
 	classPlainWaiting                     // the same with a wait for a position
 	classAggregate                        // see aggregate.go
+	classList                             // without a wait for a position
 	classStream
-	classWaiting // anything else that may block: on a position, the index, the history, or a write to Kafka
+	classWaiting // anything else that may block: on a position, the history, or a write to Kafka
 	classOther
 	numClasses
 )
 
-// aggregatesPerSlot multiplies the limit of aggregates. Most of them only wait for a shared result, and the
-// others take turns.
-const aggregatesPerSlot = 8
+// sharedPerSlot multiplies the limits of aggregates and lists. Most of them only wait for a shared result, and the
+// others take turns. After a claim, all boards request their lists at the same moment.
+const sharedPerSlot = 8
 
 // shed responds with 503 immediately when too many requests of a class are in flight. chi's Throttle is not
 // used because it responds in plain text.
@@ -33,7 +34,8 @@ func (a *API) shed(next http.Handler) http.Handler {
 	for class := range slots {
 		slots[class] = make(chan struct{}, a.options.MaxInFlight)
 	}
-	slots[classAggregate] = make(chan struct{}, aggregatesPerSlot*a.options.MaxInFlight)
+	slots[classAggregate] = make(chan struct{}, sharedPerSlot*a.options.MaxInFlight)
+	slots[classList] = make(chan struct{}, sharedPerSlot*a.options.MaxInFlight)
 	slots[classStream] = make(chan struct{}, a.options.MaxStreams)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		class := slots[a.classOf(r)]
@@ -54,7 +56,9 @@ func (a *API) classOf(r *http.Request) requestClass {
 	switch {
 	case path == pathStream:
 		return classStream
-	case path == pathList || path == pathHistory || r.Method == http.MethodPut || r.Method == http.MethodDelete || values.Has(paramAt):
+	case path == pathList && !values.Has(paramWait):
+		return classList
+	case path == pathHistory || r.Method == http.MethodPut || r.Method == http.MethodDelete || values.Has(paramAt):
 		return classWaiting
 	case counts && !a.aggregating(values):
 		if values.Has(paramWait) {

@@ -42,8 +42,10 @@ func TestEachKindOfRequestIsShedAlone(t *testing.T) {
 			"/v1/counts?region=a&service=b", "/v1/counts/CREATED?region=a&service=b",
 		},
 		{"/v1/counts/stream"},
+		{"/v1/deliveries", "/v1/deliveries?stuck=true"},
 		{
-			"/v1/deliveries", "/v1/counts/history", "/v1/counts?at=2026-11-30T01:00:00Z", "/v1/deliveries/D-1?min_position=2:1&wait=1s",
+			"/v1/deliveries?min_position=2:1&wait=1s",
+			"/v1/counts/history", "/v1/counts?at=2026-11-30T01:00:00Z", "/v1/deliveries/D-1?min_position=2:1&wait=1s",
 			overview + "&min_position=2:1&wait=1s",
 		},
 		{"/v1/deliveries/D-1", "/v1/statuses", "/", "/openapi.yaml", "/nowhere"},
