@@ -76,7 +76,7 @@ func (r *EndingsReader) findMarker(ctx context.Context, target *codecs.Endings) 
 	if err != nil {
 		return 0, 0, err
 	}
-	last, err := findLast(ctx, &r.log, start, end, func(record *kafka.Record) bool {
+	last, err := FindLast(ctx, &r.log, start, end, func(record *kafka.Record) bool {
 		if !isCheckpoint(record) {
 			return false
 		}

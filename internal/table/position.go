@@ -28,7 +28,7 @@ func Newest(ctx context.Context, client sarama.Client, topic string, partition i
 	if err != nil {
 		return nil, readError(&at.log, err)
 	}
-	last, err := findLast(ctx, &at.log, start, end, isCheckpoint)
+	last, err := FindLast(ctx, &at.log, start, end, isCheckpoint)
 	if last != nil {
 		at.start = start
 		at.end = last.Offset + 1

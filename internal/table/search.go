@@ -11,9 +11,9 @@ import (
 // firstSpan is the number of offsets with which a search begins. It covers a few epochs of steady traffic.
 const firstSpan = 64
 
-// Backward divides [start, end) into spans, and yields the newest first. Kafka can only be read forward. A span is
+// backward divides [start, end) into spans, and yields the newest first. Kafka can only be read forward. A span is
 // half as long as all newer ones together, so a search needs few requests, and reads at most half more than it must.
-func Backward(start, end int64) iter.Seq2[int64, int64] {
+func backward(start, end int64) iter.Seq2[int64, int64] {
 	return func(yield func(from, to int64) bool) {
 		for to := end; to > start; {
 			from := max(start, to-max(firstSpan, (end-to)/2))
@@ -25,12 +25,12 @@ func Backward(start, end int64) iter.Seq2[int64, int64] {
 	}
 }
 
-// findLast returns the last committed record in [start, end) that matches, or nil.
-func findLast(
+// FindLast returns the last committed record in [start, end) that matches, or nil.
+func FindLast(
 	ctx context.Context, log *kafka.Log, start, end int64, matches func(*kafka.Record) bool,
 ) (*kafka.Record, error) {
 	var last *kafka.Record
-	for from, to := range Backward(start, end) {
+	for from, to := range backward(start, end) {
 		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return nil, err
@@ -44,6 +44,15 @@ func findLast(
 		}
 	}
 	return last, nil
+}
+
+// LastValues returns the newest committed value of each key that has one. It reads back only as far as those.
+func LastValues(ctx context.Context, log *kafka.Log, keys ...string) (map[string][]byte, error) {
+	start, end, err := log.VisibleBounds(ctx, 0)
+	if err != nil {
+		return nil, err
+	}
+	return (&Position{log: *log, start: start, end: end}).Find(ctx, keys...)
 }
 
 // version is the last record of a key.
@@ -61,7 +70,7 @@ func findVersions(ctx context.Context, log *kafka.Log, start, end int64, keys []
 		versions[key] = &version{offset: absent}
 	}
 	missing := len(versions)
-	for from, to := range Backward(start, end) {
+	for from, to := range backward(start, end) {
 		if missing == 0 {
 			break
 		}

@@ -44,23 +44,15 @@ func lastCheckpoint(ctx context.Context, log *kafka.Log) (oldest Progress, err e
 	if err != nil {
 		return oldest, err
 	}
-	for from, to := range table.Backward(start, end) {
-		var newest *kafka.Record
-		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
-			if err != nil {
-				return oldest, err
-			}
-			if string(r.Key) == notify.CheckpointKey {
-				newest = r
-			}
-			if oldest.At.IsZero() || r.Timestamp.Before(oldest.At) {
-				oldest.At = r.Timestamp
-			}
+	newest, err := table.FindLast(ctx, log, start, end, func(r *kafka.Record) bool {
+		if oldest.At.IsZero() || r.Timestamp.Before(oldest.At) {
+			oldest.At = r.Timestamp
 		}
-		if newest != nil {
-			inDoubt, err := notify.InDoubt(newest.Value)
-			return Progress{At: newest.Timestamp, InDoubt: inDoubt}, err
-		}
+		return string(r.Key) == notify.CheckpointKey
+	})
+	if newest == nil {
+		return oldest, err
 	}
-	return oldest, nil
+	inDoubt, err := notify.InDoubt(newest.Value)
+	return Progress{At: newest.Timestamp, InDoubt: inDoubt}, err
 }
