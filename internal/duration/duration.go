@@ -32,4 +32,10 @@ func Parse(text string) (time.Duration, error) {
 	return 24*hours + more, nil
 }
 
+// Ago returns the time that a duration names. People write both 2h and -2h for two hours ago, so the sign is ignored.
+func Ago(text string, now time.Time) (time.Time, error) {
+	d, err := Parse(strings.TrimSpace(text))
+	return now.Add(-d.Abs()), err
+}
+
 func startsWithNumber(text string) bool { return text[0] == '.' || text[0] >= '0' && text[0] <= '9' }

@@ -15,8 +15,8 @@ func ParseSince(text string, problems *config.Problems) time.Time {
 	if text == "" {
 		return time.Time{}
 	}
-	if d, err := duration.Parse(text); err == nil {
-		return time.Now().Add(-d)
+	if at, err := duration.Ago(text, time.Now()); err == nil {
+		return at
 	}
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil {

@@ -254,6 +254,10 @@ func (p *Parsed) Effective() map[string]string {
 			effective[flag.Name] = strings.Join(values(flag.Target), ",")
 		}
 	}
+	// The flag of serve has no default, because the board uses the zone of the browser unless the flag is set.
+	if zone, found := effective["time-zone"]; found && zone == "" {
+		effective["time-zone"] = "UTC"
+	}
 	return effective
 }
 

@@ -268,8 +268,8 @@ func ParseAsOf(text string, now, saved time.Time) (time.Time, error) {
 	if strings.EqualFold(text, "now") {
 		return saved, nil
 	}
-	if ago, err := duration.Parse(text); err == nil {
-		return now.Add(-ago.Abs()), nil
+	if at, err := duration.Ago(text, now); err == nil {
+		return at, nil
 	}
 	// psql prints the second layout.
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z07", "2006-01-02T15:04Z07:00"} {
