@@ -131,6 +131,20 @@ func TestEffectiveSettings(t *testing.T) {
 	}, parsed.Effective())
 }
 
+func TestTheEffectiveTimeZoneIsUTCByDefault(t *testing.T) {
+	var g struct {
+		config.Common
+
+		Run struct{ TimeZone string } `cmd:""`
+	}
+	var out bytes.Buffer
+
+	parsed, err := config.Parse(&g, config.Invocation{Args: []string{"run"}, Stdout: &out, Stderr: &out})
+
+	require.NoError(t, err)
+	require.Equal(t, "UTC", parsed.Effective()["time-zone"])
+}
+
 func ExampleUsageError() {
 	var problems config.Problems
 	problems.Add("rate", "want 0 or more, got %d", -1)
