@@ -129,11 +129,11 @@ func (w *monthWorld) planIncidents() {
 	w.addedRead = w.addedAt.Add(w.between(30*time.Minute, 50*time.Minute))
 }
 
-// addOrders adds the deliveries of a day, one at a random time of each interval. With independent times, a source would
-// sometimes pause for 25 minutes by chance, and would rightly be taken to be interrupted.
+// addOrders adds the deliveries of a day, with a mean interval. Their times are independent, so a source sometimes
+// pauses by chance.
 func (w *monthWorld) addOrders(source string, day int, interval time.Duration) {
-	for from := monthOpens; from < monthCloses; from += interval {
-		d := w.newDelivery(source, monthTime(day, w.between(from, from+interval)))
+	for range (monthCloses - monthOpens) / interval {
+		d := w.newDelivery(source, monthTime(day, w.between(monthOpens, monthCloses)))
 		w.database = append(w.database, d)
 		for _, step := range d.steps {
 			w.send(d, step)

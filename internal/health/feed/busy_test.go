@@ -38,7 +38,6 @@ func timeToNotice(f *codecs.Feed, stop time.Time) time.Duration {
 	return timeToWarn(f, stop, nil)
 }
 
-// The figures in docs/reference/notifications.md are those of -v.
 func TestAnOutageOfABusyFeedIsAwaitedAndAnOrdinaryGapIsNot(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()

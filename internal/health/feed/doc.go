@@ -17,7 +17,7 @@
 //  2. Since when are events missing? The answer allows for the usual age of the events (age.go).
 //  3. Is that pause longer than the baseline explains? Then the topic is silent (silence.go).
 //  4. Is the next event due within minutes (busy.go)? Then the topic is awaited, and after 25 minutes interrupted
-//     (status.go).
+//     (status.go), unless the pause lacks only a few events (lull.go).
 //  5. Has the topic paused at this time of day recently? Then the topic has new opening hours, and questions 3 and 4
 //     leave out the closed hours (hours.go). Once such a pause has repeated, it hides no events (repeats.go).
 package feed

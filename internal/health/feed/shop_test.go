@@ -43,7 +43,8 @@ func TestHowTheStopOfAShopIsJudged(t *testing.T) {
 		"does not open": {
 			openUntil(busy, 8),
 			statuses{
-				30 * minute: closed, 9*hour + 30*minute: closed, 10*hour + 10*minute: awaited,
+				30 * minute: closed, 9*hour + 30*minute: closed,
+				10*hour + 10*minute: {Awaited: true, Lull: true}, 10*hour + 20*minute: awaited,
 				10*hour + 30*minute: interrupted, 11*hour + 30*minute: silent,
 			},
 		},

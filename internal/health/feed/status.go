@@ -12,7 +12,7 @@ type State uint8
 // The states.
 const (
 	Normal      State = iota // it sends, or is usually quiet now
-	Interrupted              // it was busy, or is usually busy now, and has had no recent event for 25 minutes
+	Interrupted              // it was busy, or is usually busy now, and lacks the events of 25 minutes or more; see lull.go
 	Silent                   // it has had no recent event for longer than its baseline explains
 )
 
@@ -27,6 +27,8 @@ type Status struct {
 	Limited bool
 	// Missing means that events after Until may be missing. It lasts when a limited wait has ended.
 	Missing bool
+	// Lull means that the baseline expects those events, but that too few events are due to suspect an outage.
+	Lull bool
 }
 
 const (
@@ -85,6 +87,8 @@ func (s *stretch) judge(stop int64) Status {
 	case hasNoBaseline && busyOrJustBegun && !s.isClosed(s.now):
 		status.Awaited, status.Limited = elapsed < youngWait, true
 	}
+	status.Missing = status.Missing && s.lacksEnough(stop, s.now, stopped)
+	status.Lull = status.Awaited && !status.Limited && s.isLull(stop, stopped)
 	if status.Awaited && status.Missing {
 		status.State = Interrupted
 	}

@@ -1,0 +1,60 @@
+package feed
+
+import "math"
+
+// A small feed can fill most of its slots, and still pause for half an hour by chance. So a pause is only a lull until
+// it lacks missedEvents. A feed with an event a minute lacks that many after minSilence.
+
+// The alert DeliverystatNotificationsBehind fires after a wait of about alertAfter, and is pending for alertFor.
+const alertAfter, alertFor = 30 * minute, 10 * minute
+
+// isLull reports whether a pause will lack too few events by the time at which its alert could fire. Looking ahead
+// keeps the alert of a busy feed from being late.
+func (s *stretch) isLull(stop int64, stoppedWhileBusy bool) bool {
+	until := max(s.now+alertFor, stop+alertAfter)
+	return !s.lacksEnough(stop, until, stoppedWhileBusy) || s.wasQuietYesterday(stop, until)
+}
+
+// wasQuietYesterday reports whether a span of time had under half of missedEvents on the day before, if that was the
+// same kind of day. After a new closing time, the last deliveries divide the evening into pauses that are too short
+// for hours.go. The result only delays alerts: the events still count as missing.
+func (s *stretch) wasQuietYesterday(from, to int64) bool {
+	return s.isRestDay(to-day) == s.isRestDay(to) && !isEnough(2*s.expectedBetween(from, to, day))
+}
+
+// lacksEnough reports whether a pause from stop until a time is more than a lull. The baseline may be missing, or from
+// quieter days. So the pause of a feed that has stopped while it was busy is also compared with the time before.
+func (s *stretch) lacksEnough(stop, until int64, stoppedWhileBusy bool) bool {
+	length := min(until-stop, maxInterruption)
+	sample := max(length, min(leadIn, stop-s.first), slot) // the rate of a shorter time varies too much
+	if stoppedWhileBusy && isEnough(s.eventsBefore(stop, sample)*float64(length)/float64(sample)) {
+		return true
+	}
+	return isEnough(usual(s.periods, func(period int64) float64 { return s.expectedBetween(stop, until, period) }))
+}
+
+func isEnough(events float64) bool { return math.Round(events) >= missedEvents }
+
+// expectedBetween returns the events that a span of time had one period earlier. It stops counting at missedEvents.
+func (s *stretch) expectedBetween(from, to, period int64) (events float64) {
+	to = min(to, from+baselineHours*hour)
+	for at := from; at < to && events < missedEvents; at += slot {
+		events += s.expected(at, period) * shareOfSlot(to-at)
+	}
+	return events
+}
+
+// eventsBefore returns the events in a span of time before the slot of stop, which is incomplete. If the feed is
+// sending a backlog, the span skips the empty slots of the outage.
+func (s *stretch) eventsBefore(stop, length int64) (events float64) {
+	for at := stop - slot; length > 0 && at >= s.first; at -= slot {
+		n := s.eventsAt(at)
+		if n > 0 || !s.behind {
+			events += n * shareOfSlot(length)
+			length -= slot
+		}
+	}
+	return events
+}
+
+func shareOfSlot(length int64) float64 { return float64(min(length, slot)) / float64(slot) }

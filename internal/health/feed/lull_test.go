@@ -1,0 +1,55 @@
+package feed_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/health/feed"
+)
+
+func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
+	stop := time.Date(2026, 12, 16, 11, 59, 59, 0, time.UTC)
+	for name, c := range map[string]struct {
+		history, interval, pause time.Duration
+		outage, lull             bool
+	}{
+		"10 events":                  {9 * day, 4 * time.Minute, 40 * time.Minute, false, true},
+		"20 events":                  {9 * day, 4 * time.Minute, 80 * time.Minute, false, true},
+		"28 events":                  {9 * day, 4 * time.Minute, 112 * time.Minute, true, false},
+		"10 events on the first day": {5 * time.Hour, 4 * time.Minute, 40 * time.Minute, false, false},
+		"28 events on the first day": {5 * time.Hour, 4 * time.Minute, 112 * time.Minute, true, false},
+		"a busy feed":                {9 * day, time.Minute, 26 * time.Minute, true, false},
+		"a busy feed, briefly":       {9 * day, time.Minute, 10 * time.Minute, false, false},
+	} {
+		counts, resumed := newTable(), stop.Add(c.pause)
+		for at := stop.Add(-c.history); !at.After(stop); at = at.Add(c.interval) {
+			counts.send(at, 0, 1)
+		}
+
+		status := feed.Judge(counts.commit(), resumed, nil)
+		counts.send(resumed, 0, 1)
+
+		require.True(t, status.Awaited, name)
+		require.Equal(t, c.lull, status.Lull, name)
+		require.Equal(t, c.outage, status.State != feed.Normal, name)
+		require.Equal(t, c.outage, len(feed.Gaps(counts.commit(), time.UTC, nil)) > 0, name)
+	}
+}
+
+func TestTheLastDeliveriesAfterANewClosingTimeAlertOnOneEveningOnly(t *testing.T) {
+	counts, closing := newTable(), time.Date(2026, 12, 15, 20, 0, 0, 0, time.UTC)
+	counts.steady(closing.Add(-15*day), closing, 0)
+	first := feed.Judge(counts.commit(), closing.Add(30*time.Minute), nil)
+	for n := range time.Duration(5) {
+		counts.send(closing.Add((n+1)*40*time.Minute), 0, 1)
+	}
+	counts.steady(closing.Add(4*time.Hour), closing.Add(day), 0)
+
+	second := feed.Judge(counts.commit(), closing.Add(day+30*time.Minute), nil)
+
+	require.Equal(t, feed.Silent, first.State)
+	require.Equal(t, feed.Interrupted, second.State)
+	require.True(t, second.Lull)
+}
