@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/warnings"
 )
@@ -29,6 +30,18 @@ func knownAt(d *codecs.Delivery) time.Time {
 	return known
 }
 
+// changedAt returns when a delivery last changed its status, or was corrected from an export. An event that repeats the
+// status does not count, because a tracker goes on after a lost closing.
+func changedAt(d *codecs.Delivery) time.Time {
+	changed := time.Unix(0, d.Since)
+	for _, c := range d.Corrections.All() {
+		if c.Kind == codecs.CorrectionReconcile {
+			changed = later(changed, c.AsOf)
+		}
+	}
+	return changed
+}
+
 // doubtsAbout returns why a condition of a delivery would not be safe if it were raised now.
 func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []codecs.Warning) {
 	var all []warnings.Doubt
@@ -49,6 +62,9 @@ func (s *State) doubtsAbout(k kind, d *codecs.Delivery, f *Facts) (reasons []cod
 
 // concerns reports whether the cause of a doubt can have made a condition of a delivery false at the clock.
 func (s *State) concerns(doubt *warnings.Doubt, k kind, d *codecs.Delivery, f *Facts) bool {
+	if doubt.Listed > 0 {
+		return f.Comparison.Contradicts(comparison.LiveDelivery{ID: d.ID, Status: s.lifecycle.Name(d.Status)}, changedAt(d))
+	}
 	hasLaterEvent := !doubt.To.IsZero() && !knownAt(d).Before(doubt.To)
 	wasCompared := doubt.RefutedBy(f.Comparison.AgreedAt(d.ID))
 	if hasLaterEvent || wasCompared || !doubt.From.Before(s.checkpoint.Clock) {

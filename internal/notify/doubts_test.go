@@ -31,7 +31,11 @@ func acknowledged(health warnings.Facts, now time.Time, types ...string) warning
 func compared(health warnings.Facts, exported time.Time, differing ...string) warnings.Facts {
 	causes := map[string]int64{"missed_event": int64(len(differing))}
 	result := comparison.Result{ComparedAt: exported, Live: 1000, Causes: causes}
-	health.Comparison = comparison.Next(health.Comparison, &comparison.Run{Result: result, Contradicted: differing})
+	run := &comparison.Run{Result: result, Contradicted: differing}
+	for _, id := range differing {
+		run.ContradictedLive = append(run.ContradictedLive, comparison.LiveDelivery{ID: id, Status: "CREATED"})
+	}
+	health.Comparison = comparison.Next(health.Comparison, run)
 	return health
 }
 

@@ -23,7 +23,7 @@ func (r *Record) AgreedAt(id string) time.Time {
 	case r.Agreement == nil, r.Agreement.excepts(hashOf(id)):
 		return r.CleanAt
 	}
-	return r.Agreement.At
+	return later(r.Agreement.At, r.CleanAt)
 }
 
 // MostAgreedAt returns the time of the last export if it agrees with most live deliveries, or the zero time. r may be nil.
@@ -41,11 +41,10 @@ func (a *Agreement) excepts(hash uint32) bool {
 	return found
 }
 
-// agreement returns nil if the exceptions cannot all be listed. It also returns nil if a large share differs, because
-// the export itself may then be faulty.
+// agreement returns nil if the exceptions cannot all be listed.
 func (run *Run) agreement() *Agreement {
 	allNamed := int64(len(run.Contradicted)) >= run.Differences()
-	if !allNamed || len(run.Contradicted) > maxSample || run.LargeShare() {
+	if !allNamed || len(run.Contradicted) > maxSample {
 		return nil
 	}
 	a := &Agreement{At: run.ComparedAt}

@@ -22,7 +22,7 @@ func TestAnExportIsEvidenceForEachDeliveryThatItDoesNotContradict(t *testing.T) 
 		"D-1 still differs":                    {run(30, 100, 1, 9), 0, 30},
 		"D-1 differs in another way":           {anotherWay, 0, 30},
 		"a row without a time contradicts D-1": {timeless, 0, 30},
-		"a large share differs":                {run(30, 100, 1, 10), 0, 0},
+		"a large share differs":                {run(30, 100, 1, 10), 0, 30},
 		"too many differ to be listed":         {run(30, 100_000, 1, 1001), 0, 0},
 		"a refusal":                            {refused(30), 0, 15},
 	} {

@@ -83,3 +83,30 @@ func TestAJobCountsAsScheduledWhileItKeepsItsPromise(t *testing.T) {
 	}
 	require.False(t, after(once).Overdue(minute(10_000)), "no further run was promised")
 }
+
+func TestAStalledExportIsAsOldAsItsNewestRow(t *testing.T) {
+	stalled := func(queried, newest int) *comparison.Run {
+		r := run(newest, 100, 0, 0)
+		r.Now, r.NewestRow = minute(queried), minute(newest)
+		r.Stall = &comparison.Stall{QueriedAt: minute(queried), NewestRow: minute(newest), Lacking: 3}
+		return r
+	}
+	unnoticed := run(15, 100, 0, 2)
+	unnoticed.NewestRow = minute(5)
+
+	r := after(unnoticed, stalled(30, 5), stalled(45, 5), stalled(60, 5))
+
+	require.Equal(t, minute(5), r.ComparedAt)
+	require.Zero(t, r.Listed(), "the stall explains the two differences")
+	require.False(t, r.Overdue(minute(60)))
+	require.True(t, r.Overdue(minute(62)))
+	require.True(t, comparison.Next(r, stalled(75, 10)).Overdue(minute(75)), "the replica only crawls")
+
+	recovered := comparison.Next(r, run(75, 100, 0, 0))
+	require.Nil(t, recovered.Stall)
+	require.False(t, recovered.Overdue(minute(77)))
+
+	older := after(unnoticed, stalled(30, 0))
+	require.Equal(t, 2, older.Listed(), "older rows refute nothing")
+	require.Equal(t, minute(0), older.Stall.NewestRow)
+}

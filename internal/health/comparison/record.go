@@ -1,8 +1,11 @@
 // Package comparison has the verdict that reconcile --record stores in the desk topic, and the rules by which
-// successive runs raise and end the warning differs_from_database. It does no I/O.
+// successive runs raise and end the warning differs_from_database, and limit their repairs. It does no I/O.
 package comparison
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // missedRuns is how many promised runs may be missing before the comparison is overdue.
 const missedRuns = 3
@@ -24,6 +27,10 @@ type Record struct {
 	ProvedAt time.Time `json:"proved_at,omitzero"`
 	// Agreement describes the export of Result. It is nil if too many deliveries differ.
 	Agreement *Agreement `json:"agreement,omitempty"`
+	// Contradictions describes that export too.
+	Contradictions *Contradictions `json:"contradictions,omitempty"`
+	// Stall is set if the export of the latest run was older than the run claimed.
+	Stall *Stall `json:"stall,omitempty"`
 
 	// Refusal is set if a guard has refused the latest run. Result is then that of an earlier run.
 	Refusal *Refusal `json:"refusal,omitempty"`
@@ -35,11 +42,13 @@ type Record struct {
 type Result struct {
 	// ComparedAt is the time of the export. It is zero if no run has compared anything yet.
 	ComparedAt time.Time `json:"compared_at,omitzero"`
+	// NewestRow is the time of the export's newest row, or zero if that is unknown.
+	NewestRow time.Time `json:"newest_row,omitzero"`
 	// Live is the number of live deliveries, on the side that has more.
 	Live int64 `json:"live"`
 	// Causes counts the differences by cause.
 	Causes map[string]int64 `json:"causes,omitempty"`
-	// LeftOut counts the further differences that the desk has closed or removed, or that are abandoned.
+	// LeftOut counts the further differences that the desk, --abandon-after or a final status has caused.
 	LeftOut int64 `json:"left_out,omitempty"`
 	// Repaired counts the further differences that the run has corrected.
 	Repaired int64 `json:"repaired,omitempty"`
@@ -59,6 +68,21 @@ const (
 	CoversCounts                 // a missing delivery, or a wrong status or dimension
 	CoversTimes                  // a wrong event time or promise
 )
+
+// Stall describes an export that lacks the status changes after its newest row, as that of a stopped replica does.
+type Stall struct {
+	QueriedAt time.Time `json:"queried_at"`
+	NewestRow time.Time `json:"newest_row"`
+	// Lacking is the number of deliveries whose status has changed in between.
+	Lacking int `json:"lacking"`
+}
+
+// String returns the finding and its remedy.
+func (s *Stall) String() string {
+	return fmt.Sprintf("the export of %s is stalled: its newest row is from %s, and it lacks the later status changes "+
+		"of %d deliveries; check the replica or the file that the job reads",
+		s.QueriedAt.Format(time.RFC3339), s.NewestRow.Format(time.RFC3339), s.Lacking)
+}
 
 // Refusal is a run that the guard zone or ids has refused. Either the export or the events may be at fault.
 type Refusal struct {

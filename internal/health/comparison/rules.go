@@ -14,7 +14,7 @@ const (
 	minLargeShare     = 10
 	largeSharePercent = 5
 
-	// maxSample bounds a record to about 22 kB.
+	// maxSample bounds a record to about 33 kB.
 	maxSample = 1000
 )
 
@@ -25,6 +25,10 @@ type Run struct {
 	Keys map[string][]uint32
 	// Contradicted has the IDs of those deliveries, and of the live deliveries that a row without a time contradicts.
 	Contradicted []string
+	// ContradictedLive has those of Contradicted that are live in the table.
+	ContradictedLive []LiveDelivery
+	// Stall is as in Record. If it is set, ComparedAt is the time of the newest row.
+	Stall *Stall
 	// Refused is the reason why a guard has refused the export, or "". Result then has only ComparedAt.
 	Refused string
 	// OtherIDs is as in Refusal.
@@ -40,38 +44,47 @@ type Run struct {
 func (r *Result) Threshold() int64 { return max(minDifferences, r.Live*perMilleOfLive/1000) }
 
 // LargeShare reports whether so many deliveries differ that the feed or the export is faulty as a whole.
-func (r *Result) LargeShare() bool {
-	n := r.Differences()
-	return n >= minLargeShare && 100*n >= largeSharePercent*r.Live
-}
+func (r *Result) LargeShare() bool { return isLargeShare(r.Differences(), r.Live) }
+
+func isLargeShare(n, total int64) bool { return n >= minLargeShare && 100*n >= largeSharePercent*total }
 
 // Next returns the record after a run. previous may be nil. It is returned as it is if it has a newer export than the run.
 func Next(previous *Record, run *Run) *Record {
 	if previous == nil {
 		previous = &Record{RecordedAt: run.Now}
 	}
-	if run.ComparedAt.Before(previous.ComparedAt) {
+	if run.queriedAt().Before(previous.ComparedAt) {
 		return previous
 	}
 	next := *previous
 	next.IntervalSeconds = int64(run.Interval / time.Second)
+	next.Stall = run.Stall
 	if run.Refused != "" {
 		next.refuse(run)
 		return &next
 	}
 	second := run.ComparedAt.After(previous.ComparedAt)
-	if second || run.Saved.After(previous.RecordedAt) {
+	// A stall shows only after some changes, so the previous run may have dated the same rows too late. Its verdict is
+	// then replaced, although ComparedAt goes back. Only a verdict about newer rows is kept.
+	switch {
+	case run.Stall != nil && run.NewestRow.Before(previous.NewestRow):
+		return &next
+	case run.Stall != nil:
+		next.RecordedAt = later(previous.RecordedAt, run.ComparedAt)
+	case second, run.Saved.After(previous.RecordedAt):
 		next.RecordedAt = run.Now
 	}
 	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
 	next.Agreement = run.agreement()
-	if next.Agreement.settles(previous.Agreement) {
-		next.CleanAt = previous.ComparedAt
+	next.Contradictions = run.contradictions()
+	// A large share may be a fault that goes on, and affects other deliveries in each run.
+	if next.Agreement.settles(previous.Agreement) && !run.LargeShare() {
+		next.CleanAt = later(next.CleanAt, previous.ComparedAt)
 	}
 	if run.Differences() == 0 && len(run.Contradicted) == 0 {
-		next.CleanAt = run.ComparedAt
+		next.CleanAt = later(next.CleanAt, run.ComparedAt)
 		if run.Coverage >= CoversTimes {
-			next.ProvedAt = run.ComparedAt
+			next.ProvedAt = later(next.ProvedAt, run.ComparedAt)
 		}
 	}
 	switch {
@@ -81,6 +94,20 @@ func Next(previous *Record, run *Run) *Record {
 		next.warnAbout(run.lasting(previous), run)
 	}
 	return &next
+}
+
+func (run *Run) queriedAt() time.Time {
+	if run.Stall != nil {
+		return run.Stall.QueriedAt
+	}
+	return run.ComparedAt
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
 }
 
 // refuse records a refusal. Only the second in a row is a warning, because one export may have had a wrong session zone.

@@ -20,6 +20,7 @@ func run(exported int, live, first, differences int64) *comparison.Run {
 	for i := range differences {
 		r.Keys["missed_event"] = append(r.Keys["missed_event"], uint32(first+i)*2654435761)
 		r.Contradicted = append(r.Contradicted, fmt.Sprint("D-", first+i))
+		r.ContradictedLive = append(r.ContradictedLive, comparison.LiveDelivery{ID: r.Contradicted[i], Status: "CREATED"})
 	}
 	return r
 }

@@ -32,10 +32,40 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 		}
 		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
 	}
+	var trailing string
+	if DatabaseMayTrail(r) {
+		trailing = IfDatabaseTrails
+	}
 	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
 	return in, Described(w, map[string]string{
-		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes),
+		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "trailing": trailing,
 	}), true
+}
+
+// IfDatabaseTrails precedes the advice of a repair that would undo newer events.
+const IfDatabaseTrails = "if the database gets some changes later than the topic, do not repair, " +
+	"but subtract that delay from --as-of; "
+
+// DatabaseMayTrail reports whether the last export contradicts events that are newer than its rows. r may be nil.
+func DatabaseMayTrail(r *comparison.Record) bool { return r != nil && r.Causes["newer_event"] > 0 }
+
+func isAboutDifferences(warningType, reason string) bool {
+	return warningType == DiffersFromDatabase && reason == string(reasonDeliveries)
+}
+
+// doubtsOfComparison returns the doubt about the deliveries that the last export contradicts, which needs no warning.
+// An acknowledgment does not cover the listed deliveries, because those are known to differ.
+func doubtsOfComparison(f *Facts) []Doubt {
+	d := Doubt{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Listed: f.Comparison.Listed()}
+	if d.Listed == 0 && !f.Comparison.Overflows() {
+		return nil
+	}
+	d.mayTrail = DatabaseMayTrail(f.Comparison)
+	if in, _, warns := OfComparison(f.Comparison); warns && d.Listed == 0 {
+		d.incident = in
+		d.Acknowledged = !f.active(&in)
+	}
+	return []Doubt{d}
 }
 
 // byCause lists the counts of causes, the largest first.

@@ -27,21 +27,25 @@ type Doubt struct {
 	// Acknowledged means that new notifications are safe again. The doubt is still listed, because only evidence
 	// may raise the earlier notifications again.
 	Acknowledged bool
+	// Listed is the number of deliveries, if the doubt concerns only those that the recorded comparison lists.
+	Listed int
 
 	incident codecs.Incident // by which it is acknowledged; zero for a condition
 	few      bool            // see FewRejected
+	mayTrail bool            // see DatabaseMayTrail
 }
 
 // Doubts returns the doubts that no evidence has ended. c is the result of [CompletenessOf].
 func Doubts(f *Facts, c *Completeness) []Doubt {
-	all := slices.Concat(c.Gaps, doubtsOfRetired(f))
+	all := slices.Concat(c.Gaps, doubtsOfRetired(f), doubtsOfComparison(f))
 	add := func(w *codecs.Warning, in *codecs.Incident) {
 		if d, holds := doubtOf(f, w, in); holds {
 			all = append(all, d)
 		}
 	}
 	for in, w := range ofState(f) {
-		if w.Type != SourceSilent && w.Type != SourceGap { // c has those
+		isAdded := w.Type == SourceSilent || w.Type == SourceGap || isAboutDifferences(w.Type, w.Reason)
+		if !isAdded {
 			add(&w, &in)
 		}
 	}
@@ -75,8 +79,6 @@ func doubtOf(f *Facts, w *codecs.Warning, in *codecs.Incident) (d Doubt, holds b
 	switch cause.Reach {
 	case NoRow:
 		return d, false
-	case LargeShare:
-		return d, f.Comparison.LargeShare()
 	case RowsBefore:
 		d.To = endOf(f, &cause, in)
 	case RowsWithoutField:

@@ -8,6 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
+	"deliverystat/internal/plural"
 )
 
 // recentDoubt is how long most deliveries stay live without an event.
@@ -56,6 +57,9 @@ func (d *Doubt) Widespread(f *Facts) bool {
 	if reach := d.Reach(); reach == UnknownRows || reach == RowsWithoutField {
 		return false
 	}
+	if d.Listed > 0 { // at night, one lost closing can be most of the live deliveries
+		return f.Comparison.LargeShare() && 2*int64(d.Listed) >= f.Comparison.Live
+	}
 	live := feed.Live(f.Counts.LastEvents)
 	return d.To.IsZero() || live > 0 && 2*feed.LiveBefore(f.Counts.LastEvents, d.To) >= live
 }
@@ -73,6 +77,8 @@ func (d *Doubt) Warning() codecs.Warning {
 
 func (d *Doubt) scope() string {
 	switch reach := d.Reach(); {
+	case d.Listed > 0:
+		return "notifications about up to " + plural.Count(d.Listed, "delivery")
 	case reach == UnknownRows:
 		return "notifications about deliveries in the status UNKNOWN"
 	case reach == RowsWithoutField:
@@ -92,6 +98,8 @@ func (d *Doubt) causeAndRemedy() string {
 	case d.Type == SourceGap:
 		return "${topic} stopped at ${from} and has sent no backlog: have the producer send it, or " + compareAndRecord +
 			"; or, if no events are missing, run ${acknowledge}"
+	case isAboutDifferences(d.Type, d.Reason):
+		return d.contradictionAndRemedy()
 	case d.few:
 		return ofWarning + "repair the rejected records, or, if they do not matter, run ${acknowledge}"
 	case d.To.IsZero(), misreadsEvents(d.Type), d.Type == StreamTimeAhead:
@@ -99,6 +107,17 @@ func (d *Doubt) causeAndRemedy() string {
 	default:
 		return ofWarning + "do what that warning says; unless reread ends the warning, " + compareAndRecord
 	}
+}
+
+func (d *Doubt) contradictionAndRemedy() string {
+	text := "the last recorded export contradicts too many deliveries to list them: "
+	if d.Listed > 0 {
+		text = "the last recorded export contradicts them: the next status change of a delivery ends its doubt; "
+	}
+	if d.mayTrail {
+		text += IfDatabaseTrails
+	}
+	return text + "to end all doubts, " + compareAndRecord
 }
 
 // EffectOfAcknowledging says what the acknowledgment of some incidents does to notifications. It returns "" if those

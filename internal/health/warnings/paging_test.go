@@ -45,7 +45,7 @@ func TestTheGapOfAnInterruptionCanBeAcknowledged(t *testing.T) {
 	require.Empty(t, warnings.Muting(f))
 }
 
-func TestDifferencesMuteOnlyFromALargeShare(t *testing.T) {
+func TestAVerdictOfRelease070MutesOnlyFromALargeShare(t *testing.T) {
 	for differences, doubts := range map[int64]int{3: 0, 49: 0, 50: 1} {
 		causes := map[string]int64{"missed_event": differences}
 		f := &warnings.Facts{Counts: &codecs.Counts{}, Now: minute(0), Comparison: &comparison.Record{

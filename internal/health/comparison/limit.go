@@ -1,0 +1,146 @@
+package comparison
+
+import (
+	"slices"
+	"time"
+)
+
+// This file limits what a scheduled repair changes. A small share of the live deliveries is always corrected. A large
+// share stems from lost events or from a faulty export, so only what looks like a loss is corrected then:
+//
+//   - A burst: most of the missing steps lie within burstLength.
+//   - Deliveries whose events have stopped, such as the lost closings that are all that is live at night.
+//
+// Both are measured against the day's business, which does not depend on the hour.
+
+const (
+	// burstLength covers a loss of 20 minutes, and the events that were late when the loss began.
+	burstLength = 30 * time.Minute
+	// burstPercent of the day's business can change in a burst. Twenty minutes of a rush hour exceed largeSharePercent.
+	burstPercent = 20
+	// stoppedAfter is the time without an event after which the events of a delivery have stopped.
+	stoppedAfter = time.Hour
+
+	// A pair of statuses may be wrongly mapped if so many of its changes, and such a share, show a sign of that.
+	minSigns, signsPercent = 3, 20
+)
+
+// Change is a difference that a scheduled repair could correct.
+type Change struct {
+	// From is the status in the table, or "". To is the status in the export, or "".
+	From, To string
+	// EventAt is the time of the delivery's latest event, or zero.
+	EventAt time.Time
+	// StepAt is the row's time of the step that the table lacks. It is zero if the row shows no such step, as when the
+	// row has another status at the very time of the event.
+	StepAt time.Time
+	// LacksStart means that the change only adds values, and that the first event of the delivery is missing.
+	LacksStart bool
+	// Confirmed means that the previous run has found the difference too.
+	Confirmed bool
+
+	// Refused is the result of [Limit.Apply].
+	Refused bool
+}
+
+// Limit describes the run whose changes are limited.
+type Limit struct {
+	// ComparedAt is the time of the export. PreviousAt is that of the previous export, or zero.
+	ComparedAt, PreviousAt time.Time
+	// Live is the number of live deliveries, and ClosedPerDay that of the closings on which both sides agree.
+	Live, ClosedPerDay int64
+	// Relabeled counts the further differences, which no job corrects, whose row has another status at the very time
+	// of the event. If a query swaps two statuses, those are one half of the fault.
+	Relabeled int64
+}
+
+// Apply marks the changes that are left to a person.
+func (l *Limit) Apply(changes []Change) {
+	if !isLargeShare(int64(len(changes))+l.Relabeled, l.Live) {
+		return
+	}
+	suspect := l.suspectMappings(changes)
+	var steps, starts []*Change
+	for i := range changes {
+		c := &changes[i]
+		c.Refused = true
+		switch {
+		case c.LacksStart:
+			starts = append(starts, c)
+		case !l.showsStep(c), suspect[c.mapping()]:
+		case c.StepAt.After(l.PreviousAt): // it is not confirmed, so the next run decides
+			c.Refused = false
+		default:
+			steps = append(steps, c)
+		}
+	}
+	business := l.Live + l.ClosedPerDay
+	for _, burst := range [][]*Change{burstOf(steps), starts} {
+		if 100*int64(len(burst)) <= burstPercent*business {
+			allow(burst)
+		}
+	}
+	stopped := slices.DeleteFunc(steps, func(c *Change) bool { return !c.Refused || !l.hasStopped(c) })
+	if !isLargeShare(int64(len(stopped)), business) {
+		allow(stopped)
+	}
+}
+
+func allow(changes []*Change) {
+	for _, c := range changes {
+		c.Refused = false
+	}
+}
+
+// showsStep reports whether the row's time can be that of a lost step. The previous export already had a confirmed
+// step, so a later time is that of another update. If --as-of was too early, the step only waits for one more run.
+func (l *Limit) showsStep(c *Change) bool {
+	touchedSince := c.Confirmed && c.StepAt.After(l.PreviousAt)
+	return !c.StepAt.IsZero() && !touchedSince
+}
+
+func (l *Limit) hasStopped(c *Change) bool {
+	return !c.EventAt.IsZero() && l.ComparedAt.Sub(c.EventAt) >= stoppedAfter
+}
+
+type mapping struct{ from, to string }
+
+func (c *Change) mapping() mapping { return mapping{c.From, c.To} }
+
+// suspectMappings returns the pairs of statuses that the export may confuse. An unrelated update can make any one row
+// look like a lost step, so all changes of a pair are judged together. There are two signs: a row shows no step, or
+// the fault goes on although the events arrive.
+func (l *Limit) suspectMappings(changes []Change) map[mapping]bool {
+	all, signs := map[mapping]int{}, map[mapping]int{}
+	for i := range changes {
+		c := &changes[i]
+		all[c.mapping()]++
+		goesOn := !l.PreviousAt.IsZero() && c.EventAt.After(l.PreviousAt) && !l.hasStopped(c)
+		if goesOn || !l.showsStep(c) {
+			signs[c.mapping()]++
+		}
+	}
+	suspect := map[mapping]bool{}
+	for m, n := range signs {
+		suspect[m] = n >= minSigns && 100*n >= signsPercent*all[m]
+	}
+	return suspect
+}
+
+// burstOf returns the most steps that lie within burstLength, or nil unless those are the majority. It sorts steps.
+func burstOf(steps []*Change) (burst []*Change) {
+	slices.SortFunc(steps, func(a, b *Change) int { return a.StepAt.Compare(b.StepAt) })
+	first := 0
+	for last, c := range steps {
+		for c.StepAt.Sub(steps[first].StepAt) > burstLength {
+			first++
+		}
+		if within := steps[first : last+1]; len(within) > len(burst) {
+			burst = within
+		}
+	}
+	if 2*len(burst) <= len(steps) {
+		return nil
+	}
+	return burst
+}
