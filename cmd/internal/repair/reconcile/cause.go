@@ -64,7 +64,7 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeNeverSeen
 	case d.status == d.export.Status && !st.Removed:
 		return causeAbandoned
-	case c.replace(d, st, nil) == nil:
+	case c.overruledByFinal(d), c.replace(d, st, nil) == nil:
 		return causeFinalStatus
 	// Neither a correction nor a delete counts as a newer event. If the export still has a deleted row, the database
 	// has only moved the row, for example to another partition of the database table.

@@ -96,7 +96,7 @@ func TestEachDifferenceHasItsCauseAndItsCorrection(t *testing.T) {
 		},
 		"a resent event": {
 			events: "a DELIVERED 10:00; a ASSIGNED 12:00" + current, rows: "a DELIVERED updated_at=10:00" + current,
-			found: "other_status newer_event", corrected: "DELIVERED 10:00",
+			flags: "--repair", found: "other_status newer_event", corrected: "DELIVERED 10:00",
 		},
 		"closed hours earlier on the same day": {
 			events: "a DELIVERED 14:00", rows: "a DELIVERED 14:00 closed_at=11:00", corrected: "DELIVERED 11:00",

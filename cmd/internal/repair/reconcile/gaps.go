@@ -220,7 +220,8 @@ func (g *gaps) addTo(r *Report) {
 			differing = append(differing, id)
 		}
 		if t.live && !t.agrees {
-			r.timelessLive = append(r.timelessLive, id)
+			status := g.settings.Lifecycle.Name(t.tableStatus)
+			r.timelessLive = append(r.timelessLive, comparison.LiveDelivery{ID: id, Status: status})
 		}
 	}
 	if len(differing) > 0 {

@@ -58,6 +58,7 @@ type ledger struct {
 	repairs       bool // --repair
 	scheduled     bool // --repair with --record
 	keepsStarts   bool // --repair, or --record without --apply; see beganBeforeReport
+	keepsFinal    bool // without --apply; see overruledByFinal
 	overrides     corrections.Overrides
 	deleted       []codecs.Status // outcomes that a profile gives to deleted rows, which no export has
 	// finished means that the as-of time is when the export's query ended. The query has read the database earlier.
@@ -78,9 +79,10 @@ type tableOnlyRow struct {
 
 // timelessRow is an exported row without a usable time, which cannot be ordered among the events.
 type timelessRow struct {
-	status codecs.Status
-	agrees bool // the table has the delivery in that status
-	live   bool // the table has the delivery in a live status
+	status      codecs.Status
+	tableStatus codecs.Status // only if live
+	agrees      bool          // the table has the delivery in that status
+	live        bool          // the table has the delivery in a live status
 }
 
 // group is a region, or a value of another dimension.
@@ -159,6 +161,7 @@ func (l *ledger) configure(o *Options) {
 	l.repairs = o.Repair
 	l.scheduled = o.Repair && o.Records
 	l.keepsStarts = o.Repair || o.Records && !o.Apply
+	l.keepsFinal = !o.Apply
 	l.overrides = o.Overrides
 	l.deleted = o.Deleted
 	l.finished = o.AsOf.Equal(o.Finished)
@@ -184,6 +187,9 @@ func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	if t, found := l.timeless[id]; found {
 		t.agrees = row != nil && row.Winner.Status == t.status
 		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status)
+		if t.live {
+			t.tableStatus = row.Winner.Status
+		}
 		l.timeless[strings.Clone(id)] = t
 		return
 	}

@@ -84,7 +84,41 @@ func (c *comparer) whyEventWins(d *delivery, st processors.RowState) reason {
 	if !wellBeforeNewestRow && !c.overridden(corrections.GuardAge) {
 		return leftOutdated
 	}
+	repairsByHand := c.repairs && !c.scheduled
+	trustsExport := repairsByHand || c.overridden(corrections.GuardBackwards) || c.overridden(corrections.GuardAge)
+	if !trustsExport && c.rowMayTrail(d) {
+		return leftTrailing
+	}
 	return ""
+}
+
+// rowMayTrail reports whether the events have left the status of an older row. The newest row does not vouch for such
+// a row, because one producer may reach the database later than the others. An old event that was resent with a new
+// time looks the same, unless it has kept its sequence number.
+func (c *comparer) rowMayTrail(d *delivery) bool {
+	// The timeline of a new delivery lacks the outcome of the previous one, and its sequence numbers may begin again.
+	if d.beganAfterRow && c.settings.Lifecycle.Terminal(d.export.Status) {
+		return true
+	}
+	isResent := d.sequenced && d.export.Sequenced && d.sequence < d.export.Sequence
+	return d.hadExported && !isResent
+}
+
+// overruledByFinal reports whether the profile tells the table to ignore the exported outcome, such as a return after
+// a final DELIVERED. An outcome that does not follow the closing may be wrongly mapped, so it remains a difference
+// while the closing is counted.
+func (c *comparer) overruledByFinal(d *delivery) bool {
+	l := c.settings.Lifecycle
+	hasReportedFinal := d.present && !d.removed && l.Final(d.status) && d.origin != byDelete && d.origin < byMissing
+	if !hasReportedFinal || d.export == nil || !l.Terminal(d.export.Status) || l.Final(d.export.Status) {
+		return false
+	}
+	// If the table knows no event with that outcome, the ID may have been reused. Only --apply assumes so.
+	if !c.keepsFinal && !d.hadExported {
+		return false
+	}
+	followsClosing := d.export.OccurredAt > d.closedAt+c.tolerance() || d.hadExported && d.realOther >= d.closedAt
+	return followsClosing || !c.counts(d.closedAt)
 }
 
 // mayHaveReturned reports whether an event has repeated the table's status after the export, so that the database may

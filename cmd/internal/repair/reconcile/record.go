@@ -51,7 +51,11 @@ func (r *Report) verdict() *comparison.Run {
 	run := &comparison.Run{Keys: map[string][]uint32{}, Result: comparison.Result{
 		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
 	}}
-	run.Contradicted = slices.Clone(r.timelessLive)
+	run.NewestRow, run.Stall = r.newestRow, r.stall
+	run.ContradictedLive = slices.Clone(r.timelessLive)
+	for _, d := range r.timelessLive {
+		run.Contradicted = append(run.Contradicted, d.ID)
+	}
 	for i := range r.Differences {
 		d := &r.Differences[i]
 		if d.Corrected {
@@ -65,6 +69,9 @@ func (r *Report) verdict() *comparison.Run {
 		run.Causes[d.Cause]++
 		run.Keys[d.Cause] = append(run.Keys[d.Cause], d.key())
 		run.Contradicted = append(run.Contradicted, d.ID)
+		if d.live {
+			run.ContradictedLive = append(run.ContradictedLive, comparison.LiveDelivery{ID: d.ID, Status: d.tableStatus})
+		}
 		if d.line == 0 {
 			run.Absent++
 		}
@@ -136,7 +143,7 @@ func describeVerdict(run *comparison.Run) string {
 		text += fmt.Sprintf(" and %d repaired", run.Repaired)
 	}
 	if run.LeftOut > 0 {
-		text += fmt.Sprintf(", without the %d that are abandoned, or closed or removed by hand", run.LeftOut)
+		text += fmt.Sprintf(", without the %d that are abandoned, ended by hand, or final", run.LeftOut)
 	}
 	if run.Differences() > 0 {
 		text += fmt.Sprintf("; responses warn if %d or more last for two runs", run.Threshold())

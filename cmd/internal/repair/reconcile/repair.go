@@ -2,18 +2,20 @@ package reconcile
 
 import (
 	"deliverystat/cmd/internal/repair/corrections"
-	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 )
 
 // reason says why a run leaves a difference as it is. It is "" for a difference that may be corrected.
 type reason string
 
-// The first three reasons also apply to --apply, and the last four only to --repair with --record.
+// The first five reasons also apply to --apply, and the last four only to --repair with --record.
 const (
 	leftBackwards     reason = "backwards"
 	leftOutdated      reason = "after_newest_row"
 	leftRepeating     reason = "still_repeated"
+	leftTrailing      reason = "database_may_trail"
+	leftFinal         reason = "final"
 	leftDesk          reason = "by_hand"
 	leftAbandoned     reason = "abandoned"
 	leftChanged       reason = "changed_since"
@@ -35,6 +37,9 @@ func (why reason) advice() string {
 			"if this export is current, and not from a replica that lags, add --override=age",
 		leftRepeating: "events still repeat their status after the export; " +
 			"stop those events, or declare the outcome final in the profile, and take a new export",
+		leftTrailing: "newer events have left the exported status; " + warnings.IfDatabaseTrails +
+			"if the database is right, as after events that were resent with new times, run " + warnings.RepairCommand,
+		leftFinal:     "a final status overrules their outcome; to count that outcome, add it to final in the profile",
 		leftDesk:      "they were closed or removed by hand; if that was a mistake, " + restore,
 		leftAbandoned: "they had no event within --abandon-after; if they are still under way, " + restore,
 		leftChanged: "they were abandoned, or closed or removed by hand, but the database has a later change, " +
@@ -44,7 +49,7 @@ func (why reason) advice() string {
 		leftUncorrectable: "no flag corrects them; see their causes above",
 		leftForPerson:     "they would move backwards or return; if the database is right, run --repair without --record",
 		leftUnconfirmed:   "the next run corrects them if it finds them too",
-		leftLargeShare: "so many deliveries differ that the feed or the export is faulty; " +
+		leftLargeShare: "many deliveries differ, and no short loss of events explains these, so check the statuses in the export; " +
 			"if the export is right, run --repair without --record",
 		leftByGuard: "a guard has refused the corrections; if the export is right, run --repair without --record",
 	}[why]
@@ -55,6 +60,8 @@ func (c *comparer) whyLeft(d *delivery, v verdict, st processors.RowState, cause
 	isAbandoned := v == missing && !st.Forgotten && !st.Removed || cause == causeAbandoned
 	endedByHand := d.origin == byHand || d.removedByHand
 	switch {
+	case c.overruledByFinal(d):
+		return leftFinal
 	case !c.repairs && cause == causeNewerEvent:
 		return c.whyEventWins(d, st)
 	case !c.repairs:
@@ -87,20 +94,6 @@ func (c *comparer) endsAbsent(v verdict) bool {
 	return c.removeMissing || c.closeMissing && v == liveOnlyHere
 }
 
-// leaveUnconfirmed limits the corrections of a job to the differences that its previous run has found too, because a
-// single run also finds events that are merely late. previous may be nil.
-func (r *Report) leaveUnconfirmed(previous *comparison.Record) {
-	run := r.verdict()
-	if run.LargeShare() {
-		r.leaveAll(leftLargeShare)
-	}
-	for d := range r.correctable() {
-		if !previous.Confirms(run, d.key()) {
-			d.left = leftUnconfirmed
-		}
-	}
-}
-
 func (r *Report) leaveAll(why reason) {
 	for d := range r.correctable() {
 		d.left = why
@@ -111,7 +104,7 @@ func (r *Report) leaveAll(why reason) {
 // refuses corrects nothing, but still records its verdict, so that the warning calls a person.
 func (c *comparer) admit(r *Report, o *Options) error {
 	if c.scheduled {
-		r.leaveUnconfirmed(o.Previous)
+		c.limitJob(r, o.Previous)
 	}
 	// The age is checked again, because the wait for events in flight may have been long.
 	refusals := append([]*corrections.Refusal{c.checkAge(!o.AsOf.IsZero())}, c.checkCorrections(r, o)...)

@@ -59,7 +59,7 @@ func TestWhatARepairCorrectsAndLeaves(t *testing.T) {
 		"cancelled by SQL":     {"a ASSIGNED 12:00:40", "a CANCELLED updated_at=12:00:01", "", "", "", "CANCELLED 12:00"},
 		"beyond the tolerance": {"a ASSIGNED 12:01:40", "a CANCELLED updated_at=12:00:01", "", "", leftOutdated, ""},
 		"reopened at once":     {"a FAILED 12:00:01; a PICKED_UP 12:00:40", "a FAILED 12:00:01", "", "", leftOutdated, ""},
-		"a resent event":       {reopened, "a FAILED 11:00", current, "--record", "", "FAILED 11:00"},
+		"a resent event":       {reopened, "a FAILED 11:00", current, "", "", "FAILED 11:00"},
 		"a resent history": {
 			"a FAILED 23:00-1d;" + reopened + "; a FAILED 12:01", "a FAILED 23:00-1d", current, "", "", "FAILED 23:00",
 		},
@@ -154,7 +154,7 @@ func TestAJobCorrectsOnlyWhatItsPreviousRunHasFoundToo(t *testing.T) {
 	}{
 		"some are new":    {lost(2), lost(9), time.Second, map[reason]int{"": 2, leftUnconfirmed: 7}},
 		"the same export": {lost(2), lost(2), 0, map[reason]int{leftUnconfirmed: 2}},
-		"a large share":   {lost(2), lost(10), time.Second, map[reason]int{leftLargeShare: 10}},
+		"a large share":   {lost(2), lost(50), time.Second, map[reason]int{leftLargeShare: 50}},
 		"a guard refuses": {renamed, renamed, time.Second, map[reason]int{leftByGuard: 5}},
 	} {
 		c.second.flags = "--repair --record"

@@ -41,9 +41,11 @@ type Report struct {
 	unproved []string     // the names of the counts in NotProved
 	coverage comparison.Coverage
 
-	timelessLive []string // the IDs of the live deliveries that a row without a usable time contradicts
+	timelessLive []comparison.LiveDelivery // the live deliveries that a row without a usable time contradicts
 
 	asOf         time.Time
+	newestRow    time.Time
+	stall        *comparison.Stall
 	undated      int // the rows in NotCompared that could be compared if they had a closing time
 	exportedLive int
 	live, closed int // the table's deliveries; closed has only the recent ones that were compared
@@ -77,7 +79,8 @@ type Difference struct {
 	Corrected bool
 
 	kind                      verdict
-	intended                  bool // caused on purpose, by an operator or by --abandon-after
+	intended                  bool // caused on purpose, by an operator, --abandon-after or a final status
+	live                      bool // in the table
 	uncounted                 bool // a closing that is too old for the served counts on both sides
 	line                      int32
 	left                      reason
@@ -125,9 +128,13 @@ func (r *Report) having(match func(*Difference) bool) (n int) {
 	return n
 }
 
-// Remaining returns how many differences were not corrected. Intended differences are no task of --repair.
+// Remaining returns how many differences were not corrected. Intended differences are no task of --repair, and an
+// outcome that a final status overrules is no task of any run.
 func (r *Report) Remaining() int {
-	return r.having(func(d *Difference) bool { return !d.Corrected && (!d.intended || !r.repairs) })
+	return r.having(func(d *Difference) bool {
+		isLeftOut := d.intended && r.repairs || d.left == leftFinal
+		return !d.Corrected && !isLeftOut
+	})
 }
 
 func (r *Report) count(kind verdict) int {
@@ -144,6 +151,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 	lifecycle := c.settings.Lifecycle
 	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len()), Aliases: c.aliases(), asOf: time.Unix(0, c.asOf)}
 	r.repairs = c.repairs
+	r.newestRow = c.newestRow()
 	unproved, unseen := newGaps(c), int64(codecs.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
@@ -281,8 +289,9 @@ func (c *comparer) intended(d *delivery, cause string, st processors.RowState) b
 func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Difference {
 	lifecycle := c.settings.Lifecycle
 	out := Difference{ID: d.id, Cause: c.cause(d, v, st), kind: v, exportTime: codecs.None, tableTime: codecs.None}
-	out.intended = c.intended(d, out.Cause, st)
 	out.left = c.whyLeft(d, v, st, out.Cause)
+	out.intended = out.left == leftFinal || c.intended(d, out.Cause, st)
+	out.live = !st.Forgotten && !st.Closed
 	if e := d.export; e != nil {
 		inNoCount := st.Forgotten || st.Removed || st.Closed && !c.counts(st.ClosedAt)
 		out.uncounted = inNoCount && lifecycle.Terminal(e.Status) && !c.counts(exportedClosing(e))
@@ -304,6 +313,9 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 	if v == otherClosing || v == sameCounts {
 		out.exportTime, out.tableTime = exportedClosing(d.export), d.closedAt
 		details = append(details, "closed at "+bothTimes())
+	}
+	if out.left == leftFinal {
+		details = append(details, "to count "+out.exportStatus+", add it to final in the profile")
 	}
 	if v == otherSince {
 		out.tableTime = d.since

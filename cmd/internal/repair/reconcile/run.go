@@ -92,6 +92,10 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	if err != nil {
 		return nil, &refusedError{err, time.Unix(0, r.asOf)}
 	}
+	stall := c.stall(&o)
+	if stall != nil {
+		r.AsOf, r.asOf = stall.NewestRow, c.newest
+	}
 	if err := r.awaitInFlight(ctx); err != nil {
 		return nil, err
 	}
@@ -104,7 +108,11 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 		return nil, &refusedError{err, time.Unix(0, r.asOf)}
 	}
 	report.Notes = slices.Concat(export.Notes, table.Notes, report.Notes)
-	if age := o.Saved.Sub(time.Unix(0, r.asOf)); o.AsOf.IsZero() && report.Moved > 0 && age > maxQueryDuration {
+	if stall != nil {
+		report.stall = stall
+		report.Notes = append(report.Notes, stall.String())
+	}
+	if age := o.Saved.Sub(time.Unix(0, r.asOf)); r.AsOf.IsZero() && report.Moved > 0 && age > maxQueryDuration {
 		report.Notes = append(report.Notes, fmt.Sprintf("the newest row is %v old, and later changes were not compared; if the export is more recent, pass --as-of", age.Round(time.Minute)))
 	}
 	if r.ledger.finished && report.TooRecent > 0 {

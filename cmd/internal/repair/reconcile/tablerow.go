@@ -59,6 +59,7 @@ type tableRow struct {
 	repeated      bool   // several events have had the current status
 	tracked       bool   // several of those are dated after the exported row
 	hadExported   bool   // an event has had the exported status
+	beganAfterRow bool   // all events of the delivery are dated after the exported row
 	origin        origin // of the status
 }
 
@@ -163,6 +164,7 @@ func (stored *tableRow) relateTo(exported *corrections.Row, l *codecs.Lifecycle,
 	stored.hadExported = slices.ContainsFunc(row.Timeline, func(t codecs.StatusTimes) bool {
 		return t.Status == exported.Status
 	})
+	stored.beganAfterRow = row.OpenedAt() > exported.OccurredAt
 	stored.contradictedAt = stored.occurredAt
 	if !stored.repeated || stored.status == exported.Status {
 		return

@@ -102,6 +102,9 @@ func (r *Report) printCounts(b *strings.Builder) {
 		_, _ = fmt.Fprintf(table, "%s\t%d\t%d\t%s\t%s\n", c.Status, c.Export, c.Table, signed(c.Moved), signed(c.Difference))
 	}
 	_ = table.Flush()
+	if slices.ContainsFunc(r.Counts, func(c Count) bool { return c.Moved != 0 }) {
+		b.WriteString("MOVED: status changes after the export, which are no differences.\n")
+	}
 }
 
 func (r *Report) printDifferences(b *strings.Builder) {
@@ -109,7 +112,7 @@ func (r *Report) printDifferences(b *strings.Builder) {
 	kinds := map[verdict]int{}
 	causes := map[string]int{}
 	for i := range r.Differences {
-		if d := &r.Differences[i]; !d.uncounted {
+		if d := &r.Differences[i]; !d.uncounted && d.left != leftFinal {
 			counted++
 			kinds[d.kind]++
 			causes[d.Cause]++
@@ -128,8 +131,12 @@ func (r *Report) printDifferences(b *strings.Builder) {
 	if counted > 0 {
 		b.WriteString("  deliverystat explain DELIVERY shows the events of a delivery, and what each has changed\n")
 	}
+	overruled := r.having(func(d *Difference) bool { return d.left == leftFinal })
+	if !r.Applied { // otherwise printCorrections has them
+		printCount(b, "%d left out: "+leftFinal.advice()+"\n", overruled)
+	}
 	printCount(b, "%d older closings differ too, but are in no served count; --output=csv lists them\n",
-		len(r.Differences)-counted)
+		len(r.Differences)-counted-overruled)
 }
 
 func (v verdict) phrase() string {

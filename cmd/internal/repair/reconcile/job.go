@@ -1,0 +1,77 @@
+package reconcile
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
+)
+
+// limitJob leaves the differences that exceed the [comparison.Limit] of a scheduled repair. It also leaves those that
+// the previous run has not found, because a single run finds events that are merely late. previous may be nil.
+func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
+	run := r.verdict()
+	limit := comparison.Limit{ComparedAt: run.ComparedAt, Live: run.Live, ClosedPerDay: c.closedPerDay()}
+	if previous != nil && !previous.ComparedAt.IsZero() {
+		limit.PreviousAt = previous.ComparedAt.Add(time.Duration(c.tolerance()))
+	}
+	limit.Relabeled = int64(r.having(func(d *Difference) bool {
+		return d.left != "" && !d.intended && d.kind == otherStatus && c.near(d.exportTime, d.tableTime)
+	}))
+	differences := slices.Collect(r.correctable())
+	changes := make([]comparison.Change, len(differences))
+	for i, d := range differences {
+		changes[i] = c.changeOf(d)
+		changes[i].Confirmed = previous.Confirms(run, d.key())
+	}
+	limit.Apply(changes)
+	for i, d := range differences {
+		switch {
+		case changes[i].Refused:
+			d.left = leftLargeShare
+		case !changes[i].Confirmed:
+			d.left = leftUnconfirmed
+		}
+	}
+}
+
+// closedPerDay returns the most closings of one day on which both sides agree. The last day alone would not do,
+// because it may have been a day off.
+func (c *comparer) closedPerDay() (most int64) {
+	byAge := map[int64]int64{}
+	for i := range c.tableRow {
+		stored := &c.tableRow[i]
+		if stored.present && stored.status == c.exported[i].Status && c.settings.Lifecycle.Terminal(stored.status) {
+			days := (c.asOf - stored.closedAt) / int64(24*time.Hour)
+			byAge[days]++
+			most = max(most, byAge[days])
+		}
+	}
+	return most
+}
+
+func (c *comparer) changeOf(difference *Difference) comparison.Change {
+	d := c.lookup(difference.ID)
+	change := comparison.Change{From: difference.tableStatus, To: difference.exportStatus}
+	if d.present {
+		change.EventAt = time.Unix(0, d.occurredAt)
+	}
+	switch row := cmp.Or(d.export, d.marked); {
+	case row == nil:
+	case difference.kind == otherAttributes, difference.kind == otherSchedule:
+		change.LacksStart = d.opened == 0 && c.onlyAddsValues(&d)
+	case difference.kind > otherStatus:
+	case !d.present, exportedClosing(row) > d.occurredAt+c.tolerance():
+		change.StepAt = time.Unix(0, exportedClosing(row))
+	}
+	return change
+}
+
+// onlyAddsValues reports whether the table has no value for any of the attributes and times that differ.
+func (c *comparer) onlyAddsValues(d *delivery) bool {
+	hasAttribute := func(a codecs.Attribute) bool { return d.attributes[a] != "" }
+	hasTime := func(i int) bool { return d.schedule[i] != 0 }
+	return !slices.ContainsFunc(c.otherAttributes(d), hasAttribute) && !slices.ContainsFunc(c.otherSchedule(d), hasTime)
+}

@@ -1,0 +1,54 @@
+package reconcile
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/internal/health/comparison"
+)
+
+// The job runs at 19:45 and 20:00. Few deliveries are live, and 400 closed two days ago, before a day off.
+func TestBeyondASmallShareAJobCorrectsOnlyWhatLooksLikeALoss(t *testing.T) {
+	const (
+		business  = "; 400*done DELIVERED 10:00-2d" + current
+		underWay  = "20*a PICKED_UP 19:10; 10*b PICKED_UP 19:20"
+		allDay    = "4*a PICKED_UP 11:00; 4*b PICKED_UP 14:00; 4*c PICKED_UP 17:00"
+		scattered = "4*a DELIVERED 11:20; 4*b DELIVERED 14:20; 4*c DELIVERED 17:20"
+	)
+	for name, c := range map[string]struct {
+		events, rows string
+		corrected    int
+	}{
+		"a burst":               {underWay, "20*a DELIVERED 19:22; 10*b DELIVERED 19:42", 30},
+		"a burst of new orders": {"", "30*a CREATED 19:30", 30},
+		"lost first events":     {"30*a ASSIGNED 19:30", "30*a ASSIGNED 19:30 region=seoul", 30},
+		"the losses of a day":   {allDay, scattered, 12},
+		"beside deleted rows":   {"14*gone CREATED 10:00; 2*a PICKED_UP 19:10", "2*a CANCELLED 19:10", 2},
+
+		"too large a burst":     {"110*a PICKED_UP 19:10", "110*a DELIVERED 19:30", 0},
+		"too many have stopped": {"20*a PICKED_UP 11:00; 20*b PICKED_UP 14:00", "20*a FAILED 12:00; 20*b FAILED 15:00", 0},
+		"a renamed field":       {"30*a CREATED 19:30", "30*a CREATED 19:30 region=seoul", 0},
+		"a wrong status":        {underWay, "20*a DELIVERED 19:10; 10*b DELIVERED 19:20", 0},
+		"and touched rows":      {underWay, "20*a DELIVERED 19:30; 10*b DELIVERED 19:20", 0},
+		"and the query's time":  {underWay, "20*a DELIVERED 19:59; 10*b DELIVERED 19:59", 0},
+		"and stopped events":    {allDay, "4*a DELIVERED 11:00; 4*b DELIVERED 14:00; 4*c DELIVERED 17:00", 0},
+		"and slow commits":      {"20*a PICKED_UP 19:30; 10*b PICKED_UP 19:50", "20*a FAILED 19:33; 10*b FAILED 19:53", 0},
+		"swapped statuses":      {"8*a ASSIGNED 19:10; 8*b PICKED_UP 19:10", "8*a PICKED_UP 19:10; 8*b ASSIGNED 19:10", 0},
+	} {
+		table := example{events: c.events + business, rows: c.rows + business, flags: "--repair --record"}.count(t)
+		report := table.report()
+		first := report.verdict()
+		first.ComparedAt = table.asOf.Add(-15 * time.Minute)
+		o := table.options()
+		o.Previous = comparison.Next(nil, first)
+
+		require.NoError(t, table.comparer().admit(report, o), name)
+
+		require.Equal(t, c.corrected, report.having(func(d *Difference) bool { return d.left == "" }), name)
+		if c.corrected == 0 {
+			require.NotNil(t, comparison.Next(o.Previous, report.verdict()).Warning, name)
+		}
+	}
+}

@@ -1,0 +1,244 @@
+package reconcile
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/testtier"
+	"deliverystat/processors"
+	"deliverystat/processors/processorstest/companytest"
+)
+
+var wholeMonth = flag.Bool("whole-month", false, "run the job for a month on three seeds, and not for a few days")
+
+const (
+	jobInterval = 15 * time.Minute
+	// A loss of 20 minutes can span two runs, and a difference that the limit has refused needs one run more.
+	runsToHeal = 4
+	returned   = "RETURNED"
+)
+
+// Each day has a burst of lost events. The replica stalls now and then, and one order in a hundred is returned after
+// its final status. No person takes part.
+func TestTheJobHealsOrdinaryMishaps(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for perDay, days := range map[int]int{100: 8, 1500: 3} {
+		seeds := uint64(1)
+		if *wholeMonth {
+			days, seeds = 30, 3
+		}
+		for seed := range seeds {
+			t.Run(fmt.Sprint(perDay, " orders a day/seed ", seed), func(t *testing.T) {
+				j := newJobMonth(t, companytest.Options{
+					Days: days, PerDay: perDay, Seed: seed, Late: 0.02, Repeated: 0.02, Lost: 0.001, Touched: 0.1, Delayed: 0.05,
+				})
+				for now := j.Start().Add(j.Opens); now.Before(j.Options.End); now = now.Add(jobInterval) {
+					j.deliver(now)
+					j.run(now)
+					j.check(now)
+				}
+				t.Logf("%d bursts, %d corrections; %d runs were stalled; %d runs warned, at most %d in a row",
+					len(j.mishaps.Bursts), j.corrected, j.stalled, j.warned, j.longestWarning)
+				require.Positive(t, j.corrected)
+				require.Positive(t, j.stalled)
+				require.Positive(t, j.leftOut)
+				require.Less(t, j.longestWarning, runsToHeal)
+			})
+		}
+	}
+}
+
+// jobMonth runs the job in event time, on the counting rules of one partition.
+type jobMonth struct {
+	*companytest.World
+	t       *testing.T
+	mishaps companytest.Mishaps
+	records []companytest.Record
+	arrived int
+	table   *exampleTable
+	verdict *comparison.Record
+
+	wrongFor                        map[string]int // by ID and true status, the number of runs
+	corrected, stalled, leftOut     int
+	warned, warning, longestWarning int // numbers of runs
+}
+
+func newJobMonth(t *testing.T, o companytest.Options) *jobMonth {
+	t.Helper()
+	company := companytest.Meals()
+	company.Terminal = append(company.Terminal, returned)
+	o.End = time.Date(2025, time.December, 1, 0, 0, 0, 0, company.Zone)
+	o.PerDay = o.PerDay * 2 / 3
+	j := &jobMonth{World: company.Simulate(o), t: t, wrongFor: map[string]int{}}
+	j.mishaps, j.records = j.Mishaps(), j.History()
+	j.addRushHours()
+	j.addReturns()
+	j.records = slices.DeleteFunc(j.records, func(r companytest.Record) bool {
+		_, lost := j.mishaps.Bursts.At(r.Timestamp)
+		return lost
+	})
+	slices.SortStableFunc(j.records, func(a, b companytest.Record) int { return a.Timestamp.Compare(b.Timestamp) })
+
+	profile, err := codecs.ParseProfile([]byte(company.Profile() + "final: [HANDED_OVER]"))
+	require.NoError(t, err)
+	s := processors.DefaultSettings()
+	s.Lifecycle = profile.Lifecycle()
+	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	require.NoError(t, err)
+	j.table = &exampleTable{t: t, settings: s, decoder: decoder, partitions: [2]*processors.Replay{processors.NewReplay(s)}}
+	return j
+}
+
+// addRushHours adds the last third of the orders between 18:00 and 20:00.
+func (j *jobMonth) addRushHours() {
+	company, o := *j.Company, j.Options
+	company.Opens, company.Closes = 18*time.Hour, 20*time.Hour
+	o.PerDay, o.Seed = o.PerDay/2, ^o.Seed
+	rush := company.Simulate(o)
+	for _, d := range rush.Deliveries {
+		d.ID = "R" + d.ID
+	}
+	j.Deliveries = append(j.Deliveries, rush.Deliveries...)
+	j.records = append(j.records, rush.History()...)
+}
+
+func (j *jobMonth) addReturns() {
+	for i, d := range j.Deliveries {
+		if last := d.Steps[len(d.Steps)-1]; i%100 == 0 && last.Status == j.Terminal[0] {
+			step := companytest.Step{Status: returned, At: last.At.Add(time.Duration(1+i%31) * time.Hour)}
+			d.Steps = append(d.Steps, step)
+			j.records = append(j.records, companytest.Record{Event: companytest.Event{Step: step, Delivery: d}, Timestamp: step.At})
+		}
+	}
+}
+
+func (j *jobMonth) event(id, name string, at time.Time) *codecs.Event {
+	status, _ := j.table.settings.Lifecycle.Parse(name)
+	return &codecs.Event{DeliveryID: id, Status: status, OccurredAt: at.UnixNano()}
+}
+
+func (j *jobMonth) deliver(now time.Time) {
+	for ; j.arrived < len(j.records) && j.records[j.arrived].Timestamp.Before(now.Add(inFlight)); j.arrived++ {
+		r := j.records[j.arrived]
+		j.table.publish(0, j.event(r.Delivery.ID, r.Status, r.At))
+	}
+}
+
+func (j *jobMonth) arrivalsAfter(at int64) corrections.Arrivals {
+	all := corrections.Arrivals{}
+	for i := j.arrived - 1; i >= 0 && j.records[i].Timestamp.UnixNano() > at; i-- {
+		all.Add(j.records[i].Delivery.ID, j.records[i].At.UnixNano())
+	}
+	return all
+}
+
+// read returns the table, and the replica's rows of the last three days.
+func (j *jobMonth) read(now time.Time) *ledger {
+	if stall, found := j.mishaps.Stalls.At(now); found {
+		now = stall.From
+	}
+	var file corrections.File
+	for i, r := range j.Database(now) {
+		if now.Sub(r.UpdatedAt) > 72*time.Hour {
+			continue
+		}
+		row := corrections.NewRow(new(strings.Builder), j.event(r.ID, r.Status, r.UpdatedAt), int64(i+2))
+		row.Updated = true
+		if !r.ClosedAt.IsZero() {
+			row.ClosedAt = r.ClosedAt.UnixNano()
+		}
+		file.Rows = append(file.Rows, row)
+	}
+	l, replay := newLedger(j.table.settings, &file), j.table.partitions[0]
+	for id, row := range replay.Rows() {
+		l.visit(id, 0, row)
+	}
+	for _, row := range l.exported {
+		l.visitEnding(row.ID(), 0, replay.Ending(row.ID()))
+	}
+	return l
+}
+
+// run takes the steps of [Run] without Kafka.
+func (j *jobMonth) run(now time.Time) {
+	o := &Options{AsOf: now, Repair: true, Records: true, Previous: j.verdict}
+	l, times := j.read(now), corrections.StreamTimes{j.table.partitions[0].StreamTime()}
+	l.configure(o)
+	stall := newComparer(l, times, now.UnixNano(), inFlight).stall(o)
+	if stall != nil {
+		o.AsOf = stall.NewestRow
+	}
+	c := newComparer(l, times, o.AsOf.UnixNano(), inFlight)
+	l.afterExport, l.afterNewest = j.arrivalsAfter(c.asOf), j.arrivalsAfter(l.newest)
+	report := c.report(codecs.Position{})
+	report.stall = stall
+	require.Nil(j.t, c.checkIDs(report), now)
+	require.NoError(j.t, c.admit(report, o))
+
+	wrong := j.wrong(now)
+	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: o.AsOf}
+	for e, d := range c.corrections(report, nil, mark) {
+		require.Contains(j.t, wrong, d.ID, "at %v, a right delivery is corrected: %+v", now, d)
+		j.table.publish(0, &e)
+		d.Corrected = true
+		j.corrected++
+	}
+	run := report.verdict()
+	run.Now, run.Interval = now, jobInterval
+	j.verdict = comparison.Next(j.verdict, run)
+}
+
+// wrong returns the true status of each recent delivery that has another status in the table.
+func (j *jobMonth) wrong(now time.Time) map[string]string {
+	all := map[string]string{}
+	for _, d := range j.Deliveries {
+		if age := now.Sub(d.Steps[0].At); age < 0 || age > 20*time.Hour {
+			continue
+		}
+		step, _ := d.Steps.At(now)
+		var counted string
+		if row := j.table.partitions[0].Row(d.ID); row != nil {
+			counted = j.table.settings.Lifecycle.Name(row.Winner.Status)
+		}
+		isOverruled := step.Status == returned && counted == j.Terminal[0]
+		if counted != step.Status && !isOverruled {
+			all[d.ID] = step.Status
+		}
+	}
+	return all
+}
+
+func (j *jobMonth) check(now time.Time) {
+	wrong := j.wrong(now)
+	if j.verdict.Warning != nil {
+		require.NotEmpty(j.t, wrong, "at %v, right counts have a warning: %v", now, j.verdict.Causes)
+		j.warned++
+	}
+	if _, isStalled := j.mishaps.Stalls.At(now); isStalled {
+		if j.verdict.Stall != nil {
+			j.stalled++
+		}
+		return
+	}
+	require.Nil(j.t, j.verdict.Stall, now)
+	for id, status := range wrong {
+		j.wrongFor[id+status]++
+		require.Less(j.t, j.wrongFor[id+status], runsToHeal, "at %v, %s is still not %s", now, id, status)
+	}
+	j.leftOut += int(j.verdict.LeftOut)
+	j.warning++
+	if j.verdict.Warning == nil {
+		j.warning = 0
+	}
+	j.longestWarning = max(j.longestWarning, j.warning)
+}
