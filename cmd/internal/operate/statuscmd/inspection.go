@@ -13,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/codecs"
+	"deliverystat/desk"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors"
@@ -31,6 +32,7 @@ type inspection struct {
 
 	missingTopics    []string
 	otherDeployment  bool // the topics seem to belong to one
+	databaseMayTrail bool // a repair may undo newer events
 	needsAllowUnsafe bool // the only broker makes the topics unsafe, and the flag is not set
 }
 
@@ -77,7 +79,7 @@ func (in *inspection) checkTopics(ctx context.Context) (hasTables bool, err erro
 	case len(needed) > 0 && !result.PartitionsAdded:
 		in.addProblem(topicsMissing, "topics are missing: "+strings.Join(needed, ", "), in.createTopics())
 	}
-	for _, f := range result.Failures {
+	for _, f := range deployment.ByCause(result.Failures) {
 		switch {
 		case f.Missing:
 		case f.Weight == topics.Unsafe && f.Setting == "" && in.cluster.HasOneBroker():
@@ -112,10 +114,12 @@ func (in *inspection) checkCounting(ctx context.Context) error {
 		return err
 	}
 	in.addNotes(state.Notes...)
+	in.checkThresholds(cmp.Or(state.Desk, &desk.State{}))
 	if state.Desk != nil {
 		in.report.Comparison = &lastComparison{}
 	}
 	facts := state.Facts
+	in.databaseMayTrail = warnings.DatabaseMayTrail(facts.Comparison)
 	if in.stopped() { // which is a problem already, and explains why no source has a consumer
 		facts.Sources = slices.DeleteFunc(facts.Sources, func(s codecs.SourceStatus) bool { return s.State == codecs.SourceUnassigned })
 	}
@@ -124,6 +128,14 @@ func (in *inspection) checkCounting(ctx context.Context) error {
 	in.checkCounts(facts.Counts)
 	in.checkComparison(facts)
 	return in.checkNotifications(ctx, facts)
+}
+
+func (in *inspection) checkThresholds(state *desk.State) {
+	lifecycle := in.settings.Lifecycle()
+	defaults, _ := in.settings.Stuck(lifecycle) // serve reports an invalid flag
+	if finding := in.settings.UnreachableThresholds(state.InForce(lifecycle, defaults, time.Now()).Limits); finding != "" {
+		in.addNotes(finding)
+	}
 }
 
 func (in *inspection) checkProcessors() error {
@@ -181,7 +193,8 @@ func (in *inspection) checkCounts(counts *codecs.Counts) {
 		slices.Sort(wrong)
 		in.addProblem(countDrift, "the counts of "+strings.Join(slices.Compact(wrong), ", ")+" differ from the rows", in.parsed.NextCommand("verify"))
 	}
-	if counts.EventTime == codecs.None {
+	isMisplaced := func(w codecs.Warning) bool { return w.Type == warnings.EventsMisplaced }
+	if counts.EventTime == codecs.None && !slices.ContainsFunc(in.report.Warnings, isMisplaced) { // which names the cause
 		detail := "nothing has been counted yet: check that topic " + in.eventsTopic("") + " has events, and that the profile reads them"
 		if len(in.report.Sources) == 0 {
 			detail += "; to count an existing topic, set --sources"
@@ -197,13 +210,19 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 	}
 	in.report.Comparison = &lastComparison{
 		Differences: record.Differences(), Repaired: record.Repaired, LeftOut: record.LeftOut, NotProved: record.NotProved,
-		Overdue: record.Overdue(facts.Now),
+		Overdue: record.Overdue(facts.Now), Stalled: record.Stall != nil,
 	}
 	if !record.ComparedAt.IsZero() {
 		in.report.Comparison.ComparedAt = new(record.ComparedAt.UTC())
 	}
-	if in.report.Comparison.Overdue {
+	recordAgain := in.reconcile("--record=" + record.Interval().String())
+	switch overdue := in.report.Comparison.Overdue; {
+	case overdue && record.Stall != nil:
+		in.addProblem(comparisonOverdue, record.Stall.String(), recordAgain)
+	case overdue:
 		in.addProblem(comparisonOverdue, "three promised comparisons with the database are missing: repair the job, or record a current export yourself",
-			in.reconcile("--record="+record.Interval().String()))
+			recordAgain)
+	case record.Stall != nil:
+		in.addNotes(record.Stall.String())
 	}
 }

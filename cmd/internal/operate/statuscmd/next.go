@@ -24,6 +24,10 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 		return in.checkProfile(w.Source)
 	case warnings.SettingsDiffer, warnings.ClosedInexact:
 		return in.parsed.NextCommand("topics check")
+	case warnings.DiffersFromDatabase:
+		if in.databaseMayTrail {
+			return in.reconcile()
+		}
 	case warnings.SourceUnverified:
 		return in.parsed.NextCommand("topics acls")
 	case warnings.SourceUnavailable:

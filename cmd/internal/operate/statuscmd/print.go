@@ -126,10 +126,13 @@ func describeComparison(c *lastComparison, now time.Time) string {
 		verdict += "; " + plural.Thousands(c.Repaired) + " repaired"
 	}
 	if c.LeftOut > 0 {
-		verdict += "; " + plural.Thousands(c.LeftOut) + " left out as abandoned or ended by hand"
+		verdict += "; " + plural.Thousands(c.LeftOut) + " left out as abandoned, ended by hand, or final"
 	}
 	if len(c.NotProved) > 0 {
 		verdict += "; not proved: " + strings.Join(c.NotProved, ", ")
+	}
+	if c.Stalled {
+		verdict += "; the export is stalled"
 	}
 	return "compared " + ago(*c.ComparedAt, now) + ": " + verdict
 }

@@ -63,6 +63,7 @@ type lastComparison struct {
 	LeftOut     int64      `json:"left_out,omitempty"`
 	NotProved   []string   `json:"not_proved,omitempty"`
 	Overdue     bool       `json:"overdue"`
+	Stalled     bool       `json:"stalled,omitempty"`
 }
 
 // problem is something that needs attention. The type is one of those below, or that of a warning.

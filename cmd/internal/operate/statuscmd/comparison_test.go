@@ -1,0 +1,99 @@
+package statuscmd_test
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
+)
+
+func (d *deployment) runJob(flags string) clitest.Outcome {
+	d.t.Helper()
+	return d.runAsPrinted("deliverystat reconcile export.csv --repair " + flags + " " + d.config())
+}
+
+func (d *deployment) statusMember(path string) gjson.Result {
+	d.t.Helper()
+	return gjson.Get(d.invoke("status", "--output=json").Stdout, path)
+}
+
+// secondAttempts returns the events of three deliveries that are under way again, and their rows from before that.
+func secondAttempts() (events []clitest.Record, rows []string) {
+	for i := range 3 {
+		events = append(events, clitest.OldEvent(fmt.Sprint("D-", i), "FAILED", 2*time.Hour))
+		rows = append(rows, clitest.ExportRow(fmt.Sprint("D-", i), "FAILED", 2*time.Hour))
+	}
+	for i := range 3 {
+		events = append(events, clitest.OldEvent(fmt.Sprint("D-", i), "DELIVERING", 20*time.Minute))
+	}
+	return events, rows
+}
+
+func TestTheDoubtsOfOneComparisonEndAsPrinted(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	d, _ := install(t, twoLive(), "notify: true")
+	d.awaitLive(2)
+	d.export(clitest.ExportRow("D-1", "CREATED", 5*time.Minute), clitest.ExportRow("D-2", "DELIVERED", time.Minute))
+	require.Zero(t, d.runJob("--as-of=now --record=once").Code)
+
+	notes := strings.Join(d.awaitLive(2).Notes, "\n")
+	require.Contains(t, notes, "notifications about up to 1 delivery are not safe")
+	require.JSONEq(t, `["differs_from_database"]`, d.statusMember("notifications.doubts").Raw)
+
+	for _, command := range regexp.MustCompile(`deliverystat reconcile FILE( --[\w=-]+)+`).FindAllString(notes, -1) {
+		require.Zero(t, d.runAsPrinted(strings.Replace(command, "FILE", "export.csv", 1)+" "+d.config()).Code)
+	}
+	d.awaitLive(1)
+	require.JSONEq(t, `[]`, d.statusMember("notifications.doubts").Raw)
+}
+
+func TestAStalledExportIsNamedAndBlamesNoCount(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	events, rows := secondAttempts()
+	d, _ := install(t, events, "notify: true")
+	d.awaitLive(3)
+	d.export(rows...)
+
+	for range 2 {
+		require.Zero(t, d.runJob("--as-of=0s --record=15m").Code)
+	}
+
+	require.Contains(t, strings.Join(d.awaitLive(3).Notes, "\n"), "is stalled")
+	require.JSONEq(t, `[0,true,[]]`, d.statusMember("[comparison.differences,comparison.stalled,notifications.doubts]").Raw)
+	require.Contains(t, rows[2], d.statusMember("comparison.compared_at").Time().Format(time.RFC3339Nano))
+
+	require.Zero(t, d.runJob("--record=1s").Code)
+	require.Contains(t, d.await("comparison_overdue").Problems[0].Detail, "check the replica")
+}
+
+func TestBothRemediesForRowsBehindTheirEventsWork(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for remedy, live := range map[string]int{"--as-of=1h --record=15m": 4, "--as-of=now": 1} {
+		t.Run(remedy, func(t *testing.T) {
+			t.Parallel()
+			events, rows := secondAttempts()
+			d, _ := install(t, append(events, clitest.OldEvent("D-9", "CREATED", time.Minute)))
+			d.awaitLive(4)
+			d.export(append(rows, clitest.ExportRow("D-9", "CREATED", time.Minute))...)
+			d.runJob("--as-of=0s --record=15m")
+
+			second := d.runJob("--as-of=0s --record=15m")
+
+			require.Regexp(t, `left 3 \(database_may_trail\).*subtract that delay from --as-of.*--as-of=now --repair`, second.Stdout)
+			require.Regexp(t, `subtract that delay from --as-of.*--repair`, second.Stderr)
+			require.Equal(t, 1, d.runAsPrinted(d.awaitLive(4, "differs_from_database").Problems[0].Command).Code)
+			require.Contains(t, d.runJob(remedy).Stdout, " 0 remaining")
+			d.awaitLive(live, "differs_from_database") // until an export is newer than the recorded one
+		})
+	}
+}
