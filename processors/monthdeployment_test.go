@@ -38,6 +38,9 @@ type monthDeployment struct {
 	writer *notify.State
 	open   map[string][]byte // the compacted topic of open notifications
 	waits  map[int][]string  // by day, the long waits for a source, which explain a late record
+
+	completeUntil time.Time     // like the writer's clock, it never goes back
+	behind        time.Duration // the lag of the last round, if its cause was source_behind
 }
 
 func newMonthDeployment(t *testing.T) *monthDeployment {
@@ -194,6 +197,13 @@ func (p *monthDeployment) round(ctx context.Context) (written []codecs.Notificat
 		}
 	}
 	awaited := facts.AddHealth(p.health(), p.now, p.inputs[0].cfg.Topics.Events)
+	if facts.CompleteUntil.After(p.completeUntil) {
+		p.completeUntil = facts.CompleteUntil
+	}
+	p.behind = 0
+	if awaited.Cause == notify.SourceBehind {
+		p.behind = p.now.Sub(p.completeUntil)
+	}
 	if p.now.Sub(facts.CompleteUntil) > monthNightRound {
 		p.noteWait(fmt.Sprintf("%s %s since %s", awaited.Topic, awaited.Cause, facts.CompleteUntil.Format(time.DateTime)))
 	}

@@ -13,7 +13,7 @@ import (
 	"deliverystat/processors/processorstest/companytest"
 )
 
-var allCompanies = flag.Bool("all-companies", false, "simulate the paging of three companies on three seeds")
+var allCompanies = flag.Bool("all-companies", false, "simulate the paging of four companies on three seeds")
 
 // pagingGoal is the least precision and recall, in percent.
 const pagingGoal = 98.0
@@ -32,9 +32,12 @@ func TestAMonthOfACompanyLeavesNoTroubleUnpaged(t *testing.T) {
 		w := newPagingWorld(sample, 0, 0)
 		w.end = w.start.AddDate(0, 0, pagingBacklogDay+1) // later days cost more, because their history is longer
 		checkPaging(t, runPaging(t, w, false))
+		w = newPagingWorld(pagingShop, 0, 0.001).withMishaps()
+		w.end = w.start.AddDate(0, 0, 5)
+		checkPaging(t, runPaging(t, w, true))
 		return
 	}
-	for _, c := range []pagingCompany{pagingMeals, pagingParcels, pagingShop} {
+	for _, c := range []pagingCompany{pagingMeals, pagingParcels, pagingShop, pagingSmallShop} {
 		for seed := range uint64(3) {
 			t.Run(fmt.Sprint(c.name, "/no job/seed ", seed), func(t *testing.T) {
 				checkPaging(t, runPaging(t, newPagingWorld(c, seed, 0), false))
@@ -42,16 +45,19 @@ func TestAMonthOfACompanyLeavesNoTroubleUnpaged(t *testing.T) {
 			t.Run(fmt.Sprint(c.name, "/lost events and the job/seed ", seed), func(t *testing.T) {
 				checkPaging(t, runPaging(t, newPagingWorld(c, seed, 0.001), true))
 			})
+			t.Run(fmt.Sprint(c.name, "/mishaps and the job/seed ", seed), func(t *testing.T) {
+				checkPaging(t, runPaging(t, newPagingWorld(c, seed, 0.001).withMishaps(), true))
+			})
 		}
 	}
 }
 
 // pagingScore compares the raised records of a month with what has happened.
 type pagingScore struct {
-	trueRecords     int
-	falseRecords    int
-	unexplained     []string // false records about deliveries that have lost no event
-	afterSingleLoss int      // false records that are not in falseRecords, because no stream can show their cause
+	trueRecords      int
+	falseRecords     int
+	unexplained      []string // false records about deliveries that have lost no event
+	beforeComparison int      // false records that are not in falseRecords, because nothing could show their cause yet
 
 	delays    []time.Duration // of the lasting conditions with a safe record
 	missed    map[string]int  // the other lasting conditions, by day and cause
@@ -69,7 +75,7 @@ func checkPaging(t *testing.T, m *pagingRun) {
 	}
 	s := &pagingScore{missed: map[string]int{}}
 	for _, d := range m.Deliveries {
-		s.addRecords(m.pagingWorld, d, raised[d.ID])
+		s.addRecords(m, d, raised[d.ID])
 		s.addConditions(m.pagingWorld, d, raised[d.ID])
 	}
 	require.NotEmpty(t, s.delays)
@@ -84,24 +90,30 @@ func checkPaging(t *testing.T, m *pagingRun) {
 	recall := 100 * float64(paged) / float64(lasting)
 	t.Logf("precision %.1f%% (%d of %d), recall %.1f%% (%d of %d), delay p50 %v, p95 %v",
 		precision, s.trueRecords, safe, recall, paged, lasting, s.delays[paged/2], s.delays[paged*95/100])
-	t.Logf("apart from those: %d false after a single lost event, %d backdated; missed: %v",
-		s.afterSingleLoss, s.backdated, s.missed)
+	t.Logf("apart from those: %d false before the first comparison after a loss, %d backdated; missed: %v",
+		s.beforeComparison, s.backdated, s.missed)
+	t.Logf("false alerts: %v; days with a repair by hand: %v", m.falseAlerts, m.repairDays)
 
 	require.GreaterOrEqual(t, precision, pagingGoal)
 	requireNone(t, s.unexplained)
 	require.GreaterOrEqual(t, recall, pagingGoal)
+	require.LessOrEqual(t, len(m.falseAlerts), 1)
+	require.Subset(t, []int{pagingLossDay, pagingBacklogDay}, m.repairDays, "only the long outages may need a person")
 }
 
-func (s *pagingScore) addRecords(w *pagingWorld, d *companytest.Delivery, raised []monthRecord) {
-	isInLoss := func(step companytest.Step) bool { return isInOutage(step.At, w.lossAt) }
+func (s *pagingScore) addRecords(w *pagingRun, d *companytest.Delivery, raised []monthRecord) {
+	isInLoss := func(step companytest.Step) bool {
+		_, inBurst := w.mishaps.Bursts.At(step.At.Add(time.Second))
+		isSingleLoss := slices.Contains(w.LostEvents, companytest.Event{Step: step, Delivery: d})
+		return inBurst || isSingleLoss || isInOutage(step.At, w.lossAt)
+	}
 	for _, r := range raised {
-		precedes := func(e companytest.Event) bool { return e.Delivery == d && !e.At.After(r.JudgedAt) }
 		switch {
 		case !r.Safe:
 		case slices.ContainsFunc(w.conditionsOf(d), r.reports):
 			s.trueRecords++
-		case slices.ContainsFunc(w.LostEvents, precedes):
-			s.afterSingleLoss++
+		case w.precedesComparison(d, r):
+			s.beforeComparison++
 		default:
 			s.falseRecords++
 			if !slices.ContainsFunc(d.Steps, isInLoss) {

@@ -6,11 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cespare/xxhash/v2"
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/processorstest/companytest"
 )
@@ -22,6 +20,9 @@ const (
 	pagingReaction = 2 * time.Hour
 	// pagingTakeover is not a divisor of a day, so that the writer changes at all times of day.
 	pagingTakeover = 7 * time.Hour
+
+	// DeliverystatNotificationsBehind fires after alertAfter, of which it is pending for alertFor.
+	alertAfter, alertFor = 31 * time.Minute, 10 * time.Minute
 )
 
 // pagingRun plays the month of a company on a deployment with the default flags.
@@ -33,6 +34,12 @@ type pagingRun struct {
 	warnedSince map[string]time.Time
 	begun       int                     // how many of the deliveries the comparisons have reached
 	exported    []*companytest.Delivery // those that may be live on either side
+	runs        []pagingExport
+	repairDays  []int // on which the operator has repaired the counts
+
+	notBehindAt time.Time
+	fires       bool
+	falseAlerts []string
 }
 
 func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
@@ -53,6 +60,7 @@ func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
 		for _, n := range written {
 			m.written = append(m.written, monthRecord{n, now})
 		}
+		m.watchAlerts(active)
 		m.operate(active)
 	}
 	return m
@@ -92,8 +100,9 @@ func (m *pagingRun) operate(active []codecs.Warning) {
 		case !inOffice, now.Sub(since[w.Type]) < pagingReaction, w.Type == warnings.SourceSilent:
 		case w.Type == warnings.DiffersFromDatabase, m.dayOf(w.EventTime) == pagingLossDay:
 			require.Contains(m.p.t, w.Detail, warnings.RepairCommand)
-			m.repair(m.differences())
-			m.record(m.differences())
+			m.repairDays = append(m.repairDays, m.dayOf(since[w.Type]))
+			m.repair(m.compare(now).lost)
+			m.record(m.compare(now))
 		default:
 			m.p.acknowledge(w.Type)
 		}
@@ -101,72 +110,17 @@ func (m *pagingRun) operate(active []codecs.Warning) {
 	m.warnedSince = since
 }
 
-// The command reconcile needs Kafka and the wall clock, so the following functions do what it would.
-
-// runJob corrects what the previous run has found too, unless a large share differs.
-func (m *pagingRun) runJob() {
-	found := m.differences()
-	if previous := m.p.comparison; previous != nil && !m.verdict(found).LargeShare() {
-		m.repair(slices.DeleteFunc(found, func(e companytest.Event) bool {
-			return !slices.Contains(previous.Sample, keyOfDifference(e))
-		}))
+// watchAlerts notes when an alert about the source begins to fire without an outage.
+func (m *pagingRun) watchAlerts(active []codecs.Warning) {
+	now := m.p.now
+	if m.p.behind <= alertAfter-alertFor {
+		m.notBehindAt = now
 	}
-	m.record(m.differences())
-}
-
-// differences returns the true step of each delivery that has another status in the table.
-func (m *pagingRun) differences() (found []companytest.Event) {
-	p := m.p
-	for ; m.begun < len(m.Deliveries) && !m.Deliveries[m.begun].Steps[0].At.After(p.now); m.begun++ {
-		m.exported = append(m.exported, m.Deliveries[m.begun])
+	fires := now.Sub(m.notBehindAt) > max(alertFor, m.round) || slices.ContainsFunc(active, func(w codecs.Warning) bool {
+		return w.Type == warnings.SourceSilent || w.Type == warnings.SourceGap
+	})
+	if fires && !m.fires && !m.explainsAlert(now) {
+		m.falseAlerts = append(m.falseAlerts, now.Format(time.DateTime))
 	}
-	var open []*companytest.Delivery
-	for _, d := range m.exported {
-		step, _ := d.Steps.At(p.now)
-		row, live := p.table.live[d.ID]
-		if !live && slices.Contains(m.Terminal, step.Status) {
-			continue
-		}
-		open = append(open, d)
-		agrees := live && p.settings.Lifecycle.Name(row.Status) == step.Status
-		age := p.now.Sub(step.At)
-		if !agrees && age >= pagingInFlight && age < p.settings.AbandonAfter {
-			found = append(found, companytest.Event{Step: step, Delivery: d})
-		}
-	}
-	m.exported = open
-	return found
-}
-
-func keyOfDifference(e companytest.Event) uint32 {
-	return uint32(xxhash.Sum64String(e.Delivery.ID + e.Status))
-}
-
-func (m *pagingRun) verdict(found []companytest.Event) *comparison.Run {
-	const cause = "missed_event"
-	run := &comparison.Run{Now: m.p.now, Keys: map[string][]uint32{}, Result: comparison.Result{
-		ComparedAt: m.p.now, Live: int64(len(m.p.table.live)), Coverage: comparison.CoversCounts,
-		Causes: map[string]int64{cause: int64(len(found))},
-	}}
-	for _, e := range found {
-		run.Keys[cause] = append(run.Keys[cause], keyOfDifference(e))
-		run.Contradicted = append(run.Contradicted, e.Delivery.ID)
-	}
-	return run
-}
-
-func (m *pagingRun) record(found []companytest.Event) {
-	m.p.comparison = comparison.Next(m.p.comparison, m.verdict(found))
-}
-
-func (m *pagingRun) repair(found []companytest.Event) {
-	for _, e := range found {
-		d := e.Delivery
-		m.p.correct(d.ID, map[string]any{
-			"delivery_id": d.ID, "status": e.Status, "occurred_at": e.At, "promised_by": d.PromisedBy,
-		})
-	}
-	if len(found) > 0 {
-		m.p.process()
-	}
+	m.fires = fires
 }

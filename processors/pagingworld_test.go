@@ -31,11 +31,12 @@ type pagingCompany struct {
 	round      time.Duration
 }
 
-// The shop has 1.3 events a minute while it is open, the parcels 1.9, and the meals 5.
+// The shop has 1.3 events a minute while it is open, the small shop 0.6, the parcels 1.9, and the meals 5.
 var (
-	pagingMeals   = pagingCompany{"meals", companytest.Meals, 800, 40 * time.Minute, 10 * time.Minute, 3 * time.Minute}
-	pagingShop    = pagingCompany{"shop", companytest.Meals, 210, 40 * time.Minute, 10 * time.Minute, 3 * time.Minute}
-	pagingParcels = pagingCompany{"parcels", companytest.Parcels, 300, 30 * time.Hour, time.Hour, 15 * time.Minute}
+	pagingMeals     = pagingCompany{"meals", companytest.Meals, 800, 40 * time.Minute, 10 * time.Minute, 3 * time.Minute}
+	pagingShop      = pagingCompany{"shop", companytest.Meals, 210, 40 * time.Minute, 10 * time.Minute, 3 * time.Minute}
+	pagingSmallShop = pagingCompany{"small shop", companytest.Meals, 100, 40 * time.Minute, 10 * time.Minute, 3 * time.Minute}
+	pagingParcels   = pagingCompany{"parcels", companytest.Parcels, 300, 30 * time.Hour, time.Hour, 15 * time.Minute}
 )
 
 // pagingWorld is the month of a company. It is the oracle, so it uses no code of the product.
@@ -43,8 +44,9 @@ type pagingWorld struct {
 	*companytest.World
 	pagingCompany
 
-	start, end, lossAt time.Time
-	records            []fakeRecord
+	start, end, lossAt, backlogAt time.Time
+	records                       []fakeRecord
+	mishaps                       companytest.Mishaps
 }
 
 // newPagingWorld simulates a month in which a share of single events is lost.
@@ -64,10 +66,10 @@ func newPagingWorld(c pagingCompany, seed uint64, lost float64) *pagingWorld {
 	for range pagingJunk {
 		w.records = append(w.records, fakeRecord{key: "test", value: []byte("test"), timestamp: daytime(pagingJunkDay)})
 	}
-	backlogAt := daytime(pagingBacklogDay)
+	w.backlogAt = daytime(pagingBacklogDay)
 	for _, r := range w.History() {
-		if isInOutage(r.Timestamp, backlogAt) {
-			r.Timestamp = backlogAt.Add(pagingOutage)
+		if isInOutage(r.Timestamp, w.backlogAt) {
+			r.Timestamp = w.backlogAt.Add(pagingOutage)
 		}
 		if !isInOutage(r.Timestamp, w.lossAt) {
 			w.records = append(w.records, fakeRecord{key: r.Key, value: r.Value, timestamp: r.Timestamp})
@@ -76,6 +78,26 @@ func newPagingWorld(c pagingCompany, seed uint64, lost float64) *pagingWorld {
 	slices.SortStableFunc(w.records, func(a, b fakeRecord) int { return a.timestamp.Compare(b.timestamp) })
 	slices.SortFunc(w.Deliveries, func(a, b *companytest.Delivery) int { return a.Steps[0].At.Compare(b.Steps[0].At) })
 	return w
+}
+
+// withMishaps adds bursts of lost events, and a replica that stalls.
+func (w *pagingWorld) withMishaps() *pagingWorld {
+	w.mishaps = w.Mishaps()
+	w.records = slices.DeleteFunc(w.records, func(r fakeRecord) bool {
+		_, lost := w.mishaps.Bursts.At(r.timestamp)
+		return lost
+	})
+	return w
+}
+
+// explainsAlert reports whether the source has really stopped at a time, or closes early for the first time.
+func (w *pagingWorld) explainsAlert(at time.Time) bool {
+	for _, recently := range []time.Time{at, at.Add(-alertAfter)} {
+		if isInOutage(recently, w.lossAt) || isInOutage(recently, w.backlogAt) {
+			return true
+		}
+	}
+	return w.dayOf(at.Add(-w.Opens)) == pagingNewHoursDay && !w.IsOpen(at)
 }
 
 func isInOutage(at, began time.Time) bool { return !at.Before(began) && at.Sub(began) < pagingOutage }
