@@ -1437,7 +1437,7 @@ components:
           description: The result of that comparison. Absent if `compared_at` is null.
           required: [differences, overdue]
           properties:
-            differences: {type: integer, minimum: 0, description: "The deliveries that differed, without those that are abandoned or that the desk has closed or removed."}
+            differences: {type: integer, minimum: 0, description: "The deliveries that differed, without those that are abandoned, that the desk has closed or removed, or whose final status overrules the exported outcome."}
             left_out: {type: integer, minimum: 1, description: The number of those others. Absent if it is 0.}
             repaired: {type: integer, minimum: 1, description: "The deliveries that this comparison has corrected, which are not in `differences`. Absent if it is 0."}
             overdue: {type: boolean, description: Three promised comparisons in a row are missing.}
