@@ -93,6 +93,9 @@ type Reader struct {
 	Split func(value []byte) [][]byte
 	// Limit, if set, is the maximum that Read returns in total.
 	Limit *Capacity
+	// Typed, if set, says that a person types the input, so that no line waits for later ones. It is called for each
+	// header row.
+	Typed func(at Place, columns []string)
 
 	packed  io.Reader
 	file    io.Closer // nil if the caller closes the file
@@ -157,6 +160,9 @@ func (r *Reader) openText() (io.Reader, error) {
 }
 
 func (r *Reader) start() (source, error) {
+	if r.Typed != nil {
+		return &typed{reader: r, lines: &window{from: &lineFeeds{from: r.packed}, line: 1}}, nil
+	}
 	text, err := r.openText()
 	if err != nil {
 		return nil, err
