@@ -31,7 +31,7 @@ func shell(t *testing.T, dir, command string) string {
 
 // The e2e tests run the originals, which need PostgreSQL and Helm.
 func TestGuidesRepeatTestedCommandsUnchanged(t *testing.T) {
-	query := example(t, "start/first-day.md", "export-postgres")
+	query := strings.Replace(example(t, "start/first-day.md", "export-postgres"), "${days:-8}", "8", 1)
 	require.Equal(t, query, example(t, "how-to/compare-with-the-database.md", "export-postgres"))
 	require.Equal(t, example(t, "../deploy/README.md", "upgrade"), example(t, "how-to/upgrade.md", "upgrade"))
 }

@@ -41,13 +41,13 @@ func TestOrdinaryCompaniesFollowTheREADMEAndFirstDay(t *testing.T) {
 			settings := c.Fill(scenario.FirstDayExamples(t, "settings", "single-broker"))
 			c.WriteFile("deliverystat.yaml", settings)
 			thresholds := run(scenario.FirstDayExamples(t, "token", "propose", "propose-again", "thresholds"))
-			c.WriteFile("deliverystat.yaml", regexp.MustCompile("stuck-after: .*\n").ReplaceAllString(settings, thresholds))
+			c.WriteFile("deliverystat.yaml", regexp.MustCompile("stuck-after: .*\nabandon-after: .*\n").ReplaceAllString(settings, thresholds))
 			run(scenario.FirstDayExamples(t, "check", "topics", "acls"))
 			r := c.Start("one", scenario.FirstDayExamples(t, "environment", "serve"))
 			c.AwaitGauges(r, c.World.Published(c.World.History()))
 			run(scenario.FirstDayExamples(t, "status"))
 
-			export := exportCommand(t, c.World)
+			export := scenario.FirstDayExamples(t, "days") + exportCommand(t, c.World)
 			run(export + scenario.FirstDayExamples(t, "apply"))
 
 			c.AwaitGauges(r, c.World.Database(c.World.Options.End))

@@ -45,10 +45,9 @@ func (t *Review) Findings() []string {
 	return slices.DeleteFunc([]string{t.Reopened(), t.longSteps()}, func(text string) bool { return text == "" })
 }
 
-// longSteps names the statuses in which deliveries were silent for longer than --abandon-after and then continued, and the value
-// to set. It returns "" if there are none. The longest hundredth of the silences of a status are forgotten deliveries, and left out.
-func (t *Review) longSteps() string {
-	l, limit := t.settings.Lifecycle, t.settings.AbandonAfter
+// silences returns, for each live status, the longest time without an event of each delivery that continued, sorted.
+func (t *Review) silences() map[codecs.Status][]time.Duration {
+	l := t.settings.Lifecycle
 	silences := map[codecs.Status][]time.Duration{}
 	for id, row := range t.counted {
 		events, start := t.moments[id], row.Schedule.Times().StartsAt
@@ -63,11 +62,33 @@ func (t *Review) longSteps() string {
 			silences[status] = append(silences[status], silence)
 		}
 	}
+	for _, all := range silences {
+		slices.Sort(all)
+	}
+	return silences
+}
+
+// outlastSilences returns the value of --abandon-after, raised if several deliveries continued after a longer silence.
+// A single such delivery may have a wrong time, so only longSteps reports it.
+func (t *Review) outlastSilences() time.Duration {
+	needed := t.settings.AbandonAfter
+	for _, all := range t.silences() {
+		if i := len(all) - 1 - max(1, len(all)/100); i >= 0 && all[i] > t.settings.AbandonAfter {
+			needed = max(needed, all[i]+all[i]/2)
+		}
+	}
+	return time.Duration(days(needed)) * day
+}
+
+// longSteps names the statuses in which deliveries were silent for longer than --abandon-after and then continued, and the value
+// to set. It returns "" if there are none. The longest hundredth of the silences of a status are forgotten deliveries, and left out.
+func (t *Review) longSteps() string {
+	l, limit := t.settings.Lifecycle, t.settings.AbandonAfter
+	silences := t.silences()
 	var steps []string
 	var longest time.Duration
 	for _, status := range slices.Sorted(maps.Keys(silences)) {
 		all := silences[status]
-		slices.Sort(all)
 		if usual := all[len(all)-1-len(all)/100]; limit > 0 && usual > limit {
 			within, _ := slices.BinarySearch(all, limit+1)
 			steps = append(steps, fmt.Sprintf("%d in %s, after up to %s", len(all)-within, l.Name(status), plural.Count(days(usual), "day")))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/duration"
 )
 
 const (
@@ -26,7 +27,21 @@ type Thresholds struct {
 	StuckAfter string   // the value of --stuck-after, with every live status; "" if the sample shows too little
 	TooShort   bool     // StuckAfter is empty, or may be too low
 	Notes      []string // sentences about what the sample cannot tell
+
+	// AbandonAfter is a number of whole days. It is never below that of the review's settings.
+	AbandonAfter time.Duration
+	// LacksOlder says that a live delivery may have had its last event before the sample begins.
+	LacksOlder bool
 }
+
+// AbandonAfter returns the value of --abandon-after that a stuck threshold needs. The desk then sees a stuck delivery
+// for at least as long as the delivery took to get stuck.
+func AbandonAfter(threshold time.Duration) time.Duration {
+	return time.Duration(days(2*threshold)) * day
+}
+
+// InDays writes a duration as a flag takes it, rounded up to days.
+func InDays(d time.Duration) string { return fmt.Sprintf("%dd", days(d)) }
 
 // wait is the stay of one delivery in a live status, in Unix nanoseconds. to is 0 while the stay lasts.
 type wait struct{ from, to int64 }
@@ -35,9 +50,13 @@ type wait struct{ from, to int64 }
 // until which the events are complete, or zero if that is unknown.
 func (t *Review) Thresholds(now time.Time) Thresholds {
 	waits := t.waits()
+	found := Thresholds{AbandonAfter: t.outlastSilences()}
 	if !slices.ContainsFunc(waits, func(all []wait) bool { return len(finished(all)) >= minWaits }) {
-		return Thresholds{TooShort: true, Notes: []string{fmt.Sprintf(
-			"The sample is too short to propose stuck-after: no status was left by %d deliveries.", minWaits)}}
+		found.TooShort = true
+		found.LacksOlder = len(t.rows) > 0 && !t.hasWholeDeliveries()
+		found.Notes = []string{fmt.Sprintf(
+			"The sample is too short to propose stuck-after: no status was left by %d deliveries.", minWaits)}
+		return found
 	}
 	end := slices.Max(t.clocks[:])
 	usual, longest := usualWaits(waits, end)
@@ -59,11 +78,25 @@ func (t *Review) Thresholds(now time.Time) Thresholds {
 				rare = append(rare, l.Name(status))
 			}
 		}
-		pairs = append(pairs, l.Name(status)+"="+roundUp(usual[i]+usual[i]/4))
+		rounded := roundUp(usual[i] + usual[i]/4)
+		pairs = append(pairs, l.Name(status)+"="+rounded)
+		threshold, _ := duration.Parse(rounded) // roundUp writes valid durations
+		found.AbandonAfter = max(found.AbandonAfter, AbandonAfter(threshold))
 	}
-	found := Thresholds{StuckAfter: strings.Join(pairs, ",")}
+	found.StuckAfter = strings.Join(pairs, ",")
 	found.explain(time.Unix(0, beginning(waits)), time.Unix(0, end), longest, rare)
 	return found
+}
+
+// hasWholeDeliveries reports whether most closed deliveries were also seen live.
+func (t *Review) hasWholeDeliveries() bool {
+	whole := 0
+	for _, row := range t.counted {
+		if t.settings.Lifecycle.Terminal(row.Winner.Status) && len(row.Timeline) > 1 {
+			whole++
+		}
+	}
+	return 2*whole > t.Closed()
 }
 
 // mayBeRest reports whether the silence since the last event may be a night or a weekend, rather than an outage.
@@ -78,7 +111,7 @@ func mayBeRest(last, now time.Time) bool {
 // explain adds the notes for a sample that covers a period, in which the slowest status usually takes up to longest.
 func (t *Thresholds) explain(from, to time.Time, longest time.Duration, rare []string) {
 	if period := to.Sub(from); period < 2*longest {
-		t.TooShort = true
+		t.TooShort, t.LacksOlder = true, true
 		t.Notes = append(t.Notes, "The sample is too short to show the longest waits, so stuck-after may be too low. "+
 			"It covers less than "+roundUp(period)+".")
 	}
@@ -90,7 +123,7 @@ func (t *Thresholds) explain(from, to time.Time, longest time.Duration, rare []s
 	case longest < longWait:
 	case !includesWeekend(from, to):
 		t.Notes = append(t.Notes, "The sample may lack a whole weekend. If deliveries rest on days off, "+
-			"set the working days, on the board or with rules set working-days.")
+			"set the working days on the board.")
 	case longest >= 2*day:
 		t.Notes = append(t.Notes, "stuck-after allows for any rest over the weekend. "+
 			"With working days, shorter thresholds can find stuck deliveries sooner.")
@@ -219,5 +252,5 @@ func roundUp(d time.Duration) string {
 			return text
 		}
 	}
-	return fmt.Sprintf("%dd", days(d))
+	return InDays(d)
 }

@@ -129,15 +129,25 @@ func (t *Trial) Closed() (n int) {
 	return n
 }
 
-// Dimensions returns the names of the dimensions in which the deliveries have several values.
-func (t *Trial) Dimensions() (names []string) {
+// Unchanging reports whether there are several deliveries, and none has had two statuses.
+func (t *Trial) Unchanging() bool {
+	for _, row := range t.rows {
+		if len(row.Timeline) > 1 {
+			return false
+		}
+	}
+	return len(t.rows) > 1
+}
+
+// Dimensions returns the names of the dimensions in which the deliveries have at least this many values.
+func (t *Trial) Dimensions(atLeast int) (names []string) {
 	for _, dimension := range []codecs.Attribute{codecs.Region, codecs.Service, codecs.StoreID} {
 		values := map[string]bool{}
 		for _, row := range t.counted {
 			values[row.Attributes[dimension].Value] = true
 		}
 		delete(values, "")
-		if len(values) > 1 {
+		if len(values) >= atLeast {
 			names = append(names, dimension.String())
 		}
 	}
@@ -155,33 +165,20 @@ func (t *Trial) Status(id string) codecs.Status {
 // Counts returns the counts that are not 0 as the API gives them after the last event, as in "live: CREATED 1;
 // closed: none". Deliveries that closed before the window of closed deliveries follow, if there are any.
 func (t *Trial) Counts() string {
-	const live, closed, earlier = 0, 1, 2
 	l := t.settings.Lifecycle
 	since := closings.NewLayout(l, t.settings.Lateness, t.settings.TerminalSkew).Since(slices.Max(t.clocks[:]), codecs.None)
-	counts := make([][3]int, l.Len())
+	account := NewAccount(t.settings)
 	for id := range t.counted {
 		switch state := t.state(id); {
 		case !state.Closed:
-			counts[state.Status][live]++
+			account.Live[l.Name(state.Status)]++
 		case state.ClosedAt >= since:
-			counts[state.Status][closed]++
+			account.Closed[l.Name(state.Status)]++
 		default:
-			counts[state.Status][earlier]++
+			account.Earlier[l.Name(state.Status)]++
 		}
 	}
-	var lists [3][]string
-	for status, groups := range counts {
-		for group, n := range groups {
-			if n > 0 {
-				lists[group] = append(lists[group], fmt.Sprintf("%s %d", l.Name(codecs.Status(status)), n))
-			}
-		}
-	}
-	list := func(group int) string { return cmp.Or(strings.Join(lists[group], ", "), "none") }
-	text := "live: " + list(live) + "; closed: " + list(closed)
-	if len(lists[earlier]) > 0 {
-		text += "; closed over a day before the last event: " + list(earlier)
-	}
+	text := account.String()
 	judged := map[codecs.Punctuality]int{}
 	for d := range t.Deliveries {
 		judged[d.Punctuality]++

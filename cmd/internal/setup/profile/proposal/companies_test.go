@@ -130,7 +130,7 @@ func (s scenario) check(t *testing.T) {
 
 	// The user follows the notes, and keeps the thresholds for another week.
 	var daysOff []time.Weekday
-	if strings.Contains(p.YAML, "rules set working-days") {
+	if strings.Contains(p.YAML, "set the working days") {
 		daysOff = w.DaysOff
 	}
 	week := s.company.Simulate(companytest.Options{End: w.Options.End, Days: 6, Future: 7, PerDay: 200, Seed: 2})

@@ -18,6 +18,9 @@
 //
 //   - roles.go and times.go pick the delivery ID, the status and the event time by how the values behave: a status has
 //     few values and changes within a delivery, and the event time advances.
+//   - behavior.go tests an ID or a status whose name leaves a doubt, and compares it with its alternatives.
+//   - topics.go unites the fields of a lifecycle that is spread over several topics.
+//   - misfits.go keeps a few faulty records from shaping the profile.
 //   - parts.go finds IDs and statuses that consist of two fields.
 //   - filters.go finds the records that are not status changes, and statuses.go the statuses that end a delivery.
 //     rank.go orders the statuses.

@@ -9,8 +9,8 @@ import (
 )
 
 // keepPlausible prunes the alternatives to the delivery ID, the status and the event time, because each alternative
-// becomes a question to the user. An alternative is dropped if its values do not behave as the role requires. An
-// alternative is also dropped if it would give the same counts as the chosen field.
+// becomes a question to the user. An alternative is dropped if its values do not behave as the role requires. Another
+// status or time is also dropped if it only repeats the chosen field.
 func (r *roles) keepPlausible(s *Sample) {
 	r.delivery.others = slices.DeleteFunc(r.delivery.others, func(f *field) bool { return !r.mayBeID(s, f) })
 	r.status.others = slices.DeleteFunc(r.status.others, func(f *field) bool { return !r.mayBeOtherStatus(s, f) })
@@ -39,7 +39,7 @@ func (r *roles) mayBeOtherStatus(s *Sample, f *field) bool {
 		return false
 	}
 	mirrorsStatus := s.determines(f, r.status.field) && s.determines(r.status.field, f)
-	if mirrorsStatus {
+	if mirrorsStatus || s.isLifecycleTopic(f) && len(f.values) <= len(r.status.values) {
 		return false
 	}
 	changed, _ := r.changes(s, f, nil)
@@ -75,51 +75,77 @@ func (w *writer) askPath(key, format string, args ...any) {
 	w.ask("%s", question)
 }
 
+// stopIf puts the proposal in doubt, so that it must not be used before its questions are answered. There are two
+// reasons for that: the sample speaks against the ID or the status, or an alternative would change the counts.
+func (w *writer) stopIf(reason bool) { w.inDoubt = w.inDoubt || reason }
+
 // askAlternatives writes a question if the field for a key is only a guess, and a question for each other field that
 // may be the right one.
 func (w *writer) askAlternatives(key string, c choice) {
+	s, r := w.sample, w.roles
 	if c.unsure {
-		w.askPath(key, "No field clearly holds %s, so this is a guess. The fields are %s%s. If the guess is wrong, set another path.", key, w.sample.names(), w.sample.exportHint())
+		w.stopIf(key == keyID && !r.behavesLikeID(s))
+		w.stopIf(key == keyStatus && !r.behavesLikeStatus(s))
+		w.askPath(key, "No field clearly holds %s, so this is a guess. The fields are %s%s. If the guess is wrong, set another path.", key, s.names(), s.exportHint())
 	}
 	for _, other := range c.others {
-		path := w.path(other.path)
-		if key == keyID { // each element of a list is a delivery
-			path = strings.TrimSuffix(path, ".-1")
+		path, hint := w.path(other.path), ""
+		switch key {
+		case keyID:
+			path = strings.TrimSuffix(path, ".-1") // each element of a list is a delivery
+			if s.standsFor(c.field, other) {
+				hint = " Both name the same deliveries, but a comparison needs the ID of your database."
+			}
+			w.stopIf(hint == "")
+		case keyStatus:
+			w.stopIf(!r.endsAlike(s, other))
 		}
-		w.askPath(key, "Or is it %s, such as %s? If so, set that path as %s.", path, examples(other), key)
+		w.askPath(key, "Or is it %s, such as %s? If so, set that path as %s.%s", path, examples(other), key, hint)
 	}
 }
 
 // doubtID writes a question if the chosen ID may identify something other than a delivery, such as an order or an
 // event. repeats says that at least one ID occurs in several events.
 func (w *writer) doubtID(repeats bool) {
-	switch r := w.roles; {
-	case r.delivery.given:
+	s, r := w.sample, w.roles
+	if r.delivery.given {
+		return
+	}
+	path, finer := w.path(r.delivery.path), r.finerID(s)
+	switch {
 	case r.idPart != nil:
-		w.askPath(keyID, "The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s.", w.path(r.delivery.path), w.path(r.idPart.path))
+		w.inDoubt = true
+		w.askPath(keyID, "The same %s starts again with another %s, so both are joined. Are those different deliveries? If not, set delivery_id: %[1]s.", path, w.path(r.idPart.path))
+	case finer != nil:
+		w.inDoubt = true
+		w.askPath(keyID, "One %s can have several values of %s. Does that field identify the delivery? "+
+			"If so, set delivery_id: %[2]s.", path, w.path(finer.path))
+	case s.origin.byOtherID:
+		w.inDoubt = true
+		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
+			"Does %s identify the delivery? If not, set the path of the delivery's ID.", path)
 	case strings.HasPrefix(r.delivery.path, "$key"):
+		w.stopIf(!r.behavesLikeID(s))
 		w.askPath(keyID, "Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
 	case !repeats && r.delivery.name != "_delivery_id_":
+		// A table, or a compacted topic, also has each delivery once, but in various statuses.
+		w.stopIf(isVagueID(r.delivery.field) || len(r.status.values) == 1 || len(s.topics) > 0)
 		w.askPath(keyID, "Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
-	case !isNamedLikeID(r.delivery.field) && !r.delivery.unsure: // a guess already has its question
-		w.askPath(keyID, "%s is not named like an ID. Does it identify the delivery? "+
-			"If not, set the path of the delivery's ID.", w.path(r.delivery.path))
-	case w.sample.origin.byOtherID:
-		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
-			"Does %s identify the delivery? If not, set the path of the delivery's ID.", w.path(r.delivery.path))
-	default:
-		if finer := r.finerID(w.sample); finer != nil {
-			w.askPath(keyID, "One %s can have several values of %s. Does that field identify the delivery? "+
-				"If so, set delivery_id: %[2]s.", w.path(r.delivery.path), w.path(finer.path))
-		}
+	case r.delivery.unsure: // a guess already has its question
+	case isVagueID(r.delivery.field) && r.reusedIDs(s) > max(2, len(r.groups)/10):
+		w.inDoubt = true
+		w.askPath(keyID, "Many values of %s begin again after an end. Does that field identify the delivery, and not a "+
+			"vehicle or a person? If not, set the path of the delivery's ID.", path)
+	case !isNamedLikeID(r.delivery.field):
+		w.stopIf(!r.behavesLikeID(s))
+		w.askPath(keyID, "%s is not named like an ID. Does it identify the delivery? If not, set the path of the delivery's ID.", path)
 	}
 }
 
 // finerID returns a field that divides the chosen ID into several deliveries, or nil. It doubts only a name that does
 // not say what it identifies: patient.id may be the ID of someone who orders twice.
 func (r *roles) finerID(s *Sample) *field {
-	hints := vocabulary().delivery
-	if r.delivery.score(hints) > best(hints, "_id_") {
+	if !isVagueID(r.delivery.field) {
 		return nil
 	}
 	for _, c := range s.deliveries(r.status.field) {
@@ -135,10 +161,10 @@ func (r *roles) finerID(s *Sample) *field {
 
 var questionLine = regexp.MustCompile(`(?m)^ *# \? (.*)\n`)
 
-// withFirstQuestions removes all other questions from text if there is a question about the ID or the status. The other
+// withFirstQuestions removes all other questions from text if the ID or the status is in doubt. The other
 // questions may be meaningless until the ID and the status are settled.
 func (w *writer) withFirstQuestions(text string) string {
-	if len(w.first) == 0 {
+	if !w.inDoubt {
 		return text
 	}
 	return questionLine.ReplaceAllStringFunc(text, func(line string) string {

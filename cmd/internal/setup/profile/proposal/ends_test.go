@@ -56,11 +56,10 @@ func TestLongStepsAreNamedWithTheValueToSet(t *testing.T) {
 		return events
 	}
 	events := voyages(30, func(int) int { return 12 })
-	value := regexp.MustCompile(`\? .* 18 in DELIVERING, after up to 12 days. To keep them live, set --abandon-after=(\w+)`).FindStringSubmatch(propose(t, events))
-	require.NotNil(t, value)
-	limit, err := time.ParseDuration(value[1])
-	require.NoError(t, err)
-	require.Contains(t, countWith(t, propose(t, events), events, func(s *processors.Settings) { s.AbandonAfter = limit }), "live: DELIVERING 12;")
+	require.Contains(t, propose(t, events), "#   abandon-after: 18d\n# A rebuild then needs topics with a retention of 19 days.")
+	require.Contains(t, propose(t, events), "live: DELIVERING 12;")
+	longer := func(s *processors.Settings) { s.AbandonAfter = 18 * 24 * time.Hour }
+	require.Contains(t, countWith(t, propose(t, events), events, longer), "live: DELIVERING 12;")
 
 	forgotten := voyages(300, func(d int) int { return max(1, 25-100*d) })
 	require.Empty(t, questionsOf(propose(t, forgotten)), "one in 300 is no step")

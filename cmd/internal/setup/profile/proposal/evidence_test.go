@@ -81,7 +81,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		file string
 		want []string // those with a ? are all of the questions
 	}{
-		"an end with the word of a step": {ends("shipped_and_delivered"), []string{"closed: SHIPPED_AND_DELIVERED 4", "# 5 reached, 4 moved on, 1 rest", "? Does shipped_and_delivered end"}},
+		"an end with the word of a step": {ends("shipped_and_delivered"), []string{"closed: SHIPPED_AND_DELIVERED 4", "# 5 reached, 4 moved on, 1 still here", "? Does shipped_and_delivered end"}},
 		"collected":                      {ends("collected_by_customer"), []string{"closed: COLLECTED_BY_CUSTOMER 4", "? Does collected_by_customer end"}},
 		"an end in no word list":         {ends("signed"), []string{"closed: SIGNED 4", "? Does signed end"}},
 		"an end that time suggests":      {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Does signed end", "? Is signed an outcome"}},
@@ -136,7 +136,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"GoldenGate with previous rows": {
 			journeys([]string{"CREATED", "CREATED PICKED_UP/CREATED", "CREATED PICKED_UP/CREATED DELIVERED/PICKED_UP"}, `{"table":"S.PARCELS","op_type":"I","pos":"#E","after":`+row+`}`,
 				`{"table":"S.PARCELS","op_type":"U","pos":"#E","before":{"id":#D,"state":"#P"},"after":`+row+`}`),
-			[]string{"PICKED_UP: 2 reached, 1 moved on, 1 rest", "DELIVERED: 1 reached, 0 moved on, 1 rest"},
+			[]string{"PICKED_UP: 2 reached, 1 moved on, 1 still here", "DELIVERED: 1 reached, 0 moved on, 1 still here"},
 		},
 		"updates of closed rows": {rated(""), []string{"DELIVERED 4\n", "? 2 deliveries first appear in an update that has DELIVERED"}},
 		"with previous rows":     {rated(`"before":` + row + `,`), []string{counts}},

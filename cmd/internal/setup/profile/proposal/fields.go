@@ -42,8 +42,11 @@ type field struct {
 // words returns the names of f and of its parent as one name.
 func (f *field) words() string { return f.parent + f.name[1:] }
 
-// onlyTextsAndNumbers reports whether f has no value of another kind, such as a boolean.
-func (f *field) onlyTextsAndNumbers() bool { return f.texts+f.numbers == f.n }
+// onlyTextsAndNumbers reports whether at most a few values of f are of another kind, such as a boolean.
+func (f *field) onlyTextsAndNumbers() bool { return isFew(f.n-f.texts-f.numbers, f.n) }
+
+// filled returns the number of rows in which f is not empty.
+func (f *field) filled() int { return f.n - f.values[""] }
 
 // isOneOf reports whether f is among the fields. The list may contain nil.
 func (f *field) isOneOf(fields ...*field) bool { return slices.Contains(fields, f) }
@@ -91,6 +94,7 @@ type row struct {
 	sparse bool           // a change that has only some columns
 	blind  bool           // an update that has the whole row, but not the previous one
 
+	topic     string
 	key       string // of the record
 	before    string // the row before an update, if the connector may make up unchanged columns
 	published int64  // if sent is a commit time: the record timestamp, or else the connector's time

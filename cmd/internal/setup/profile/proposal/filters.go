@@ -26,6 +26,8 @@ func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.
 // because the dropped rows have distorted the evidence.
 func (s *Sample) narrow() (r *roles, filters []filter) {
 	s.correctCommits()
+	s.findTopics()
+	s.unitedStatus = s.uniteStatuses()
 	r = s.findRoles()
 	if r.found() && r.namesSeveral(s) && r.repeatsKey(s) {
 		s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f == r.delivery.field })
@@ -40,6 +42,8 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		all.records, all.examined = s.records, s.examined
 		*s = *all
 		s.correctCommits()
+		s.findTopics()
+		s.unitedStatus = s.uniteStatuses()
 		r = s.findRoles()
 	}
 	apply := func(find func(*roles) *filter) {
@@ -68,6 +72,7 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 	// dropInvented and dropRemovals must run before the remaining filters. Those filters would discard the deletes that
 	// dropRemovals looks for, and the intermediate versions of a row that dropInvented compares.
 	if r.found() {
+		s.topicsWithoutID = s.findTopicsWithoutID(r)
 		s.invented = s.dropInvented(r)
 		droppedRemovals := s.dropRemovals(r)
 		if droppedRemovals || s.invented.updates > 0 {
@@ -75,6 +80,9 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		}
 	}
 	apply(s.otherKinds)
+	if r.found() && s.dropMisfits(r) {
+		r = s.findRoles()
+	}
 	apply(s.otherStatuses)
 	apply(s.withoutID)
 	return r, filters
@@ -131,8 +139,7 @@ func (s *Sample) otherTables(r *roles) *filter {
 		named := slices.DeleteFunc(slices.Clone(f.order), func(name string) bool {
 			return !vocabulary().thing.MatchString(words(name))
 		})
-		severalTopicsFit := f.path == "$topic" && len(named) > 1
-		if len(f.values) > 1 && len(named) > 0 && !severalTopicsFit {
+		if len(f.values) > 1 && len(named) > 0 && !s.isLifecycleTopic(f) {
 			table := slices.MinFunc(named, func(a, b string) int { return len(a) - len(b) })
 			return &filter{field: f, listed: []string{table}, unsure: true, why: "Are the deliveries only in this table? The sample has " + examples(f) + ". List each that has some."}
 		}
@@ -178,11 +185,15 @@ func (s *Sample) otherKinds(r *roles) *filter {
 			n := counts[kind]
 			mostlyRepeats := n[stated] > 0 && n[changed] < n[repeated]
 			isOfKind := func(one *row) bool { return one.text(f) == kind }
+			// The first step changes no status either, but only its duplicates repeat one.
+			onlyRepeats := n[repeated] >= 2 && 10*n[changed] < n[repeated] && (4*n[repeated] > n[stated] || isNoise(kind))
 			switch {
+			case n[stated] == 0 && !isNoise(kind) && isStray(f.values[kind], len(s.rows)):
+				continue // see dropMisfits
 			case mostlyRepeats && !isNoise(kind) && s.statedBy(r, isOfKind) != nil:
 				kept = append(kept, kind) // these records state or revise a promised time
 				continue
-			case n[named] == 0, n[stated] == 0 && isNoise(kind), n[repeated] >= 2 && 10*n[changed] < n[repeated]:
+			case n[named] == 0, n[stated] == 0 && isNoise(kind), onlyRepeats:
 			case n[stated] == 0:
 				found.unsure, found.why = true, fmt.Sprintf("%s Do the records of the kind %.60q change a status? They name a delivery, but have no status. If so, set status: [%s, %s] and add aliases.",
 					found.why, kind, scalar(r.status.path), scalar(f.path))

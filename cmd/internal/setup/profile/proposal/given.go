@@ -100,7 +100,11 @@ func (s *Sample) givenField(key string) *field {
 		return nil
 	case !s.given.hasParts(key):
 		for _, other := range fields[1:] {
-			s.merge(fields[0], other)
+			if other.path == topicPath {
+				s.fallBackToTopic(fields[0])
+			} else {
+				s.merge(fields[0], other)
+			}
 		}
 	case key != keyStatus:
 		return s.concatenate(fields)

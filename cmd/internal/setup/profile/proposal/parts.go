@@ -82,7 +82,7 @@ func (r *roles) mayBeIDPart(f *field) bool {
 // fine status in the records that have one.
 func (r *roles) fallBack(s *Sample) {
 	for _, other := range s.fields {
-		if other == r.delivery.field || other == r.status.field || !mayBeStatus(other) {
+		if other == r.delivery.field || other == r.status.field || other.previous || !mayBeStatus(other) {
 			continue
 		}
 		fine, coarse := r.status.field, other
@@ -91,7 +91,7 @@ func (r *roles) fallBack(s *Sample) {
 		}
 		// The chosen status becomes the fallback only if it has no status for a success, and the finer field has one.
 		keepsChosen := coarse == r.status.field && (hasSuccess(coarse) || !hasSuccess(fine))
-		if keepsChosen || len(coarse.also) > 0 {
+		if keepsChosen || len(coarse.also) > 0 || isStray(min(fine.n, coarse.n-fine.n), coarse.n) {
 			continue
 		}
 		// In most records without the fine status, the coarse status must have changed. Otherwise those records are

@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -10,6 +11,8 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
+	"deliverystat/processors"
+	"deliverystat/processors/topics"
 )
 
 // MaxRecords is the number of records that are read from a file, and by default from a topic.
@@ -19,9 +22,10 @@ const MaxRecords = 1_000_000
 // timestamp so far in the record's partition, by which the partitions are merged. For a file, reached is 0.
 type AddFunc func(record *samples.Record, reached int64)
 
-// Source is a file or a topic.
+// Source is a file, or one or more topics.
 type Source struct {
-	Name       string // for the heading and for messages
+	Name       string   // for the heading and for messages
+	Topics     []string // nil for a file
 	Read       func(AddFunc) error
 	Repeatable bool      // Read may be called twice
 	Truncated  bool      // set by Read if it has left out the end of a file
@@ -32,7 +36,11 @@ type Source struct {
 type Settings struct {
 	trial.Thresholds
 
-	Dimensions []string // those of region, service and store_id that have several values
+	Dimensions []string        // those of region, service and store_id that have several values
+	Filled     []string        // those that have any value
+	Deliveries int             // in the sample
+	Closing    map[string]bool // for each topic with events: whether any of them has a terminal status
+	Unchanging bool            // the source consists of topics, in which no delivery changes its status
 }
 
 // Proposal is a proposed profile.
@@ -43,7 +51,7 @@ type Proposal struct {
 	Profile   *codecs.Profile // nil if the YAML is invalid, which a question then explains
 	Native    bool            // the events need no profile
 	Assumed   []string        // the decisions, as short lines
-	Questions []string        // only those about the ID and the status, if there are any
+	Questions []string        // if InDoubt, only those about the ID and the status
 	InDoubt   bool            // the profile must not be used before the questions are answered
 
 	idPaths string // equal in proposals that read the same delivery ID
@@ -57,6 +65,9 @@ func Propose(source *Source, given Given) (*Proposal, error) {
 		return sampledBy.Profile
 	})
 	p, err := first.propose(source, given)
+	if errors.Is(err, ErrNoEvents) && len(source.Topics) > 0 {
+		return nil, fmt.Errorf("%w. %s", err, strings.TrimSuffix(nameOtherTopics, "."))
+	}
 	if err != nil || sampledBy == nil || p.Profile == nil || p.idPaths == sampledBy.idPaths {
 		return p, err
 	}
@@ -75,7 +86,7 @@ func Measure(source *Source, profile *codecs.Profile) (Settings, error) {
 	if err := source.Read(s.add); err != nil {
 		return Settings{}, err
 	}
-	sample := Sample{origin: origin{now: source.Now}}
+	sample := Sample{origin: origin{now: source.Now, topics: source.Topics}}
 	for _, e := range s.entries() {
 		sample.examined = append(sample.examined, e.Record)
 	}
@@ -154,6 +165,11 @@ func (s *Settings) comments() string {
 	}
 	if s.StuckAfter != "" {
 		text += "#   stuck-after: " + s.StuckAfter + "\n"
+	}
+	if s.AbandonAfter > 0 {
+		needed := topics.Window{Lateness: processors.DefaultSettings().Lateness, AbandonAfter: s.AbandonAfter}.InputRetention()
+		text += fmt.Sprintf("#   abandon-after: %s\n# A rebuild then needs topics with a retention of %.0f days. "+
+			"Database exports should reach back as far.\n", trial.InDays(s.AbandonAfter), needed.Hours()/24)
 	}
 	if text != "" {
 		text = "# These settings suit the sample. Copy them to the configuration file of serve:\n" + text

@@ -164,7 +164,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"delivery_no":"ID","status":STATUS,"ts":UNIX,"seq":N}`,
 			[]string{"10", "20", "30"},
 			[]string{"90"},
-			[]string{"delivery_id: delivery_no", "status: status", "occurred_at: ts", "sequence: seq", "# 12 reached, 0 moved on, 12 rest"},
+			[]string{"delivery_id: delivery_no", "status: status", "occurred_at: ts", "sequence: seq", "# 12 reached, 0 moved on, 12 still here"},
 			"STATUS_90",
 		},
 	} {
@@ -223,7 +223,8 @@ func TestAPlausibleAlternativeIsMentioned(t *testing.T) {
 	file := strings.Join(history(`{"delivery_no":"ID","shipment_no":"ORDER","state":"STATUS","order_status":"xSTATUS","event_time":"TIME","timestamp":UNIX}`,
 		[]string{"NEW", "SENT"}, []string{"GONE"}), "\n")
 	questions := questionsOf(proposeForFile(t, file))
-	require.Len(t, questions, 1, "the other status and the other time would count the same")
+	require.Len(t, questions, 2, "the other status and the other time would count the same")
+	require.Contains(t, questions[1], "? Does GONE end a delivery?")
 	require.Contains(t, questions[0], "? Or is it shipment_no, such as")
 }
 

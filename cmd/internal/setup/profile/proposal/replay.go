@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/internal/changeevent"
+	"deliverystat/processors"
 )
 
 // decode decodes the examined records with a profile, and calls each for every result. It stops after the record for
@@ -57,15 +58,25 @@ func (w *writer) try(key, value string, t timeFormat) iter.Seq[trial.Delivery] {
 
 // replayed is the result of counting a sample with a profile.
 type replayed struct {
-	deliveries int
-	comments   string // YAML comments with the counts, and a question for each sign that the counts are wrong
-	settings   Settings
+	comments string // YAML comments with the counts, and a question for each sign that the counts are wrong
+	settings Settings
 }
 
-// replay counts the sample with a profile. If ordered is true, each delivery is expected to end in the status of its
-// last record, and replay asks if more than a fifth of the deliveries do not.
+// replay counts the sample with a profile, and with the value of --abandon-after that it proposes.
 func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 	settings := trial.SettingsOf(p)
+	result := s.replayWith(p, settings, ordered)
+	if result.settings.AbandonAfter > settings.AbandonAfter {
+		settings.AbandonAfter = result.settings.AbandonAfter
+		result.comments = s.replayWith(p, settings, ordered).comments
+	}
+	return result
+}
+
+// replayWith counts the sample. If ordered is true, each delivery is expected to end in the status of its
+// last record, and replayWith asks if more than a fifth of the deliveries do not.
+func (s *Sample) replayWith(p *codecs.Profile, settings *processors.Settings, ordered bool) replayed {
+	closing := map[string]bool{} // see Settings
 	counted, events, ignored := trial.NewReview(settings), 0, 0
 	first, last := map[string]codecs.Status{}, map[string]codecs.Status{}
 	var summary samples.Summary
@@ -73,11 +84,15 @@ func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 	s.decode(p, func(one *samples.Record, out *codecs.Decoded) bool {
 		switch e, verdict := &out.Event, settings.ValidateEvent(out, one.AsWritten().Timestamp, false); {
 		case verdict.Reason != "":
+			if len(s.origin.topics) > 1 {
+				verdict.Detail = "topic " + one.Topic + ": " + verdict.Detail
+			}
 			summary.Refuse(verdict.Reason, one.Place, verdict.Detail)
 		case out.Outcome == codecs.IsIgnored:
 			ignored++
 		default:
 			events++
+			closing[one.Topic] = closing[one.Topic] || settings.Lifecycle.Terminal(e.Status)
 			counted.Add(e)
 			summary.Event(out, one.Place)
 			if _, known := first[e.DeliveryID]; !known {
@@ -100,6 +115,12 @@ func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 	if events == 0 {
 		questions = append(questions, "No record is counted. Are the paths and filters right?")
 	}
+	for _, topic := range s.origin.topics {
+		if _, hasEvents := closing[topic]; events > 0 && !hasEvents {
+			questions = append(questions, "No record of topic "+topic+" is counted. Does that topic have steps of deliveries? "+
+				"If so, list its paths and statuses in the profile.")
+		}
+	}
 	// A file may list its newest records first. Each delivery then ends in the status of its first record. That is
 	// accepted only if some delivery has closed, because a wrong profile can also leave every delivery in its first
 	// status.
@@ -115,7 +136,10 @@ func (s *Sample) replay(p *codecs.Profile, ordered bool) replayed {
 	for _, question := range slices.DeleteFunc(questions, func(text string) bool { return text == "" }) {
 		fmt.Fprintf(&comments, "# ? %s\n", oneLine(strings.TrimSpace(question)))
 	}
-	return replayed{len(last), comments.String(), Settings{counted.Thresholds(s.origin.now), counted.Dimensions()}}
+	return replayed{comments.String(), Settings{
+		Thresholds: counted.Thresholds(s.origin.now), Dimensions: counted.Dimensions(2), Filled: counted.Dimensions(1),
+		Deliveries: len(last), Closing: closing, Unchanging: len(s.origin.topics) > 0 && counted.Unchanging(),
+	}}
 }
 
 // noteUnread counts a record that gave no row. A record with a key and no value is a tombstone. A record with a value
@@ -169,7 +193,9 @@ func (s *Sample) builtin(nothingInferred bool) (name string, vendor bool) {
 		events, other := 0, 0
 		s.decode(p, func(_ *samples.Record, out *codecs.Decoded) bool {
 			if out.Outcome == codecs.IsEvent && out.Event.Status != codecs.Unknown {
-				events++
+				if out.Event.Correction == nil || !p.Maps() { // a vendor's profile reads native corrections too
+					events++
+				}
 			} else if out.Outcome != codecs.IsIgnored && out.Reason != codecs.Unreadable { // no profile reads what is not JSON
 				other++
 			}

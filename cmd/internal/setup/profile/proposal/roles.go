@@ -121,13 +121,17 @@ func (r *roles) findIDAndStatus(s *Sample) {
 	n := vocabulary()
 	r.delivery.field, r.status.field = s.givenField(keyID), s.givenField(keyStatus)
 	r.delivery.given, r.status.given = r.delivery.field != nil, r.status.field != nil
-	if !r.status.given {
+	if united := s.unitedStatus; united != nil && united.n > 0 {
+		r.status.field = united
+	}
+	statusIsKnown := r.status.field != nil
+	if !statusIsKnown {
 		r.status = s.guess(s.statuses(r), 0.9)
 	}
 	if r.status.field != nil && !r.delivery.given {
 		r.delivery = s.findDelivery(r.status.field)
 	}
-	if r.found() && !r.status.given && !r.delivery.given {
+	if r.found() && !statusIsKnown && !r.delivery.given {
 		// In a sample with few deliveries, the ID also has few values, and can be mistaken for the status. A sample
 		// usually has more deliveries than statuses. So if the supposed status has more values than the ID, and neither
 		// names nor values confirm the choice, use the supposed ID as the status and choose the ID again.
@@ -142,11 +146,11 @@ func (r *roles) findIDAndStatus(s *Sample) {
 		return
 	}
 	r.group(s, r.delivery.field)
-	if r.status.given {
+	if statusIsKnown {
 		return
 	}
 	// Choose the status again, now that the groups show which fields change within a delivery.
-	r.status = s.guess(s.statuses(r), 0.9)
+	r.status = s.guess(r.withoutPreviousStatuses(s, s.statuses(r)), 0.9)
 	if r.status.field == nil {
 		return
 	}
@@ -181,6 +185,8 @@ func (s *Sample) findDelivery(status *field) choice {
 		s.widen(found.field, func(f *field) bool {
 			return f.score(hints) > 0 && 2*overlap(f, found.field) >= min(len(f.values), len(found.values))
 		})
+		s.uniteIDs(found.field)
+		found = s.preferEarlierID(found, all, status)
 	}
 	return found
 }
@@ -288,7 +294,7 @@ func stages(f *field) (n int) {
 func (s *Sample) deliveries(status *field) (all []candidate) {
 	for _, f := range s.fields {
 		named := f.score(vocabulary().delivery)
-		isRare := 2*f.n < status.n
+		isRare := max(2, 2*len(s.topics))*f.n < status.n
 		if f == status || !f.onlyTextsAndNumbers() || isRare {
 			continue
 		}
@@ -333,7 +339,14 @@ var fraction = regexp.MustCompile(`^[-+\p{Sc}\p{Zs}]*\d*([.,]\d{3})*[.,]\d*[1-9]
 // isFractional reports whether f holds quantities such as prices, which stay the same within a delivery as an ID does.
 // A text such as "1001.2" under the name of an ID is the second shipment of an order instead.
 func isFractional(f *field) bool {
-	return (f.numbers > 0 || !isNamedLikeID(f)) && slices.ContainsFunc(f.order, isFraction)
+	if !isNamedLikeID(f) {
+		return slices.ContainsFunc(f.order, isFraction)
+	}
+	if f.numbers == 0 {
+		return false
+	}
+	whole := slices.DeleteFunc(slices.Clone(f.order), isFraction)
+	return !isFew(len(f.order)-len(whole), len(f.order))
 }
 
 func isFraction(text string) bool {

@@ -42,6 +42,10 @@ type Sample struct {
 	given       Given
 	origin      origin
 
+	topics          []string // those over which the lifecycle is spread; nil for a single topic
+	topicsWithoutID []string
+	unitedStatus    *field // see uniteStatuses
+
 	unread      int // records that have a value, and no event
 	firstUnread samples.Record
 
@@ -56,6 +60,7 @@ type Sample struct {
 // origin says how a sample was taken from its source.
 type origin struct {
 	name      string
+	topics    []string  // see [Source]
 	records   int       // how many were read
 	share     float64   // the sampled fraction of the deliveries; 0 if the sample was not taken by ID
 	byOtherID bool      // the sample was taken by another field than the proposed ID
@@ -103,7 +108,7 @@ func (s *Sample) add(record *samples.Record, afterGap bool) {
 
 // rowsOf returns a row for each event of a record.
 func (s *Sample) rowsOf(record *samples.Record) (rows []row) {
-	around := row{sent: record.Time, key: string(record.Key)}
+	around := row{sent: record.Time, key: string(record.Key), topic: record.Topic}
 	s.collectRecord(record, &around)
 	for _, object := range s.unwrap(record.Value, &around) {
 		for s.nth, s.size = 0, 1; object.IsObject() && s.nth < s.size && len(rows)*len(record.Value) <= maxKept; s.nth++ {
@@ -136,7 +141,7 @@ func (s *Sample) recount() {
 // That finds a value that different kinds of records have at different paths, such as id and delivery.id.
 func (s *Sample) widen(f *field, fits func(*field) bool) {
 	for _, other := range slices.Clone(s.fields) {
-		if other.outer || f.n+other.n > len(s.rows) || !fits(other) {
+		if other.outer || f.n+other.n > len(s.rows) || isStray(other.n, f.n) || !fits(other) {
 			continue
 		}
 		hasBoth := func(r row) bool { return r.text(f) != "" && r.text(other) != "" }

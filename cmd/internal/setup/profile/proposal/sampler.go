@@ -154,7 +154,7 @@ func (s *sampler) sample(source *Source, given Given) *Sample {
 	for _, e := range s.entries() {
 		sample.add(&e.Record, e.partial)
 	}
-	sample.origin = origin{name: source.Name, records: s.read, truncated: source.Truncated, now: source.Now}
+	sample.origin = origin{name: source.Name, topics: source.Topics, records: s.read, truncated: source.Truncated, now: source.Now}
 	if s.ids != nil && len(sample.examined) == sample.records {
 		sample.origin.share = float64(s.limit) / math.MaxUint64
 	}
@@ -166,6 +166,9 @@ func (s *sampler) propose(source *Source, given Given) (*Proposal, error) {
 		return nil, err
 	}
 	if s.read == 0 {
+		if len(source.Topics) > 1 {
+			return nil, fmt.Errorf("%s have %w", source.Name, ErrNoRecords)
+		}
 		return nil, fmt.Errorf("%s has %w", source.Name, ErrNoRecords)
 	}
 	return s.sample(source, given).propose()

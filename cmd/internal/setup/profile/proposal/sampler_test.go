@@ -46,8 +46,8 @@ func TestALongFileIsSampledByDelivery(t *testing.T) {
 
 	p := proposalOf(t, file)
 
-	require.Contains(t, p.YAML, "{name: ALFA} # 2000 reached, 2000 moved on, 0 rest")
-	require.Contains(t, p.YAML, "{name: CUSTOMS} # 1 reached, 1 moved on, 0 rest")
+	require.Contains(t, p.YAML, "{name: ALFA} # 2000 reached, 2000 moved on, 0 still here")
+	require.Contains(t, p.YAML, "{name: CUSTOMS} # 1 reached, 1 moved on, 0 still here")
 	require.Contains(t, p.YAML, "is_deleted")
 	live, _ := statusesOf(p)
 	require.Equal(t, []string{"ZULU", "ALFA", "CUSTOMS", "MIKE"}, live)

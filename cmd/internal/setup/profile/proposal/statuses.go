@@ -133,7 +133,9 @@ func (one *status) judge(gaps, succeeds, brief bool) {
 		knownStepThatMoves := one.stage.known() && moved >= 3
 		proven = one.passed > 0 && (moved >= one.outlasted || knownStepThatMoves)
 	}
-	if !proven {
+	// One delivery with its steps in the wrong order is enough to leave passed at 0.
+	mostMoveOn := !one.terminal && !one.stage.terminal && moved >= 20 && moved > 4*one.rest
+	if !proven && !mostMoveOn {
 		advice := map[bool]string{false: "If so, add terminal: true, and successful: true for a wanted outcome.", true: "If not, remove terminal and successful from it."}[one.terminal]
 		one.doubt = fmt.Sprintf("Does %s end a delivery? %d of %d moved on from it. %s", one.sent, moved, one.reached, advice)
 	}

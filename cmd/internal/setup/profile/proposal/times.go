@@ -102,6 +102,14 @@ func holdsTimes(f *field) bool {
 // findTime chooses the event time and its settings, and sorts the rows of each delivery.
 func (r *roles) findTime(s *Sample) {
 	created := r.chooseTime(s)
+	coversAll := created != nil || r.time.field != nil && r.time.n >= r.status.n
+	if !coversAll && len(s.topics) > 0 && s.tool == "" && !s.given.has(keyTime) {
+		if united := s.uniteTimes(); united != nil {
+			if changed, of := r.changes(s, united, r.status.field); 2*changed >= of {
+				r.time, r.steps = choice{field: united}, nil
+			}
+		}
+	}
 	if s.given.has(keyTime) && !r.isGivenTime(s, created) {
 		r.steps, created = nil, nil
 		r.time = choice{field: s.givenField(keyTime), given: true}
@@ -172,7 +180,7 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 		r.steps = nil
 	}
 	slices.SortStableFunc(r.steps, func(a, b *field) int { return a.n - b.n }) // fewer deliveries have reached a later step
-	if r.time.n >= r.status.n || !r.startsNull(s, r.time.field) {
+	if isStray(r.status.n-r.time.n, r.status.n) || !r.startsNull(s, r.time.field) {
 		return nil
 	}
 	for _, f := range times {
@@ -344,7 +352,7 @@ func (s *Sample) zoneOf(f *field, dates string, column bool) timeFormat {
 	const seoul = 9 * time.Hour
 	mayBeSeoul := t.offset == seoul || !t.proven && t.offset < seoul
 	switch {
-	case zoned == n && !numbersNeedZone:
+	case isStray(n-zoned, n) && !numbersNeedZone:
 	case s.isKorean() && mayBeSeoul:
 		t.zone = "Asia/Seoul"
 	default:

@@ -21,8 +21,23 @@ func (s *Sample) propose() (*Proposal, error) {
 	if err := s.checkGiven(); err != nil {
 		return nil, cmp.Or(s.whyUnread(), err)
 	}
+	if fitting := s.withoutNativeMisfits(); fitting != nil {
+		if w, err := fitting.write(); err == nil && w.native {
+			fitting.examined = s.examined // so that the counts and the questions report the misfits
+			return w.finish(), nil
+		}
+	}
+	w, err := s.write()
+	if err != nil {
+		return nil, err
+	}
+	return w.finish(), nil
+}
+
+// write makes all decisions, and writes the profile.
+func (s *Sample) write() (*writer, error) {
 	r, filters := s.narrow()
-	w := writer{sample: s, roles: r, filters: filters}
+	w := &writer{sample: s, roles: r, filters: filters}
 	if r.found() {
 		w.all = slices.DeleteFunc(s.statusesOf(r), func(one *status) bool { return one.name == codecs.UnknownName })
 	}
@@ -57,7 +72,7 @@ func (s *Sample) propose() (*Proposal, error) {
 	}
 	w.keepRest()
 	w.otherSettings()
-	return w.finish(), nil
+	return w, nil
 }
 
 // finish counts the sample with the written profile, and puts the results before the profile.
@@ -65,7 +80,7 @@ func (w *writer) finish() *Proposal {
 	s, r := w.sample, w.roles
 	text := w.profile("")
 	profile, err := codecs.ParseProfile([]byte(text))
-	p := &Proposal{Profile: profile, InDoubt: err != nil || len(w.first) > 0, idPaths: w.base}
+	p := &Proposal{Profile: profile, InDoubt: err != nil || w.inDoubt, idPaths: w.base}
 	if r.found() {
 		p.idPaths = w.join(r.idPart, r.delivery.field) + fmt.Sprint(slices.Sorted(slices.Values(r.delivery.paths())))
 	}
@@ -79,8 +94,11 @@ func (w *writer) finish() *Proposal {
 		p.Settings = counted.settings
 	}
 	text = w.withFirstQuestions(counted.comments + p.comments() + text)
-	head := s.heading(counted.deliveries)
-	if len(w.first) > 0 {
+	if counted.settings.Unchanging {
+		text = "# ? " + UnchangingAdvice + "\n" + text
+	}
+	head := s.heading(counted.settings.Deliveries)
+	if w.inDoubt {
 		head += "# The delivery ID or the status is in doubt, and all else depends on them. Answer the comments with \"?\" first, and run\n" +
 			"# profile propose again with --profile, even if the paths are right. It keeps the paths, derives the rest again, and asks the other questions.\n"
 	} else if strings.Contains(text, "# ? ") {
@@ -120,10 +138,10 @@ func (s *Sample) names() string {
 	return cmp.Or(strings.Join(all, ", "), "none: the records are not JSON objects")
 }
 
-// exportHint returns the advice to export keys and headers too, if no record of the sample has either. Otherwise it
+// exportHint returns the advice to export keys and headers too, if no record of a file has either. Otherwise it
 // returns "".
 func (s *Sample) exportHint() string {
-	if len(s.fields) == 0 || slices.ContainsFunc(s.examined, func(r samples.Record) bool { return len(r.Key)+len(r.Headers) > 0 }) {
+	if len(s.fields) == 0 || len(s.origin.topics) > 0 || slices.ContainsFunc(s.examined, func(r samples.Record) bool { return len(r.Key)+len(r.Headers) > 0 }) {
 		return ""
 	}
 	return ". If it is in the key or a header, export those too, for example with kcat -J"
@@ -146,6 +164,7 @@ type writer struct {
 
 	written []string // the optional keys that are decided
 	first   []string // the questions about the ID and the status
+	inDoubt bool     // the counts depend on one of those questions
 }
 
 func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
@@ -194,6 +213,7 @@ func (w *writer) event() {
 	changed, several := r.changes(s, r.status.field, nil)
 	w.field(keyID, r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(len(r.groups))), w.join(r.idPart, r.delivery.field))
 	w.doubtID(several > 0)
+	w.doubtTopics()
 	w.field(keyStatus, r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(len(r.status.values))), w.join(r.status.field, r.statusPart))
 	w.time()
 	w.keep("event_id", func() { w.field("event_id", r.event, "Unique for each event", "") })
@@ -261,7 +281,7 @@ func (w *writer) doubts() {
 	}
 	_, changing := r.changes(s, r.status.field, r.status.field)
 	for _, f := range s.kinds(r, slices.Concat(vocabulary().table, vocabulary().kind)) {
-		if len(f.values) > 1 && (changing == 0 || f.score(vocabulary().table) > 0) {
+		if len(f.values) > 1 && !s.isLifecycleTopic(f) && (changing == 0 || f.score(vocabulary().table) > 0) {
 			w.ask("Records with any %s are counted, such as %s. If some are no status changes, list them: except: {%s: [...]}", w.path(f.path), examples(f), w.paths(f.path))
 		}
 	}

@@ -16,7 +16,7 @@ func (w *writer) evidence() {
 }
 
 func (w *writer) status(one *status, begin string) {
-	w.line("  %s %d reached, %d moved on, %d rest", begin, one.reached, one.reached-one.rest, one.rest)
+	w.line("  %s %d reached, %d moved on, %d still here", begin, one.reached, one.reached-one.rest, one.rest)
 	if one.doubt != "" {
 		w.ask("%s", one.doubt)
 	}

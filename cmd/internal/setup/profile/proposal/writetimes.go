@@ -74,7 +74,8 @@ func (w *writer) timeField(first []string) {
 			paths = append(paths, f.paths()...)
 		}
 	}
-	if r.time.n < r.status.n {
+	fallsBack := r.needsRecordTime(s)
+	if fallsBack {
 		paths = append(paths, "$record")
 	}
 	value := w.paths(paths...)
@@ -83,6 +84,11 @@ func (w *writer) timeField(first []string) {
 	}
 	changed, of := r.changes(s, r.time.field, r.status.field)
 	w.field(keyTime, r.time, fmt.Sprintf("The event time, which advances in %d of %d deliveries whose status changes", changed, of), value)
+	if fallsBack && !s.given.hasParts(keyTime) {
+		w.ask("%d of %d events have no %s. Is the record timestamp their event time? An event that is sent again then "+
+			"counts as new. If not, put the path of their time in place of $record.",
+			r.status.n-r.time.filled(), r.status.n, w.path(r.time.path))
+	}
 	hasClearName := r.time.name == "_occurred_at_" || r.time.name == "_updated_at_"
 	isInferred := first == nil && !r.time.given
 	if len(r.steps) > 0 {
