@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -38,6 +39,44 @@ func TestTheDemoNeedsOnlyThePermissionToRead(t *testing.T) {
 	c.Publish(records[len(backlog):])
 	c.AwaitGauges(demo, c.World.Published(records))
 	harness.AwaitNotStale(t, demo)
+}
+
+// The status is only in the names of the topics.
+func TestThreeTopicsCountAlikeInTheDemoAndInServe(t *testing.T) {
+	t.Parallel()
+	s := harness.StartSecured(t, time.Hour)
+	c := &scenario.Company{Deployment: harness.NewDeploymentOn(t, s.Cluster)}
+	login := s.CreateUser("evaluator")
+	topics := []string{"order-created", "order-picked-up", "order-delivered"}
+	for step, topic := range topics {
+		require.NoError(t, s.Client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: int32(step + 1)}))
+		require.NoError(t, s.Client.Allow(t.Context(), kafka.Permission{User: "evaluator", Operation: "Read", Kind: "Topic", Name: topic}))
+		var records []kafka.Record
+		for id := range []int{300, 280, 250}[step] {
+			at := time.Now().Add(time.Duration(id+20*step-300) * time.Minute)
+			value := fmt.Appendf(nil, `{"orderId":%d,"at":%q}`, id, at.Format(time.RFC3339))
+			records = append(records, kafka.Record{Topic: topic, Partition: int32(min(step, id%5)), Value: value, Timestamp: at})
+		}
+		c.Produce(records...)
+	}
+	list := strings.Join(topics, ",")
+	asReader := " --kafka-brokers=" + harness.ClusterAt(s.Login).Addresses() + " --topic=" + list + " " + strings.Join(login, " ")
+	const deployment = " --kafka-brokers=my-kafka:9092 --topic-prefix=acme- --allow-unsafe"
+
+	for name, script := range map[string]string{
+		"demo": "deliverystat demo" + asReader,
+		"serve": "set -e; deliverystat profile propose" + asReader + " > saved.yaml\n" +
+			"deliverystat profile check saved.yaml --fail-on-unknown" + asReader + "\n" +
+			"deliverystat topics create --replication-factor=1" + deployment + "\n" +
+			"exec deliverystat serve --profile=saved.yaml --sources=" + list + deployment,
+	} {
+		r := c.Start(name, script)
+		harness.Eventually(t, name+" has the counts", func() (string, bool) {
+			metrics, err := r.Metrics(t.Context())
+			live, closed := metrics.By("deliverystat_deliveries", "status"), metrics.By("deliverystat_closed_deliveries", "status")
+			return fmt.Sprint(live, closed, err), live["CREATED"] == 20 && live["PICKED_UP"] == 30 && closed["DELIVERED"] == 250
+		})
+	}
 }
 
 func TestTheDemoReadsAvro(t *testing.T) {

@@ -119,6 +119,9 @@ func TestDemoReportsTheResultsOfYourEvents(t *testing.T) {
 		"    unreadable: 1, the first in line 4: value is not valid JSON",
 		"Unrecognized statuses are counted as UNKNOWN (1 of them); map them in a profile (--profile, see profile propose):",
 		`    "SOMETHING_NEW": 1, the first in line 6`,
+		"Deliveries by status:",
+		"  live: UNKNOWN 1, PICKED_UP 1",
+		"  closed: none",
 		"",
 	}, "\n"), regexp.MustCompile(`(line 9: ).*`).ReplaceAllString(report, "${1}DETAIL"))
 	clitest.Eventually(t, "the counts", func() (string, bool) {

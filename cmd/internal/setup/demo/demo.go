@@ -34,6 +34,7 @@ type Options struct {
 	Rate      float64         // events a second; 0 for those of a real evening, or to read Events as fast as possible
 	Seed      uint64          // of the simulated market
 	Events    *samples.Reader // events to produce instead of the simulated market; nil for none
+	Typed     bool            // a person types Events, and gets an answer to each line
 	Topic     *Topic          // to count instead of the simulated market; nil for none
 	Out       io.Writer       // receives the URLs, and the results of Events
 	Exports   []string        // the settings for other commands, as shell assignments
@@ -71,7 +72,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	s, err := service.New(ctx, service.Options{
 		Serve: o.Serve, Instance: config.Instance{InstanceID: instance, StateDir: dir}, Listen: o.Listen,
 		Client: client, Effective: o.Effective, OpenToAll: true, FromFile: o.Events != nil, Copy: events.copied,
-		Build: o.Build, Logger: o.Logger,
+		Reword: withoutCommands, Build: o.Build, Logger: o.Logger,
 	})
 	if err != nil {
 		return err
@@ -89,9 +90,10 @@ func (o *Options) openProducer(ctx context.Context, cluster *brokers.Cluster) (p
 	switch {
 	case o.Topic != nil:
 		copied, err := mirror.New(mirror.Config{
-			Topic: o.Topic.Name, From: o.Topic.Cluster, To: cluster, Limit: o.Topic.Limit, Logger: o.Logger,
+			Topics: o.Topic.Names, Coverage: o.Topic.Coverage,
+			From: o.Topic.Cluster, To: cluster, Limit: o.Topic.Limit, Logger: o.Logger,
 		})
-		run := func(ctx context.Context, s *service.Service) error { return o.follow(ctx, s, copied) }
+		run := func(ctx context.Context, s *service.Service) error { return o.follow(ctx, s, cluster, copied) }
 		return producer{run: run, copied: copied}, err
 	case o.Events != nil:
 		run := func(ctx context.Context, s *service.Service) error { return o.produceLines(ctx, s, cluster) }

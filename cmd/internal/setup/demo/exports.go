@@ -20,7 +20,7 @@ func (c *Command) exports(parsed *config.Parsed) (assignments []string) {
 	}
 	sharedGroups := []string{"Topics", "Event format", "Counting", "Notifications"}
 	sharedFlags := []string{"stuck-after", "stale-after", "time-zone"}
-	chosenByDemo := []string{"allow-unsafe", "notify", "dimensions"}
+	chosenByDemo := append([]string{"allow-unsafe", "notify", "dimensions"}, c.adopted...)
 	for _, flag := range parsed.Context.Flags() {
 		isShared := slices.Contains(sharedGroups, flag.Tag.Group) || slices.Contains(sharedFlags, flag.Name)
 		isChosen := parsed.IsSet(flag.Name) || slices.Contains(chosenByDemo, flag.Name)

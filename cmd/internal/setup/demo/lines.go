@@ -35,12 +35,19 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 		return err
 	}
 	feed, counted := samples.NewFeed(decoder), trial.NewReview(o.Semantics.Settings(o.Lifecycle()))
-	err = sendRecords(ctx, o.Events, feed, producer, simulate.NewPace(o.Rate), counted)
+	answer := func(*samples.Record, *codecs.Decoded) error { return nil }
+	if o.Typed {
+		answer = o.startAnswers(ctx, s, cluster)
+	}
+	err = o.sendRecords(ctx, feed, producer, counted, answer)
 	if err = errors.Join(err, producer.Close()); err != nil {
 		return err
 	}
-	read := func() bool { return sum(results(s.Gather())) >= producer.Sent() }
-	if err := await(ctx, read); err != nil {
+	if err := awaitCounted(ctx, s, producer.Sent()); err != nil {
+		return err
+	}
+	deliveries, err := o.account(ctx, cluster, s.Read().Counts)
+	if err != nil {
 		return err
 	}
 	deadLetters, err := brokers.Last(ctx, cluster.Client, o.Topics().DeadLetters, brokers.All)
@@ -51,17 +58,30 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 		l := deadletters.FromRecord(m)
 		feed.Refuse(l.Reason, sent[[2]int64{int64(l.Source.Partition), l.Source.Offset}], l.Detail)
 	}
-	return o.report(results(s.Gather()), &feed.Summary, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
+	return o.report(results(s.Gather()), &feed.Summary, deliveries, slices.Concat(o.Events.Notes(), feed.Notes(), counted.Findings()))
+}
+
+// awaitCounted waits until the counts and the metrics reflect this many records.
+func awaitCounted(ctx context.Context, s *service.Service, records int64) error {
+	return await(ctx, func() bool {
+		var reflected int64
+		for _, next := range s.Read().Counts.Position.Next {
+			reflected += next
+		}
+		return reflected >= records && sum(results(s.Gather())) >= records
+	})
 }
 
 // tooLong is the rejection reason of a record that is too large for any topic, and is not sent.
 const tooLong codecs.Reason = "too_long"
 
 // sendRecords sends the records of a file, and adds their events to counted.
-func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, to *simulate.Producer, pace *simulate.Pace, counted *trial.Review) error {
+func (o *Options) sendRecords(ctx context.Context, feed *samples.Feed, to *simulate.Producer, counted *trial.Review, answer answerFunc) error {
+	pace := simulate.NewPace(o.Rate)
+	var read samples.Record
+	var decoded codecs.Decoded
 	for {
-		var read samples.Record
-		switch err := from.Read(&read); {
+		switch err := o.Events.Read(&read); {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
@@ -73,7 +93,7 @@ func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, 
 		if err := pace.Wait(ctx); err != nil {
 			return err
 		}
-		decoded := feed.Decode(&read)
+		decoded = feed.Decode(&read)
 		if decoded.Outcome == codecs.IsEvent {
 			counted.Add(&decoded.Event)
 		}
@@ -82,17 +102,21 @@ func sendRecords(ctx context.Context, from *samples.Reader, feed *samples.Feed, 
 		if err := to.Send(ctx, record); err != nil {
 			return err
 		}
+		if err := answer(&read, &decoded); err != nil {
+			return err
+		}
 	}
 }
 
 // report prints how many records had each result.
-func (o *Options) report(results map[string]int64, summary *samples.Summary, notes []string) error {
+func (o *Options) report(results map[string]int64, summary *samples.Summary, deliveries string, notes []string) error {
 	var b bytes.Buffer
 	fmt.Fprintf(&b, "%d events read:\n", sum(results))
 	for _, result := range []string{"applied", "duplicate", "stale", "ignored", "dead_letter"} {
 		fmt.Fprintf(&b, "  %-12s %d\n", result, results[result])
 	}
 	_, _ = summary.WriteTo(&b) // writes to a buffer cannot fail
+	b.WriteString(deliveries)
 	for _, note := range notes {
 		fmt.Fprintf(&b, "Note: %s.\n", note)
 	}

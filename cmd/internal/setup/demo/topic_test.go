@@ -29,15 +29,15 @@ import (
 	"deliverystat/processors/processorstest/companytest"
 )
 
-// usersCluster has one topic of three partitions, at which a demo looks.
+// usersCluster has topics of three partitions. A demo looks at the first.
 type usersCluster struct {
 	*kfake.Cluster
 	t                    *testing.T
 	address, topic, http string
 }
 
-func newUsersCluster(t *testing.T, topic string) *usersCluster {
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(3, topic))
+func newUsersCluster(t *testing.T, topic string, more ...string) *usersCluster {
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(3, append(more, topic)...))
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
 	return &usersCluster{Cluster: cluster, t: t, address: cluster.ListenAddrs()[0], topic: topic, http: clitest.FreeAddress(t)}
@@ -198,7 +198,7 @@ func TestTheDemoAsksIfTheIDIsInDoubt(t *testing.T) {
 	for i := range 90 {
 		at := time.Now().Add(time.Duration(i-90) * time.Minute)
 		records = append(records, companytest.Record{Timestamp: at, Value: fmt.Appendf(nil,
-			`{"zork":"Z%d","status":%q,"at":%q}`, i/3, []string{"created", "picked_up", "delivered"}[i%3], at.Format(time.RFC3339))})
+			`{"zork":"Z%d","status":%q,"at":%q}`, i/3%20, []string{"created", "picked_up", "delivered"}[i%3], at.Format(time.RFC3339))})
 	}
 	c.send(records)
 
@@ -224,7 +224,7 @@ func TestMistakesWithATopicAreNamed(t *testing.T) {
 		"--kafka-brokers: required":  {"demo", "--topic=empty"},
 		"--topic: required":          {"demo", "--kafka-brokers=" + c.address},
 		"either --topic or --events": c.args("--events=-"),
-		"want the name of one topic": c.args("--topic=a,b"),
+		"want names of topics":       c.args("--topic=a/b"),
 		"topic other does not exist": c.args("--topic=other"),
 		"--profile=built-in":         c.args(),
 		"--stuck-after: ":            c.args("--profile=built-in", "--stuck-after=FLYING=1h"),
@@ -290,7 +290,7 @@ func TestATopicBeyondTheLimit(t *testing.T) {
 	var out clitest.Buffer
 	ended := make(chan error, 1)
 	go func() {
-		topic := &demo.Topic{Name: c.topic, Cluster: cluster, Limit: mirror.Size{Records: 1000, Bytes: 5e6}}
+		topic := &demo.Topic{Names: []string{c.topic}, Cluster: cluster, Limit: mirror.Size{Records: 1000, Bytes: 5e6}}
 		ended <- demo.Run(t.Context(), demo.Options{Serve: flags.Serve, Listen: flags.Listen, Topic: topic, Out: &out, Logger: logger})
 	}()
 

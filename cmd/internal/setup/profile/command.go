@@ -25,7 +25,7 @@ type Command struct {
 type checkCommand struct {
 	TopicSample
 
-	Last          int    `help:"Number of records to read from --topic; at least one of each partition." default:"10000"`
+	Last          int    `help:"Number of records to read from all of --topic; at least one of each partition." default:"10000"`
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
 	Sample        string `help:"JSON or CSV file of events to decode; - for standard input." placeholder:"FILE"`
 	FailOnUnknown bool   `help:"Also exit with 1 if the sample has unknown statuses."`
@@ -33,7 +33,7 @@ type checkCommand struct {
 
 // Check implements config.Checker.
 func (c *checkCommand) Check(problems *config.Problems) {
-	if c.Sample != "" && c.Topic != "" {
+	if c.Sample != "" && len(c.Topic) > 0 {
 		problems.AddLine("profile check: specify either --sample or --topic")
 		return
 	}
@@ -55,12 +55,12 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	check := &sampleCheck{out: bufio.NewWriter(p.Stdout), profile: profile}
 	switch {
-	case c.Topic != "":
+	case len(c.Topic) > 0:
 		records, schemas, err := c.read(ctx, p)
 		if err != nil {
 			return err
 		}
-		return check.report(check.readTopic(c.Topic, records, schemas), c.FailOnUnknown)
+		return check.report(check.readTopics(c.Topic, records, schemas), c.FailOnUnknown)
 	case c.Sample != "":
 		sample, err := samples.OpenEvents(c.Sample, p.Stdin, func(r *samples.Reader) { r.KeepLists = profile.Several() })
 		if err != nil {

@@ -31,6 +31,7 @@ type sampleCheck struct {
 	order           *trial.LogOrder
 	events, ignored int
 	notes           []string
+	inTopic         string // names the topic of the current record, if there are several
 }
 
 // readFile decodes a file as if each record were keyed by its delivery ID.
@@ -65,8 +66,8 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 	return fmt.Errorf("--sample: stopped, because the first %d records were all rejected", maxLeadingRejections)
 }
 
-// readTopic decodes records with the reader that serve uses for a source.
-func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas processors.Schemas) error {
+// readTopics decodes records with the reader that serve uses for a source.
+func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schemas processors.Schemas) error {
 	settings := trial.SettingsOf(c.profile)
 	decoder, err := c.profile.NewSourceDecoder(codecs.FormatAuto, settings.Lifecycle)
 	if err != nil {
@@ -74,18 +75,30 @@ func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas p
 	}
 	c.order = trial.NewLogOrder(settings, decoder.AnyKey())
 	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
-	reader := processors.NewSourceReader(&processors.NormalizeConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
+	readers, events := map[string]*processors.SourceReader{}, map[string]int{}
+	for _, topic := range topics {
+		readers[topic] = processors.NewSourceReader(&processors.NormalizeConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
+	}
 	for _, r := range records {
 		at := samples.PlaceInTopic(r.Partition, r.Offset)
-		reader.Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict processors.Verdict) {
+		if len(topics) > 1 {
+			c.inTopic = "topic " + r.Topic + ": "
+		}
+		readers[r.Topic].Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict processors.Verdict) {
 			if decoded.Outcome == codecs.IsEvent {
+				events[r.Topic]++
 				c.feed.Event(decoded, at)
 			}
 			c.add(decoded, verdict, at)
 		})
-		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: topic}
+		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: r.Topic}
 		if reason, _ := processors.OpenRecord(schemas, r, &opened); reason == "" {
 			c.order.Add(&opened)
+		}
+	}
+	if len(topics) > 1 {
+		for _, topic := range topics {
+			c.notes = append(c.notes, "the sample has "+plural.Count(events[topic], "event")+" of topic "+topic)
 		}
 	}
 	return nil
@@ -94,7 +107,7 @@ func (c *sampleCheck) readTopic(topic string, records []*kafka.Record, schemas p
 func (c *sampleCheck) add(decoded *codecs.Decoded, verdict processors.Verdict, at samples.Place) {
 	switch {
 	case verdict.Reason != "":
-		c.feed.Refuse(verdict.Reason, at, verdict.Detail)
+		c.feed.Refuse(verdict.Reason, at, c.inTopic+verdict.Detail)
 		return
 	case decoded.Outcome == codecs.IsIgnored:
 		c.ignored++
@@ -102,7 +115,7 @@ func (c *sampleCheck) add(decoded *codecs.Decoded, verdict processors.Verdict, a
 		c.events++
 	}
 	if c.events+c.ignored <= maxShown {
-		_, _ = fmt.Fprintf(c.out, "%s: %s\n", at, describeDecoded(decoded, c.profile.Lifecycle())) // see out
+		_, _ = fmt.Fprintf(c.out, "%s: %s\n", at, c.inTopic+describeDecoded(decoded, c.profile.Lifecycle())) // see out
 	}
 }
 

@@ -20,11 +20,12 @@ type TopicSample struct {
 	config.Kafka
 	config.SchemaRegistry
 
-	Topic string `help:"Read the latest records of this topic instead of a file." placeholder:"NAME"`
+	Topic []string `help:"Read the latest records of these topics instead of a file; comma-separated or repeated." placeholder:"NAME" repeatable:""`
 }
 
 func (c *TopicSample) check(last int, problems *config.Problems) {
-	if c.Topic != "" {
+	if len(c.Topic) > 0 {
+		c.Topic = topicsample.CheckNames(c.Topic, problems)
 		c.Kafka.Check(problems)
 		c.SchemaRegistry.Check(problems)
 	}
@@ -37,22 +38,22 @@ func (c *TopicSample) check(last int, problems *config.Problems) {
 const topicTimeout = time.Minute
 
 // open connects to Kafka, and to the schema registry if there is one.
-func (c *TopicSample) open(ctx context.Context, p *command.Process, command string) (*topicsample.Topic, error) {
+func (c *TopicSample) open(ctx context.Context, p *command.Process, command string) (*topicsample.Topics, error) {
 	cluster, err := p.Connect(ctx, command, &c.Kafka, kafka.Murmur2)
 	if err != nil {
 		return nil, err
 	}
-	missing, err := topics.Missing(cluster.Admin, []string{c.Topic})
+	missing, err := topics.Missing(cluster.Admin, c.Topic)
 	if err != nil {
 		return nil, err
 	}
 	if len(missing) > 0 {
-		return nil, fmt.Errorf("topic %s does not exist: check --topic and --kafka-brokers", c.Topic)
+		return nil, fmt.Errorf("topic %s does not exist: check --topic and --kafka-brokers", missing[0])
 	}
 	return topicsample.Open(cluster, c.Topic, &c.SchemaRegistry, p.Logger)
 }
 
-// read returns the latest records of the topic, and the schemas that deserialize them, which are nil
+// read returns the latest records of the topics, and the schemas that deserialize them, which are nil
 // without a registry.
 func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.Record, processors.Schemas, error) {
 	ctx, cancel := context.WithTimeout(ctx, topicTimeout)
@@ -61,9 +62,13 @@ func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.R
 	if err != nil {
 		return nil, nil, err
 	}
-	partitions, err := brokers.Last(ctx, topic.Client, c.Topic, int64(c.Last))
-	if err != nil {
-		return nil, nil, err
+	var partitions [][]*kafka.Record
+	for _, name := range c.Topic {
+		ofTopic, err := brokers.Last(ctx, topic.Client, name, int64(c.Last/len(c.Topic)))
+		if err != nil {
+			return nil, nil, err
+		}
+		partitions = append(partitions, ofTopic...)
 	}
 	records := interleave(partitions)
 	for _, r := range records {

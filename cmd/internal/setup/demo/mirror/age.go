@@ -16,21 +16,22 @@ type checkpoint struct {
 // maxCheckpoints cover at least four minutes. The age of an older position is unknown, so that position is stale.
 const maxCheckpoints = 1000
 
-func (m *Mirror) addCheckpoint(at time.Time) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	kept := m.checkpoints[max(0, len(m.checkpoints)-maxCheckpoints):]
-	m.checkpoints = append(kept, checkpoint{ends: slices.Clone(m.ends), at: at})
+func (t *topicCopy) addCheckpoint(at time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	kept := t.checkpoints[max(0, len(t.checkpoints)-maxCheckpoints):]
+	t.checkpoints = append(kept, checkpoint{ends: slices.Clone(t.ends), at: at})
 }
 
 // Age turns the freshness of a response relative to the copy into its age relative to the original.
 func (m *Mirror) Age(ofCopy codecs.SourceFreshness) codecs.Age {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if len(m.checkpoints) == 0 {
+	i := slices.Index(m.Topics, ofCopy.Topic)
+	if i < 0 || len(m.copies[i].checkpoints) == 0 {
 		return codecs.Age{Lag: -1}
 	}
-	for _, c := range slices.Backward(m.checkpoints) {
+	for _, c := range slices.Backward(m.copies[i].checkpoints) {
 		if ofCopy.Known && c.isReachedBy(ofCopy.Position) {
 			// The monotonic clock stops while a laptop sleeps, and the wall clock may be set back.
 			staleness := max(time.Since(c.at), time.Since(c.at.Round(0)))

@@ -10,10 +10,7 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
-	"deliverystat/codecs"
-	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/kafka"
-	"deliverystat/views"
 )
 
 // The backlog is read from its end, in chunks. Offsets alone cannot tell where to start: transaction markers and
@@ -27,13 +24,22 @@ const (
 	firstChunkOffsets = 16
 )
 
-// Backlog describes the records that the topic had when the mirror started.
+// Backlog describes the records that the topics had when the mirror started.
 type Backlog struct {
 	Records int64 // read so far
 	// Selected is true once the reading has ended. The following fields are zero until then.
 	Selected bool
 	Partial  bool      // older records were left out
 	Since    time.Time // the copy has all records after this timestamp; zero if no record has one
+	Topics   []TopicBacklog
+}
+
+// TopicBacklog is the part of a backlog that one topic has.
+type TopicBacklog struct {
+	Name    string
+	Records int64
+	Since   time.Time // the earliest timestamp with which a partition begins; zero if there is none
+	Expired bool      // Kafka has deleted older records
 }
 
 // Backlog returns the current state of the backlog.
@@ -41,18 +47,6 @@ func (m *Mirror) Backlog() Backlog {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.backlog
-}
-
-// Warnings returns a warning if older records were left out.
-func (m *Mirror) Warnings() []codecs.Warning {
-	backlog := m.Backlog()
-	if !backlog.Partial {
-		return nil
-	}
-	w := codecs.Warning{
-		Type: warnings.EventsSkipped, Reason: string(warnings.CauseDemoLimit), Source: m.Topic, EventTime: backlog.Since.UTC(),
-	}
-	return []codecs.Warning{warnings.Described(w, map[string]string{"since": w.EventTime.Format(time.RFC3339)})}
 }
 
 func (m *Mirror) setBacklog(b Backlog) {
@@ -68,18 +62,28 @@ type chunk struct {
 	newest  time.Time // of the timestamps up to its end that are not in the future
 }
 
-// copyBacklog copies the newest records before ends that fit.
-func (m *Mirror) copyBacklog(ctx context.Context, ends *views.Probe) error {
+// copyBacklog copies the newest records of all topics that fit.
+func (m *Mirror) copyBacklog(ctx context.Context) error {
+	for _, t := range m.copies {
+		ends, err := t.probe(ctx)
+		if err != nil {
+			return err
+		}
+		copy(t.next, ends.Stable)
+	}
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	readers, reading := errgroup.WithContext(reading)
-	chunks := make([]chan *chunk, len(ends.Stable))
-	for p, end := range ends.Stable {
-		chunks[p] = make(chan *chunk)
-		readers.Go(func() error {
-			defer close(chunks[p])
-			return m.readBackwards(reading, int32(p), end, chunks[p])
-		})
+	var chunks []chan *chunk // of the partitions of one topic after the other
+	for _, t := range m.copies {
+		for p, end := range t.next {
+			ofPartition := make(chan *chunk)
+			chunks = append(chunks, ofPartition)
+			readers.Go(func() error {
+				defer close(ofPartition)
+				return t.readBackwards(reading, int32(p), end, ofPartition)
+			})
+		}
 	}
 	partitions, leftOut := m.takeNewest(chunks)
 	stop()
@@ -89,27 +93,41 @@ func (m *Mirror) copyBacklog(ctx context.Context, ends *views.Probe) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	m.setBacklog(alignStarts(partitions, leftOut))
-	for p, records := range partitions {
-		partitions[p] = nil // frees the memory of each partition before the next one is written
-		if err := m.write(int32(p), records); err != nil {
-			return err
+	return m.writeBacklog(alignStarts(partitions, leftOut), partitions)
+}
+
+func (m *Mirror) writeBacklog(backlog Backlog, partitions [][]*kafka.Record) error {
+	m.setBacklog(backlog)
+	for _, t := range m.copies {
+		part := TopicBacklog{Name: t.name, Expired: t.expired.Load()}
+		for p, records := range partitions[:len(t.next)] {
+			part.Records += int64(len(records))
+			part.Since = earlierStart(part.Since, records)
+			partitions[p] = nil // frees the memory of each partition before the next one is written
+			if err := t.write(int32(p), records); err != nil {
+				return err
+			}
 		}
+		partitions = partitions[len(t.next):]
+		backlog.Topics = append(backlog.Topics, part)
 	}
-	copy(m.next, ends.Stable)
+	m.setBacklog(backlog)
 	return nil
 }
 
 // readBackwards sends the records of a partition before end, the newest chunk first.
-func (m *Mirror) readBackwards(ctx context.Context, partition int32, end int64, to chan<- *chunk) error {
-	log := kafka.Log{Client: m.From.Client, Topic: m.Topic, Partition: partition}
+func (t *topicCopy) readBackwards(ctx context.Context, partition int32, end int64, to chan<- *chunk) error {
+	log := kafka.Log{Client: t.From.Client, Topic: t.name, Partition: partition}
 	start, err := log.Start()
 	if err != nil {
 		return err
 	}
+	if start > 0 {
+		t.expired.Store(true)
+	}
 	for offsets := int64(firstChunkOffsets); end > start; {
 		from := max(start, end-offsets)
-		c, err := m.read(ctx, partition, from, end)
+		c, err := t.read(ctx, partition, from, end)
 		if errors.Is(err, sarama.ErrOffsetOutOfRange) {
 			if later, _ := log.Start(); later > start { // retention has just deleted the oldest records
 				start = later
@@ -120,12 +138,12 @@ func (m *Mirror) readBackwards(ctx context.Context, partition int32, end int64, 
 			return err
 		}
 		end = from
-		growth := chunkShare / float64(m.identity.Partitions) / c.size.shareOf(m.Limit)
+		growth := chunkShare / float64(t.partitions) / c.size.shareOf(t.Limit)
 		offsets = max(firstChunkOffsets, int64(float64(offsets)*min(growth, 4)))
 		if len(c.records) == 0 {
 			continue
 		}
-		c.newest, err = newestBefore(ctx, &log, from, c.newest)
+		c.newest, err = t.newestBefore(ctx, &log, start, from, c.newest)
 		if err != nil {
 			return err
 		}
@@ -141,30 +159,47 @@ func (m *Mirror) readBackwards(ctx context.Context, partition int32, end int64, 
 // future returns the time from which a timestamp must be wrong. It allows for a producer's clock.
 func future() time.Time { return time.Now().Add(time.Hour) }
 
-// newestBefore returns the newest timestamp before an offset, but at least known. A replay appends records with old
+// newestBefore returns the newest timestamp in [start, offset), but at least known. A replay appends records with old
 // timestamps, which must not hide the newer records before them.
-func newestBefore(ctx context.Context, log *kafka.Log, offset int64, known time.Time) (_ time.Time, err error) {
+func (t *topicCopy) newestBefore(ctx context.Context, log *kafka.Log, start, offset int64, known time.Time) (_ time.Time, err error) {
+	var holder int64 // the offset of the last hit, which has the newest timestamp when the search ends
 	hasNewer := func(than int64) bool {
 		first := int64(-1)
 		if err == nil {
 			first, _, err = log.OffsetAt(ctx, than+1, sarama.ReadCommitted)
 		}
-		return err == nil && first >= 0 && first < offset
+		if err != nil || first < 0 || first >= offset {
+			return false
+		}
+		holder = first
+		return true
 	}
 	from := max(0, known.UnixMilli())
 	to := future().UnixMilli()
 	if !hasNewer(from) || hasNewer(to) { // a timestamp from the future makes the broker's index useless
 		return known, err
 	}
-	later := sort.Search(int(to-from), func(i int) bool { return !hasNewer(from + int64(i)) })
-	return time.UnixMilli(from + int64(later)), err
+	_ = sort.Search(int(to-from), func(i int) bool { return !hasNewer(from + int64(i)) })
+	if err != nil {
+		return known, err
+	}
+	// The broker's index also has transaction markers, which have the broker's time even in a backfill. So only the
+	// records at or just before the hit tell the time.
+	c, err := t.read(ctx, log.Partition, max(start, holder+1-firstChunkOffsets), holder+1)
+	switch {
+	case errors.Is(err, sarama.ErrOffsetOutOfRange): // retention has just deleted those records
+		return known, nil
+	case err != nil || c.newest.Before(known):
+		return known, err
+	}
+	return c.newest, nil
 }
 
 // read returns the committed records in [from, to) of a partition. It stops early if those alone exceed the limit.
-func (m *Mirror) read(ctx context.Context, partition int32, from, to int64) (*chunk, error) {
+func (t *topicCopy) read(ctx context.Context, partition int32, from, to int64) (*chunk, error) {
 	c := &chunk{}
 	wrongFrom := future()
-	for r, err := range kafka.Records(ctx, m.From.Client, m.Topic, partition, from, to) {
+	for r, err := range kafka.Records(ctx, t.From.Client, t.name, partition, from, to) {
 		if err != nil {
 			return nil, err
 		}
@@ -173,7 +208,7 @@ func (m *Mirror) read(ctx context.Context, partition int32, from, to int64) (*ch
 		if r.Timestamp.After(c.newest) && r.Timestamp.Before(wrongFrom) {
 			c.newest = r.Timestamp
 		}
-		if c.size.shareOf(m.Limit) > 1 {
+		if c.size.shareOf(t.Limit) > 1 {
 			break
 		}
 	}
@@ -229,12 +264,18 @@ func alignStarts(partitions [][]*kafka.Record, leftOut *chunk) Backlog {
 		}
 		partitions[p] = records
 		b.Records += int64(len(records))
-		if len(records) > 0 && (b.Since.IsZero() || records[0].Timestamp.Before(b.Since)) {
-			b.Since = records[0].Timestamp
-		}
+		b.Since = earlierStart(b.Since, records)
 	}
 	if b.Partial {
 		b.Since = leftOut.newest
 	}
 	return b
+}
+
+// earlierStart returns the timestamp of the first record if that is before since, or if since is zero.
+func earlierStart(since time.Time, records []*kafka.Record) time.Time {
+	if len(records) > 0 && (since.IsZero() || records[0].Timestamp.Before(since)) {
+		return records[0].Timestamp
+	}
+	return since
 }

@@ -1,4 +1,4 @@
-// Package mirror copies a topic to the demo's in-memory broker, and says how current the copy is.
+// Package mirror copies topics to the demo's in-memory broker, and says how current the copy is.
 //
 // The original cluster receives only Metadata, ListOffsets and Fetch requests. The copy has the partitions, keys,
 // headers and timestamps of the committed records, but not their offsets.
@@ -10,9 +10,11 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/IBM/sarama"
+	"golang.org/x/sync/errgroup"
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/internal/kafkaio/sourceprogress"
@@ -51,42 +53,67 @@ func (s Size) shareOf(limit Size) float64 {
 
 // Config describes a mirror.
 type Config struct {
-	Topic    string
+	Topics   []string
 	From, To *brokers.Cluster
-	Limit    Size // of the copy
-	Logger   *slog.Logger
+	Limit    Size // of all copies together
+	Coverage
+	Logger *slog.Logger
 }
 
-// Mirror is the copy of one topic. Its methods may be called while [Mirror.Run] runs.
+// Mirror is the copy of some topics. Its methods may be called while [Mirror.Run] runs.
 type Mirror struct {
 	Config
+	copies     []*topicCopy // in the order of Topics
+	partitions int          // of all topics
+
+	mu      sync.Mutex
+	backlog Backlog
+	size    Size
+}
+
+// topicCopy is the copy of one topic.
+type topicCopy struct {
+	*Mirror
+	name     string
 	identity kafka.TopicIdentity
+	original views.Log   // open during Run
+	expired  atomic.Bool // see TopicBacklog
 
 	// By partition. Only Run uses these fields.
 	next []int64 // offset to read in the original
 	ends []int64 // end offset of the copy
 	open sourceprogress.OpenWatch
 
-	mu          sync.Mutex
-	backlog     Backlog
-	size        Size
-	checkpoints []checkpoint // oldest first
+	checkpoints []checkpoint // oldest first; guarded by mu
 }
 
-// New creates the empty copy.
+// New creates the empty copies.
 func New(cfg Config) (*Mirror, error) {
-	identity, err := kafka.DescribeTopic(cfg.From.Client, cfg.Topic)
+	m := &Mirror{Config: cfg}
+	for _, name := range cfg.Topics {
+		t, err := m.create(name)
+		if err != nil {
+			return nil, err
+		}
+		m.copies = append(m.copies, t)
+		m.partitions += t.identity.Partitions
+	}
+	return m, nil
+}
+
+func (m *Mirror) create(name string) (*topicCopy, error) {
+	identity, err := kafka.DescribeTopic(m.From.Client, name)
 	if err != nil {
 		return nil, err
 	}
 	n := identity.Partitions
 	settings := map[string]*string{"retention.ms": new("-1"), "max.message.bytes": new(fmt.Sprint(sarama.MaxRequestSize))}
 	detail := &sarama.TopicDetail{NumPartitions: int32(n), ReplicationFactor: 1, ConfigEntries: settings}
-	if err := cfg.To.Admin.CreateTopic(cfg.Topic, detail, false); err != nil {
-		return nil, fmt.Errorf("creating the in-memory copy of %s: %w", cfg.Topic, err)
+	if err := m.To.Admin.CreateTopic(name, detail, false); err != nil {
+		return nil, fmt.Errorf("creating the in-memory copy of %s: %w", name, err)
 	}
-	return &Mirror{
-		Config: cfg, identity: identity,
+	return &topicCopy{
+		Mirror: m, name: name, identity: identity,
 		next: make([]int64, n), ends: make([]int64, n), open: sourceprogress.OpenWatch{},
 	}, nil
 }
@@ -96,22 +123,28 @@ const pollInterval = 250 * time.Millisecond
 
 // Run copies the backlog, and then each new record until ctx ends. After the backlog, Run outlasts any outage.
 func (m *Mirror) Run(ctx context.Context) error {
-	original := views.NewKafkaLog(m.From.Config, m.Topic)
-	defer func() { _ = original.Close() }() // only read from
-	ends, err := m.probe(ctx, original)
-	if err != nil {
+	for _, t := range m.copies {
+		t.original = views.NewKafkaLog(m.From.Config, t.name)
+		defer func() { _ = t.original.Close() }() // only read from
+	}
+	if err := m.copyBacklog(ctx); err != nil {
 		return err
 	}
-	if err := m.copyBacklog(ctx, ends); err != nil {
-		return err
+	group, ctx := errgroup.WithContext(ctx)
+	for _, t := range m.copies {
+		group.Go(func() error { return t.follow(ctx) })
 	}
+	return group.Wait()
+}
+
+func (t *topicCopy) follow(ctx context.Context) error {
 	for failing := false; ctx.Err() == nil; {
-		err := m.copyNew(ctx, original)
+		err := t.copyNew(ctx)
 		if errors.Is(err, ErrFull) || errors.Is(err, ErrChanged) {
-			return err
+			return fmt.Errorf("following %s: %w", t.name, err)
 		}
 		if err != nil && !failing && ctx.Err() == nil {
-			m.Logger.Warn("failed to read the topic; retrying, while the counts grow stale", "topic", m.Topic, "err", err)
+			t.Logger.Warn("failed to read the topic; retrying, while the counts grow stale", "topic", t.name, "err", err)
 		}
 		failing = err != nil
 		_ = kafka.Pause(ctx, pollInterval) // the loop sees that ctx has ended
@@ -120,12 +153,12 @@ func (m *Mirror) Run(ctx context.Context) error {
 }
 
 // probe returns the end offsets of the original.
-func (m *Mirror) probe(ctx context.Context, original views.Log) (*views.Probe, error) {
-	ends, err := original.Probe(ctx)
+func (t *topicCopy) probe(ctx context.Context) (*views.Probe, error) {
+	ends, err := t.original.Probe(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if ends.TopicID != m.identity.ID || len(ends.Stable) != m.identity.Partitions {
+	if ends.TopicID != t.identity.ID || len(ends.Stable) != t.identity.Partitions {
 		return nil, ErrChanged
 	}
 	return ends, nil

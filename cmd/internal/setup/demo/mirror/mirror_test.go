@@ -28,14 +28,14 @@ var (
 
 // fixture is a topic of three partitions, and its mirror.
 type fixture struct {
-	*Mirror
+	*topicCopy
 	t        *testing.T
 	broker   *kfake.Cluster
 	producer *kgo.Client
-	original views.Log
 }
 
-func newFixture(t *testing.T, limit Size) *fixture {
+func newFixture(t *testing.T, limit Size, more ...string) *fixture {
+	topics := append([]string{"scans"}, more...)
 	logger := slog.New(slog.DiscardHandler)
 	start := func(options ...kfake.Opt) (*kfake.Cluster, *brokers.Cluster) {
 		broker, err := kfake.NewCluster(append(options, kfake.NumBrokers(1))...)
@@ -46,17 +46,20 @@ func newFixture(t *testing.T, limit Size) *fixture {
 		t.Cleanup(cluster.Close)
 		return broker, cluster
 	}
-	broker, from := start(kfake.SeedTopics(3, "scans"))
+	broker, from := start(kfake.SeedTopics(3, topics...))
 	_, to := start()
-	m, err := New(Config{Topic: "scans", From: from, To: to, Limit: limit, Logger: logger})
+	m, err := New(Config{Topics: topics, From: from, To: to, Limit: limit, Logger: logger})
 	require.NoError(t, err)
 	producer, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...), kgo.DefaultProduceTopic("scans"),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.TransactionalID("producer"), kgo.ProducerLinger(0))
 	require.NoError(t, err)
 	t.Cleanup(producer.Close)
-	original := views.NewKafkaLog(from.Config, "scans")
-	t.Cleanup(func() { require.NoError(t, original.Close()) })
-	return &fixture{Mirror: m, t: t, broker: broker, producer: producer, original: original}
+	for _, c := range m.copies {
+		original := views.NewKafkaLog(from.Config, c.name)
+		t.Cleanup(func() { require.NoError(t, original.Close()) })
+		c.original = original
+	}
+	return &fixture{topicCopy: m.copies[0], t: t, broker: broker, producer: producer}
 }
 
 func (f *fixture) send(end kgo.TransactionEndTry, records ...*kgo.Record) {
@@ -67,13 +70,11 @@ func (f *fixture) send(end kgo.TransactionEndTry, records ...*kgo.Record) {
 
 // start does what Run does before its first pause.
 func (f *fixture) start() {
-	ends, err := f.probe(f.t.Context(), f.original)
-	require.NoError(f.t, err)
-	require.NoError(f.t, f.copyBacklog(f.t.Context(), ends))
+	require.NoError(f.t, f.copyBacklog(f.t.Context()))
 	require.NoError(f.t, f.poll())
 }
 
-func (f *fixture) poll() error { return f.copyNew(f.t.Context(), f.original) }
+func (f *fixture) poll() error { return f.copyNew(f.t.Context()) }
 
 // contents returns the committed records of a cluster from a time on, without their offsets.
 func (f *fixture) contents(of *brokers.Cluster, since time.Time) (records []kafka.Record) {
@@ -115,7 +116,8 @@ func TestTheCopyHasTheCommittedRecords(t *testing.T) {
 
 	require.Len(t, f.contents(f.To, monday), 422)
 	require.Equal(t, f.contents(f.From, monday), f.contents(f.To, monday))
-	require.Equal(t, Backlog{Records: 401, Selected: true, Since: monday.Add(time.Minute).Local()}, f.Backlog())
+	since := monday.Add(time.Minute).Local()
+	require.Equal(t, Backlog{Records: 401, Selected: true, Since: since, Topics: []TopicBacklog{{"scans", 401, since, false}}}, f.Backlog())
 	require.Empty(t, f.Warnings())
 }
 
@@ -203,7 +205,7 @@ func TestARecordWithoutATimestampGetsNone(t *testing.T) {
 func TestTheAgeRefersToTheOriginal(t *testing.T) {
 	f := newFixture(t, roomy)
 	ageAt := func(next ...int64) codecs.Age {
-		return f.Age(codecs.SourceFreshness{Age: codecs.Age{Known: true}, Position: codecs.Position{Next: next}})
+		return f.Age(codecs.SourceFreshness{Topic: "scans", Age: codecs.Age{Known: true}, Position: codecs.Position{Next: next}})
 	}
 	f.send(kgo.TryCommit, scans(0, 20)...)
 	require.Equal(t, codecs.Age{Lag: -1}, ageAt(0, 0, 0), "the end of the empty copy")

@@ -14,17 +14,17 @@ const batchBytes = 256 << 10
 
 // write appends records to a partition of the copy. A producer would add a round of channels for each record, and
 // would give the current time to a record without a timestamp.
-func (m *Mirror) write(partition int32, records []*kafka.Record) error {
+func (t *topicCopy) write(partition int32, records []*kafka.Record) error {
 	for len(records) > 0 {
 		batch, size := firstBatch(records)
-		if !m.reserve(size) {
+		if !t.reserve(size) {
 			return ErrFull
 		}
-		offset, err := m.produce(partition, batch)
+		offset, err := t.produce(partition, batch)
 		if err != nil {
-			return fmt.Errorf("writing the in-memory copy of %s: %w", m.Topic, err)
+			return fmt.Errorf("writing the in-memory copy of %s: %w", t.name, err)
 		}
-		m.ends[partition] = offset + size.Records
+		t.ends[partition] = offset + size.Records
 		records = records[size.Records:]
 	}
 	return nil
@@ -63,19 +63,19 @@ func (m *Mirror) reserve(size Size) bool {
 }
 
 // produce returns the offset that the first record of batch has got.
-func (m *Mirror) produce(partition int32, batch *sarama.RecordBatch) (int64, error) {
-	leader, err := m.To.Client.Leader(m.Topic, partition)
+func (t *topicCopy) produce(partition int32, batch *sarama.RecordBatch) (int64, error) {
+	leader, err := t.To.Client.Leader(t.name, partition)
 	if err != nil {
 		return 0, err
 	}
 	request := &sarama.ProduceRequest{Version: 7, RequiredAcks: sarama.WaitForLocal}
-	request.AddBatch(m.Topic, partition, batch)
+	request.AddBatch(t.name, partition, batch)
 	response, err := leader.Produce(request)
 	if err != nil {
 		_ = leader.Close() // reopened by the next lookup of the leader
 		return 0, err
 	}
-	block := response.GetBlock(m.Topic, partition)
+	block := response.GetBlock(t.name, partition)
 	if block == nil {
 		return 0, sarama.ErrIncompleteResponse
 	}

@@ -2,6 +2,7 @@ package topicsample
 
 import (
 	"log/slog"
+	"slices"
 	"strings"
 
 	"deliverystat/cmd/internal/base/brokers"
@@ -10,16 +11,37 @@ import (
 	"deliverystat/schemas"
 )
 
-// Open returns a topic of a cluster. The topic is read with the schema registry, if the flags name one.
-func Open(cluster *brokers.Cluster, name string, registry *config.SchemaRegistry, logger *slog.Logger) (*Topic, error) {
-	topic := &Topic{Client: cluster.Client, Name: name, Registry: strings.Join(registry.SchemaRegistryURL, ",")}
+// Open returns topics of a cluster. They are read with the schema registry, if the flags name one.
+func Open(cluster *brokers.Cluster, names []string, registry *config.SchemaRegistry, logger *slog.Logger) (*Topics, error) {
+	topics := &Topics{Client: cluster.Client, Names: names, Registry: strings.Join(registry.SchemaRegistryURL, ",")}
 	if len(registry.SchemaRegistryURL) == 0 {
-		return topic, nil
+		return topics, nil
 	}
 	client, err := registry.SchemaClient(logger)
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
-	topic.Schemas = schemas.New(schemas.Options{Client: client, Name: topic.Registry, Logger: logger})
-	return topic, nil
+	topics.Schemas = schemas.New(schemas.Options{Client: client, Name: topics.Registry, Logger: logger})
+	return topics, nil
+}
+
+// CheckNames checks the values of --topic, and returns each name once.
+func CheckNames(names []string, problems *config.Problems) (distinct []string) {
+	for _, name := range names {
+		if !config.IsTopicName(name) {
+			problems.Add("topic", "want names of topics, comma-separated, got %q", name)
+		}
+		if !slices.Contains(distinct, name) {
+			distinct = append(distinct, name)
+		}
+	}
+	return distinct
+}
+
+// Describe returns "topic a", or "topics a, b".
+func Describe(names []string) string {
+	if len(names) == 1 {
+		return "topic " + names[0]
+	}
+	return "topics " + strings.Join(names, ", ")
 }

@@ -1,5 +1,5 @@
-// Package topicsample reads the newest records of a topic for a proposal. It joins no consumer group and writes
-// nothing, so it needs only the permission to read the topic.
+// Package topicsample reads the newest records of topics for a proposal. It joins no consumer group and writes
+// nothing, so it needs only the permission to read the topics.
 package topicsample
 
 import (
@@ -27,41 +27,53 @@ const (
 	progressStep = 256
 )
 
-// Topic says which records to read.
-type Topic struct {
+// Topics says which records to read.
+type Topics struct {
 	Client   sarama.Client
-	Name     string
+	Names    []string
 	Schemas  processors.Schemas // nil without a schema registry
 	Registry string             // the addresses of the schema registry, for messages
-	Last     int                // about how many records to read; the default is [proposal.MaxRecords]
+	Last     int                // about how many records to read in total; the default is [proposal.MaxRecords]
 
 	// Progress may be nil. It gets numbers of offsets, and starts again if the topic is read a second time.
 	Progress func(read, total int64)
 }
 
 // Source returns the records as the input of a proposal. ctx must last until the proposal is complete.
-func (t *Topic) Source(ctx context.Context) *proposal.Source {
+func (t *Topics) Source(ctx context.Context) *proposal.Source {
 	return &proposal.Source{
-		Name: "topic " + t.Name, Repeatable: true, Now: time.Now(),
-		Read: func(add proposal.AddFunc) error {
-			if err := t.read(ctx, add); err != nil {
-				return fmt.Errorf("reading %s: %w", t.Name, err)
-			}
-			return nil
-		},
+		Name: Describe(t.Names), Topics: t.Names, Repeatable: true, Now: time.Now(),
+		Read: func(add proposal.AddFunc) error { return t.read(ctx, add) },
 	}
 }
 
 // spans returns the offsets to read. Each partition contributes the same fraction of its records, so that partitions
 // of unequal size cover about the same period.
-func (t *Topic) spans(ctx context.Context) ([]brokers.Span, error) {
-	partitions, err := t.Client.Partitions(t.Name)
+func (t *Topics) spans(ctx context.Context) ([]brokers.Span, error) {
+	var spans []brokers.Span
+	for _, name := range t.Names {
+		whole, err := t.wholeSpans(ctx, name)
+		if err != nil {
+			return nil, fmt.Errorf("reading %s: %w", name, err)
+		}
+		spans = append(spans, whole...)
+	}
+	fraction := min(1, float64(cmp.Or(t.Last, proposal.MaxRecords))/float64(max(1, offsets(spans))))
+	for i, span := range spans {
+		share := int64(math.Round(fraction * float64(span.To-span.From)))
+		spans[i].From = max(span.From, span.To-max(1, share))
+	}
+	return spans, nil
+}
+
+func (t *Topics) wholeSpans(ctx context.Context, topic string) ([]brokers.Span, error) {
+	partitions, err := t.Client.Partitions(topic)
 	if err != nil {
 		return nil, err
 	}
 	var spans []brokers.Span
 	for _, p := range partitions {
-		log := kafka.Log{Client: t.Client, Topic: t.Name, Partition: p}
+		log := kafka.Log{Client: t.Client, Topic: topic, Partition: p}
 		oldest, newest, err := log.Bounds()
 		if err != nil {
 			return nil, err
@@ -70,12 +82,7 @@ func (t *Topic) spans(ctx context.Context) ([]brokers.Span, error) {
 		if err != nil {
 			return nil, err
 		}
-		spans = append(spans, brokers.Span{Topic: t.Name, Partition: p, From: oldest, To: end})
-	}
-	fraction := min(1, float64(cmp.Or(t.Last, proposal.MaxRecords))/float64(max(1, offsets(spans))))
-	for i, span := range spans {
-		share := int64(math.Round(fraction * float64(span.To-span.From)))
-		spans[i].From = max(span.From, span.To-max(1, share))
+		spans = append(spans, brokers.Span{Topic: topic, Partition: p, From: oldest, To: end})
 	}
 	return spans, nil
 }
@@ -88,7 +95,7 @@ func offsets(spans []brokers.Span) (n int64) {
 }
 
 // read reads one partition after the other, so that the memory does not grow with their number.
-func (t *Topic) read(ctx context.Context, add proposal.AddFunc) error {
+func (t *Topics) read(ctx context.Context, add proposal.AddFunc) error {
 	spans, err := t.spans(ctx)
 	if err != nil {
 		return err
@@ -100,14 +107,14 @@ func (t *Topic) read(ctx context.Context, add proposal.AddFunc) error {
 			}
 		}
 		if err := t.readSpan(ctx, span, add, progress); err != nil {
-			return err
+			return fmt.Errorf("reading %s: %w", span.Topic, err)
 		}
 		progress(span.To)
 	}
 	return nil
 }
 
-func (t *Topic) readSpan(ctx context.Context, span brokers.Span, add proposal.AddFunc, progress func(int64)) error {
+func (t *Topics) readSpan(ctx context.Context, span brokers.Span, add proposal.AddFunc, progress func(int64)) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	stalled := time.AfterFunc(patience, func() {
@@ -117,7 +124,7 @@ func (t *Topic) readSpan(ctx context.Context, span brokers.Span, add proposal.Ad
 	var record samples.Record
 	var opened codecs.Record
 	var reached, read int64
-	for r, err := range kafka.Records(ctx, t.Client, t.Name, span.Partition, span.From, span.To) {
+	for r, err := range kafka.Records(ctx, t.Client, span.Topic, span.Partition, span.From, span.To) {
 		if err != nil {
 			return cmp.Or(context.Cause(ctx), err)
 		}
@@ -150,14 +157,14 @@ func (t *Topic) readSpan(ctx context.Context, span brokers.Span, add proposal.Ad
 }
 
 // AwaitSchemas waits until the schema registry, if there is one, has returned the schemas of a record.
-func (t *Topic) AwaitSchemas(ctx context.Context, r *kafka.Record) error {
+func (t *Topics) AwaitSchemas(ctx context.Context, r *kafka.Record) error {
 	if t.Schemas == nil {
 		return nil
 	}
 	for wait := t.Schemas.Missing(r); wait != nil; wait = t.Schemas.Missing(r) {
 		wait(ctx)
 		if ctx.Err() != nil {
-			return fmt.Errorf("the schema registry at %s did not return the schemas of %s", t.Registry, t.Name)
+			return fmt.Errorf("the schema registry at %s did not return the schemas of %s", t.Registry, r.Topic)
 		}
 	}
 	return nil

@@ -1,0 +1,63 @@
+package mirror
+
+import (
+	"strings"
+	"time"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+)
+
+// Coverage says how much history the counts need.
+type Coverage struct {
+	TooShort     bool            // the topics are too short for whole deliveries
+	Closing      map[string]bool // the topics that have terminal statuses
+	AbandonAfter time.Duration   // 0 for never
+}
+
+// Warnings say which older records the copy lacks.
+func (m *Mirror) Warnings() []codecs.Warning {
+	backlog := m.Backlog()
+	return append(m.missingDeliveries(&backlog), m.missingClosings(&backlog, time.Now())...)
+}
+
+// missingDeliveries returns a warning if older records were left out, or if the topics themselves lack them.
+func (m *Mirror) missingDeliveries(backlog *Backlog) []codecs.Warning {
+	w := codecs.Warning{
+		Type: warnings.EventsSkipped, Reason: string(warnings.CauseDemoLimit), Source: m.Topics[0], EventTime: backlog.Since.UTC(),
+	}
+	topics, since := strings.Join(m.Topics, " with "), w.EventTime.Format(time.RFC3339)
+	switch {
+	case backlog.Partial:
+		return []codecs.Warning{warnings.Described(w, map[string]string{"topic": "source " + topics, "since": since})}
+	case m.TooShort && !backlog.Since.IsZero():
+		w.Detail = "source " + topics + " is too short for whole deliveries: the counts are from the records since " +
+			since + ", and older deliveries are missing"
+		return []codecs.Warning{w}
+	}
+	return nil
+}
+
+// minLostRecords tells a shorter retention from the usual time between the records of a quiet topic.
+const minLostRecords = 25
+
+// missingClosings returns a warning for each topic that has lost the closings of deliveries which other topics still have.
+func (m *Mirror) missingClosings(backlog *Backlog, now time.Time) (all []codecs.Warning) {
+	needed := backlog.Since
+	if abandoned := now.Add(-m.AbandonAfter); m.AbandonAfter > 0 && abandoned.After(needed) {
+		needed = abandoned
+	}
+	for _, t := range backlog.Topics {
+		if !t.Expired || !m.Closing[t.Name] || t.Records == 0 {
+			continue
+		}
+		if interval := now.Sub(t.Since) / time.Duration(t.Records); t.Since.Sub(needed) > minLostRecords*interval.Abs() {
+			all = append(all, codecs.Warning{
+				Type: warnings.EventsLost, Reason: string(codecs.CauseRetention), Source: t.Name,
+				Detail: "Kafka has deleted the records of source " + t.Name + " before " + t.Since.UTC().Format(time.RFC3339) +
+					", and other topics reach back further, so deliveries that ended before that time may count as live",
+			})
+		}
+	}
+	return all
+}
