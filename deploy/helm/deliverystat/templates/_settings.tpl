@@ -1,5 +1,9 @@
 {{- /* The user's settings as YAML: those of configFile, overridden by those of config. */ -}}
 {{- define "deliverystat.settings" -}}
+{{- $hasFile := or .Values.configFile (.Values.kafka).configSecret (hasKey .Values.config "kafka-config-file") -}}
+{{- if not (or $hasFile (get .Values.config "kafka-brokers")) }}
+{{- fail "config.kafka-brokers is required: add --set config.kafka-brokers=HOST:PORT, or set configFile or kafka.configSecret" }}
+{{- end }}
 {{- $settings := include "deliverystat.fileSettings" . | fromYaml -}}
 {{- range $name, $value := .Values.config }}
 {{- range kindIs "slice" $value | ternary $value (list $value) }}
