@@ -62,7 +62,7 @@ func OfRejections(f *Facts) []codecs.Warning {
 
 // startOver returns the sentence that offers a new prefix, or "" for a deployment that is evidently in use: it has
 // sources, was compared with a database, or has more deliveries than misplaced records.
-func startOver(f *Facts, input string, misplaced int64) string {
+func startOver(f *Facts, misplaced int64) string {
 	counts := cmp.Or(f.Counts, &codecs.Counts{}) // OfIncidents needs none
 	var deliveries int64
 	for _, c := range counts.All.Counts {
@@ -71,5 +71,5 @@ func startOver(f *Facts, input string, misplaced int64) string {
 	if inUse := len(counts.Sources) > 0 || f.Comparison != nil || deliveries > misplaced; inUse {
 		return ""
 	}
-	return ". Or, " + keyadvice.StartOver(cmp.Or(input, "TOPIC"))
+	return ". Or, " + keyadvice.StartOver(cmp.Or(f.Input, "TOPIC"))
 }

@@ -76,6 +76,7 @@ func (r *Reader) recordedFacts(ctx context.Context) (*warnings.Facts, error) {
 	}
 	facts := &warnings.Facts{
 		Counts: &codecs.Counts{EventTime: codecs.None, Incidents: incidents},
+		Input:  r.Topics.Events,
 		Now:    time.Now().In(cmp.Or(r.Zone, time.UTC)),
 		Cache:  &warnings.Cache{},
 	}
