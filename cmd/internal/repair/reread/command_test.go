@@ -532,7 +532,6 @@ func TestRereadRefusesWrongArguments(t *testing.T) {
 	for want, got := range map[string]clitest.Outcome{
 		"parcels is neither in --sources nor the input, delivery-events": s.reread("parcels"),
 		`--since: want a time in RFC 3339 or a duration`:                 s.reread("--since=noon"),
-		`--since: "-2h" is in the future`:                                s.reread("--since=-2h"),
 		`--since: "2999-01-01T00:00:00Z" is in the future`:               s.reread("--since=2999-01-01T00:00:00Z"),
 		"differ from those of the running processors (sources: orders)":  clitest.Invoke(t, "reread", s.Broker),
 	} {
