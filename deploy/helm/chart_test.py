@@ -328,6 +328,18 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual("delivery", pod["metadata"]["labels"]["team"])
                 self.assertEqual("test" if kind == "Pod" else "delivery", pod["metadata"]["annotations"]["example.com/owner"])
 
+    def test_the_command_of_the_readme_gives_three_replicas_and_needs_its_brokers(self):
+        root = HERE / "../.."
+        line = (root / "README.md").read_text().split("<!-- example: helm -->\n")[1].splitlines()[1]
+        command = [root / ".ci/helm", "template", "--kube-version=1.36.0", *line.removeprefix("helm install").split()]
+        printed = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True).stdout
+        objects = {(o["kind"], o["metadata"]["name"]): o for o in yaml.safe_load_all(printed) if o}
+        self.assertEqual(3, objects["StatefulSet", "deliverystat"]["spec"]["replicas"])
+        self.assertEqual("my-kafka:9092", settings(objects)["kafka-brokers"])
+
+        refusal = subprocess.run(command[:-2], cwd=root, capture_output=True, text=True, check=False)
+        self.assertIn("config.kafka-brokers is required", refusal.stderr)
+
     def test_every_pod_can_reach_kafka(self):
         objects = render(PLATFORM, api={"separate": True})
         self.assertEqual("/etc/kafka/client.properties", settings(objects)["kafka-config-file"])
