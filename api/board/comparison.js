@@ -17,17 +17,29 @@ import { at, put, unbroken } from "./dom.js";
  */
 function verdict({ compared_at: time, comparison }, w, now) {
   if (!time || !comparison) return "";
-  const { differences, overdue, repaired, left_out: leftOut, not_proved: notProved = [] } = comparison;
+  const { differences, overdue, repaired, left_out: leftOut } = comparison;
   const form = ["none", "one"][differences] ?? "some";
   const result = w.text("comparison_" + form, { n: w.number(differences) });
   const parts = [w.text("comparison_line", { age: w.age((now - Date.parse(time)) / 1000), result })];
   if (repaired) parts.push(w.text("comparison_repaired", { n: w.number(repaired) }));
   if (leftOut) parts.push(w.text("comparison_leftOut", { n: w.number(leftOut) }));
-  const counts = notProved.map((name) => w.has(name) ? w.text(name) : name).join(", ");
-  if (counts) parts.push(w.text("notProved", { counts }));
   // The color alone would not reach every reader, and is lost in an amber header.
   if (overdue) parts.push(w.text("comparison_missed"));
   return parts.join(" · ");
+}
+
+/**
+ * Returns what the comparison has not covered. That is no fault, so it stays out of the line.
+ * @param {AsOf} asOf
+ * @param {Words} w
+ * @returns {string}
+ */
+function tooltip({ comparison }, w) {
+  const lines = [];
+  if (comparison?.left_out) lines.push(w.text("comparison_whyLeftOut"));
+  const counts = (comparison?.not_proved ?? []).map((name) => w.has(name) ? w.text(name) : name).join(", ");
+  if (counts) lines.push(w.text("notProved", { counts }));
+  return lines.join("\n");
 }
 
 /**
@@ -41,6 +53,6 @@ export function drawComparison(asOf, w, now) {
   const text = verdict(asOf, w, now);
   put(line, ...unbroken(text));
   line.hidden = text === "";
-  line.title = asOf.comparison?.left_out ? w.text("comparison_whyLeftOut") : "";
+  line.title = tooltip(asOf, w);
   line.classList.toggle("missed", asOf.comparison?.overdue === true);
 }

@@ -37,7 +37,7 @@ export const english = {
   others: { other: "{n} others" }, asOfTime: "at {time}", someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
 
   attention: "Needs attention", attentionList: "Needs attention", urgentFirst: "most urgent first", none_attention: "No delivery is stuck, overdue or at risk.",
-  reason: "Reason", timeLeft: "due in {age}", timeLate: "{age} late", stuckFor: "{age} over", resolved: "resolved", noLongerKnown: "no longer known",
+  reason: "Reason", timeLeft: "due in {age}", timeLate: "overdue {age}", stuckFor: "stuck {age}", resolved: "resolved", noLongerKnown: "no longer known",
   newRows: "{n} new", refresh: "Refresh list",
   selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
   savingSome: "Saving: {n} of {total}", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
@@ -100,14 +100,14 @@ export const english = {
   lagging: "the service is behind Kafka", noKafka: "no recent response from Kafka", sourceTrouble: "a source is not being read",
   noConnection: "no connection", noAnswer: "no response", recovering: "the service is recovering", noToken: "no valid token", unproved: "age unknown",
 
-  notProved: "not proved: {counts}", on_time: "On time",
+  notProved: "Not proved by this export: {counts}", on_time: "On time",
   comparison_line: "Compared with the database {age} ago: {result}",
   comparison_none: "no differences",
   comparison_one: "1 differs",
   comparison_some: "{n} differ",
   comparison_repaired: "{n} repaired",
   comparison_leftOut: "{n} left out",
-  comparison_whyLeftOut: "Left out: deliveries that differ because they are abandoned, or were closed or removed by hand",
+  comparison_whyLeftOut: "Left out: deliveries that differ because they are abandoned, were closed or removed by hand, or have a final status",
   comparison_missed: "later comparisons are missing",
 
   details: "Details", forPlatform: "Send this to your platform team:", fromSource: " from {source}", moreWarnings: { one: "{n} more warning", other: "{n} more warnings" },

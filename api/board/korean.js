@@ -37,7 +37,7 @@ export const korean = {
   others: { other: "그 외 {n}개" }, asOfTime: "{time} 기준", someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
 
   attention: "조치 필요", attentionList: "조치 필요", urgentFirst: "긴급한 순", none_attention: "정체, 지연 또는 지연 위험인 배달이 없습니다.",
-  reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age} 초과", resolved: "해소됨", noLongerKnown: "조회되지 않음",
+  reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age} 정체", resolved: "해소됨", noLongerKnown: "조회되지 않음",
   newRows: "새 항목 {n}건", refresh: "목록 새로 고침",
   selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
   savingSome: "저장 중: {total}건 중 {n}건", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
@@ -106,7 +106,7 @@ export const korean = {
   comparison_some: "{n}건 불일치",
   comparison_repaired: "{n}건 보정",
   comparison_leftOut: "{n}건 제외",
-  comparison_whyLeftOut: "제외: 오랫동안 이벤트가 없거나 수동으로 종료 또는 삭제되어 데이터베이스와 다른 배달",
+  comparison_whyLeftOut: "제외: 오랫동안 이벤트가 없거나, 수동으로 종료 또는 삭제되었거나, 최종 상태여서 데이터베이스와 다른 배달",
   comparison_missed: "이후 비교 누락",
 
   details: "자세히", forPlatform: "아래 내용을 플랫폼 팀에 전달하세요.", fromSource: "{source}의 ", moreWarnings: { other: "그 외 경고 {n}건" },

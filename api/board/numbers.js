@@ -20,7 +20,7 @@ export class Numbers {
     });
   }
 
-  /** unfolded says whether a narrow screen shows all figures, and not only the counts of problems. */
+  /** unfolded says whether a narrow screen shows all figures, and not only the counts of problems and statuses. */
   get unfolded() { return this.board.address.has("figures") || this.board.countsOnly || this.board.wall.on; }
 
   /** forget begins anew, as with other deliveries. */

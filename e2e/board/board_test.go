@@ -609,7 +609,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			const all = [{promise: "at_risk", promised_by: t(4)}, {promise: "at_risk", promised_by: t(-0.5)}, {promise: "overdue", promised_by: t(-37), stuck_at: t(-12)},
 				{stuck_at: t(-60), silent_at: t(-60), last_event_at: t(-2880)}, {promised_by: t(60), stuck_at: t(1)}, {closed: true, promised_by: t(-5)}];
 			return [...all.map((d) => [d, "en"]), [all[2], "ko"]].map(([d, language]) => reasons({since: t(-42), ...d}, new Words(language), 0).join());`,
-			`["due in 4 min","1 min late","37 min late,12 min over","no scan for 2 d","","","37분 지연,12분 초과"]`,
+			`["due in 4 min","overdue 1 min","overdue 37 min,stuck 12 min","no scan for 2 d","","","37분 지연,12분 정체"]`,
 		},
 		"a held list keeps its rows, and adds only its continuation": {
 			`const {Lineup} = await import("/board/lineup.js"); const l = new Lineup();

@@ -63,7 +63,8 @@ func TestTheComparisonOnTheBoard(t *testing.T) {
 			"differences": 0, "overdue": false, "repaired": 2, "left_out": 39, "not_proved": []string{"stuck", "on_time"},
 		})
 		waitValue(t, page, header, "Current|Compared with the database 12 min ago: no differences · "+
-			"2 repaired · 39 left out · not proved: Stuck, On time")
+			"2 repaired · 39 left out")
+		waitValue(t, page, line+`.title.split("\n")[1]`, "Not proved by this export: Stuck, On time")
 		waitValue(t, page, "["+line+".checkVisibility(), "+amber+"]", "true,false")
 		waitValue(t, page, line+`.title.includes("abandoned")`, "true")
 		require.NoError(t, page.Screenshot("comparison-desk"))

@@ -135,7 +135,7 @@ func TestTheQueueOfTheBoard(t *testing.T) {
 	t.Run("each once, the most urgent first, with its reasons", func(t *testing.T) {
 		waitText(t, page, "list-title", "Needs attention 6")
 		waitValue(t, page, texts("#list td.why")+`.replace(/ \d+ min/g, "")`, // the minutes depend on how long the test takes
-			"due in 2 h 1 h over|1 h late|3 h late 1 h over|2 h over|no scan for 2 d 1 h|due in 1 h")
+			"due in 2 h stuck 1 h|overdue 1 h|overdue 3 h stuck 1 h|stuck 2 h|no scan for 2 d 1 h|due in 1 h")
 		waitValue(t, page, redIDs, "risk-stuck,late,late-stuck,stuck,silent")
 		waitValue(t, page, amberIDs, "risk")
 	})

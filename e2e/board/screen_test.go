@@ -14,7 +14,7 @@ import (
 
 // inSight is a script that defines seen(selector): how many matching elements are whole on the screen, with nothing over them.
 const inSight = `window.seen = (selector) => Array.from(document.querySelectorAll(selector)).filter((e) => {
-	const b = e.getBoundingClientRect(), box = e.closest(".card"), x = b.x + b.width / 2;
+	const b = e.getBoundingClientRect(), box = e.closest(".card, .tiles"), x = b.x + b.width / 2;
 	return e.checkVisibility() && b.top >= 0 && b.left >= 0 && b.bottom <= innerHeight && b.right <= innerWidth &&
 		[b.top + 1, b.bottom - 1].every((y) => { const hit = document.elementFromPoint(x, y); return box.contains(hit) && !hit.closest("#batch"); });
 }).length;`
@@ -87,6 +87,7 @@ func TestTheFirstScreenOfTheBoard(t *testing.T) {
 		t.Run("390-"+name, func(t *testing.T) {
 			open(t, 390, 844, "")
 			atLeast(t, 3, problems)
+			atLeast(t, 6, "#live b")
 			atLeast(t, 4, rows)
 			clean(t, "first-390-"+name)
 			do(t, page, `scrollTo(0, 900)`)
