@@ -67,15 +67,15 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 		require.Equal(t, 0, set.Code, set.Stderr)
 		require.Equal(t, want, set.Stderr)
 	}
-	left, err := os.ReadDir(temp)
+	directories, err := filepath.Glob(filepath.Join(temp, "deliverystat-demo-*"))
 	require.NoError(t, err)
-	require.Len(t, left, 1, "one directory while it runs")
+	require.Len(t, directories, 1, "one directory while it runs")
 	ended := stop()
 	require.Equal(t, 0, ended.Code, ended.Stderr)
 	require.Empty(t, ended.Stderr)
 	require.Contains(t, out.String(), "http://"+httpAddress+"/\n")
 	require.Contains(t, out.String(), "curl -s http://"+httpAddress+"/v1/counts\n")
-	left, err = os.ReadDir(temp)
+	left, err := os.ReadDir(temp)
 	require.NoError(t, err)
 	require.Empty(t, left)
 }

@@ -109,12 +109,66 @@ func (p pairing) surplus() int {
 
 // endsAlike reports whether other would give the same counts as the status, under other names.
 func (r *roles) endsAlike(s *Sample, other *field) bool {
-	pairs := pairing{}
+	deliveries := map[[2]string]int{}
 	for _, rows := range r.groups {
 		last := &s.rows[rows[len(rows)-1]]
-		pairs[[2]string{last.text(r.status.field), last.text(other)}] = true
+		deliveries[[2]string{last.text(r.status.field), last.text(other)}]++
+	}
+	pairs := pairing{}
+	for pair, n := range deliveries {
+		if pair[1] != "" || !isFew(n, len(r.groups)) {
+			pairs[pair] = true
+		}
 	}
 	return len(pairs) > 1 && pairs.surplus() == 0
+}
+
+// idIn returns a function that reads the ID f of a row. It returns "" for a placeholder such as 0 or N/A, which
+// has far more rows than any delivery.
+func idIn(f *field) func(*row) string {
+	var placeholder string
+	if values := sortedValues(f); len(values) > 1 && f.values[values[0]] > 5*f.values[values[1]] {
+		placeholder = values[0]
+	}
+	return func(one *row) string {
+		if text := one.text(f); text != placeholder {
+			return text
+		}
+		return ""
+	}
+}
+
+// pairIDs returns the combinations of two IDs, and the number of rows that have only b.
+func (s *Sample) pairIDs(a, b *field) (pairs pairing, lacking int) {
+	pairs = pairing{}
+	idA, idB := idIn(a), idIn(b)
+	for i := range s.rows {
+		switch pair := [2]string{idA(&s.rows[i]), idB(&s.rows[i])}; {
+		case pair[1] == "":
+		case pair[0] == "":
+			lacking++
+		default:
+			pairs[pair] = true
+		}
+	}
+	return pairs, lacking
+}
+
+// lateParcelID returns a field that only the later events have, and that divides the chosen ID into parcels, or nil.
+func (r *roles) lateParcelID(s *Sample) *field {
+	hints := vocabulary().delivery
+	for _, f := range s.fields {
+		if f.score(hints) <= max(1, r.delivery.score(hints)) || f.inList || f.previous {
+			continue
+		}
+		pairs, _ := s.pairIDs(r.delivery.field, f)
+		repeated, differing := s.repeats(f, r.status.field)
+		hasOneOrder := len(pairs) <= len(f.values)
+		if hasOneOrder && repeated > 0 && differing > 0.6 && !isFew(pairs.surplus(), len(pairs)) {
+			return f
+		}
+	}
+	return nil
 }
 
 // standsFor reports whether the ID a names the same deliveries as the ID b, in at least the same rows. Both may fail
@@ -123,16 +177,7 @@ func (s *Sample) standsFor(a, b *field) bool {
 	if a.inList != b.inList { // the rows show only one element of a list
 		return false
 	}
-	pairs, lacking := pairing{}, 0
-	for i := range s.rows {
-		switch pair := [2]string{s.rows[i].text(a), s.rows[i].text(b)}; {
-		case pair[1] == "":
-		case pair[0] == "":
-			lacking++
-		default:
-			pairs[pair] = true
-		}
-	}
+	pairs, lacking := s.pairIDs(a, b)
 	return len(pairs) > 0 && isFew(lacking, b.n) && 200*pairs.surplus() <= len(pairs)
 }
 
@@ -140,7 +185,8 @@ func (s *Sample) standsFor(a, b *field) bool {
 // ID that more events have. The replaced ID becomes an alternative.
 func (s *Sample) preferEarlierID(found choice, all []candidate, status *field) choice {
 	events := func(f *field) int {
-		return s.rowsWhere(func(one *row) bool { return one.text(f) != "" && one.text(status) != "" })
+		id := idIn(f)
+		return s.rowsWhere(func(one *row) bool { return id(one) != "" && one.text(status) != "" })
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
 	for _, c := range all {

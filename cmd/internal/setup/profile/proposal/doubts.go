@@ -1,11 +1,14 @@
 package proposal
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"deliverystat/codecs"
 )
 
 // keepPlausible prunes the alternatives to the delivery ID, the status and the event time, because each alternative
@@ -111,7 +114,7 @@ func (w *writer) doubtID(repeats bool) {
 	if r.delivery.given {
 		return
 	}
-	path, finer := w.path(r.delivery.path), r.finerID(s)
+	path, finer := w.path(r.delivery.path), cmp.Or(r.finerID(s), r.lateParcelID(s))
 	switch {
 	case r.idPart != nil:
 		w.inDoubt = true
@@ -139,6 +142,10 @@ func (w *writer) doubtID(repeats bool) {
 	case !isNamedLikeID(r.delivery.field):
 		w.stopIf(!r.behavesLikeID(s))
 		w.askPath(keyID, "%s is not named like an ID. Does it identify the delivery? If not, set the path of the delivery's ID.", path)
+	case r.delivery.values[""] > 0 && r.attributes[codecs.OrderID].field != nil:
+		w.askPath(keyID, "%d events have an empty %s, so a delivery counts only once it has one. "+
+			"Should orders be counted instead? If so, set delivery_id: %s.",
+			r.delivery.values[""], path, w.path(r.attributes[codecs.OrderID].path))
 	}
 }
 

@@ -193,6 +193,7 @@ func TestAQuestionThatChangesNoCountDoesNotStop(t *testing.T) {
 		"an empty tracking number": {
 			assumes: "delivery_id: orderId", asks: "Or is it trackingNumber", records: []string{untracked(`""`), untracked(`""`), tracked},
 		},
+		"a placeholder":          {assumes: "delivery_id: orderId", records: []string{untracked(`"N/A"`), tracked}},
 		"a null tracking number": {assumes: "delivery_id: orderId", records: []string{untracked("null"), tracked}},
 		"several parcels":        {records: []string{`t {"orderId":#O,"trackingNumber":"TR#D","status":"#S","at":"#T"}`}},
 		"the key":                {key: "k#D", asks: "Is the record key", records: []string{`t {"status":"#S","at":"#T"}`}},
@@ -209,6 +210,11 @@ func TestTheProposalStopsIfTheCountsAreInDoubt(t *testing.T) {
 		"the key of an order": {key: "k#O", records: []string{`t {"status":"#S","at":"#T"}`}},
 		"IDs of two sizes":    {records: []string{`t {"shipmentId":#O,"parcelId":#D,"status":"#S","at":"#T"}`}},
 		"a single step":       {asks: "name them all", records: []string{`t {"orderId":#E,"status":"accepted","at":"#T"}`}},
+		"late parcels": {asks: "set delivery_id: trackingNumber", records: append(
+			slices.Repeat([]string{`t {"orderId":#O,"status":"#S","at":"#T"}`}, 2),
+			`t {"orderId":#O,"trackingNumber":"T#D","status":"#S","at":"#T"}`, `t {"orderId":#O,"trackingNumber":"T#D","status":"#S","at":"#T"}`,
+			`t {"orderId":#O,"status":"#S","at":"#T"}`,
+		)},
 		"no common ID": {asks: "The records of topic created have no deliveryId", records: []string{
 			`created {"orderId":"o#D","at":"#T"}`, `#S {"deliveryId":"d#D","at":"#T"}`,
 		}},
@@ -297,4 +303,12 @@ func TestLayoutsOfPublicProjects(t *testing.T) {
 			`Pedidos_Ingresados {"id":#D,"estado":"#S"}`, `Pedidos_En_Proceso {"id":#D,"estado":"#S"}`,
 		}},
 	})
+}
+
+func TestOneInvalidEventInASmallFileKeepsTheBuiltInProfile(t *testing.T) {
+	text := propose(t, append(slices.Repeat([]string{
+		`{"delivery_id":"a","status":"CREATED","occurred_at":"2026-12-09T18:00:00Z"}`,
+	}, 12), `{"delivery_id":"b"}`))
+
+	require.Contains(t, text, "extends: built-in")
 }

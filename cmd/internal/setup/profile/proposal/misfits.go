@@ -7,7 +7,7 @@ import (
 )
 
 // isStray reports whether n records among all are single cases, such as a test message.
-func isStray(n, all int) bool { return n <= 3 && 20*n <= all }
+func isStray(n, all int) bool { return n <= 3 && 10*n <= all }
 
 // isFew reports whether n records among all are too few to shape the profile. A filter or a fallback for such
 // misfits would later hide that a producer has renamed a field, so they stay rejected.
@@ -58,7 +58,9 @@ func (s *Sample) withoutNativeMisfits() *Sample {
 	p, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName) // it is part of the program
 	misfits := map[*samples.Record]bool{}
 	var rejected, unknown int
-	tolerable := func() bool { return 20*max(rejected, unknown) <= len(s.examined) }
+	tolerable := func() bool {
+		return 20*unknown <= len(s.examined) && (20*rejected <= len(s.examined) || isStray(rejected, len(s.examined)))
+	}
 	s.decode(p, func(record *samples.Record, out *codecs.Decoded) bool {
 		switch {
 		case out.Outcome == codecs.IsRefused:

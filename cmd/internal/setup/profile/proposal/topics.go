@@ -154,7 +154,8 @@ func (r *roles) statusInTopic(s *Sample, excluded []*field) *field {
 	namesStep := isStage(s.rows[0].topic)
 	all := slices.DeleteFunc(s.statuses(r), func(c candidate) bool {
 		trying := roles{groups: r.groups, status: choice{field: c.field}}
-		isNamed := mayBeStatus(c.field) && (!namesStep || len(c.values) <= maxOutcomes || stages(c.field) > 0)
+		tellsOutcome := c.field.score(vocabulary().status) >= 1 && (len(c.values) <= maxOutcomes || stages(c.field) > 0)
+		isNamed := mayBeStatus(c.field) && (!namesStep || tellsOutcome || hasSuccess(c.field))
 		return slices.Contains(excluded, c.field) || !isNamed && !trying.behavesLikeStatus(s)
 	})
 	for i, c := range all { // where each delivery has one record, only its ends tell a status from the previous one
