@@ -334,7 +334,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Type:   DiffersFromDatabase,
 		Reason: reasonDeliveries,
 		Expiry: WithComparison,
-		Reach:  LargeShare,
+		Reach:  AnyRow,
 		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): ${trailing}" +
 			"deliverystat reconcile FILE --as-of=now lists them; run " + reconcile +
 			" that has the recently closed rows too; the output says what to do about any that remain, " +
@@ -515,7 +515,6 @@ type Reach uint8
 // The reaches. The zero value is none of them, so that each cause has to state its reach.
 const (
 	AnyRow           Reach = iota + 1 // also that of a cause which only a later release knows
-	LargeShare                        // any row if a large share of the deliveries differs from the database, and otherwise none
 	RowsBefore                        // those without an event since the cause has ended
 	RowsWithoutField                  // those that may lack a field on which their condition depends
 	UnknownRows                       // those in the status UNKNOWN

@@ -180,8 +180,8 @@ func TestTheReachOfEachCause(t *testing.T) {
 	exceptions := map[string]Reach{
 		"events_skipped/source_removed": AnyRow, "events_ignored": AnyRow, "source_unavailable": AnyRow,
 		"source_unverified": AnyRow, "input_repartitioned": AnyRow, "settings_differ": AnyRow,
-		"differs_from_database": AnyRow, "differs_from_database/deliveries": LargeShare,
-		"field_missing": RowsWithoutField, "unknown_statuses": UnknownRows,
+		"differs_from_database": AnyRow,
+		"field_missing":         RowsWithoutField, "unknown_statuses": UnknownRows,
 		"events_skipped/demo_limit": NoRow, "closed_inexact": NoRow,
 		"too_many_values": NoRow, "unknown_value": NoRow, "values_left_out": NoRow,
 	}
