@@ -23,11 +23,14 @@ func TestAStartOnOneBrokerLogsTheGivenSettingsAndEachCauseOnce(t *testing.T) {
 		"--state-dir="+t.TempDir(), "--http-address=127.0.0.1:0", "--admin-address="+admin)
 	clitest.AwaitReady(t, admin)
 
+	status := clitest.Invoke(t, "status", broker)
 	served := stop()
 
-	output := served.Stderr
-	require.Equal(t, 1, strings.Count(output, "losing one broker"), output)
-	require.Regexp(t, `topic delivery-events has replication factor 1: .*\(likewise [a-z-]+(, [a-z-]+){7}\)`, output)
+	require.Equal(t, 1, status.Code)
+	for _, output := range []string{status.Stdout, served.Stderr} {
+		require.Equal(t, 1, strings.Count(output, "losing one broker"), output)
+		require.Regexp(t, `topic delivery-events has replication factor 1: .*\(likewise [a-z-]+(, [a-z-]+){7}\)`, output)
+	}
 	var starting struct {
 		Settings map[string]string `json:"settings"`
 	}
