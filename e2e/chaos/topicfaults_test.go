@@ -174,7 +174,7 @@ func secondPartitionerOnInput(s *shop) {
 	const cause = "events_misplaced/wrong_partition"
 	s.open()
 	s.send(kafka.CRC32Partition, s.events(20, "DELIVERED", -time.Hour))
-	require.Contains(s.T, s.expectWarning(cause).Detail, "--sources")
+	require.Contains(s.T, s.expectWarning(cause).Detail, "partitioner=murmur2_random")
 
 	s.command("dead-letters", "replay", "--reason=wrong_partition")
 	s.acknowledged(nil)

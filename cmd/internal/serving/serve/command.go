@@ -66,6 +66,6 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 
 // explainConflicts gives each conflict a line, and adds the last setting in which a second replica has to differ.
 func (c *Command) explainConflicts(err error) error {
-	name := fmt.Sprintf("--instance-id: if the other process is a replica, each also needs its own name; this one has %q", c.Name())
-	return &config.UsageError{Problems: append(strings.Split(err.Error(), "\n"), name)}
+	lines := fmt.Sprintf("%v; a second replica also needs its own --instance-id (this one has %q)", err, c.Name())
+	return &config.UsageError{Problems: strings.Split(lines, "\n")}
 }

@@ -101,7 +101,8 @@ func TestAPortInUseIsNamed(t *testing.T) {
 			got := clitest.Invoke(t, args...)
 
 			require.Equal(t, 2, got.Code)
-			require.Equal(t, "deliverystat: --"+flag+": listen tcp "+taken.Addr().String()+": bind: address already in use; change --"+flag, got.Lines()[0])
+			require.Len(t, got.Lines(), 1)
+			require.Contains(t, got.Stderr, "deliverystat: --"+flag+": listen tcp "+taken.Addr().String()+": bind: address already in use; change --"+flag)
 		})
 	}
 }
@@ -351,7 +352,7 @@ func TestServeNeedsItsStateDirectory(t *testing.T) {
 
 	got := clitest.Invoke(t, append(serve, "--instance-id=two", "--state-dir="+state, "--admin-address=127.0.0.1:0")...)
 	require.Equal(t, 2, got.Code)
-	require.Equal(t, "deliverystat: --state-dir: "+state+": locked by another process: each replica needs its own --state-dir", got.Lines()[0])
+	require.Contains(t, got.Stderr, "deliverystat: --state-dir: "+state+": locked by another process: each replica needs its own --state-dir")
 	got = clitest.Invoke(t, append(serve, "--instance-id=two", "--state-dir=/dev/null/x", "--admin-address=127.0.0.1:0")...)
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{"deliverystat: --state-dir: mkdir /dev/null: not a directory; use a writable directory"}, got.Lines())

@@ -34,7 +34,8 @@ func TestASecondReplicaOnTheSameMachineHarmsNothing(t *testing.T) {
 	for _, line := range repeated.Lines() {
 		flags = append(flags, strings.Split(line, ": ")[1])
 	}
-	require.Equal(t, []string{"--http-address", "--admin-address", "--state-dir", "--instance-id"}, flags)
+	require.Equal(t, []string{"--http-address", "--admin-address", "--state-dir"}, flags)
+	require.Contains(t, repeated.Stderr, "also needs its own --instance-id")
 
 	unnamed := clitest.Invoke(t, second...)
 	require.Equal(t, 1, unnamed.Code)
