@@ -22,6 +22,8 @@ type Dialer struct {
 	Open DialFunc
 	// TLS creates the configuration of one connection. It is nil if Sarama's settings decide on TLS.
 	TLS func() *tls.Config
+	// Hosts is shared by the clients of a process. It may be nil.
+	Hosts *Hosts
 
 	config *sarama.Config // has the timeouts, which callers may change after Install
 }
@@ -30,7 +32,8 @@ type Dialer struct {
 func DialerOf(s *sarama.Config) Dialer {
 	if !s.Net.Proxy.Enable {
 		return Dialer{Open: func(network, address string) (net.Conn, error) {
-			return (&net.Dialer{Timeout: s.Net.DialTimeout, KeepAlive: s.Net.KeepAlive}).Dial(network, address)
+			timeout := DialerOf(s).Hosts.timeout(s.Net.DialTimeout)
+			return (&net.Dialer{Timeout: timeout, KeepAlive: s.Net.KeepAlive}).Dial(network, address)
 		}}
 	}
 	if installed, ok := s.Net.Proxy.Dialer.(Dialer); ok {
@@ -50,7 +53,7 @@ func UsesTLS(s *sarama.Config) bool { return s.Net.TLS.Enable || DialerOf(s).TLS
 
 // Dial implements proxy.Dialer, with which Sarama connects to brokers.
 func (d Dialer) Dial(network, address string) (net.Conn, error) {
-	plain, err := d.Open(network, address)
+	plain, err := d.Hosts.dial(d.Open, network, address)
 	if err != nil || d.TLS == nil {
 		return plain, err
 	}

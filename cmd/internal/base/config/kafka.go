@@ -99,12 +99,14 @@ func (k *Kafka) Client(id string, hasher kafka.Hasher, logger *slog.Logger) (kaf
 		}
 		return config
 	}
+	hosts := kafkaapi.NewHosts(k.KafkaBrokers, logger)
 	client.Tune = func(c *sarama.Config) {
+		dialer := kafkaapi.DialerOf(c)
+		dialer.Hosts = hosts
 		if transport != nil {
-			dialer := kafkaapi.DialerOf(c)
 			dialer.TLS = connectionTLS
-			dialer.Install(c)
 		}
+		dialer.Install(c)
 		login(c)
 	}
 	return client, nil
