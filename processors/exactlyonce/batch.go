@@ -99,7 +99,7 @@ func batchOf(now time.Time, records []*sarama.Record) *sarama.RecordBatch {
 		ahead = max(ahead, r.TimestampDelta)
 	}
 	return &sarama.RecordBatch{
-		Version: 2, CompressionLevel: sarama.CompressionLevelDefault,
+		Version:        2,
 		FirstTimestamp: now, MaxTimestamp: now.Add(ahead), LastOffsetDelta: int32(len(records) - 1), Records: records,
 	}
 }
@@ -110,7 +110,7 @@ func restamped(batch *sarama.RecordBatch, now time.Time) *sarama.RecordBatch {
 		r.TimestampDelta = 0
 	}
 	again := batchOf(now, batch.Records) // Sarama caches the encoded records in the old batch
-	again.Codec = batch.Codec
+	again.Codec, again.CompressionLevel = batch.Codec, batch.CompressionLevel
 	again.IsTransactional = batch.IsTransactional
 	again.ProducerID, again.ProducerEpoch, again.FirstSequence = batch.ProducerID, batch.ProducerEpoch, batch.FirstSequence
 	return again

@@ -12,6 +12,12 @@ import (
 	"deliverystat/processors/tablestore"
 )
 
+func TestZstdUsesItsFastestLevel(t *testing.T) {
+	require.Equal(t, 1, kafka.ClientConfig{Compression: "zstd"}.Sarama().Producer.CompressionLevel)
+	require.Equal(t, sarama.CompressionLevelDefault, kafka.ClientConfig{Compression: "gzip"}.Sarama().Producer.CompressionLevel)
+	require.Equal(t, 1, restamped(&sarama.RecordBatch{CompressionLevel: 1}, time.Now()).CompressionLevel)
+}
+
 func TestTransactionsUseTheConfiguredCompression(t *testing.T) {
 	brokers := fakeBroker(t)
 	for name, want := range map[kafka.Compression]sarama.CompressionCodec{

@@ -9,6 +9,7 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/kafkaio/txn"
 	"deliverystat/processors/tablestore"
 )
@@ -113,6 +114,7 @@ func (p *producer) round(ctx context.Context, writers []*partitionWriter, offset
 				return nil, err
 			}
 			w.batch.Codec = p.cfg.Client.Compression.Codec()
+			w.batch.CompressionLevel = kafkaapi.CompressionLevel(w.batch.Codec)
 			p.txn.Sequence(w.topic, w.partition, w.batch)
 		}
 		size += w.size

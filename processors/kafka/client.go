@@ -9,6 +9,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/backoff"
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // consumerWait is a consumer's fetch.max.wait.ms. It is short because a rebalance waits for the
@@ -61,6 +62,7 @@ func (c ClientConfig) Sarama() *sarama.Config {
 	s.ChannelBufferSize = 256
 	s.RackID = c.Rack
 	s.Producer.Compression = c.Compression.Codec()
+	s.Producer.CompressionLevel = kafkaapi.CompressionLevel(s.Producer.Compression)
 	if c.Tune != nil {
 		c.Tune(s)
 	}
