@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // removedSource is the state of a source that no processor has in --sources any more.
@@ -82,12 +83,18 @@ func (s *Sources) Removed() (incidents []codecs.Incident) {
 	return incidents
 }
 
-// ProbeRemoved is [Sources.Removed] for a command, with a single probe of each source. It needs the Client and Topics of cfg.
+// ProbeRemoved is [Sources.Removed] for a command, with one successful probe of each source.
+// It needs the Client and Topics of cfg.
 func ProbeRemoved(ctx context.Context, cfg *Config, removed []codecs.SourceOffsets) (incidents []codecs.Incident) {
+	deadline := time.Now().Add(kafkaapi.ElectionBudget)
 	for i := range removed {
-		count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
-		found, err := count.probe(ctx, &removed[i])
-		_ = count.log.Close() // it only reads
+		var found removedSource
+		err := kafkaapi.Request{Budget: time.Until(deadline)}.Do(ctx, func() (err error) {
+			count := unreadCounter{log: newKafkaSource(cfg, removed[i].Source)}
+			defer func() { _ = count.log.Close() }() // it only reads
+			found, err = count.probe(ctx, &removed[i])
+			return err
+		})
 		if err != nil || found.unread != 0 {
 			incidents = append(incidents, removedIncident(&removed[i], found.unread))
 		}

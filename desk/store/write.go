@@ -19,7 +19,7 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Patience is the timeout of a change, after which it fails as unconfirmed.
+// Patience is the timeout of [Store.Change], after which it fails as unconfirmed.
 const Patience = 8 * time.Second
 
 // Topic is the topic that holds the desk state.
@@ -30,9 +30,10 @@ type Topic struct {
 }
 
 // Change commits the records that decide returns, and returns the resulting state. base is the
-// state that was read so far, and may be empty. It takes no longer than [Patience].
+// state that was read so far, and may be empty. It waits for the replacement of a crashed broker,
+// and takes no longer than 30 seconds.
 func (t *Topic) Change(ctx context.Context, base *desk.State, decide desk.Decide) (*desk.State, error) {
-	ctx, cancel := context.WithTimeout(ctx, Patience)
+	ctx, cancel := context.WithTimeout(ctx, kafkaapi.ElectionBudget)
 	defer cancel()
 	type result struct {
 		state *desk.State

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -8,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // MissingError lists the permissions that a principal lacks.
@@ -65,13 +68,15 @@ func grants(client sarama.Client, permissions []Permission) (map[Resource]operat
 			topics = append(topics, r.Name)
 			continue
 		}
-		allowed, err := onGroup(client, r.Name)
+		request := kafkaapi.Request{Client: client, Group: r.Name}
+		allowed, err := kafkaapi.Result(request, func() (operations, error) { return onGroup(client, r.Name) })
 		if err != nil {
 			return nil, err
 		}
 		granted[r] = allowed
 	}
-	return granted, addTopicGrants(granted, client, topics)
+	request := kafkaapi.Request{Client: client}
+	return granted, request.Do(context.Background(), func() error { return addTopicGrants(granted, client, topics) })
 }
 
 func addTopicGrants(granted map[Resource]operations, client sarama.Client, topics []string) error {

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/IBM/sarama"
+
+	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
 // Cluster looks up topic metadata and offsets, and retries during leader elections.
@@ -67,7 +69,7 @@ func (c *Cluster) ForgetTopics() {
 
 // DescribeTopic returns the identity of a topic as it is now.
 func DescribeTopic(client sarama.Client, topic string) (TopicIdentity, error) {
-	admin, err := sarama.NewClusterAdminFromClient(client) // not closed: that would close client
+	admin, err := kafkaapi.NewAdmin(client) // not closed: that would close client
 	if err != nil {
 		return TopicIdentity{}, fmt.Errorf("describing topic %s: %w", topic, err)
 	}
@@ -104,7 +106,7 @@ func (c *Cluster) CompareTopic(topic string) (was, is TopicIdentity, err error) 
 
 // TopicConfig returns the value of one topic setting.
 func (c *Cluster) TopicConfig(topic, name string) (string, error) {
-	admin, err := c.Admin()
+	admin, err := kafkaapi.NewAdmin(c.Client)
 	if err != nil {
 		return "", err
 	}

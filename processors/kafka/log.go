@@ -183,39 +183,33 @@ func (l *Log) LastWrite(ctx context.Context, end int64) (last time.Time, err err
 	return last, nil
 }
 
-// How often requests are retried, and the delay between two attempts.
+// For how long requests are repeated on any client, which covers a planned change of the leader.
 const (
-	fetchRetries  = 20
-	offsetRetries = 50
-	retryDelay    = 100 * time.Millisecond
+	fetchBudget  = 2 * time.Second
+	offsetBudget = 5 * time.Second
 )
 
-// retry repeats a request to the leader while it fails with a retriable error.
-func (l *Log) retry(ctx context.Context, retries int, request func() error) error {
-	for ; ; retries-- {
-		err := request()
-		if err == nil || retries == 0 || !kafkaapi.Retriable(err) || errors.Is(err, sarama.ErrClosedClient) || errors.Is(err, errThrottled) {
-			return err
-		}
-		if err := Pause(ctx, retryDelay); err != nil {
-			return err
-		}
-		_ = l.Client.RefreshMetadata(l.Topic) // the next attempt reports a lasting error
-	}
+// request describes a request to the leader.
+func (l *Log) request(budget time.Duration) kafkaapi.Request {
+	return kafkaapi.Request{Client: l.Client, Topic: l.Topic, Budget: budget}
 }
 
 // fetchFromLeader fetches, and repeats that after retriable errors.
 func (l *Log) fetchFromLeader(ctx context.Context, pos int64, limit int32, wait time.Duration, isolation sarama.IsolationLevel) (block *sarama.FetchResponseBlock, err error) {
-	err = l.retry(ctx, fetchRetries, func() (err error) {
+	throttled := false
+	err = l.request(fetchBudget).Do(ctx, func() (err error) {
 		block, err = l.fetch(pos, limit, wait, isolation)
 		if errors.Is(err, sarama.ErrOffsetOutOfRange) && l.leaderMoved() {
 			block, err = l.fetch(pos, limit, wait, isolation)
 		}
-		if err != nil {
+		if throttled = errors.Is(err, errThrottled); err != nil && !throttled {
 			return fmt.Errorf("reading %s/%d at offset %d: %w", l.Topic, l.Partition, pos, err)
 		}
 		return nil
 	})
+	if throttled {
+		return nil, errThrottled
+	}
 	return block, err
 }
 

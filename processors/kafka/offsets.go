@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/IBM/sarama"
@@ -10,21 +9,18 @@ import (
 	"deliverystat/internal/kafkaio/kafkaapi"
 )
 
-// Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails quickly: after
-// one metadata refresh. [Log.OffsetAt] waits for a leader election.
-func (l *Log) Start() (int64, error) { return l.offset(sarama.OffsetOldest, "start") }
+// Start returns the log start offset. Like [Log.End] and [Log.Bounds], it fails after one metadata
+// refresh, except on the client of a command. [Log.OffsetAt] always waits for a leader election.
+func (l *Log) Start() (int64, error) { return kafkaapi.Result(l.request(0), l.start) }
 
 // End returns the high watermark.
-func (l *Log) End() (int64, error) { return l.offset(sarama.OffsetNewest, "end") }
+func (l *Log) End() (int64, error) { return kafkaapi.Result(l.request(0), l.end) }
 
-// offset repeats a request that was never sent. Sarama fails one while another goroutine is about to dial the broker, and
-// then closes the connection under the others.
-func (l *Log) offset(at int64, name string) (offset int64, err error) {
-	for range 5 {
-		if offset, err = l.Client.GetOffset(l.Topic, l.Partition, at); !errors.Is(err, sarama.ErrNotConnected) {
-			break
-		}
-	}
+func (l *Log) start() (int64, error) { return l.offset(sarama.OffsetOldest, "start") }
+func (l *Log) end() (int64, error)   { return l.offset(sarama.OffsetNewest, "end") }
+
+func (l *Log) offset(at int64, name string) (int64, error) {
+	offset, err := l.Client.GetOffset(l.Topic, l.Partition, at)
 	if err != nil {
 		return 0, fmt.Errorf("fetching the %s offset of %s/%d: %w", name, l.Topic, l.Partition, err)
 	}
@@ -43,13 +39,12 @@ func (l *Log) Bounds() (start, end int64, err error) {
 // an offset on. start is that offset or the log start offset, whichever is greater; end is the
 // [VisibleEnd]. They are equal if there is nothing to read. It waits for a leader election.
 func (l *Log) VisibleBounds(ctx context.Context, from int64) (start, end int64, err error) {
-	start, end, err = l.Bounds()
-	if errors.Is(err, sarama.ErrNotLeaderForPartition) || errors.Is(err, sarama.ErrLeaderNotAvailable) || errors.Is(err, sarama.ErrOffsetNotAvailable) {
-		err = l.retry(ctx, offsetRetries, func() (err error) {
-			start, end, err = l.Bounds()
-			return err
-		})
-	}
+	err = l.request(offsetBudget).Do(ctx, func() (err error) {
+		if start, err = l.start(); err == nil {
+			end, err = l.end()
+		}
+		return err
+	})
 	if err != nil {
 		return 0, 0, err
 	}
@@ -63,7 +58,7 @@ func (l *Log) VisibleBounds(ctx context.Context, from int64) (start, end int64, 
 // sarama.OffsetNewest, which with sarama.ReadCommitted is the last stable offset. It waits for
 // a leader election.
 func (l *Log) OffsetAt(ctx context.Context, at int64, isolation sarama.IsolationLevel) (offset, timestamp int64, err error) {
-	err = l.retry(ctx, offsetRetries, func() error {
+	err = l.request(offsetBudget).Do(ctx, func() error {
 		leader, err := l.Client.Leader(l.Topic, l.Partition)
 		if err != nil {
 			return fmt.Errorf("finding the leader of %s/%d: %w", l.Topic, l.Partition, err)

@@ -1,5 +1,6 @@
 // Package kafkaapi has the parts of the Kafka protocol that Sarama's client does not expose:
-// ListOffsets with an isolation level, and what kind of failure an error is. It also lets a function be a dialer.
+// ListOffsets with an isolation level, and what kind of failure an error is. It also has the retry loop of all
+// read-only requests ([Request]), and the dialer, which passes over dead bootstrap hosts ([Hosts]).
 //
 // # Invariants
 //

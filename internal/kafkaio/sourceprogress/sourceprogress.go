@@ -4,12 +4,12 @@ package sourceprogress
 import (
 	"context"
 	"errors"
-	"io"
 	"slices"
 	"time"
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
@@ -21,8 +21,7 @@ type Reader struct {
 	Topic, Group string
 	// AnyCommit makes Committed accept offsets that no processor has committed.
 	AnyCommit bool
-	// NoRetry is for callers that poll. Otherwise a request is retried as Sarama's admin client
-	// would, while the coordinator moves.
+	// NoRetry is for callers that poll. Otherwise a request is repeated while the coordinator moves.
 	NoRetry bool
 	// StaleAfter is that of the replicas. A deployment whose producers have long transactions must raise that setting.
 	StaleAfter time.Duration
@@ -117,23 +116,26 @@ func (r Reader) Unassigned(n int) (partitions []int32, settled bool, err error) 
 	return partitions, settled, err
 }
 
+// coordinatorBudget is for how long a request is repeated on any client, as by Sarama's admin client.
+const coordinatorBudget = 500 * time.Millisecond
+
 // request calls send with the group coordinator, which is looked up again after an error.
 func (r Reader) request(send func(*sarama.Broker) error) error {
-	retry := r.Client.Config().Admin.Retry
-	for retries := 0; ; retries++ {
+	attempt := func() error {
 		coordinator, err := r.Client.Coordinator(r.Group)
-		if err == nil {
-			if err = send(coordinator); err != nil {
-				_ = coordinator.Close()                  // reopened by the next lookup
-				_ = r.Client.RefreshCoordinator(r.Group) // the next request reports a lasting error
-			}
-		}
-		moved := errors.Is(err, sarama.ErrNotCoordinatorForConsumer) || errors.Is(err, sarama.ErrConsumerCoordinatorNotAvailable) || errors.Is(err, io.EOF)
-		if !moved || r.NoRetry || retries >= retry.Max {
+		if err != nil {
 			return err
 		}
-		time.Sleep(retry.Backoff) //nolint:forbidigo // a bounded backoff, as in Sarama's admin client, which takes no context
+		if err = send(coordinator); err != nil && r.NoRetry {
+			_ = coordinator.Close()                  // reopened by the next lookup
+			_ = r.Client.RefreshCoordinator(r.Group) // the next request reports a lasting error
+		}
+		return err
 	}
+	if r.NoRetry {
+		return attempt()
+	}
+	return kafkaapi.Request{Client: r.Client, Group: r.Group, Budget: coordinatorBudget}.Do(context.Background(), attempt)
 }
 
 func partitionIDs(n int) []int32 {

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
+	"syscall"
 
 	"github.com/IBM/sarama"
 )
@@ -41,6 +43,10 @@ func reachAdvertised(client sarama.Client, bootstrap []string) error {
 		return err
 	}
 	connected, err := controller.Connected()
+	if errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) { // one reset does not make an address wrong
+		_ = controller.Open(client.Config())
+		connected, err = controller.Connected()
+	}
 	if connected {
 		return nil
 	}

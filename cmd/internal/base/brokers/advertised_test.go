@@ -42,6 +42,9 @@ func TestOneReachableBrokerIsEnoughToConnect(t *testing.T) {
 	require.NoError(t, err)
 	defer connected.Close()
 	var advertised *brokers.AdvertisedError
-	require.ErrorAs(t, connected.Require("orders"), &advertised, "a request to a broker that is down")
+	controller, err := connected.Client.Controller()
+	require.NoError(t, err)
+	_, err = controller.Connected()
+	require.ErrorAs(t, err, &advertised, "a connection to a broker that is down")
 	require.Equal(t, down, advertised.Address)
 }

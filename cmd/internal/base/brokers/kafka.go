@@ -1,12 +1,11 @@
 // Package brokers connects to a Kafka cluster: with one attempt for short-lived commands, and
-// with retries for the service.
+// with retries for the service. Once connected, requests wait for the replacement of a lost broker.
 package brokers
 
 import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net"
 	"strings"
 	"time"
 
@@ -17,11 +16,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// Bounds of one attempt to reach one broker.
-const (
-	dialTimeout     = 3 * time.Second
-	responseTimeout = 5 * time.Second
-)
+// responseTimeout bounds one attempt of a request.
+const responseTimeout = 5 * time.Second
 
 // Cluster is a connection for look-ups.
 type Cluster struct {
@@ -46,15 +42,9 @@ func Connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (*Cluster, error) {
 	s := cfg.Sarama()
 	s.Net.ReadTimeout = responseTimeout
-	// Stopping must not wait for a broker that does not respond.
+	opener := &opener{bootstrap: cfg.Brokers}
 	dialer := kafkaapi.DialerOf(s)
-	dialer.Open = func(network, address string) (net.Conn, error) {
-		conn, err := (&net.Dialer{Timeout: dialTimeout, KeepAlive: 30 * time.Second}).DialContext(ctx, network, address)
-		if ctx.Err() != nil { // the address is not at fault
-			return conn, err
-		}
-		return conn, nameAdvertised(err, address, cfg.Brokers)
-	}
+	dialer.Open = opener.until(ctx)
 	dialer.Install(s)
 	s.Consumer.MaxWaitTime = 10 * time.Millisecond // small reads, and then it is closed
 	s.Metadata.Full = true                         // to discover the brokers; the short retries below barely wait for leaders
@@ -68,15 +58,17 @@ func connect(ctx context.Context, cfg kafka.ClientConfig, logger *slog.Logger) (
 	if err != nil {
 		return nil, advised(err, s, cfg.PropertiesFile)
 	}
-	admin, err := sarama.NewClusterAdminFromClient(client)
-	if err == nil {
-		err = reachAdvertised(client, cfg.Brokers)
+	opener.bootstrapped.Store(true)
+	var admin sarama.ClusterAdmin
+	if err = reachAdvertised(client, cfg.Brokers); err == nil {
+		client = kafkaapi.WithRetries(ctx, client, logger)
+		admin, err = kafkaapi.NewAdmin(client)
 	}
 	if err != nil {
 		_ = client.Close() // err is the one to report
 		return nil, err
 	}
-	return &Cluster{Client: client, Admin: retryingAdmin{admin, client, logger}, Config: cfg}, nil
+	return &Cluster{Client: client, Admin: admin, Config: cfg}, nil
 }
 
 // Await retries until a broker responds, and logs while it waits. It returns an error only if ctx ends
