@@ -65,8 +65,9 @@ export class Desk {
   async heard({ limits_version: limits, taken_version: taken }) {
     const { limits: known, taken: before } = this.versions;
     this.versions = { limits, taken };
-    if (limits !== known || taken === before) await this.board.learn().catch(() => {});
-    this.board.list.follow();
+    const onlyClaims = limits === known && taken !== before;
+    if (!onlyClaims) await this.board.learn().catch(() => {});
+    this.board.list.follow(onlyClaims);
     this.board.delivery.look();
     if (limits !== known) for (const part of [this.board.overview, this.board.promises]) part.look();
   }

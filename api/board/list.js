@@ -18,6 +18,7 @@ export class List {
     this.asked = "";     // the question that was answered
     this.listed = null;  // the answer
     this.stuck = null;   // how many are stuck, and the worst one
+    this.counting = null; // the latest request for that, which a claim does not repeat
     this.whose = {};     // how many are nobody's, and the reader's
     this.why = "";       // what went wrong with the question
     this.seen = null;    // how current all of it was: {at, asOf}
@@ -180,16 +181,20 @@ export class List {
   // ---- the answers
 
   /** look asks for the list, and for what is counted beside it. */
-  look() { return (this.looking = this.ask()); }
+  look() {
+    this.counting = null;
+    return (this.looking = this.ask());
+  }
 
   /** follow is look for changes that come in bursts, as when somebody claims 40 deliveries: it waits for the look
-   * that is under way, which a new one would overtake. */
-  async follow() {
+   * that is under way, which a new one would overtake. A claim cannot change how many deliveries are stuck. */
+  async follow(onlyClaims = false) {
+    if (!onlyClaims) this.counting = null;
     if (this.following) return;
     this.following = true;
     await this.looking;
     this.following = false;
-    await this.look();
+    await (this.looking = this.ask());
   }
 
   /** ask ends when the list is answered, also if a later look has overtaken it. */
@@ -199,8 +204,9 @@ export class List {
     if (!board.statuses.length) return;
     const { shared, name } = board.desk;
     const count = async (whose, possible) => possible && !this.closed ? (await this.get(this.question(1, { whose, order: "since" }))).total : undefined;
+    this.counting ??= board.get(this.plain(1));
     try {
-      const [listed, all, nobody, mine] = await Promise.all([this.answer(), board.get(this.plain(1)), count("", shared), count(name, shared && name)]);
+      const [listed, all, nobody, mine] = await Promise.all([this.answer(), this.counting, count("", shared), count(name, shared && name)]);
       if (turn !== this.turn) return this.looking;
       if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
@@ -212,6 +218,7 @@ export class List {
       this.hasLongIDs ||= listed.deliveries.some((d) => d.delivery_id.length > longID);
       if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
     } catch (error) {
+      this.counting = null;
       if (turn === this.turn && this.attention && unsupported(error)) {
         this.rejectedAt = board.now();
         return this.look();
