@@ -1420,7 +1420,8 @@ components:
         interrupted:
           type: array
           description: >-
-            The topics that were busy and have had no recent event for 25 minutes, but have no warning `source_silent`. Their deliveries may only
+            The topics that were busy and have had no recent event for 25 minutes, in which at least 25 were due,
+            but have no warning `source_silent`. Their deliveries may only
             look stuck or overdue. Absent if there are none, and in responses from the history.
           items:
             type: object

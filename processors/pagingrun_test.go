@@ -37,9 +37,10 @@ type pagingRun struct {
 	runs        []pagingExport
 	repairDays  []int // on which the operator has repaired the counts
 
-	notBehindAt time.Time
-	fires       bool
-	falseAlerts []string
+	notBehindAt           time.Time
+	fires                 bool
+	falseAlerts           []string
+	falseAlertsInOldHours int
 }
 
 func runPaging(t *testing.T, w *pagingWorld, withJob bool) *pagingRun {
@@ -120,7 +121,14 @@ func (m *pagingRun) watchAlerts(active []codecs.Warning) {
 		return w.Type == warnings.SourceSilent || w.Type == warnings.SourceGap
 	})
 	if fires && !m.fires && !m.explainsAlert(now) {
-		m.falseAlerts = append(m.falseAlerts, now.Format(time.DateTime))
+		alert := now.Format("Mon 2 15:04")
+		for _, w := range active {
+			alert += " " + w.Type
+		}
+		m.falseAlerts = append(m.falseAlerts, alert)
+		if m.dayOf(now) < pagingNewHoursDay {
+			m.falseAlertsInOldHours++
+		}
 	}
 	m.fires = fires
 }

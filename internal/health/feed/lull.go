@@ -3,7 +3,8 @@ package feed
 import "math"
 
 // A small feed can fill most of its slots, and still pause for half an hour by chance. So a pause is only a lull until
-// it lacks missedEvents. A feed with an event a minute lacks that many after minSilence.
+// it lacks missedEvents. A feed with an event a minute lacks that many after minSilence. A feed that usually fills
+// every slot has no lulls, so [stretch.wasBusy] needs no minimum of events.
 
 // The alert DeliverystatNotificationsBehind fires after a wait of about alertAfter, and is pending for alertFor.
 const alertAfter, alertFor = 30 * minute, 10 * minute
@@ -12,14 +13,21 @@ const alertAfter, alertFor = 30 * minute, 10 * minute
 // keeps the alert of a busy feed from being late.
 func (s *stretch) isLull(stop int64, stoppedWhileBusy bool) bool {
 	until := max(s.now+alertFor, stop+alertAfter)
-	return !s.lacksEnough(stop, until, stoppedWhileBusy) || s.wasQuietYesterday(stop, until)
+	windsDown := isQuiet(s.usualBetween(stop, until)) // around closing time, the rate before the stop is no measure
+	return windsDown || !s.lacksEnough(stop, until, stoppedWhileBusy) || s.wasQuietLastTime(stop, until)
 }
 
-// wasQuietYesterday reports whether a span of time had under half of missedEvents on the day before, if that was the
-// same kind of day. After a new closing time, the last deliveries divide the evening into pauses that are too short
-// for hours.go. The result only delays alerts: the events still count as missing.
-func (s *stretch) wasQuietYesterday(from, to int64) bool {
-	return s.isRestDay(to-day) == s.isRestDay(to) && !isEnough(2*s.expectedBetween(from, to, day))
+// wasQuietLastTime reports whether a span of time was quiet on the last day of the same kind. After a new closing
+// time, the last deliveries divide the evening into pauses that are too short for hours.go. The result only delays
+// the alert: the events still count as missing.
+func (s *stretch) wasQuietLastTime(from, to int64) bool {
+	for period := day; period < week && from-period >= s.first; period += day {
+		sameInCalendar := isDayOff(s.calendar, nanos(to-period)) == isDayOff(s.calendar, nanos(to))
+		if sameInCalendar && s.isRestDay(to-period) == s.isRestDay(to) {
+			return isQuiet(s.expectedBetween(from, to, period))
+		}
+	}
+	return false
 }
 
 // lacksEnough reports whether a pause from stop until a time is more than a lull. The baseline may be missing, or from
@@ -30,10 +38,16 @@ func (s *stretch) lacksEnough(stop, until int64, stoppedWhileBusy bool) bool {
 	if stoppedWhileBusy && isEnough(s.eventsBefore(stop, sample)*float64(length)/float64(sample)) {
 		return true
 	}
-	return isEnough(usual(s.periods, func(period int64) float64 { return s.expectedBetween(stop, until, period) }))
+	return isEnough(s.usualBetween(stop, until))
 }
 
 func isEnough(events float64) bool { return math.Round(events) >= missedEvents }
+
+func isQuiet(events float64) bool { return !isEnough(2 * events) }
+
+func (s *stretch) usualBetween(from, to int64) float64 {
+	return usual(s.periods, func(period int64) float64 { return s.expectedBetween(from, to, period) })
+}
 
 // expectedBetween returns the events that a span of time had one period earlier. It stops counting at missedEvents.
 func (s *stretch) expectedBetween(from, to, period int64) (events float64) {

@@ -15,11 +15,11 @@ func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
 		history, interval, pause time.Duration
 		outage, lull             bool
 	}{
-		"10 events":                  {9 * day, 4 * time.Minute, 40 * time.Minute, false, true},
-		"20 events":                  {9 * day, 4 * time.Minute, 80 * time.Minute, false, true},
-		"28 events":                  {9 * day, 4 * time.Minute, 112 * time.Minute, true, false},
-		"10 events on the first day": {5 * time.Hour, 4 * time.Minute, 40 * time.Minute, false, false},
-		"28 events on the first day": {5 * time.Hour, 4 * time.Minute, 112 * time.Minute, true, false},
+		"10 events":                  {9 * day, 6 * time.Minute, 60 * time.Minute, false, true},
+		"20 events":                  {9 * day, 6 * time.Minute, 120 * time.Minute, false, true},
+		"28 events":                  {9 * day, 6 * time.Minute, 168 * time.Minute, true, false},
+		"10 events on the first day": {5 * time.Hour, 6 * time.Minute, 60 * time.Minute, false, false},
+		"28 events on the first day": {5 * time.Hour, 6 * time.Minute, 168 * time.Minute, true, false},
 		"a busy feed":                {9 * day, time.Minute, 26 * time.Minute, true, false},
 		"a busy feed, briefly":       {9 * day, time.Minute, 10 * time.Minute, false, false},
 	} {
@@ -40,16 +40,23 @@ func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
 
 func TestTheLastDeliveriesAfterANewClosingTimeAlertOnOneEveningOnly(t *testing.T) {
 	counts, closing := newTable(), time.Date(2026, 12, 15, 20, 0, 0, 0, time.UTC)
-	counts.steady(closing.Add(-15*day), closing, 0)
+	for n := range 16 { // the shop used to close at 21:30
+		evening := closing.AddDate(0, 0, n-15)
+		counts.steady(evening.Add(-10*time.Hour), evening, 0)
+		if evening.Before(closing) {
+			counts.steady(evening, evening.Add(90*time.Minute), 0)
+		}
+	}
 	first := feed.Judge(counts.commit(), closing.Add(30*time.Minute), nil)
 	for n := range time.Duration(5) {
 		counts.send(closing.Add((n+1)*40*time.Minute), 0, 1)
 	}
-	counts.steady(closing.Add(4*time.Hour), closing.Add(day), 0)
+	counts.steady(closing.Add(14*time.Hour), closing.Add(day), 0)
 
 	second := feed.Judge(counts.commit(), closing.Add(day+30*time.Minute), nil)
 
-	require.Equal(t, feed.Silent, first.State)
+	require.Equal(t, feed.Interrupted, first.State)
+	require.False(t, first.Lull)
 	require.Equal(t, feed.Interrupted, second.State)
 	require.True(t, second.Lull)
 }

@@ -9,7 +9,7 @@ const (
 	// a day from being called silent over a long weekend.
 	missedSlots, missedEvents = 18, 25
 
-	// A busy feed: usually no slot within busyAround of the start was empty, and the stretch had missedEvents events.
+	// A busy feed: usually no slot within busyAround of the start was empty.
 	minSilence, busyAround = 25 * minute, 2 * hour
 
 	// A daily batch, which fills few slots: the stretch has lasted for batchSilence, and usually had batchEvents
@@ -20,8 +20,7 @@ const (
 // silent reports whether the stretch is an unusually long time without recent events.
 func (s *stretch) silent() bool {
 	return s.now-s.end >= minSilence && usual(s.periods, func(period int64) int64 {
-		busyFeedStopped := s.wasBusy(period) && isEnough(s.expectedBetween(s.end, s.now, period))
-		if busyFeedStopped && !s.wasQuietYesterday(s.end, s.now) || s.misses(period) {
+		if s.wasBusy(period) || s.misses(period) {
 			return 1
 		}
 		return 0

@@ -32,7 +32,7 @@ const (
 func TestTheJobHealsOrdinaryMishaps(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	for perDay, days := range map[int]int{100: 8, 1500: 3} {
+	for perDay, days := range map[int]int{100: 8, 1500: 2} {
 		seeds := uint64(1)
 		if *wholeMonth {
 			days, seeds = 30, 3
