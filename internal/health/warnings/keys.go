@@ -13,7 +13,7 @@ import (
 
 // isShownAsMisplaced reports whether an active warning events_misplaced covers all events of r.
 func isShownAsMisplaced(f *Facts, r *codecs.Refusal) bool {
-	if !isAboutKeys(r.Reason) {
+	if !isAboutKeys(r.Reason) || hasMostlyOtherReasons(f, r.Source) {
 		return false
 	}
 	var records int64
@@ -26,6 +26,22 @@ func isShownAsMisplaced(f *Facts, r *codecs.Refusal) bool {
 		}
 	}
 	return active && r.Count <= records
+}
+
+// hasMostlyOtherReasons reports whether most rejections of a topic are not about keys. The topic then has
+// events_refused anyway, and clients of earlier releases find all its reasons there.
+func hasMostlyOtherReasons(f *Facts, source string) bool {
+	var keys, others int64
+	for _, r := range f.Counts.Refusals {
+		switch {
+		case r.Source != source:
+		case isAboutKeys(r.Reason):
+			keys += r.Count
+		default:
+			others += r.Count
+		}
+	}
+	return others > keys
 }
 
 func isAboutKeys(reason codecs.Reason) bool {

@@ -52,6 +52,16 @@ func TestTheWarningAboutKeysHidesNoOtherRejection(t *testing.T) {
 	require.Contains(t, typesAndReasons(warnings.Of(f)), "events_refused/invalid_time")
 }
 
+func TestRejectionsForMostlyOtherReasonsStayListedInFull(t *testing.T) {
+	f := withoutKeys()
+	f.Counts.Refusals = append(f.Counts.Refusals, codecs.Refusal{Reason: codecs.Unreadable, Count: 2, Raised: 5})
+	require.Equal(t, []string{"events_refused/unreadable", "events_misplaced/key_mismatch"}, typesAndReasons(warnings.Of(f)))
+
+	f.Counts.Refusals[1].Count = 11
+	require.Equal(t, []string{"events_refused/key_mismatch", "events_refused/unreadable", "events_misplaced/key_mismatch"},
+		typesAndReasons(warnings.Of(f)))
+}
+
 func TestOnlyANewDeploymentIsOfferedANewPrefix(t *testing.T) {
 	require.Regexp(t, "record key .*--topic-prefix=.* leaves the present topics behind", warnings.Of(withoutKeys())[0].Detail)
 
