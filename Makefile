@@ -147,8 +147,9 @@ test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tri
 	go test -count=1 ./cmd/internal/repair/reconcile -run TestEachMishap -all-mishaps
 
 .PHONY: test-month
-test-month: ## Precision and recall of the notifications in a month of three companies; the slow tier tries a sample
+test-month: ## Precision and recall of the notifications in a month of four companies, and of the scheduled repair; the slow tier tries a sample
 	go test -count=1 -v -timeout 4h ./processors -run TestAMonthOfACompany -all-companies
+	go test -count=1 -v -timeout 1h ./cmd/internal/repair/reconcile -run TestTheJobHeals -whole-month
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
