@@ -48,6 +48,10 @@
 //   - viewers: a probe requests plain counts at a fixed rate, while 700 keep-alive clients in another
 //     process request either plain counts or an aggregate query without a pause. Any response but
 //     200 within 15 s is a failure. This part and the previous one have their own input (population.go).
+//   - desk: a replica counts by region and by store, with a promise in every event. One board without a filter refreshes
+//     its lists, first without rules and then with regional thresholds and working days. Then many boards, each of one
+//     person and one region, follow the stream and send the requests of the web page (board.go), while one delivery is claimed
+//     each second. The CPU time is that of the whole replica.
 //   - day: a system counts a small backlog of company JSON and 15 s at 1,000 events per second, and then reads it at 100, 10 and 0 events per second, with
 //     current event times. deliverystat has a source, --notify and otherwise default settings. At each rate, CPU time,
 //     requests and the growth of the log segments are measured in one window, in which nothing queries the system. Requests are
@@ -55,6 +59,8 @@
 //     latency, while the rate stays the same; at 0 events per second, they are over a second apart. The broker's CPU time
 //     includes the benchmark's own producer and consumer. The time of JIT compiler threads is subtracted, but a JVM that has
 //     run for hours may still need less CPU time than here.
+//   - layouts: deployments with more replicas, sources or partitions count a backlog, idle, and read 10 events per second, which
+//     go to random sources. The costs are measured as in the part day. At the end, one replica restarts with an empty disk.
 //   - commits: a replica with --commit-interval=50ms reads three weeks of backdated events, and then single events, each after the
 //     previous one is counted. The growth of its topics, and of Kafka's offset and transaction logs, is divided by their number.
 //   - recovery: a system is killed with kill -9, more events are produced, and it is timed from

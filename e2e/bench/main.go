@@ -79,12 +79,16 @@ type options struct {
 	dayRates   []int
 	dayWindow  time.Duration
 
+	layouts      []layout
+	layoutEvents int
+
 	live    int // deliveries of the dimensions runs
 	stores  []int
 	trickle time.Duration
 
 	viewedLive            int // deliveries of the viewers runs
 	viewers, viewerProbes int
+	boards, claims        int
 
 	processors                   []int
 	scalingEvents, scalingRounds int
@@ -123,15 +127,19 @@ func parse(args []string) (o options, err error) {
 	count(&o.probes, "probes", 500, "latency: probes of each run, 50 per second")
 	count(&o.backlog, "backlog", 5_000_000, "backlog: events of the longer backlog of the same deliveries")
 	list(&o.rereadEvents, "reread-events", []int{1_000_000, 5_000_000}, "reread: events of the sources")
-	count(&o.live, "live", 200_000, "dimensions: live deliveries")
+	count(&o.live, "live", 200_000, "dimensions, desk: live deliveries")
 	list(&o.stores, "stores", []int{50_000, 200_000}, fmt.Sprintf("dimensions: numbers of stores that are compared with %d regions", regions))
 	flags.DurationVar(&o.trickle, "trickle", 2*scrapeInterval, "dimensions: how long the replicas are measured")
 	count(&o.viewedLive, "viewed", 60_000, "viewers: live deliveries")
 	count(&o.viewers, "viewers", 700, "viewers: clients")
 	count(&o.viewerProbes, "viewer-probes", 1000, "viewers: requests of the probe in each run, 200 per second")
+	count(&o.boards, "boards", 200, "desk: open boards")
+	count(&o.claims, "claims", 30, "desk: claims, one per second")
 	daySystems := flags.String("day-systems", "notifying,kafka-streams-company,kafka-streams-company-slower", "day: who takes part")
 	list(&o.dayRates, "day-rates", []int{10, 100}, "day: events per second, beside none")
-	flags.DurationVar(&o.dayWindow, "day-window", 20*time.Second, "day: how long the costs are measured at each rate")
+	flags.DurationVar(&o.dayWindow, "day-window", 20*time.Second, "day, layouts: how long the costs are measured at each rate")
+	layouts := flags.String("layouts", "1/1/8,3/1/8,1/30/8,1/1/120", "layouts: REPLICAS/SOURCES/PARTITIONS of each")
+	count(&o.layoutEvents, "layout-events", dayWarmUp, "layouts: events of the backlog")
 	count(&o.killEvents, "kill-events", 300_000, "recovery: events that a system is killed in the middle of")
 	count(&o.kills, "kills", 1, "recovery: kills of each kind")
 	list(&o.rows, "rows", []int{100_000, 1_000_000, 10_000_000}, "starts: rows of the tables")
@@ -155,6 +163,9 @@ func parse(args []string) (o options, err error) {
 		return o, err
 	}
 	if o.daySystems, err = choose(*daySystems); err != nil {
+		return o, err
+	}
+	if o.layouts, err = parseLayouts(*layouts); err != nil {
 		return o, err
 	}
 	if *baselines != "" {

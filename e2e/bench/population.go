@@ -17,6 +17,7 @@ const regions = 17
 type population struct {
 	topic    string
 	stores   int
+	promised bool // each event promises the delivery for 25 minutes later
 	random   *rand.Rand
 	progress []uint8 // of each delivery: its index in steadyStatuses
 	live     []int   // the numbers of the live deliveries; -1 where one has closed and awaits its successor
@@ -26,12 +27,18 @@ type population struct {
 // populate creates a topic with live deliveries in all statuses, and half as many that have closed within
 // the last hour.
 func (s *stage) populate(ctx context.Context, topic string, live, stores int) (*population, error) {
-	if err := s.create(ctx, kafka.Topic{Name: topic}); err != nil {
-		return nil, err
+	p := newPopulation(topic, stores)
+	return p, p.fill(ctx, s, live)
+}
+
+// fill is populate for an empty population.
+func (p *population) fill(ctx context.Context, s *stage, live int) error {
+	if err := s.create(ctx, kafka.Topic{Name: p.topic}); err != nil {
+		return err
 	}
-	p, now := newPopulation(topic, stores), time.Now()
-	fmt.Printf("producing %d live and %d closed deliveries of %d stores\n", live, live/2, stores)
-	return p, inBatches(ctx, s.client, live+live/2, func(batch []kafka.Record) []kafka.Record {
+	now := time.Now()
+	fmt.Printf("producing %d live and %d closed deliveries of %d stores\n", live, live/2, p.stores)
+	return inBatches(ctx, s.client, live+live/2, func(batch []kafka.Record) []kafka.Record {
 		return p.add(batch, now, len(p.progress) >= live)
 	})
 }
@@ -77,6 +84,9 @@ func (p *population) event(n, progress int, at time.Time) kafka.Record {
 	e.Attributes[codecs.OrderID] = fmt.Sprintf("O-%010d", n)
 	e.Attributes[codecs.StoreID] = fmt.Sprintf("store-%06d", n%p.stores)
 	e.Attributes[codecs.Region] = fmt.Sprintf("region-%02d", n%p.stores%regions)
+	if p.promised {
+		e.PromisedBy = at.Add(25 * time.Minute).UnixNano()
+	}
 	r := direct.record(&e, steadyStatuses[progress])
 	r.Topic = p.topic
 	return r

@@ -23,6 +23,7 @@ type results struct {
 	throughput []series[measurement]
 	latencies  []latency
 	days       []ordinaryDay
+	layouts    []layoutCost
 	commits    []commitCost
 	recoveries []recovered
 	backlogs   []backlog
@@ -33,6 +34,7 @@ type results struct {
 	scaling      []series[scaled]
 	trickles     []trickle
 	viewings     []series[viewing]
+	desks        []deskCost
 	countsStarts []series[readiness]
 }
 
@@ -69,12 +71,14 @@ func (r *results) markdown() string {
 		fmt.Fprintf(&b, "\n%s\n", line)
 	}
 	r.writeDays(&b)
+	r.writeLayouts(&b)
 	r.writeThroughput(&b)
 	r.writeRatios(&b)
 	r.writeLatencies(&b)
 	r.writeScaling(&b)
 	r.writeDimensions(&b)
 	r.writeViewers(&b)
+	r.writeDesks(&b)
 	r.writeBacklogs(&b)
 	r.writeRereads(&b)
 	r.writeCommits(&b)

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// The timing of the web page.
+const (
+	boardTimeout     = 5 * time.Second
+	boardRefresh     = 10 * time.Second
+	boardSlowRefresh = time.Minute
+)
+
+// boardRoom is what the simulated boards of one replica share.
+type boardRoom struct {
+	address            string
+	client             *http.Client
+	requests, failures atomic.Int64
+}
+
+// board sends the requests of api/board for one person, with the page as it opens.
+type board struct {
+	room   *boardRoom
+	person string // also the token
+	filter string // "" or a parameter that ends with &
+}
+
+// lists returns the requests of a refresh, each for some more rows than the page needs. A claim repeats all but the last.
+func (b *board) lists(moreRows int) []string {
+	list := func(query string, rows int) string {
+		return fmt.Sprintf("/v1/deliveries?%s%s&limit=%d", b.filter, query, rows+moreRows)
+	}
+	return []string{
+		list("attention=true&order=priority&snoozed=last", 50),
+		list("taken_by=&attention=true&order=since", 1),
+		list("owner="+b.person+"&attention=true&order=since", 1),
+		list("stuck=true&order=excess", 1),
+	}
+}
+
+// run keeps the board open until ctx ends. phase, from 0 to 1, spreads the timers of many boards.
+func (b *board) run(ctx context.Context, phase float64) {
+	var parts sync.WaitGroup
+	defer parts.Wait()
+	repeat := func(interval time.Duration, paths ...string) {
+		parts.Go(func() {
+			for wait := time.Duration(phase * float64(interval)); pause(ctx, wait) == nil; wait = interval {
+				b.get(ctx, paths...)
+			}
+		})
+	}
+	lists := b.lists(0)
+	repeat(boardRefresh, lists...)
+	repeat(boardRefresh, "/v1/counts?"+b.filter+"promises=true")
+	repeat(boardSlowRefresh, "/v1/counts?by=region&order=live&limit=100", "/v1/counts?by=store_id&order=live&limit=100")
+	repeat(boardSlowRefresh, "/v1/counts/history?"+b.filter+"step=300s")
+
+	claimed := make(chan struct{}, 1)
+	parts.Go(func() {
+		defer close(claimed)
+		if b.follow(ctx, claimed); ctx.Err() == nil {
+			b.room.failures.Add(1)
+		}
+	})
+	for range claimed {
+		b.get(ctx, lists[:len(lists)-1]...)
+	}
+}
+
+// follow reads the stream until it ends, and signals each change of the desk.
+func (b *board) follow(ctx context.Context, changed chan<- struct{}) {
+	response, err := b.open(ctx, http.MethodGet, "/v1/counts/stream?"+strings.TrimSuffix(b.filter, "&"), "")
+	if err != nil {
+		return
+	}
+	defer func() { _ = response.Body.Close() }()
+	for lines := bufio.NewScanner(response.Body); lines.Scan(); {
+		if lines.Text() == "event: desk" && len(changed) == 0 {
+			changed <- struct{}{}
+		}
+	}
+}
+
+// get requests all paths at the same time.
+func (b *board) get(ctx context.Context, paths ...string) {
+	var requests sync.WaitGroup
+	for _, path := range paths {
+		requests.Go(func() { b.count(ctx, b.send(ctx, http.MethodGet, path, "")) })
+	}
+	requests.Wait()
+}
+
+// count records the outcome of a request, unless the end of the run has interrupted the request.
+func (b *board) count(ctx context.Context, err error) {
+	if ctx.Err() != nil {
+		return
+	}
+	b.room.requests.Add(1)
+	if err != nil && b.room.failures.Add(1) == 1 {
+		fmt.Println("the first failure of a board:", err)
+	}
+}
+
+func (b *board) send(ctx context.Context, method, path, body string) error {
+	ctx, cancel := context.WithTimeout(ctx, boardTimeout)
+	defer cancel()
+	response, err := b.open(ctx, method, path, body)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s %s: %s", method, path, response.Status)
+	}
+	_, err = io.Copy(io.Discard, response.Body)
+	return err
+}
+
+func (b *board) open(ctx context.Context, method, path, body string) (*http.Response, error) {
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+b.room.address+path, strings.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+b.person)
+	return b.room.client.Do(request)
+}
