@@ -1,0 +1,31 @@
+package mirror
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// A topic that can no longer be read must not look current because another topic is.
+func TestEachTopicHasItsOwnAge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &Mirror{Config: Config{Topics: []string{"scans", "ends"}}}
+		ages := []time.Duration{time.Second, time.Hour}
+		for _, age := range ages {
+			c := &topicCopy{Mirror: m, ends: []int64{7}}
+			c.addCheckpoint(time.Now().Add(-age))
+			m.copies = append(m.copies, c)
+		}
+
+		for i, topic := range m.Topics {
+			caughtUp := codecs.SourceFreshness{
+				Topic: topic, Age: codecs.Age{Known: true}, Position: codecs.Position{Next: []int64{7}},
+			}
+			require.Equal(t, codecs.Age{Known: true, Staleness: ages[i]}, m.Age(caughtUp), topic)
+		}
+	})
+}
