@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/IBM/sarama"
@@ -154,45 +153,6 @@ func (t *topicCopy) readBackwards(ctx context.Context, partition int32, end int6
 		}
 	}
 	return nil
-}
-
-// future returns the time from which a timestamp must be wrong. It allows for a producer's clock.
-func future() time.Time { return time.Now().Add(time.Hour) }
-
-// newestBefore returns the newest timestamp in [start, offset), but at least known. A replay appends records with old
-// timestamps, which must not hide the newer records before them.
-func (t *topicCopy) newestBefore(ctx context.Context, log *kafka.Log, start, offset int64, known time.Time) (_ time.Time, err error) {
-	var holder int64 // the offset of the last hit, which has the newest timestamp when the search ends
-	hasNewer := func(than int64) bool {
-		first := int64(-1)
-		if err == nil {
-			first, _, err = log.OffsetAt(ctx, than+1, sarama.ReadCommitted)
-		}
-		if err != nil || first < 0 || first >= offset {
-			return false
-		}
-		holder = first
-		return true
-	}
-	from := max(0, known.UnixMilli())
-	to := future().UnixMilli()
-	if !hasNewer(from) || hasNewer(to) { // a timestamp from the future makes the broker's index useless
-		return known, err
-	}
-	_ = sort.Search(int(to-from), func(i int) bool { return !hasNewer(from + int64(i)) })
-	if err != nil {
-		return known, err
-	}
-	// The broker's index also has transaction markers, which have the broker's time even in a backfill. So only the
-	// records at or just before the hit tell the time.
-	c, err := t.read(ctx, log.Partition, max(start, holder+1-firstChunkOffsets), holder+1)
-	switch {
-	case errors.Is(err, sarama.ErrOffsetOutOfRange): // retention has just deleted those records
-		return known, nil
-	case err != nil || c.newest.Before(known):
-		return known, err
-	}
-	return c.newest, nil
 }
 
 // read returns the committed records in [from, to) of a partition. It stops early if those alone exceed the limit.

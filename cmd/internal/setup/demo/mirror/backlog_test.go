@@ -34,6 +34,26 @@ func TestABackfillInTransactionsIsCutAtTheTimeOfARecord(t *testing.T) {
 	require.Equal(t, monday.Add(time.Duration(2999-backlog.Records)*time.Minute), backlog.Since.UTC())
 }
 
+// The newest timestamps of the partition are those of the replay's markers, and only old records are beside those.
+func TestAReplayInTransactionsDoesNotHideTheNewerRecordsOfItsPartition(t *testing.T) {
+	f := newFixture(t, roomy)
+	f.send(kgo.TryCommit, scans(0, 3000)...)
+	for from := 0; from < 100; from += 20 {
+		replayed := scans(from, from+20)
+		for _, r := range replayed {
+			r.Partition = 0
+		}
+		f.send(kgo.TryCommit, replayed...)
+	}
+
+	f.start()
+
+	since := f.Backlog().Since.Add(time.Second)
+	want := f.contents(f.From, since)
+	require.Greater(t, len(want), 600)
+	require.Equal(t, want, f.contents(f.To, since))
+}
+
 func TestTopicsShareTheLimitAndTheCut(t *testing.T) {
 	f := newFixture(t, roomy, "ends", "empty")
 	byTopic := map[string][]*kgo.Record{}
