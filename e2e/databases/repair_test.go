@@ -46,7 +46,8 @@ func TestTheJobRepairsLostEventsWithoutAPerson(t *testing.T) {
 			w := losingWorld(name)
 			c.World = w
 			o := fillDatabase(t, c)
-			c.WriteFile("export.sql", regexp.MustCompile(`SELECT[^"]+`).FindString(exportCommand(t, w)))
+			query := regexp.MustCompile(`SELECT[^"]+`).FindString(exportCommand(t, w))
+			c.WriteFile("export.sql", strings.Replace(query, "${days:-8}", "8", 1)) // no shell expands a file
 			profile := c.WriteFile("profile.yaml", w.Profile())
 			env := []string{"DELIVERYSTAT_PROFILE=" + profile, "DELIVERYSTAT_SOURCES=" + c.Source, "DELIVERYSTAT_IN_FLIGHT=1s"}
 			r := c.Serve("one", "--profile="+profile, "--sources="+c.Source, "--dimensions=region")
