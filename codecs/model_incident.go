@@ -49,13 +49,13 @@ type Incident struct {
 	Cause     Cause
 	Source    string // the topic, "" for the input
 	Partition int32
-	From, To  int64  // the affected records are within the offsets [From, To); empty if unknown
-	Count     int64  // affected offsets
-	At        int64  // the affected events are no newer than this, Unix nanoseconds
-	Clock     int64  // the stream time when an incident of a source was recorded
+	From, To  int64  // affected offsets [From, To), if known. With Field: the compared period in ms, and 1 if severe
+	Count     int64  // affected offsets. With Field: the deliveries that lack it, or the events with an unreadable value
+	At        int64  // the affected events are no newer than this, Unix nanoseconds. With Field: the start of the first hour
+	Clock     int64  // the stream time when an incident of a source was recorded. With Field: the end of the last hour
 	Delivery  string // of the record, with CauseFutureEvent
 	Rewound   bool   // the source's group was reset to before From, so the range now counts as lag
-	Field     string // that is absent or unreadable
+	Field     string // the event field that is absent or unreadable during whole hours; "" for other causes
 	Problem   string // why it is unreadable
 }
 

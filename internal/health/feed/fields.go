@@ -9,14 +9,14 @@ import (
 	"deliverystat/codecs"
 )
 
-// An incident of a field covers whole hours, from At to Clock. Incidents are derived from the baseline again at each
+// An incident of a field covers whole hours, from At to EndOf. Incidents are derived from the baseline again at each
 // change, so they do not depend on the order in which the partitions of a backlog are read. A growing incident keeps
 // its At, and therefore its acknowledgment.
 
 // The causes of those incidents.
 const (
-	Absent     codecs.Cause = "absent"     // Count new deliveries lack a field that most used to have; From is the step of the comparison
-	Unreadable codecs.Cause = "unreadable" // the values of Count events were dropped; To is 1 if that was a large share
+	Absent     codecs.Cause = "absent"     // Count new deliveries lack a field that most used to have
+	Unreadable codecs.Cause = "unreadable" // the values of Count events were dropped
 )
 
 // Threshold reports whether so many of the events are too many, as for rejected ones.
@@ -77,13 +77,14 @@ func (r *Recorder) incident(cause codecs.Cause, field int, hours []codecs.Arriva
 		At: nanos(hours[0].Hour * hour), Clock: nanos((hours[len(hours)-1].Hour + 1) * hour),
 	}
 	for _, other := range r.feed.Fields {
-		overlaps := other.At < in.Clock && in.At < other.Clock
+		overlaps := other.At < EndOf(&in) && in.At < EndOf(&other)
 		if other.Cause != cause || other.Field != in.Field || !overlaps {
 			continue
 		}
 		other.Clock = in.Clock
 		if other.At < in.At && millis(other.At) >= r.feed.Past[0].Hour*hour {
-			other.At, other.To = in.At, 0 // these hours have turned out to be another occurrence
+			other.At = in.At // these hours have turned out to be another occurrence
+			setSevere(&other, false)
 		}
 		return other, true
 	}
@@ -107,7 +108,7 @@ func (r *Recorder) unreadable(field int, reached Threshold) (all []codecs.Incide
 		in, _ := r.incident(Unreadable, field, allHours[from:i+1])
 		in.Count = sumUnreadable(allHours[from:i+1], field)
 		if severe {
-			in.To = 1
+			setSevere(&in, true)
 		}
 		if field >= promisedBy {
 			in.Problem = cmp.Or(r.problems[field-promisedBy], in.Problem)
@@ -206,7 +207,7 @@ func (r *Recorder) absences(field int) iter.Seq2[[]codecs.Arrivals, codecs.Incid
 			if !isAbsent {
 				continue
 			}
-			later := between(allHours, millis(in.Clock)/hour, math.MaxInt64)
+			later := between(allHours, millis(EndOf(&in))/hour, math.MaxInt64)
 			if gainedLater(field, later, in.Count) {
 				continue
 			}
@@ -247,7 +248,7 @@ func (r *Recorder) absent(field int, allHours, run []codecs.Arrivals) (codecs.In
 	}
 	hasHours := func(from, to int64) bool { return len(between(allHours, from/hour, to/hour)) > 0 }
 	before, step := periods(from*hour, allHours[0].Hour*hour, hasHours)
-	in.From = step
+	in.From = step // see comparedPeriod
 	usualShare := usual(before, func(period int64) float64 { return share(compared(period)) })
 	used := min(1, share(sum(between(allHours, 0, from))), usualShare)
 	enoughDeliveries := float64(now.Deliveries) >= minDeliveries+2*(1-used)*moreDeliveries
@@ -271,8 +272,8 @@ func OnDaysOff(in *codecs.Incident, calendar *codecs.Calendar) bool {
 	if in.Cause != Absent || !isDayOff(calendar, at) {
 		return false
 	}
-	comparedWithWorkingDay := !isDayOff(calendar, at-nanos(in.From))
-	return comparedWithWorkingDay && calendar.Add(at, 0) >= in.Clock
+	comparedWithWorkingDay := !isDayOff(calendar, at-nanos(comparedPeriod(in)))
+	return comparedWithWorkingDay && calendar.Add(at, 0) >= EndOf(in)
 }
 
 func isDayOff(c *codecs.Calendar, at int64) bool { return c.Add(at, 0) != at }

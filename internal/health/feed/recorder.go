@@ -178,7 +178,7 @@ func (r *Recorder) Checkpoint(source string, reached Threshold, expired int64) c
 		f.SilentAt = 0
 	}
 	oldest := max(expired, f.Last-MaxIncidentAge)
-	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(in.Clock) < oldest })
+	f.Fields = slices.DeleteFunc(f.Fields, func(in codecs.Incident) bool { return millis(EndOf(&in)) < oldest })
 	return codecs.Feed{
 		Last: f.Last, Newest: f.Newest, Current: f.Current, Unproved: f.Unproved, SilentAt: f.SilentAt,
 		Steps: f.Steps, Leads: f.Leads,

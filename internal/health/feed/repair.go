@@ -27,7 +27,7 @@ func (r *Review) Add(d *codecs.Decoded, at int64) {
 	if nanos(at) < r.Incident.At {
 		sum = &r.before
 	}
-	if field >= 0 && nanos(at) < r.Incident.Clock {
+	if field >= 0 && nanos(at) < EndOf(&r.Incident) {
 		var a codecs.Arrivals
 		Count(&a, at, d, true)
 		sum.events++
@@ -80,7 +80,7 @@ func (r *Recorder) repair(from, fields int64) {
 		if !repaired(in) {
 			continue
 		}
-		field, to := fieldNumber(in.Field), millis(in.Clock)/hour
+		field, to := fieldNumber(in.Field), millis(EndOf(&in))/hour
 		if field != closedAt {
 			r.fillAbsences(field, from, to)
 		}

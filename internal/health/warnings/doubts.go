@@ -87,7 +87,7 @@ func doubtOf(f *Facts, w *codecs.Warning, in *codecs.Incident) (d Doubt, holds b
 		}
 		d.From = time.Unix(0, in.At)
 		if _, isDimension := codecs.ParseAttribute(in.Field); !isDimension { // a row shows that it lacks a dimension
-			d.To = time.Unix(0, in.Clock)
+			d.To = time.Unix(0, feed.EndOf(in))
 		}
 	case AnyRow, UnknownRows:
 	}
