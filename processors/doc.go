@@ -30,19 +30,6 @@
 //	count-per-status ─▶ count-per-status-table        counts per input partition, totals per
 //	                                                  scope, and the checkpoint row, written last
 //
-// # Exported names
-//
-// These names are older than the terms of the manual, and stay for compatibility:
-//
-//	Clock                   stream time
-//	Horizon                 eviction watermark
-//	CanForget, Forgotten    can evict, evicted
-//	Rules, RulesOf, Under   semantics version
-//	Refused, Refusals       rejected, rejections
-//	Checkpoints             source checkpoints
-//	codecs.Progress         checkpoint row
-//	codecs.Row.Winner       latest event
-//
 // # Steps for each record
 //
 // latest-delivery applies these steps to each input record, in order. Nothing else affects the
@@ -115,4 +102,17 @@
 //   - Dead letters bypass Emit, whose header map loses order and duplicates.
 //   - The tests in latestdelivery_test.go run the same callbacks on a stock goka.Processor under goka/tester.
 //     They check decisions; the chaos suite checks transactions and the timing of expiry.
+//
+// # Exported names
+//
+// These names are older than the terms of the manual, and stay for compatibility:
+//
+//	Clock                   stream time
+//	Horizon                 eviction watermark
+//	CanForget, Forgotten    can evict, evicted
+//	Rules, RulesOf, Under   semantics version
+//	Refused, Refusals       rejected, rejections
+//	Checkpoints             source checkpoints
+//	codecs.Progress         checkpoint row
+//	codecs.Row.Winner       latest event
 package processors
