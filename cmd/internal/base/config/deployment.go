@@ -15,7 +15,11 @@ type Deployment struct {
 	Format
 	Sourcing
 	Safety
+	Staleness
+}
 
+// Staleness has the flag that tells the replicas and the commands how far behind the counts may be.
+type Staleness struct {
 	StaleAfter time.Duration `help:"A response that may be older than this reports stale: true. A producer's transaction may stay open for this long, and at least for two minutes." default:"30s" group:"HTTP API"`
 }
 

@@ -21,7 +21,8 @@ func TestIntervalsAtLowTraffic(t *testing.T) {
 		"--stale-after=2s":       {0, 2 * time.Second, 5 * time.Minute, 50 * ms, 200 * ms, 200 * ms},
 		"--max-staleness=5s":     {0, 30 * time.Second, 5 * time.Second, 50 * ms, 500 * ms, 500 * ms},
 	} {
-		s := config.Serve{CommitInterval: c.commitInterval, StaleAfter: c.staleAfter, MaxStaleness: c.maxStaleness}
+		s := config.Serve{CommitInterval: c.commitInterval, MaxStaleness: c.maxStaleness}
+		s.StaleAfter = c.staleAfter
 		usual, small := s.CommitIntervals()
 		require.Equal(t, []time.Duration{c.usual, c.small, c.idleProbes}, []time.Duration{usual, small, s.QuietInterval()}, name)
 	}

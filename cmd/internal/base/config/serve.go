@@ -43,7 +43,9 @@ type Serve struct {
 	CommitInterval    time.Duration `help:"Fixed interval between transaction commits; commits that are fast come up to twice as often. By default, the interval follows the traffic: 50ms for a lone event or a high rate, and up to 1s for a steady low rate." placeholder:"DURATION" group:"Replica"`
 	AuditInterval     time.Duration `help:"Interval between audits; 0 for no audits. An audit recounts the rows of each partition, and compares the result with the partition's counts." default:"1h" group:"Replica"`
 	RejectedThreshold float64       `help:"Raise the warning events_refused when this percentage of a topic's events is rejected in an hour or a day. Fewer than three rejected events raise no warning." default:"1" placeholder:"PERCENT" group:"Replica"`
-	StaleAfter        time.Duration `help:"A response that may be older than this reports stale: true. A producer's transaction may stay open for this long, and at least for two minutes." default:"30s" group:"HTTP API"`
+
+	Staleness // here, because the help lists flags in the order of the fields
+
 	MaxStaleness      time.Duration `help:"Stop exporting the count gauges while the counts may be older than this." default:"5m" group:"HTTP API"`
 	TimeZone          string        `help:"Time zone, such as Asia/Seoul, of the day on the board, in the metrics and in Grafana, and of the opening hours that notifications learn. The default is UTC, and on the board the zone of the browser. The zone does not affect how event times are read." placeholder:"ZONE" group:"HTTP API"`
 	StuckAfter        string        `help:"Default stuck threshold, the longest time that a live delivery may stay in one status: one duration, or comma-separated STATUS=DURATION pairs." default:"30m" placeholder:"DURATION|STATUS=DURATION,…" group:"HTTP API"`
