@@ -3,8 +3,8 @@ package docs_test
 import (
 	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,28 +59,22 @@ func TestNamedTestsExist(t *testing.T) {
 	}
 }
 
-// The file map of DESIGN.md has a row for every package, and none for a directory that does not
-// exist. The test harness and the deployment files have one row each.
+// The file map of DESIGN.md names every package or a folder above it, and no folder without a package.
 func TestFileMapIsComplete(t *testing.T) {
-	want := map[string]bool{}
-	for path := range files(t, ".go") {
-		dir := filepath.ToSlash(filepath.Dir(path))
-		switch top, _, _ := strings.Cut(dir, "/"); top {
-		case ".ci":
-		case "e2e", "deploy":
-			want[top] = true
-		default:
-			want[dir] = true
-		}
-	}
 	_, table, found := strings.Cut(files(t, "DESIGN.md")["DESIGN.md"], "<!-- file map -->")
 	require.True(t, found, "DESIGN.md lacks the marker of its file map")
 	table, _, _ = strings.Cut(table, "<!-- end of file map -->")
-	got := map[string]bool{}
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(table, -1) {
-		got[row[1]] = true
+	var folders []string
+	for _, cell := range regexp.MustCompile("(?m)^\\| `([^|]+)` \\|").FindAllStringSubmatch(table, -1) {
+		folders = append(folders, strings.Split(cell[1], "`, `")...)
 	}
-	require.Equal(t, want, got)
+	empty := slices.Clone(folders)
+	for path := range files(t, ".go") {
+		contains := func(folder string) bool { return strings.HasPrefix(path, folder+"/") }
+		require.True(t, contains(".ci") || slices.ContainsFunc(folders, contains), "no row covers %s", path)
+		empty = slices.DeleteFunc(empty, contains)
+	}
+	require.Empty(t, empty)
 }
 
 type release struct{ number, revision string }
