@@ -7,8 +7,12 @@ import (
 	"deliverystat/internal/counting"
 )
 
-// exception is a class of sets whose result may depend on the order of arrival. Each has a line in the section
-// "Order of events" of docs/reference/limits.md.
+// exception is a class of sets whose result may depend on the order of arrival. docs/reference/limits.md#order-of-events
+// lists those that a user can avoid, and refers here for two kinds of ties:
+//
+//   - A delivery may keep only the sequence of its latest event. If a late delete, correction or closed_at needs an
+//     earlier sequence, arrival order can change since or closed_at, or whether a removal holds against a final status.
+//   - After an eviction, a reopening or a correction, arrival order breaks ties of time and status.
 type exception struct {
 	name    string
 	aspects []string // that may differ
