@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -45,6 +46,9 @@ func TestOrdinaryCompaniesFollowTheREADMEAndFirstDay(t *testing.T) {
 			run(scenario.FirstDayExamples(t, "check", "topics", "acls"))
 			r := c.Start("one", scenario.FirstDayExamples(t, "environment", "serve"))
 			c.AwaitGauges(r, c.World.Published(c.World.History()))
+			if len(c.World.DaysOff) > 0 {
+				run(strings.Replace(scenario.FirstDayExamples(t, "working-days"), "Asia/Seoul", c.World.Zone.String(), 1))
+			}
 			run(scenario.FirstDayExamples(t, "status"))
 
 			export := scenario.FirstDayExamples(t, "days") + exportCommand(t, c.World)
