@@ -94,5 +94,22 @@
 //
 //	go run ./e2e/bench commands -baseline=bin/302ac640 -per-day=100000
 //
+// These benchmarks help with a change of the code, and have no published results:
+//
+//	make bench-releases                         # this revision and the last releases, in pairs
+//	go run ./e2e/bench/api                      # requests per second by route; needs wrk
+//	go test ./views -run '^$' -bench LiveIndex  # lists over a million live deliveries
+//	go test ./views -run '^$' -bench Attention  # the same for attention=true
+//	go test ./api ./views -run '^$' -bench 'Stores|ClosedIndex'  # many stores, and closed deliveries
+//	go test ./history -run '^$' -bench .        # five weeks of history
+//	go test ./processors/tablestore -run '^$' -bench Restore  # single reads before and after compaction
+//	go test ./codecs -run '^$' -bench .         # event and row codecs
+//	go test ./schemas -run '^$' -bench Source   # the ways to decode JSON and Avro
+//	go run ./e2e/bench -only=throughput -systems=deliverystat,promises      # what a promise in every event costs
+//	go run ./e2e/bench -only=throughput -systems=deliverystat,two-replicas  # faster only on separate cores
+//
+// go tool pprof -top -cum cmd/deliverystat/release.pgo shows where a backlog spends its time. Releases are compiled
+// with that profile, which make pgo records.
+//
 // Pathway keeps all state in memory, so it is excluded from the recovery benchmark.
 package main
