@@ -48,8 +48,8 @@ func TestTheLastDeliveriesAfterANewClosingTimeAlertOnOneEveningOnly(t *testing.T
 		}
 	}
 	first := feed.Judge(counts.commit(), closing.Add(30*time.Minute), nil)
-	for n := range time.Duration(5) {
-		counts.send(closing.Add((n+1)*40*time.Minute), 0, 1)
+	for n := range 5 {
+		counts.send(closing.Add(time.Duration(n+1)*40*time.Minute), 0, 1)
 	}
 	counts.steady(closing.Add(14*time.Hour), closing.Add(day), 0)
 

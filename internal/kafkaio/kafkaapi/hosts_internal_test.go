@@ -30,9 +30,10 @@ func dialerOf(t *testing.T, takes map[string]time.Duration) (Dialer, *bytes.Buff
 			return nil, syscall.ECONNREFUSED
 		case switchedOff:
 			return nil, os.ErrDeadlineExceeded
+		default:
+			conn, _ := net.Pipe()
+			return conn, nil
 		}
-		conn, _ := net.Pipe()
-		return conn, nil
 	}
 	log := &bytes.Buffer{}
 	return Dialer{Open: open, Hosts: NewHosts(slices.Collect(maps.Keys(takes)), slog.New(slog.NewTextHandler(log, nil)))}, log

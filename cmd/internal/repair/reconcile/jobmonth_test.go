@@ -39,6 +39,7 @@ func TestTheJobHealsOrdinaryMishaps(t *testing.T) {
 		}
 		for seed := range seeds {
 			t.Run(fmt.Sprint(perDay, " orders a day/seed ", seed), func(t *testing.T) {
+				t.Parallel()
 				j := newJobMonth(t, companytest.Options{
 					Days: days, PerDay: perDay, Seed: seed, Late: 0.02, Repeated: 0.02, Lost: 0.001, Touched: 0.1, Delayed: 0.05,
 				})
