@@ -13,10 +13,15 @@ func isVagueID(f *field) bool {
 	return f.score(hints) <= best(hints, "_id_")
 }
 
+// looksLikeID reports whether the name, the form of the values or the record key suggests that f is an ID.
+func (s *Sample) looksLikeID(f *field) bool {
+	return isNamedLikeID(f) || holdsCodes(f) || s.isKeyedBy(f)
+}
+
 // behavesLikeID reports whether the sample confirms an ID whose name does not: its values pass through the statuses,
 // and do so only once. A customer or a vehicle begins and ends again.
 func (r *roles) behavesLikeID(s *Sample) bool {
-	if id := r.delivery.field; !isNamedLikeID(id) && !holdsCodes(id) && !s.isKeyedBy(id) {
+	if !s.looksLikeID(r.delivery.field) {
 		return false
 	}
 	changed, _ := r.changes(s, r.status.field, nil)
@@ -107,6 +112,15 @@ func (p pairing) surplus() int {
 	return 2*len(p) - len(left) - len(right)
 }
 
+// isNested reports whether nearly each value of the second field belongs to one value of the first.
+func (p pairing) isNested() bool {
+	right := map[string]bool{}
+	for pair := range p {
+		right[pair[1]] = true
+	}
+	return isFew(len(p)-len(right), len(p))
+}
+
 // endsAlike reports whether other would give the same counts as the status, under other names.
 func (r *roles) endsAlike(s *Sample, other *field) bool {
 	deliveries := map[[2]string]int{}
@@ -190,12 +204,25 @@ func (s *Sample) preferEarlierID(found choice, all []candidate, status *field) c
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
 	for _, c := range all {
-		if isNamedLikeID(c.field) && !isFew(events(c.field)-events(found.field), status.n) && s.standsFor(c.field, found.field) {
+		if !isFew(events(c.field)-events(found.field), status.n) && s.mayReplace(c.field, found.field) {
 			others := slices.DeleteFunc(found.others, func(f *field) bool { return f == c.field })
 			found = choice{field: c.field, others: append(others, found.field)}
 		}
 	}
 	return found
+}
+
+// mayReplace reports whether early may identify the deliveries of the ID late. If the two correspond only mostly, the
+// proposal stops at the alternative. An order with several parcels is no such case, because its parcels count.
+func (s *Sample) mayReplace(early, late *field) bool {
+	const minPairs = 10 // fewer values may correspond by chance
+	pairs, lacking := s.pairIDs(early, late)
+	if s.standsFor(early, late) {
+		return isNamedLikeID(early) || len(pairs) >= minPairs
+	}
+	mostlyCorrespond := len(pairs) >= minPairs && pairs.isNested() && 3*pairs.surplus() <= len(pairs)
+	coversLate := early.inList == late.inList && isFew(lacking, late.n)
+	return mostlyCorrespond && coversLate && s.looksLikeID(early) && early.score(vocabulary().order) <= 0
 }
 
 // withoutPreviousStatuses removes each candidate that holds the status which another candidate had one event earlier.

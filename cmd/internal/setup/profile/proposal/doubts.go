@@ -114,7 +114,7 @@ func (w *writer) doubtID(repeats bool) {
 	if r.delivery.given {
 		return
 	}
-	path, finer := w.path(r.delivery.path), cmp.Or(r.finerID(s), r.lateParcelID(s))
+	path, finer := w.path(r.delivery.path), cmp.Or(r.division.by, r.lateParcelID(s))
 	switch {
 	case r.idPart != nil:
 		w.inDoubt = true
@@ -127,6 +127,9 @@ func (w *writer) doubtID(repeats bool) {
 		w.inDoubt = true
 		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
 			"Does %s identify the delivery? If not, set the path of the delivery's ID.", path)
+	case r.divided != nil:
+		w.askPath(keyID, "One %s can have several values of %s, each with its own steps. Is each a delivery? "+
+			"If not, set delivery_id: %[1]s.", w.path(r.divided.path), path)
 	case strings.HasPrefix(r.delivery.path, "$key"):
 		w.stopIf(!r.behavesLikeID(s))
 		w.askPath(keyID, "Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
@@ -147,23 +150,6 @@ func (w *writer) doubtID(repeats bool) {
 			"Should orders be counted instead? If so, set delivery_id: %s.",
 			r.delivery.values[""], path, w.path(r.attributes[codecs.OrderID].path))
 	}
-}
-
-// finerID returns a field that divides the chosen ID into several deliveries, or nil. It doubts only a name that does
-// not say what it identifies: patient.id may be the ID of someone who orders twice.
-func (r *roles) finerID(s *Sample) *field {
-	if !isVagueID(r.delivery.field) {
-		return nil
-	}
-	for _, c := range s.deliveries(r.status.field) {
-		f := c.field
-		isFiner := len(f.values) > len(r.delivery.values) && s.determines(f, r.delivery.field)
-		spansSteps := 2*len(f.values) <= f.n && !s.determines(f, r.status.field)
-		if isFiner && spansSteps && !holdsTimes(f) {
-			return f
-		}
-	}
-	return nil
 }
 
 var questionLine = regexp.MustCompile(`(?m)^ *# \? (.*)\n`)

@@ -54,7 +54,8 @@ type Proposal struct {
 	Questions []string        // if InDoubt, only those about the ID and the status
 	InDoubt   bool            // the profile must not be used before the questions are answered
 
-	idPaths string // equal in proposals that read the same delivery ID
+	idPaths    string // equal in proposals that read the same delivery ID
+	orderPaths string // the idPaths of the order ID that the delivery ID divides, if any
 }
 
 // Propose reads a source, and proposes a profile for a sample of whole deliveries. given may be nil.
@@ -70,6 +71,10 @@ func Propose(source *Source, given Given) (*Proposal, error) {
 	}
 	if err != nil || sampledBy == nil || p.Profile == nil || p.idPaths == sampledBy.idPaths {
 		return p, err
+	}
+	// A sample of whole orders has whole parcels. A new sample by parcel could hide that orders have several.
+	if p.orderPaths != "" && p.orderPaths == sampledBy.idPaths {
+		return p, nil
 	}
 	// The first records have suggested another ID, so the sample may have only parts of deliveries.
 	if source.Repeatable {

@@ -83,11 +83,18 @@ type roles struct {
 	updates                int                     // rows that are updates in a change stream
 	inRows                 bool                    // the events are the rows of a change stream
 	kind                   tableKind
+
+	division division // of the chosen ID
+	divided  *field   // the order ID that the ID of its parcels has replaced, if any
 }
 
 // findRoles scores all fields, and chooses one for each role.
-func (s *Sample) findRoles() *roles {
-	n, r := vocabulary(), &roles{readings: map[*field]*timeReading{}}
+func (s *Sample) findRoles() *roles { return s.completeRoles(&roles{}) }
+
+// completeRoles chooses the roles that r lacks.
+func (s *Sample) completeRoles(r *roles) *roles {
+	n := vocabulary()
+	r.readings = map[*field]*timeReading{}
 	r.findIDAndStatus(s)
 	if !r.found() {
 		return r
@@ -95,6 +102,10 @@ func (s *Sample) findRoles() *roles {
 	r.findTable(s)
 	r.findTime(s)
 	r.eventTimes = s.eventTimes(r)
+	r.division = r.findDivision(s)
+	if r.divided == nil && r.countsParcels(s) { // the status and the time were judged by the rows of whole orders
+		return s.completeRoles(&roles{delivery: choice{field: r.division.by}, divided: r.delivery.field})
+	}
 	r.joinID(s)
 	r.joinStatus(s)
 	r.keepPlausible(s)
@@ -119,19 +130,22 @@ func (s *Sample) findRoles() *roles {
 // rows with the same ID have different statuses, and the status changes within a delivery.
 func (r *roles) findIDAndStatus(s *Sample) {
 	n := vocabulary()
-	r.delivery.field, r.status.field = s.givenField(keyID), s.givenField(keyStatus)
-	r.delivery.given, r.status.given = r.delivery.field != nil, r.status.field != nil
+	if id := s.givenField(keyID); id != nil {
+		r.delivery = choice{field: id, given: true}
+	}
+	r.status.field = s.givenField(keyStatus)
+	r.status.given = r.status.field != nil
 	if united := s.unitedStatus; united != nil && united.n > 0 {
 		r.status.field = united
 	}
-	statusIsKnown := r.status.field != nil
+	idIsKnown, statusIsKnown := r.delivery.field != nil, r.status.field != nil
 	if !statusIsKnown {
 		r.status = s.guess(s.statuses(r), 0.9)
 	}
-	if r.status.field != nil && !r.delivery.given {
+	if r.status.field != nil && !idIsKnown {
 		r.delivery = s.findDelivery(r.status.field)
 	}
-	if r.found() && !statusIsKnown && !r.delivery.given {
+	if r.found() && !statusIsKnown && !idIsKnown {
 		// In a sample with few deliveries, the ID also has few values, and can be mistaken for the status. A sample
 		// usually has more deliveries than statuses. So if the supposed status has more values than the ID, and neither
 		// names nor values confirm the choice, use the supposed ID as the status and choose the ID again.

@@ -100,9 +100,7 @@ func (s *Sample) uniteStatuses() *field {
 		return nil
 	}
 	topic, varies, meanings := s.byPath[topicPath], false, map[string]bool{}
-	// Until the status is known, a name says more about an ID than its behavior.
-	byName := s.named(vocabulary().delivery, nil, func(f *field) bool { return !isVagueID(f) && s.share(f) > 0.5 })
-	id := cmp.Or(s.pick(byName, 0).field, s.pick(s.deliveries(topic), math.Inf(-1)).field)
+	id := s.idAcrossTopics()
 	if id == nil {
 		return nil
 	}
@@ -130,6 +128,20 @@ func (s *Sample) uniteStatuses() *field {
 		return nil
 	}
 	return s.unite(chosen)
+}
+
+// idAcrossTopics returns a preliminary delivery ID with its paths in all topics, or nil.
+func (s *Sample) idAcrossTopics() *field {
+	if id := s.givenField(keyID); id != nil {
+		return id
+	}
+	// Until the status is known, a name says more about an ID than its behavior.
+	byName := s.named(vocabulary().delivery, nil, func(f *field) bool { return !isVagueID(f) && s.share(f) > 0.5 })
+	id := cmp.Or(s.pick(byName, 0).field, s.pick(s.deliveries(s.byPath[topicPath]), math.Inf(-1)).field)
+	if id != nil {
+		s.uniteIDs(id)
+	}
+	return id
 }
 
 // travelsUnchanged reports whether deliveries have f in several topics, and hardly any changes it.
@@ -175,11 +187,11 @@ func (s *Sample) uniteIDs(id *field) {
 		for _, f := range s.fields {
 			// A sample by another ID has only its share of the deliveries in both topics.
 			expected := cmp.Or(s.origin.share, 1) * float64(min(len(f.values), len(known.values)))
-			if id.n == 0 && f.score(vocabulary().delivery) > 0 && 2*float64(overlap(f, known)) > expected {
+			if id.n == 0 && 2*float64(overlap(f, known)) > expected && !mayMatchByChance(f) {
 				all = append(all, candidate{f, f.score(vocabulary().delivery) + depth(f)})
 			}
 		}
-		return s.pick(all, 0).field
+		return s.pick(all, math.Inf(-1)).field
 	})
 	for _, topic := range slices.Sorted(maps.Keys(chosen)) {
 		f := chosen[topic]
@@ -189,6 +201,14 @@ func (s *Sample) uniteIDs(id *field) {
 			s.merge(id, f)
 		}
 	}
+}
+
+// mayMatchByChance reports whether f can share values with a serial ID without being that ID, as a weight or the
+// number of a customer can.
+func mayMatchByChance(f *field) bool {
+	const longNumber = 7 // digits
+	isLong := len(f.order[len(f.order)/2]) >= longNumber && f.score(vocabulary().delivery) == 0
+	return !isNamedLikeID(f) && !holdsCodes(f) && !isLong
 }
 
 // uniteTimes returns one field with the event time of each topic, such as assignedAt and deliveredAt, or nil. Of
@@ -220,11 +240,57 @@ func (w *writer) doubtTopics() {
 	}
 }
 
-// findTopicsWithoutID returns the topics that have steps of deliveries, and no record with the chosen ID.
+// doubtTopicNames asks about each topic whose name serves as the status, although one of its fields may be the status.
+// The counts are in doubt if that field resembles a status, and changes within deliveries or names an end.
+func (w *writer) doubtTopicNames() {
+	s, r := w.sample, w.roles
+	if r.status.given {
+		return
+	}
+	for _, topic := range s.topics {
+		records := r.status.values[topic]
+		if records == 0 {
+			continue
+		}
+		for _, c := range s.statusesOnlyIn(topic, records) {
+			changed, _ := r.changes(s, c, nil)
+			resemblesStatus := c.score(vocabulary().status) > 0 || stages(c) > 0
+			hasSteps := !isFew(changed, records) || ends(c) > 0 && !isStage(topic)
+			changesCounts := resemblesStatus && hasSteps
+			if changesCounts || !isStage(topic) {
+				w.stopIf(changesCounts)
+				w.askPath(keyStatus, "All records of topic %s count as one status. Or is the status of that topic in %s, such as %s? "+
+					"If so, list that path in status, before $topic.", topic, w.path(c.path), examples(c))
+			}
+		}
+	}
+}
+
+// statusesOnlyIn returns the fields with few values that most records of a topic have, and no other topic.
+func (s *Sample) statusesOnlyIn(topic string, records int) []*field {
+	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
+		named := f.score(vocabulary().status)
+		hasFewValues := len(f.values) > 1 && len(f.values) <= min(fewValues, f.n/3)
+		mayBeCode := named > 0 || named == 0 && f.texts > 0
+		isElsewhere := func(one row) bool { return one.topic != topic && one.text(f) != "" }
+		return !hasFewValues || !mayBeCode || 2*f.n <= records || slices.ContainsFunc(s.rows, isElsewhere)
+	})
+}
+
+// findTopicsWithoutID returns the topics that have no record with the chosen ID, but have steps of deliveries or
+// values of that ID.
 func (s *Sample) findTopicsWithoutID(r *roles) []string {
+	copies := slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
+		return len(f.values) <= fewValues || f.score(vocabulary().delivery) < 0 || 2*overlap(f, r.delivery.field) <= len(f.values)
+	})
 	return slices.DeleteFunc(slices.Clone(s.topics), func(topic string) bool {
 		hasID := func(one row) bool { return one.topic == topic && one.text(r.delivery.field) != "" }
 		hasStep := func(one row) bool { return one.topic == topic && isStage(one.text(r.status.field)) }
-		return slices.ContainsFunc(s.rows, hasID) || !slices.ContainsFunc(s.rows, hasStep)
+		hasCopy := func(one row) bool { return one.topic == topic && one.firstText(copies) != "" }
+		if slices.ContainsFunc(s.rows, hasID) {
+			return true
+		}
+		namesDeliveries := !isNoise(topic) && slices.ContainsFunc(s.rows, hasCopy)
+		return !namesDeliveries && !slices.ContainsFunc(s.rows, hasStep)
 	})
 }

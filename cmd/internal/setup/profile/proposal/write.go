@@ -82,7 +82,10 @@ func (w *writer) finish() *Proposal {
 	profile, err := codecs.ParseProfile([]byte(text))
 	p := &Proposal{Profile: profile, InDoubt: err != nil || w.inDoubt, idPaths: w.base}
 	if r.found() {
-		p.idPaths = w.join(r.idPart, r.delivery.field) + fmt.Sprint(slices.Sorted(slices.Values(r.delivery.paths())))
+		p.idPaths = w.idPaths(r.delivery.field)
+	}
+	if r.divided != nil {
+		p.orderPaths = w.idPaths(r.divided)
 	}
 	var counted replayed
 	if err != nil {
@@ -107,6 +110,10 @@ func (w *writer) finish() *Proposal {
 	p.YAML = head + text
 	p.summarize()
 	return p
+}
+
+func (w *writer) idPaths(id *field) string {
+	return w.join(w.roles.idPart, id) + fmt.Sprint(slices.Sorted(slices.Values(id.paths())))
 }
 
 // heading returns the comments that say which records were read and examined.
@@ -215,6 +222,7 @@ func (w *writer) event() {
 	w.doubtID(several > 0)
 	w.doubtTopics()
 	w.field(keyStatus, r.status, fmt.Sprintf("The status, which changes in %d deliveries: %s", changed, count(len(r.status.values))), w.join(r.status.field, r.statusPart))
+	w.doubtTopicNames()
 	w.time()
 	w.keep("event_id", func() { w.field("event_id", r.event, "Unique for each event", "") })
 	w.keep("sequence", func() { w.field("sequence", r.sequence, "Changes with the status", "") })
