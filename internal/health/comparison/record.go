@@ -48,6 +48,8 @@ type Result struct {
 	Live int64 `json:"live"`
 	// Causes counts the differences by cause.
 	Causes map[string]int64 `json:"causes,omitempty"`
+	// Suspect means that a scheduled repair has refused corrections, because the export may be faulty.
+	Suspect bool `json:"suspect,omitempty"`
 	// LeftOut counts the further differences that the desk, --abandon-after or a final status has caused.
 	LeftOut int64 `json:"left_out,omitempty"`
 	// Repaired counts the further differences that the run has corrected.
@@ -80,7 +82,8 @@ type Stall struct {
 // String returns the finding and its remedy.
 func (s *Stall) String() string {
 	return fmt.Sprintf("the export of %s is stalled: its newest row is from %s, and it lacks the later status changes "+
-		"of %d deliveries; check the replica or the file that the job reads",
+		"of %d deliveries; check the replica or the file that the job reads; if the database is always behind, "+
+		"subtract that delay from --as-of",
 		s.QueriedAt.Format(time.RFC3339), s.NewestRow.Format(time.RFC3339), s.Lacking)
 }
 

@@ -335,7 +335,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: reasonDeliveries,
 		Expiry: WithComparison,
 		Reach:  AnyRow,
-		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): ${trailing}" +
+		Text: "${count} deliveries differ from the database export of ${exported} (${causes}): ${caution}" +
 			"deliverystat reconcile FILE --as-of=now lists them; run " + reconcile +
 			" that has the recently closed rows too; the output says what to do about any that remain, " +
 			"and the next recorded comparison then ends this warning",

@@ -32,13 +32,9 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 		}
 		return in, Described(w, map[string]string{"refusal": r.Refusal.Reason}), true
 	}
-	var trailing string
-	if DatabaseMayTrail(r) {
-		trailing = IfDatabaseTrails
-	}
 	w = codecs.Warning{Type: DiffersFromDatabase, Reason: string(reasonDeliveries), Count: r.Differences(), Causes: r.Causes}
 	return in, Described(w, map[string]string{
-		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "trailing": trailing,
+		"exported": r.ComparedAt.UTC().Format(time.RFC3339), "causes": byCause(r.Causes), "caution": RepairCaution(r),
 	}), true
 }
 
@@ -46,8 +42,19 @@ func OfComparison(r *comparison.Record) (in codecs.Incident, w codecs.Warning, h
 const IfDatabaseTrails = "if the database gets some changes later than the topic, do not repair, " +
 	"but subtract that delay from --as-of; "
 
-// DatabaseMayTrail reports whether the last export contradicts events that are newer than its rows. r may be nil.
-func DatabaseMayTrail(r *comparison.Record) bool { return r != nil && r.Causes["newer_event"] > 0 }
+// RepairCaution returns what a person must check before a repair with the recorded export, or "". r may be nil.
+func RepairCaution(r *comparison.Record) (text string) {
+	if r == nil {
+		return ""
+	}
+	if r.Suspect {
+		text = "the job has refused corrections, so check the export's query and its statuses before you repair; "
+	}
+	if r.Causes["newer_event"] > 0 {
+		text += IfDatabaseTrails
+	}
+	return text
+}
 
 func isAboutDifferences(warningType, reason string) bool {
 	return warningType == DiffersFromDatabase && reason == string(reasonDeliveries)
@@ -60,7 +67,7 @@ func doubtsOfComparison(f *Facts) []Doubt {
 	if d.Listed == 0 && !f.Comparison.Overflows() {
 		return nil
 	}
-	d.mayTrail = DatabaseMayTrail(f.Comparison)
+	d.caution = RepairCaution(f.Comparison)
 	if in, _, warns := OfComparison(f.Comparison); warns && d.Listed == 0 {
 		d.incident = in
 		d.Acknowledged = !f.active(&in)

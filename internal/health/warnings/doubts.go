@@ -32,7 +32,7 @@ type Doubt struct {
 
 	incident codecs.Incident // by which it is acknowledged; zero for a condition
 	few      bool            // see FewRejected
-	mayTrail bool            // see DatabaseMayTrail
+	caution  string          // see RepairCaution
 }
 
 // Doubts returns the doubts that no evidence has ended. c is the result of [CompletenessOf].

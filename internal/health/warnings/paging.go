@@ -114,10 +114,7 @@ func (d *Doubt) contradictionAndRemedy() string {
 	if d.Listed > 0 {
 		text = "the last recorded export contradicts them: the next status change of a delivery ends its doubt; "
 	}
-	if d.mayTrail {
-		text += IfDatabaseTrails
-	}
-	return text + "to end all doubts, " + compareAndRecord
+	return text + d.caution + "to end all doubts, " + compareAndRecord
 }
 
 // EffectOfAcknowledging says what the acknowledgment of some incidents does to notifications. It returns "" if those

@@ -97,3 +97,30 @@ func TestBothRemediesForRowsBehindTheirEventsWork(t *testing.T) {
 		})
 	}
 }
+
+// The query maps a live status to DELIVERED. The person whom the job calls must not be told to apply that export.
+func TestStatusDoesNotAdviseTheRepairThatTheJobHasRefused(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	var events []clitest.Record
+	var rows []string
+	for i := range 40 {
+		id, ago, exported := fmt.Sprint("D-", i), time.Duration(10+i)*time.Minute, "DELIVERING"
+		if i%3 == 0 {
+			exported = "DELIVERED"
+		}
+		events = append(events, clitest.OldEvent(id, "DELIVERING", ago))
+		rows = append(rows, clitest.ExportRow(id, exported, ago))
+	}
+	d, _ := install(t, events)
+	d.awaitLive(40)
+	d.export(rows...)
+	d.runJob("--as-of=0s --record=15m")
+	d.runJob("--as-of=0s --record=15m")
+
+	problem := d.awaitLive(40, "differs_from_database").Problems[0]
+
+	require.Equal(t, 1, d.runAsPrinted(problem.Command).Code, "the command only lists the differences")
+	require.Regexp(t, `check the export's query.*--repair`, problem.Detail)
+	d.awaitLive(40, "differs_from_database")
+}

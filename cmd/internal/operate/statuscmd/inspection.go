@@ -32,7 +32,7 @@ type inspection struct {
 
 	missingTopics    []string
 	otherDeployment  bool // the topics seem to belong to one
-	databaseMayTrail bool // a repair may undo newer events
+	repairMayHarm    bool // see warnings.RepairCaution
 	needsAllowUnsafe bool // the only broker makes the topics unsafe, and the flag is not set
 }
 
@@ -119,7 +119,7 @@ func (in *inspection) checkCounting(ctx context.Context) error {
 		in.report.Comparison = &lastComparison{}
 	}
 	facts := state.Facts
-	in.databaseMayTrail = warnings.DatabaseMayTrail(facts.Comparison)
+	in.repairMayHarm = warnings.RepairCaution(facts.Comparison) != ""
 	if in.stopped() { // which is a problem already, and explains why no source has a consumer
 		facts.Sources = slices.DeleteFunc(facts.Sources, func(s codecs.SourceStatus) bool { return s.State == codecs.SourceUnassigned })
 	}

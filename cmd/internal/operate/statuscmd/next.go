@@ -24,10 +24,6 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 		return in.checkProfile(w.Source)
 	case warnings.SettingsDiffer, warnings.ClosedInexact:
 		return in.parsed.NextCommand("topics check")
-	case warnings.DiffersFromDatabase:
-		if in.databaseMayTrail {
-			return in.reconcile()
-		}
 	case warnings.SourceUnverified:
 		return in.parsed.NextCommand("topics acls")
 	case warnings.SourceUnavailable:
@@ -45,7 +41,7 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 	case repair == warnings.RereadOffsets:
 		return in.parsed.NextCommand("reread", in.eventsTopic(w.Source))
 	default:
-		return in.reconcile("--repair")
+		return in.repair()
 	}
 }
 
@@ -69,6 +65,14 @@ const exportFile = "export.csv"
 
 func (in *inspection) reconcile(args ...string) string {
 	return in.parsed.NextCommand("reconcile", append([]string{exportFile, "--as-of=now"}, args...)...)
+}
+
+// repair only lists the differences if a person has to check the export first.
+func (in *inspection) repair() string {
+	if in.repairMayHarm {
+		return in.reconcile()
+	}
+	return in.reconcile("--repair")
 }
 
 // eventsTopic returns the topic to which the producers write: the given source, or else the first source, or else the input.

@@ -83,7 +83,7 @@ func (in *inspection) checkUnpaged(inDoubt int, facts *warnings.Facts) {
 			detail := "nobody was paged for " + plural.Count(inDoubt, "open notification") + ", and acknowledging " +
 				doubt.Type + " does not prove that the counts are right: repair the counts, " +
 				"then wait for the next run of your comparison job, or run " + in.reconcile("--record=once")
-			in.addProblem(notificationsUnsafe, detail, in.reconcile("--repair"))
+			in.addProblem(notificationsUnsafe, detail, in.repair())
 			return
 		}
 	}

@@ -101,7 +101,7 @@ func advice(cause string) string {
 		causeMissedEvent:   "no counted event has the exported status, or ends a delivery that the export lacks",
 		causeDeadLetter:    "an event was rejected; see deliverystat dead-letters list",
 		causeClosedByHand:  "closed by hand, but not in the database",
-		causeClosedMissing: "closed by an earlier run with --close-missing",
+		causeClosedMissing: "closed by an earlier run of reconcile, for example with --close-missing",
 		causeRemoved:       "removed in deliverystat, but not in the database",
 		causeMarked:        "the export marks the row as removed",
 		causeNotExported:   "closed in deliverystat, but not in the export; the row is deleted, or the query leaves it out",

@@ -66,6 +66,7 @@ func (r *Report) verdict() *comparison.Run {
 			run.LeftOut++
 			continue
 		}
+		run.Suspect = run.Suspect || d.left == leftLargeShare || d.left == leftByGuard
 		run.Causes[d.Cause]++
 		run.Keys[d.Cause] = append(run.Keys[d.Cause], d.key())
 		run.Contradicted = append(run.Contradicted, d.ID)
