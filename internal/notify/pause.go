@@ -48,7 +48,7 @@ func (p Pause) String() string {
 	case SourceBehind:
 		return fmt.Sprintf("notifications wait for topic %s, whose events are older than usual: check its producer; %s%[1]s", p.Topic, acknowledge)
 	case SourceInterrupted:
-		return fmt.Sprintf("notifications wait for up to four hours for topic %s, which was busy and has stopped: check its producer; %s%[1]s", p.Topic, acknowledge)
+		return fmt.Sprintf("notifications wait for topic %s, which was busy and has stopped: check its producer; %s%[1]s", p.Topic, acknowledge)
 	case SourceDelayed:
 		return "notifications are as late as the events always are: no action is needed"
 	case CatchingUp:

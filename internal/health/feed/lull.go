@@ -14,20 +14,7 @@ const alertAfter, alertFor = 30 * minute, 10 * minute
 func (s *stretch) isLull(stop int64, stoppedWhileBusy bool) bool {
 	until := max(s.now+alertFor, stop+alertAfter)
 	windsDown := isQuiet(s.usualBetween(stop, until)) // around closing time, the rate before the stop is no measure
-	return windsDown || !s.lacksEnough(stop, until, stoppedWhileBusy) || s.wasQuietLastTime(stop, until)
-}
-
-// wasQuietLastTime reports whether a span of time was quiet on the last day of the same kind. After a new closing
-// time, the last deliveries divide the evening into pauses that are too short for hours.go. The result only delays
-// the alert: the events still count as missing.
-func (s *stretch) wasQuietLastTime(from, to int64) bool {
-	for period := day; period < week && from-period >= s.first; period += day {
-		sameInCalendar := isDayOff(s.calendar, nanos(to-period)) == isDayOff(s.calendar, nanos(to))
-		if sameInCalendar && s.isRestDay(to-period) == s.isRestDay(to) {
-			return isQuiet(s.expectedBetween(from, to, period))
-		}
-	}
-	return false
+	return windsDown || !s.lacksEnough(stop, until, stoppedWhileBusy)
 }
 
 // lacksEnough reports whether a pause from stop until a time is more than a lull. The baseline may be missing, or from

@@ -38,9 +38,10 @@ func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
 	}
 }
 
-func TestTheLastDeliveriesAfterANewClosingTimeAlertOnOneEveningOnly(t *testing.T) {
+// The first evening may have been an outage too, so it must not silence the alert of the second.
+func TestABusyFeedThatStopsOnTwoEveningsAlertsOnBoth(t *testing.T) {
 	counts, closing := newTable(), time.Date(2026, 12, 15, 20, 0, 0, 0, time.UTC)
-	for n := range 16 { // the shop used to close at 21:30
+	for n := range 16 { // the shop usually closes at 21:30
 		evening := closing.AddDate(0, 0, n-15)
 		counts.steady(evening.Add(-10*time.Hour), evening, 0)
 		if evening.Before(closing) {
@@ -58,5 +59,5 @@ func TestTheLastDeliveriesAfterANewClosingTimeAlertOnOneEveningOnly(t *testing.T
 	require.Equal(t, feed.Interrupted, first.State)
 	require.False(t, first.Lull)
 	require.Equal(t, feed.Interrupted, second.State)
-	require.True(t, second.Lull)
+	require.False(t, second.Lull)
 }
