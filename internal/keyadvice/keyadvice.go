@@ -16,6 +16,7 @@ const (
 // only become the source of a deployment with other topics.
 func StartOver(input string) string {
 	return "if the deployment is new, you can keep the producer as it is: run topics create and serve with " +
-		"--sources=" + input + " --topic-prefix=" + input + "-v2- and without --events-topic, which counts the topic again, " +
+		"--sources=" + input + " --topic-prefix=" + input + "-v2- (or another prefix, if that one is taken or not permitted) " +
+		"and without --events-topic, which counts the topic again, " +
 		"and leaves the present topics behind, with their history, thresholds, claims and notifications"
 }
