@@ -62,7 +62,7 @@ func TestANewDeploymentFollowsTheAdviceAboutKeys(t *testing.T) {
 			t.Parallel()
 			d := harness.Install(t)
 			r, shell, advice := producer.misplaceTenEvents(t, d)
-			flags := strings.Fields(advised(t, `run topics create and serve with (.+) and without`, advice))
+			flags := strings.Fields(advised(t, `run topics create and serve with (\S+ \S+) `, advice))
 
 			_, err := r.Stop()
 			require.NoError(t, err)
