@@ -74,9 +74,10 @@ func TestOffsetsAreCommittedAsAMemberOfTheGeneration(t *testing.T) {
 
 	require.ErrorAs(t, err, new(sarama.KError), "the group has no such member")
 	got := <-commits
-	require.Equal(t, former, &sarama.ConsumerGroupMetadata{
+	received := &sarama.ConsumerGroupMetadata{
 		GroupID: got.Group, GenerationID: got.Generation, MemberID: got.MemberID, GroupInstanceID: got.InstanceID,
-	})
+	}
+	require.Equal(t, former, received)
 }
 
 func TestSequenceNumbersRestartWithTheEpoch(t *testing.T) {

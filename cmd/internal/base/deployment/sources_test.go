@@ -28,6 +28,7 @@ func (a *acme) setGroup(state string, owned []int32, failure sarama.KError) {
 }
 
 func TestTheStateOfASource(t *testing.T) {
+	t.Parallel()
 	all := []int32{0, 1, 2}
 	for name, test := range map[string]struct {
 		group      string
