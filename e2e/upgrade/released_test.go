@@ -90,6 +90,7 @@ func (in *installation) requireHistory(d *harness.Deployment) {
 	}
 	elsewhere := in.deployment(d.T, d.Cluster, d.T.TempDir()) // the captured state stores stay untouched
 	reader := elsewhere.Serve(in.replica(), append(slices.Clone(in.Serve), "--roles=api")...)
+	harness.AwaitReady(d.T, reader) // the history may be read before the desk, which has the comparison
 	for path, want := range in.History {
 		requireHolds(d.T, path, decoded(d.T, want), decoded(d.T, harness.AwaitResponse(d.T, reader, path)))
 	}

@@ -233,7 +233,7 @@ func TestAFirstStartOnForeignKeysNamesSources(t *testing.T) {
 	require.Equal(t, 2, got.Code)
 	const advice = "--sources=orders --topic-prefix=orders-v2-"
 	require.Contains(t, got.Stderr, "the keys of topic orders are not the delivery IDs, in 50 of 50 sampled records")
-	require.Contains(t, got.Stderr, "run topics create and serve with "+advice+" and without --events-topic")
+	require.Regexp(t, "run topics create and serve with "+advice+` \(or another prefix.*\) and without --events-topic`, got.Stderr)
 
 	created := clitest.Invoke(t, append([]string{"topics", "create", broker, "--replication-factor=1"}, strings.Fields(advice)...)...)
 	require.Equal(t, 0, created.Code, created.Stderr)
