@@ -87,6 +87,10 @@ func (p *mistakenProducer) misplaceTenEvents(t *testing.T, d *harness.Deployment
 	warnings := d.CountsAtEnd(r).Warnings
 	require.Equal(t, []string{"events_misplaced"}, harness.WarningTypes(warnings))
 	require.Equal(t, p.reason, warnings[0].Reason)
+	metrics, err := r.Metrics(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, map[string]int64{"events_misplaced": 1, "events_refused": 1},
+		harness.NonZero(metrics.By("deliverystat_warnings", "type")), "an alert on either type fires")
 	status := d.Run([]string{"status"}, "--allow-unsafe").Stdout
 	require.Equal(t, []string{"problem: " + warnings[0].Detail}, regexp.MustCompile(`(?m)^problem: .*`).FindAllString(status, -1))
 	return r, shell, warnings[0].Detail

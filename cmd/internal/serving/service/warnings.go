@@ -154,6 +154,11 @@ func (s *Service) warningMetrics() {
 				silent[w.Source] = 1
 			}
 		}
+		if active[warnings.EventsMisplaced] > 0 {
+			// Responses show wrong keys only as events_misplaced, but users' alerts may select either type.
+			isOther := func(w codecs.Warning) bool { return w.Type != warnings.EventsRefused }
+			active[warnings.EventsRefused] = float64(len(slices.DeleteFunc(s.rejectionWarnings(), isOther)))
+		}
 		if counts := s.views.Counts.Snapshot(); counts != nil {
 			interrupted := map[string]float64{}
 			for _, in := range s.interruptedOf(counts) {
