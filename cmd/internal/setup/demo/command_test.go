@@ -63,7 +63,7 @@ func TestDemoCountsASimulatedMarketAndLeavesNothing(t *testing.T) {
 	for region, want := range map[string]string{
 		"Seoul": "", "jejju": "deliverystat: warning: the threshold is set, but the latest history record has no delivery with region=jejju\n",
 	} {
-		set := clitest.InvokeWith(t, broker, "rules", "set", "stuck-after", "all=2h", "--where=region="+region)
+		set := clitest.InvokeWith(t, broker, "rules", "set", "stuck-after", "all=2h", "--where=region="+region, "--by=test")
 		require.Equal(t, 0, set.Code, set.Stderr)
 		require.Equal(t, want, set.Stderr)
 	}
