@@ -12,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"deliverystat/e2e/guide"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
 )
@@ -33,12 +32,13 @@ func TestTheArchiveShowsCorrections(t *testing.T) {
 	require.NoError(t, os.CopyFS(filepath.Join(folder, "archive"), os.DirFS("../../cmd/internal/operate/archive/testdata/v1")))
 	program, err := exec.CommandContext(t.Context(), "../external/duckdb/install").Output()
 	require.NoError(t, err, "installing DuckDB")
-	var script string
-	for _, name := range []string{"macros", "corrections"} {
-		blocks, err := guide.Examples("../../docs/reference/archive.md", name)
-		require.NoError(t, err)
-		script += blocks[0]
-	}
+	definitions, err := os.ReadFile("../../docs/reference/archive/definitions.sql")
+	require.NoError(t, err)
+	queries, err := os.ReadFile("../../docs/reference/archive/queries.sql")
+	require.NoError(t, err)
+	_, query, _ := strings.Cut(string(queries), ".print ### corrections\n")
+	query, _, _ = strings.Cut(query, ".print")
+	script := string(definitions) + query
 	script += "SELECT count(*) FROM delivery_summaries, unnest(timeline) AS t(s) WHERE s.correction.kind = 'close';"
 
 	cmd := exec.CommandContext(t.Context(), strings.TrimSpace(string(program)), "-csv", "-noheader", "-bail", "-init", "/dev/null")

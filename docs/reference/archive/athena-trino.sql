@@ -1,4 +1,4 @@
--- The queries of docs/reference/archive.md for Athena and Trino. Run one of the two table definitions.
+-- The reports of queries.sql, for Athena and Trino. Run one of the two table definitions.
 
 -- Athena discovers new days automatically.
 CREATE EXTERNAL TABLE delivery_summaries (

@@ -4,7 +4,6 @@ usage: figures.py FOLDER-WITH-ARCHIVE
 """
 
 import os
-import re
 import sys
 
 import duckdb
@@ -14,8 +13,7 @@ matplotlib.use("svg")
 import matplotlib.pyplot as plt
 
 here = os.path.dirname(os.path.abspath(__file__))
-page = open(os.path.join(here, "..", "archive.md"), encoding="utf-8").read()
-views = re.search(r"<!-- example: macros -->\n```sql\n(.*?)```", page, re.S).group(1)  # the ones that readers type
+views = open(os.path.join(here, "definitions.sql"), encoding="utf-8").read()
 
 matplotlib.rcParams.update({
     "svg.fonttype": "none", "svg.hashsalt": "deliverystat", "font.family": "sans-serif", "font.size": 10,

@@ -25,6 +25,14 @@ func example(t *testing.T, name string) string {
 	return strings.Join(blocks, "")
 }
 
+// sqlFile returns a file to which docs/reference/archive.md links.
+func sqlFile(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("../../../docs/reference/archive", name))
+	require.NoError(t, err)
+	return string(text)
+}
+
 // run runs a script in a folder, and returns what it has printed.
 func run(t *testing.T, folder, script string) string {
 	t.Helper()
@@ -55,7 +63,8 @@ func goldenArchive(t *testing.T, versions ...string) (folder string) {
 func ask(t *testing.T, folder, title, query string) map[string]string {
 	t.Helper()
 	var script strings.Builder
-	for name := range strings.FieldsSeq("macros daily on-time durations cancellations thresholds abandoned settlement corrections as-known closed-month instant") {
+	script.WriteString(sqlFile(t, "definitions.sql") + sqlFile(t, "queries.sql"))
+	for _, name := range []string{"daily", "closed-month"} {
 		script.WriteString(".print ### " + name + "\n" + example(t, name) + "\n")
 	}
 	script.WriteString(".print ### " + title + "\n" + query + "\n")
@@ -105,7 +114,7 @@ func TestTheManualsArchiveQueries(t *testing.T) {
 		require.Equal(t, want, result, title)
 		delete(results, title)
 	}
-	require.Len(t, results, 2, "what is before the first question") //  nothing, and the views
+	require.Equal(t, map[string]string{"": ""}, results, "the definitions print nothing, and every query is checked")
 }
 
 // The newer files have six deliveries in Jeju. Three are partial, and of the others one was reassigned.

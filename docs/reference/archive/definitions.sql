@@ -1,0 +1,27 @@
+-- DuckDB definitions for the files of deliverystat archive; see docs/reference/archive.md.
+-- Adapt the time zone, the path and the month. For S3, the path is 's3://books/deliveries/dt=*/*.parquet'.
+
+SET TimeZone = 'UTC';    -- or 'Asia/Seoul'
+
+CREATE VIEW summary_files AS
+FROM read_parquet('archive/dt=*/*.parquet', hive_partitioning = true, union_by_name = true)
+UNION ALL BY NAME    -- in case no file has these columns yet
+SELECT NULL::STRUCT(kind VARCHAR, "by" VARCHAR, reason VARCHAR, as_of TIMESTAMPTZ) AS correction,
+  NULL::TIMESTAMPTZ AS promised_by, NULL::TIMESTAMPTZ AS first_promised_by, NULL::TIMESTAMPTZ AS starts_at,
+  NULL::DOUBLE AS delay_seconds, NULL::BOOLEAN AS partial, NULL::STRUCT(status VARCHAR, since TIMESTAMPTZ, seconds DOUBLE)[] AS stays
+WHERE false;
+
+CREATE VIEW delivery_summaries AS
+SELECT * REPLACE (
+  coalesce(stays, [{status: s.status, since: s.first, seconds: s.seconds} FOR s IN timeline]) AS stays,
+  coalesce(partial, list_contains([timeline[i].last > timeline[i + 1].first FOR i IN range(1, len(timeline))], true)) AS partial)
+FROM summary_files;
+
+-- deliveries closed between two dates, as known through day `books`
+CREATE MACRO deliveries(since, until, books := current_date) AS TABLE
+SELECT * FROM delivery_summaries
+WHERE dt BETWEEN since::DATE - 1 AND books::DATE AND outcome IS NOT NULL
+QUALIFY row_number() OVER (PARTITION BY delivery_id ORDER BY dt DESC, kafka_offset DESC) = 1
+    AND outcome <> 'REOPENED' AND closed_at::DATE BETWEEN since::DATE AND until::DATE;
+
+CREATE VIEW november AS FROM deliveries('2026-11-01', '2026-11-30');
