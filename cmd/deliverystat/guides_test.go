@@ -167,7 +167,7 @@ func TestGuideNotifyYourServices(t *testing.T) {
 	require.Equal(t, gjson.Get(raised, "id").String(), gjson.Get(cleared, "id").String())
 	require.Equal(t, "cleared", gjson.Get(cleared, "state").String())
 	a.follow("check")
-	a.finish("camel-route", "camel-run") // e2e/webhookcamel_test.go
+	a.finish("camel-run") // e2e/integrations/webhookcamel_test.go
 }
 
 func TestGuideSizeADeployment(t *testing.T) {

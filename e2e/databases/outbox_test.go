@@ -378,6 +378,7 @@ CREATE PUBLICATION billing; SELECT pg_create_logical_replication_slot('billing',
 	require.Contains(t, result.Stdout, `"MOVED" is written by outbox2 and by outbox`)
 	require.Contains(t, result.Stdout, `an event of "MOVED" at offset`)
 
+	require.NoError(t, os.CopyFS(filepath.Join(o.Dir, "examples", "outbox"), os.DirFS("../../examples/outbox")))
 	o.follow(t, "merge", tables)
 	left, err := o.worker.Do(t.Context(), http.MethodGet, "/connectors", nil)
 	require.NoError(t, err)
@@ -417,13 +418,8 @@ func (o *outbox) follow(t *testing.T, name, tables string) {
 	t.Helper()
 	blocks, err := guide.Examples("../../docs/reference/outbox.md", name)
 	require.NoError(t, err)
-	var script string
-	for _, block := range blocks {
-		if o.dialect == "postgres" || !strings.Contains(block, "pg_") {
-			script += block
-		}
-	}
-	result := o.shell(t, script, "CONNECTORS=outbox outbox2", "TABLES="+tables)
+	script := strings.Join(blocks, "")
+	result := o.shell(t, script, "CONNECTORS=outbox outbox2", "TABLES="+tables, "DIALECT="+o.dialect)
 	require.Zero(t, result.ExitCode, "%s\n%s%s", script, result.Stdout, result.Stderr)
 }
 

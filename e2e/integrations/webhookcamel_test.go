@@ -26,15 +26,11 @@ import (
 func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t) // retries back off for up to a minute
-	example := func(name string) string {
-		blocks, err := guide.Examples("../../docs/how-to/notify-your-services.md", name)
-		require.NoError(t, err)
-		return blocks[0]
-	}
+	commands, err := guide.Examples("../../docs/how-to/notify-your-services.md", "camel-run")
+	require.NoError(t, err)
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(dir, os.DirFS("../../examples/webhook/camel")))
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "notify.yaml"), []byte(example("camel-route")), 0o600))
-	download, command, _ := strings.Cut(example("camel-run"), "\n")
+	download, command, _ := strings.Cut(commands[0], "\n")
 	maven := exec.CommandContext(t.Context(), "sh", "-c", download)
 	maven.Dir = dir
 	output, err := maven.CombinedOutput()

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- The modules of Apache Camel that the route in docs/how-to/notify-your-services.md needs. -->
+  <!-- The modules of Apache Camel that the route in notify.yaml needs. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>deliverystat</groupId>
   <artifactId>webhook-camel</artifactId>
