@@ -27,8 +27,8 @@ func TestIndexLinksEveryPage(t *testing.T) {
 		target, _, _ := strings.Cut(link[1], "#")
 		linked[path.Join("docs", target)] = true
 	}
-	for name := range pages {
-		if strings.HasPrefix(name, "docs/") && !linked[name] {
+	for name, page := range pages {
+		if strings.HasPrefix(name, "docs/") && !linked[name] && !strings.HasPrefix(page, movedTitle) {
 			t.Errorf("docs/README.md does not link %s", name)
 		}
 	}
