@@ -32,4 +32,19 @@
 // The field names and status names in words.go only suggest a decision. write.go, writetimes.go and writestatuses.go
 // write each decision with its evidence or with a question, and replay.go counts the sample with the resulting profile.
 // doubts.go asks about paths, and given.go keeps the paths of the given profile.
+//
+// # Evidence
+//
+//   - The delivery ID repeats with different statuses. Of two IDs that correspond one to one, the ID in more events wins.
+//   - Parcels replace orders if several values within one order each take the same steps. A value that only follows an
+//     unfinished or failed one is a retry. The ID is in doubt if the values always move together, or if the divided ID
+//     is not that of an order.
+//   - Deliveries move on from a live status. Of two statuses, the one that comes first in most deliveries ranks lower.
+//   - A terminal status is named like an end, and deliveries stay in it.
+//   - The zone is a constant offset from the record timestamps or commit times.
+//   - The order of day and month follows from a day above 12, or from the record timestamps.
+//   - A filter ignores a kind of record that never changes the status.
+//   - The closing time comes with a terminal status, and precedes the event time.
+//   - The start is named like one, and work rarely begins earlier.
+//   - Successful statuses and attributes go by their names. An attribute also needs several values.
 package proposal
