@@ -267,7 +267,7 @@ func TestGuideCountsStandStill(t *testing.T) {
 	t.Parallel()
 	a := newAcme(t, "troubleshooting/counts-stand-still.md")
 	a.open()
-	a.follow("diagnose", "replica")
+	a.follow("diagnose")
 	a.finish()
 }
 
@@ -330,7 +330,7 @@ func TestGuideResponseHasAWarning(t *testing.T) {
 	a := newAcme(t, "troubleshooting/response-has-a-warning.md")
 	a.open()
 	a.renameStatusField()
-	a.follow("read", "dead-letters", "acknowledge")
+	a.follow("dead-letters", "acknowledge")
 	a.finish()
 }
 
