@@ -4,9 +4,9 @@ import "time"
 
 // The baseline needs two weeks to learn new opening hours. Until then, the first pause under the new hours serves as
 // their pattern: a pause that was unusual, and that no backlog followed. When the feed stops at about the same time
-// again, no events are expected during the hours of that pause. Nothing waits for the feed then, and there is no
-// warning. But the events still count as possibly missing, because an outage can repeat too. That ends once the
-// pattern is established (repeats.go).
+// again, no events are expected during the hours of that pause. There is no warning and no alert then. But an outage
+// can repeat too, so the feed is awaited while the pause is a lull, and afterwards its events count as possibly
+// missing. Both precautions end once the pattern is established (repeats.go).
 
 const (
 	// sameTime includes the hour by which daylight saving time moves a closing.
@@ -36,10 +36,16 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 		return status
 	}
 	allowing := s.judge(stop)
-	notAwaited := status.Awaited && !allowing.Awaited // the wait would have covered the first minutes
-	if (status.Missing || notAwaited) && !s.closesAsBefore() {
-		allowing.Missing = true
+	waitCoversPause := allowing.Awaited && !status.Missing
+	if waitCoversPause || s.closesAsBefore() {
+		return allowing
 	}
+	if !status.Missing {
+		// A doubt would begin anew after each single event, and so keep all notifications of the evening unsafe.
+		status.Lull = !status.Limited
+		return status
+	}
+	allowing.Missing = true
 	return allowing
 }
 

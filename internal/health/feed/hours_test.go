@@ -18,7 +18,7 @@ func TestAPauseThatRepeatsIsNoSilenceButLeavesEventsInDoubt(t *testing.T) {
 	require.Equal(t, feed.Normal, status.State)
 	require.False(t, status.Awaited)
 	require.True(t, status.Missing, "it may be a second outage")
-	require.True(t, feed.Judge(counts.commit(), second.Add(10*time.Minute), nil).Missing, "also in its first minutes")
+	require.True(t, feed.Judge(counts.commit(), second.Add(10*time.Minute), nil).Awaited, "the wait covers its first minutes")
 
 	counts.steady(second.Add(3*time.Hour), second.Add(4*time.Hour), 0)
 	gaps := feed.Gaps(counts.commit(), time.UTC, nil)

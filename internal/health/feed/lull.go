@@ -17,6 +17,12 @@ func (s *stretch) isLull(stop int64, stoppedWhileBusy bool) bool {
 	return windsDown || !s.lacksEnough(stop, until, stoppedWhileBusy)
 }
 
+// hasClosedAsUsual reports whether a pause has reached the usual closing, and lacks only a few events. The feed still
+// counts as usually busy for some minutes, but no further event is due that could end a wait.
+func (s *stretch) hasClosedAsUsual(stop int64) bool {
+	return !s.behind && s.usuallyFilled(s.now, minClosed) == 0 && isQuiet(s.usualBetween(stop, s.now))
+}
+
 // lacksEnough reports whether a pause from stop until a time is more than a lull. The baseline may be missing, or from
 // quieter days. So the pause of a feed that has stopped while it was busy is also compared with the time before.
 func (s *stretch) lacksEnough(stop, until int64, stoppedWhileBusy bool) bool {

@@ -61,3 +61,54 @@ func TestABusyFeedThatStopsOnTwoEveningsAlertsOnBoth(t *testing.T) {
 	require.Equal(t, feed.Interrupted, second.State)
 	require.False(t, second.Lull)
 }
+
+func TestTheWaitEndsAtTheUsualClosingUnlessManyEventsAreDue(t *testing.T) {
+	closing := time.Date(2026, 12, 16, 22, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		interval, stopsEarlyBy, afterClosing time.Duration
+		awaited                              bool
+	}{
+		"a lull before the closing":  {4 * time.Minute, 20 * time.Minute, -5 * time.Minute, true},
+		"a lull at the closing":      {4 * time.Minute, 20 * time.Minute, 0, false},
+		"an outage of a small feed":  {4 * time.Minute, 40 * time.Minute, 0, true},
+		"the closing of a busy feed": {time.Minute, 0, 0, false},
+		"an outage of a busy feed":   {time.Minute, 20 * time.Minute, 0, true},
+	} {
+		counts := newTable()
+		for at := closing.Add(-9 * day); at.Before(closing.Add(-c.stopsEarlyBy)); at = at.Add(c.interval) {
+			if 8 <= at.Hour() && at.Hour() < closing.Hour() {
+				counts.send(at, 0, 1)
+			}
+		}
+
+		status := feed.Judge(counts.commit(), closing.Add(c.afterClosing), nil)
+
+		require.Equal(t, c.awaited, status.Awaited, name)
+	}
+}
+
+// The second early closing may be an outage, so either the wait or the doubt must cover the whole pause.
+func TestASecondEarlyClosingIsAwaitedWithoutAnAlertUntilEventsAreMissing(t *testing.T) {
+	for interval, lull := range map[time.Duration]time.Duration{
+		time.Minute:     25 * time.Minute,
+		6 * time.Minute: 150 * time.Minute,
+	} {
+		counts, closing := newTable(), time.Date(2026, 12, 16, 16, 0, 0, 0, time.UTC)
+		for at := closing.Add(-16 * day); at.Before(closing); at = at.Add(interval) {
+			closedEarly := at.Day() == closing.Day()-1 && at.Hour() >= closing.Hour()
+			if 8 <= at.Hour() && at.Hour() < 22 && !closedEarly {
+				counts.send(at, 0, 1)
+			}
+		}
+		f := counts.commit()
+
+		for pause := 20 * time.Minute; pause < 3*time.Hour; pause += 10 * time.Minute {
+			isLull := pause < lull
+			want := feed.Status{Until: time.UnixMilli(f.Last), Awaited: isLull, Lull: isLull, Missing: !isLull}
+
+			got := feed.Judge(f, want.Until.Add(pause).UTC(), nil)
+
+			require.Equal(t, want, got, "an event every %v, after %v", interval, pause)
+		}
+	}
+}

@@ -78,7 +78,7 @@ func (s *stretch) judge(stop int64) Status {
 	hasNoBaseline := len(s.periods) == 0
 	busyOrJustBegun := busyFor >= youngWait || stop-s.first < youngWait
 	switch {
-	case s.usuallyBusy(s.now):
+	case s.usuallyBusy(s.now) && !s.hasClosedAsUsual(stop):
 		recent := min(elapsed, hour) // before the opening, the time since the last event is no interruption
 		status.Awaited = true
 		status.Missing = status.Missing || s.usuallyFilled(s.now-recent+slot, recent-slot) >= minSilence
