@@ -68,7 +68,8 @@ func NewFreshness(cfg FreshnessConfig) *Freshness {
 func (f *Freshness) Run(ctx context.Context) (err error) {
 	defer func() { err = errors.Join(err, f.cfg.Log.Close()) }()
 	failing := false
-	f.schedule.run(ctx, func() bool {
+	awaitsCommit := func() bool { return true }
+	f.schedule.run(ctx, awaitsCommit, func() bool {
 		err := f.probe(ctx)
 		if ctx.Err() != nil {
 			return true

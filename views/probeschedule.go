@@ -22,7 +22,8 @@ const (
 // probeSchedule decides when the input and the sources are probed, which is normally at most once per interval:
 //
 //   - At each multiple of idleInterval. Small commits begin at the same moments, so they reach these end offsets.
-//   - After each commit, to prove how much of the sources and of the input the commit has reached.
+//   - After each commit, to prove how much of the sources and of the input the commit has reached. Of many sources,
+//     only those with unread records are probed then.
 //   - At each interval while the schedule is active: during trouble, and for clients with a small max_staleness.
 //
 // Fewer probes only make the reported staleness larger, so it remains a proven bound.
@@ -60,11 +61,15 @@ func (s *probeSchedule) now() moment {
 	return m
 }
 
-// run calls probe at once and then whenever it is due, until probe returns true or ctx ends.
-func (s *probeSchedule) run(ctx context.Context, probe func() (done bool)) {
+// run calls probe at once and then whenever it is due, until probe returns true or ctx ends. A commit makes it due
+// only if awaitsCommit reports true.
+func (s *probeSchedule) run(ctx context.Context, awaitsCommit func() bool, probe func() (done bool)) {
 	var last moment
 	for ctx.Err() == nil {
 		now := s.now()
+		if !awaitsCommit() {
+			last.position = now.position
+		}
 		due, woken := s.check(last, now)
 		if due {
 			last = now

@@ -128,6 +128,28 @@ func TestACommitIsProbedAtTheNextInterval(t *testing.T) {
 	})
 }
 
+func TestOfManySourcesOnlyThoseWithUnreadRecordsAreProbedAfterACommit(t *testing.T) {
+	for unread, probesOfEach := range []int{0, 1} {
+		synctest.Test(t, func(t *testing.T) {
+			r, sources := startIdle(t), []string{"orders", "b", "c", "d", "e"}
+			count := func(position int64) {
+				at := codecs.Position{TopicID: "input", Next: []int64{position}}
+				r.replica.Counts.current.Store(&published{counts: &codecs.Counts{Sources: sources, Position: at}})
+			}
+			r.after(10*time.Second, 10, func() { count(10) })
+			r.after(200*time.Millisecond, 10, func() { r.ends = []int64{4, 6 + int64(unread)} })
+			r.probes.Store(0)
+
+			r.after(150*time.Millisecond, 11, func() {
+				r.stable, r.high = 11, 11
+				count(11)
+			})
+
+			require.EqualValues(t, 1+probesOfEach*len(sources), r.probes.Load(), "the input, and the sources")
+		})
+	}
+}
+
 // steadyTraffic sends ten events a second to the source. Each whole second begins a commit, which takes 50 ms.
 func (r *idleReplica) steadyTraffic(ctx context.Context) {
 	var inCommit int64

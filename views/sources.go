@@ -66,7 +66,7 @@ func (s *Sources) run(ctx context.Context) error {
 				s.watched.Store(topic, w)
 				watching.Go(func() {
 					defer s.watched.Delete(topic)
-					w.run(ctx, func() bool { return slices.Contains(s.topics(), topic) })
+					w.run(ctx, s.topics)
 				})
 			}
 		}

@@ -39,6 +39,8 @@ var (
 const (
 	// assignmentInterval is how often a group is described while all its partitions have owners.
 	assignmentInterval = 2 * time.Second
+	// fewSources are all probed after each commit. Among more sources, a commit is seldom about one that was fully read.
+	fewSources = 4
 	// unauthorizedBackoff keeps denied requests from flooding the authorizer log of the brokers.
 	unauthorizedBackoff = 10 * time.Second
 )
@@ -57,6 +59,11 @@ type sourceSnapshot struct {
 
 func pendingSnapshot(topic string) *sourceSnapshot {
 	return &sourceSnapshot{status: codecs.SourceStatus{Topic: topic, State: codecs.SourcePending}}
+}
+
+// hasUnread reports whether the source may have had unread records at the last probe.
+func (e *sourceSnapshot) hasUnread() bool {
+	return e.ends == nil || e.ends.age(e.committed, time.Now()).Lag != 0
 }
 
 // of returns the freshness of a position of the input, and how many offsets of the source wait to be
@@ -108,12 +115,13 @@ func newSourceWatch(topic string, log sourceLog, input *Freshness, stallAfter ti
 	return w
 }
 
-// run probes until ctx ends or the source is no longer wanted.
-func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
+// run probes until ctx ends or the source is no longer among the sources.
+func (w *sourceWatch) run(ctx context.Context, sources func() []string) {
 	defer func() { _ = w.log.Close() }() // it only reads
 	var retryAt time.Time
 	failing := false
-	w.ends.schedule.run(ctx, func() bool {
+	awaitsCommit := func() bool { return w.snapshot.Load().hasUnread() || len(sources()) <= fewSources }
+	w.ends.schedule.run(ctx, awaitsCommit, func() bool {
 		if time.Now().Before(retryAt) {
 			return false
 		}
@@ -133,7 +141,7 @@ func (w *sourceWatch) run(ctx context.Context, wanted func() bool) {
 		if failing || next.status.State != codecs.SourceConsuming {
 			w.ends.schedule.activate(activeAfterTrouble) // so that the recovery shows at once
 		}
-		return !wanted()
+		return !slices.Contains(sources(), w.snapshot.Load().status.Topic)
 	})
 }
 

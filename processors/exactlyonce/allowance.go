@@ -1,6 +1,9 @@
 package exactlyonce
 
-import "time"
+import (
+	"sync"
+	"time"
+)
 
 // A transaction has a fixed cost of about six requests and several log records, in this stage and in each later one.
 // At ten events per second, a commit for each event costs several times as much as the events. So [Config.SmallCommitInterval]
@@ -18,15 +21,25 @@ const (
 
 // allowance counts the small commits that are allowed without a wait. It gains one at each multiple of
 // the interval on the wall clock. So all replicas and sources commit at the same moment, and the next stage
-// needs one commit for all of them.
+// needs one commit for all of them. It is safe for concurrent use.
 type allowance struct {
 	interval time.Duration // 0 is no limit
-	used     int           // at most smallCommitBurst
-	period   time.Time     // the start of the interval to which used refers
+
+	mu     sync.Mutex
+	used   int       // at most smallCommitBurst
+	period time.Time // the start of the interval to which used refers
+}
+
+// ShareSmallCommits makes the processors of all later copies of c count their small commits together. Use it for the
+// processors of many sources, where nearly every event is the lone event of its source. Set SmallCommitInterval first.
+func (c *Config) ShareSmallCommits() {
+	c.sharedAllowance = &allowance{interval: c.SmallCommitInterval}
 }
 
 // wait returns the time until a small commit is allowed.
 func (a *allowance) wait(now time.Time) time.Duration {
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	a.refill(now)
 	if a.used < smallCommitBurst {
 		return 0
@@ -36,10 +49,27 @@ func (a *allowance) wait(now time.Time) time.Duration {
 
 // use records a small commit that began at the given time.
 func (a *allowance) use(began time.Time) {
-	a.refill(began)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if !began.Before(a.period) { // otherwise another source has moved on to the next interval
+		a.refill(began)
+	}
 	a.used = min(a.used+1, smallCommitBurst)
 }
 
+// turn is the wait of one epoch for an allowance.
+type turn struct{ at time.Time }
+
+// wait is [allowance.wait], except that a wait is never extended. All sources that have waited commit, although the
+// first of them uses up the allowance.
+func (t *turn) wait(a *allowance, now time.Time) time.Duration {
+	if t.at.IsZero() {
+		t.at = now.Add(a.wait(now))
+	}
+	return t.at.Sub(now)
+}
+
+// refill requires a.mu.
 func (a *allowance) refill(now time.Time) {
 	if a.interval == 0 {
 		a.used = 0

@@ -29,13 +29,16 @@ type pacedSession struct {
 
 func startPaced(t *testing.T, smallCommitInterval time.Duration) *pacedSession {
 	t.Helper()
+	return startPacedAs(t, Config{SmallCommitInterval: smallCommitInterval})
+}
+
+func startPacedAs(t *testing.T, cfg Config) *pacedSession {
+	t.Helper()
 	p, op := &pacedSession{}, newOwnedPartition(0, 25_000, nil)
 	op.state = p
-	cfg := &Config{
-		CommitInterval: 50 * time.Millisecond, SmallCommitInterval: smallCommitInterval, MaxEpochEvents: 25_000, pacer: &pacer{},
-		WaitedUpstream: func(r *kafka.Record) bool { return string(r.Key) == "waited" },
-	}
-	p.session = &session{a: &Attempt{cfg: cfg}, byID: []*ownedPartition{op}, stop: make(chan struct{}), pending: make(chan struct{}, 1)}
+	cfg.CommitInterval, cfg.MaxEpochEvents, cfg.pacer = 50*time.Millisecond, 25_000, &pacer{}
+	cfg.WaitedUpstream = func(r *kafka.Record) bool { return string(r.Key) == "waited" }
+	p.session = &session{a: &Attempt{cfg: &cfg}, byID: []*ownedPartition{op}, stop: make(chan struct{}), pending: make(chan struct{}, 1)}
 	go p.session.commitLoop(p.commit)
 	t.Cleanup(func() { close(p.session.stop) })
 	return p
@@ -74,8 +77,8 @@ func (p *pacedSession) commit(t transaction) error {
 	return t.write()
 }
 
-// send consumes records at a steady rate. It returns the commits of that time, and the longest wait of a record for one of them.
-func (p *pacedSession) send(key string, every, lasts time.Duration) (commits []time.Time, longestWait time.Duration) {
+// arrive consumes records at a steady rate.
+func (p *pacedSession) arrive(key string, every, lasts time.Duration) {
 	arrive := func(State, *kafka.Record) error {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -86,6 +89,11 @@ func (p *pacedSession) send(key string, every, lasts time.Duration) (commits []t
 		p.session.consume(p.session.byID[0], arrive, &sarama.ConsumerMessage{Key: []byte(key)}, p)
 		<-time.After(every)
 	}
+}
+
+// send is arrive. It returns the commits of that time, and the longest wait of a record for one of them.
+func (p *pacedSession) send(key string, every, lasts time.Duration) (commits []time.Time, longestWait time.Duration) {
+	p.arrive(key, every, lasts)
 	synctest.Wait()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -167,6 +175,34 @@ func TestReplicasMakeTheirSmallCommitsAtTheSameMoments(t *testing.T) {
 		for _, at := range commits {
 			require.Zero(t, at.Nanosecond(), "a commit at %v", at)
 		}
+	})
+}
+
+func TestThirtySourcesWithLoneEventsCommitTogetherOnceASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const sources, apart = 30, 100 * time.Millisecond
+		commits, longestWaits := make([][]time.Time, sources), make([]time.Duration, sources)
+		var sending sync.WaitGroup
+		<-time.After(apart / 2)
+		cfg := Config{SmallCommitInterval: time.Second}
+		cfg.ShareSmallCommits()
+		for i := range sources {
+			p := startPacedAs(t, cfg)
+			sending.Go(func() {
+				p.arrive("", sources*apart, 3*sources*apart)
+				p.mu.Lock()
+				defer p.mu.Unlock()
+				commits[i], longestWaits[i] = p.commits[1:], slices.Max(p.waits) // the first ones use up the allowance
+			})
+			<-time.After(apart)
+		}
+		sending.Wait()
+
+		require.Len(t, slices.Concat(commits...), 2*sources)
+		for _, at := range slices.Concat(commits...) {
+			require.Zero(t, at.Nanosecond(), "a commit at %v", at)
+		}
+		require.LessOrEqual(t, slices.Max(longestWaits), time.Second)
 	})
 }
 

@@ -1,6 +1,7 @@
 package exactlyonce
 
 import (
+	"cmp"
 	"time"
 
 	"deliverystat/internal/backoff"
@@ -17,7 +18,8 @@ func (s *session) commitLoop(commit func(transaction) error) {
 	var took time.Duration // its duration
 	var events float64     // see averageEvents
 	pending := s.pending   // nil while a commit is scheduled
-	small := allowance{interval: s.a.cfg.SmallCommitInterval}
+	var running turn       // of the running epoch
+	small := cmp.Or(s.a.cfg.sharedAllowance, &allowance{interval: s.a.cfg.SmallCommitInterval})
 	for {
 		select {
 		case <-s.stop:
@@ -31,7 +33,7 @@ func (s *session) commitLoop(commit func(transaction) error) {
 				next.Reset(interval)
 				continue
 			}
-			if wait := small.wait(time.Now()); wait > 0 && s.runningEpochMayWait(events) {
+			if wait := running.wait(small, time.Now()); wait > 0 && s.runningEpochMayWait(events) {
 				pending = s.pending // each further record may end the wait
 				next.Reset(wait)
 				continue
@@ -45,7 +47,7 @@ func (s *session) commitLoop(commit func(transaction) error) {
 			case <-time.After(pause):
 			}
 		}
-		pending = s.pending
+		pending, running = s.pending, turn{}
 		next.Reset(interval)
 		start := time.Now()
 		t := s.endEpoch()

@@ -53,7 +53,7 @@ type Config struct {
 	CommitInterval   time.Duration // between the starts of two commits; half of it while they are fast, or under load with InputWriters; default 50ms
 	CommitTimeout    time.Duration // after it a commit's outcome is unknown, and the next may take twice as long; default 10s
 	// SmallCommitInterval, if not 0, is the time between commits of fewer than 32 events, once ten such commits have
-	// followed each other more closely. A lone event and a high rate of events do not wait for it.
+	// followed each other more closely. A lone event and a high rate of events do not wait for it. See also [Config.ShareSmallCommits].
 	SmallCommitInterval time.Duration
 	// WaitedUpstream, if not nil, reports whether the writer of a record has applied SmallCommitInterval already. An epoch
 	// with such a record does not wait again.
@@ -94,6 +94,8 @@ type Config struct {
 	table    string // topic; it is named even without a table
 	hasTable bool
 	pacer    *pacer // shared by the attempts, which copy the rest
+
+	sharedAllowance *allowance // nil gives each session its own
 
 	// crash is called at named points of an epoch, where tests kill the process.
 	crash func(point string)
