@@ -39,7 +39,8 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 		if onlyIfStuck && !f.judge.stuck(n) || f.q.TakenBy != nil && f.claimedBy(n) != *f.q.TakenBy {
 			return
 		}
-		if counts[r.status]++; !onlyIfStuck || tooEarly == nil || !tooEarly.stuck(n) {
+		counts[r.status]++
+		if !onlyIfStuck || tooEarly == nil || !tooEarly.stuck(n) {
 			first.add(f, n)
 		}
 	}

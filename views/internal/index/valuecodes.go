@@ -65,7 +65,8 @@ func (c *valueCodes) find(where []codecs.DimensionValue, end int, values func(gr
 		if skipped < 0 {
 			return
 		}
-		if g += skipped; certain || matchesAll(where, new(values(uint32(g)))) {
+		g += skipped
+		if certain || matchesAll(where, new(values(uint32(g)))) {
 			yield(uint32(g))
 		}
 	}

@@ -31,7 +31,11 @@ func (r *roles) findDivision(s *Sample) division {
 			continue
 		}
 		pairs, _ := s.pairIDs(r.delivery.field, f)
-		if pairs.surplus() == 0 || !pairs.isNested() || isFractional(f) || !isNamedLikeID(f) && holdsTimes(f) {
+		if pairs.surplus() == 0 || !pairs.isNested() {
+			continue
+		}
+		isMeasurement := isFractional(f) || !isNamedLikeID(f) && holdsTimes(f)
+		if isMeasurement {
 			continue
 		}
 		d := r.divide(s, f)
