@@ -43,7 +43,7 @@ func databaseOptions(readOnly bool) *opt.Options {
 	return &opt.Options{
 		ReadOnly:    readOnly,
 		BlockSize:   8 << 10,
-		WriteBuffer: 2 << 20, // size of a batch's tables, and memory per database
+		WriteBuffer: 2 << 20, // the largest table of a batch; see writeBuffer
 		// Tables are merged into one level for all but the largest partitions.
 		CompactionL0Trigger: maxTables,
 		CompactionTableSize: 8 << 20,
@@ -67,6 +67,7 @@ func databaseOptions(readOnly bool) *opt.Options {
 type database struct {
 	files    *files
 	level    *leveldb.DB
+	buffer   writeBuffer
 	metadata []byte // of the last batch before it was opened; nil if there is none
 
 	mu      sync.RWMutex   // orders new readers against close
@@ -83,17 +84,20 @@ type database struct {
 	compactions sync.WaitGroup
 }
 
-// openDatabase opens or creates a database. Closing it closes in.
-func openDatabase(dir string, in storage.Storage, readOnly bool, large *largeStores) (*database, error) {
+// openDatabase opens or creates a database. Closing it closes in. The idle database holds a buffer of at most share bytes.
+func openDatabase(dir string, in storage.Storage, readOnly bool, large *largeStores, share int) (*database, error) {
 	d := &database{files: &files{Storage: in, dir: dir, readOnly: readOnly}, large: large}
 	options := databaseOptions(readOnly)
 	if large != nil {
 		options = largeOptions(readOnly)
 	}
+	fullBuffer := options.WriteBuffer
+	options.WriteBuffer = min(share, fullBuffer)
 	var err error
 	if d.level, err = leveldb.Open(d.files, options); err != nil {
 		return nil, errors.Join(classify(cmp.Or(d.files.cause, err)), in.Close())
 	}
+	d.buffer = newWriteBuffer(d.level, fullBuffer)
 	d.metadata, err = d.level.Get([]byte(metadataKey), nil)
 	if err != nil && !errors.Is(err, leveldb.ErrNotFound) {
 		return nil, errors.Join(classify(err), d.close())
@@ -111,7 +115,7 @@ func (d *database) write(rows []Change, metadata []byte, postpone bool) error {
 	if err := d.files.manifest.flush(); err != nil {
 		return err
 	}
-	batch, err := d.level.OpenTransaction()
+	batch, err := d.buffer.openBatch(rows, metadata)
 	if err != nil {
 		return classify(err)
 	}

@@ -93,9 +93,11 @@ func (s *Stores) Get(table string, partition int32) *Copy {
 		usual, large := s.pendingShare(false), s.pendingShare(true)
 		for _, each := range s.all {
 			each.store.mu.Lock()
-			if each.store.pendingLimit = usual; each.store.large != nil {
-				each.store.pendingLimit = large
+			each.store.share = usual
+			if each.store.large != nil {
+				each.store.share = large
 			}
+			each.store.pendingLimit = pendingLimitOf(each.store.share)
 			each.store.mu.Unlock()
 		}
 	}
@@ -154,8 +156,11 @@ func (s *Stores) pendingShare(large bool) int {
 			n++
 		}
 	}
-	return min(max(total/max(1, n), minPendingBytes), maxPendingBytes)
+	return total / max(1, n)
 }
+
+// pendingLimitOf returns the bytes at which a store with a share begins a flush.
+func pendingLimitOf(share int) int { return min(max(share, minPendingBytes), maxPendingBytes) }
 
 // Kept returns [Copy.Remaining] for each partition of a table that a [Follower] is writing.
 func (s *Stores) Kept(table string) map[int32]int64 {

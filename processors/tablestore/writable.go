@@ -10,7 +10,7 @@ import (
 // Writable returns why the stores cannot be written, nil if they can.
 func (s *Stores) Writable() error {
 	s.mu.Lock()
-	needed := 2 * s.pendingShare(false) // the largest flush of one store
+	needed := 2 * pendingLimitOf(s.pendingShare(false)) // the largest flush of one store
 	for _, c := range s.all {
 		size, _ := c.store.unwritten()
 		needed += size
