@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,11 +18,7 @@ import (
 	"deliverystat/e2e/replica"
 )
 
-const (
-	layoutRate = 10 // events per second
-	// strictRequests ask for strictStaleness, at pauses that do not divide a second.
-	strictRequests, strictPause, strictStaleness = 20, 370 * time.Millisecond, "500ms"
-)
+const layoutRate = 10 // events per second
 
 // layout is how a deployment is divided.
 type layout struct{ replicas, sources, partitions int }
@@ -47,7 +42,7 @@ type layoutCost struct {
 	name             string
 	backlog, restore time.Duration // CPU time since the start; the restore is of one replica
 	busy, idle       steadyCost
-	tooStale         int // of strictRequests
+	refused          refusals
 }
 
 // layoutRun is one installation.
@@ -167,12 +162,8 @@ func (l *layoutRun) measureTraffic(ctx context.Context, window time.Duration) (e
 	var traffic errgroup.Group
 	traffic.Go(func() error { return every(time.Second/layoutRate, stop, send) })
 	l.cost.busy, err = l.costs(ctx, daySettle, window)
-	for i := 0; i < strictRequests && err == nil; i++ {
-		response, errGet := l.replicas[0].Get(ctx, plainCounts+"?max_staleness="+strictStaleness)
-		if response.Status != http.StatusOK {
-			l.cost.tooStale++
-		}
-		err = errors.Join(errGet, pause(ctx, strictPause))
+	if err == nil {
+		l.cost.refused, err = countRefusals(ctx, l.replicas[0])
 	}
 	close(stop)
 	return errors.Join(err, traffic.Wait())
@@ -226,9 +217,9 @@ func (l *layoutRun) close() (err error) {
 }
 
 func (c *layoutCost) row() string {
-	return fmt.Sprintf("| %s | %d | %d | %d | %.1f | %.0f | %.1f | %.0f | %.0f | %d | %d | %.1f | %.1f |\n",
+	return fmt.Sprintf("| %s | %d | %d | %d | %.1f | %.0f | %.1f | %.0f | %.0f | %d | %s | %.1f | %.1f |\n",
 		c.name, c.replicas, c.sources, c.partitions, 100*c.idle.cpu, c.idle.requests, 100*c.busy.cpu, c.busy.requests,
-		c.busy.logs*3600/1e6, c.busy.rss>>20, c.tooStale, c.backlog.Seconds(), c.restore.Seconds())
+		c.busy.logs*3600/1e6, c.busy.rss>>20, c.refused, c.backlog.Seconds(), c.restore.Seconds())
 }
 
 func (r *results) writeLayouts(b *strings.Builder) {
@@ -236,10 +227,10 @@ func (r *results) writeLayouts(b *strings.Builder) {
 		return
 	}
 	fmt.Fprintf(b, "\n## Replicas, sources and partitions\n\nThe ordinary day of other deployments, as the sum of all replicas, "+
-		"after a backlog of %d events. Too stale: of %d requests with `max_staleness=%s`. The restore is of one replica:\n\n",
-		r.options.layoutEvents, strictRequests, strictStaleness)
+		"after a backlog of %d events. Refused: of %d requests each with `min_position` and `wait=%s`, `max_staleness=1s`, "+
+		"and `max_staleness=500ms`. The restore is of one replica:\n\n", r.options.layoutEvents, strictRequests, strictWait)
 	fmt.Fprintf(b, "| | replicas | sources | partitions | idle: CPU %% | requests/s | %d events/s: CPU %% | requests/s | logs, MB/h "+
-		"| RSS MiB | too stale | backlog, CPU s | restore, CPU s |\n%s|\n", layoutRate, strings.Repeat("|---", 13))
+		"| RSS MiB | refused | backlog, CPU s | restore, CPU s |\n%s|\n", layoutRate, strings.Repeat("|---", 13))
 	for i := range r.layouts {
 		b.WriteString(r.layouts[i].row())
 	}
