@@ -18,23 +18,32 @@ func setAt[T any](s []T, i uint32, value T) []T {
 	return s
 }
 
-// groupSet says, by group, whether the group matches a filter. The nil set has all groups.
-type groupSet []bool
+// groupSet has the groups that match a filter. The nil set has all groups. A set is valid while the partition stays locked.
+type groupSet struct {
+	codes []byte // by group; the groups beyond its end do not match
+	code  byte   // of the matching groups
+}
 
-func (s groupSet) has(group uint32) bool { return s == nil || s[group] }
+func (s *groupSet) has(group uint32) bool {
+	return s == nil || int(group) < len(s.codes) && s.codes[group] == s.code
+}
 
 // groupsWith returns the groups that have all these values.
-func (t *liveRows) groupsWith(where []codecs.DimensionValue) groupSet {
+func (t *liveRows) groupsWith(where []codecs.DimensionValue) *groupSet {
 	if len(where) == 0 {
 		return nil
 	}
-	set := make(groupSet, t.groups.End())
-	t.codes.find(where, len(set), t.values, func(group uint32) { set[group] = true })
+	d := &t.codes[where[0].Dimension]
+	if code := d.exact[where[0].Value]; code != 0 && len(where) == 1 {
+		return &groupSet{d.ofGroup, code}
+	}
+	set := &groupSet{make([]byte, t.groups.End()), 1}
+	t.codes.find(where, len(set.codes), t.values, func(group uint32) { set.codes[group] = set.code })
 	return set
 }
 
 // eachRow yields the rows of a set of groups.
-func (t *liveRows) eachRow(groups groupSet, yield func(n uint32)) {
+func (t *liveRows) eachRow(groups *groupSet, yield func(n uint32)) {
 	for n := range t.rows {
 		if r := &t.rows[n]; groups.has(r.group) && r.text != 0 {
 			yield(uint32(n))

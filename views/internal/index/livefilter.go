@@ -19,7 +19,7 @@ type liveFilter struct {
 	*partitionIndex
 
 	q          *codecs.LiveQuery
-	groups     groupSet        // of q.Where; nil if namesRows
+	groups     *groupSet       // of q.Where; nil if namesRows
 	cutoffs    []statusCutoffs // by status
 	judge      *judge          // nil without a filter by threshold or promise
 	judgesRows bool            // the cutoffs do not say everything
@@ -195,7 +195,7 @@ func (f *liveFilter) countGroups(status codecs.Status) (n int64) {
 		return int64(counts[0])
 	}
 	for g := 1; g < len(counts); g++ {
-		if f.groups[g] {
+		if f.groups.has(uint32(g)) {
 			n += int64(counts[g])
 		}
 	}
@@ -215,7 +215,7 @@ func (f *liveFilter) countSpans(status codecs.Status) (n int64) {
 		n = f.countGroups(status)
 		spans.Descend(newest, func(key int64, s *span) bool {
 			for i := range s.rows {
-				if r := &s.rows[i]; r.since >= u.latest && f.groups[r.group] {
+				if r := &s.rows[i]; r.since >= u.latest && f.groups.has(r.group) {
 					n--
 				}
 			}

@@ -45,7 +45,7 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 type liveSample struct {
 	rows   []sampledRow
 	closed []sampledClosings
-	groups int
+	groups int                            // without a breakdown, all deliveries are in group 0
 	values [codecs.NumAttributes][]string // by group; only of the dimensions that are grouped by
 }
 
@@ -81,6 +81,9 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 			}
 		}
 	}
+	if len(q.By) == 0 {
+		s.groups = 1
+	}
 	if len(q.Where) == 0 {
 		s.rows = make([]sampledRow, 0, p.rows.byID.Len())
 	}
@@ -91,7 +94,11 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 		if plan.start > q.Now {
 			seconds = notStarted
 		}
-		s.rows = append(s.rows, sampledRow{int32(seconds), r.group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
+		group := r.group
+		if len(q.By) == 0 {
+			group = 0
+		}
+		s.rows = append(s.rows, sampledRow{int32(seconds), group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
 	})
 	return s
 }
@@ -99,15 +106,11 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 // addClosed adds the matching groups of a tally.
 func (s *liveSample) addClosed(q *codecs.GroupQuery, tally *closedTally) {
 	tally.each(q.Where, q.ClosedSince, func(group uint32, counts closedCounts) {
-		first := len(s.closed)
-		for _, c := range counts {
-			i := slices.IndexFunc(s.closed[first:], func(o sampledClosings) bool { return o.status == c.status() && o.punctuality == c.punctuality() })
-			if i < 0 {
-				s.closed = append(s.closed, sampledClosings{uint32(s.groups), c.n, c.status(), c.punctuality()})
-			} else {
-				s.closed[first+i].n += c.n
-			}
+		if len(q.By) == 0 {
+			s.addClosings(0, 0, counts)
+			return
 		}
+		s.addClosings(uint32(s.groups), len(s.closed), counts)
 		for a := range s.values {
 			if s.values[a] != nil {
 				s.values[a] = append(s.values[a], tally.values(group)[a])
@@ -115,6 +118,18 @@ func (s *liveSample) addClosed(q *codecs.GroupQuery, tally *closedTally) {
 		}
 		s.groups++
 	})
+}
+
+// addClosings adds counts to the newest group, whose closings begin at first.
+func (s *liveSample) addClosings(group uint32, first int, counts closedCounts) {
+	for _, c := range counts {
+		i := slices.IndexFunc(s.closed[first:], func(o sampledClosings) bool { return o.status == c.status() && o.punctuality == c.punctuality() })
+		if i < 0 {
+			s.closed = append(s.closed, sampledClosings{group, c.n, c.status(), c.punctuality()})
+		} else {
+			s.closed[first+i].n += c.n
+		}
+	}
 }
 
 // cells numbers each combination of a resulting group and a status.
