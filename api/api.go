@@ -12,6 +12,7 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"deliverystat/codecs"
 	"deliverystat/desk"
 )
 
@@ -30,6 +31,7 @@ type API struct {
 	bodies       atomic.Pointer[bodies]
 	aggregates   flights[aggregateKey, *aggregate]
 	lists        flights[listKey, *aggregate]
+	claimChanges flights[deskChange, []codecs.Delivery]
 	indexReads   flights[indexKey, *indexedGroups]
 	encoder      *encoder
 	feed         feed

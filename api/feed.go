@@ -133,12 +133,6 @@ func (a *API) frameOf(snapshot *codecs.Counts) *frame {
 	return fr
 }
 
-// deskEvent returns the event that announces a changed or expired threshold or claim.
-func (fr *frame) deskEvent() []byte {
-	return fmt.Appendf(nil, "event: desk\ndata: {\"limits_version\":%d,\"taken_version\":%d}\n\n",
-		fr.desk.State.Version(), fr.desk.State.TakenVersion)
-}
-
 // age returns the event that updates only as_of.
 func (fr *frame) age() []byte {
 	return fmt.Appendf(nil, "event: as_of\ndata: {\"as_of\":%s}\n\n", fr.asOf)

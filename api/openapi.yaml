@@ -1635,6 +1635,9 @@ components:
       properties:
         limits_version: {type: integer, minimum: 0, description: The version of the thresholds and working days; 0 if none was ever set.}
         taken_version: {type: integer, minimum: 0, description: The version of the claims; 0 if no delivery was ever claimed.}
+        claims_outside_filter:
+          type: boolean
+          description: True if the claims that have changed since the last `desk` event are all about deliveries outside the filter of the stream. Otherwise absent.
     Until:
       type: [string, "null"]
       description: The end time. `22:00` means its next occurrence in `zone`; `2026-12-31 09:00`, `2h` and RFC 3339 also work. Omit it for no expiry.

@@ -178,8 +178,9 @@ func (s *stream) deskEvent(now *frame) []byte {
 	if now.desk == s.desk {
 		return nil
 	}
+	change := deskChange{before: s.desk, after: now.desk}
 	s.desk = now.desk
-	return now.deskEvent()
+	return s.api.deskEvent(change, s.query.where)
 }
 
 // write does not join the parts, because clients share a body that can have megabytes.

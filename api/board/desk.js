@@ -62,12 +62,13 @@ export class Desk {
 
   /** heard takes in that limits or taken deliveries have changed, or, with the versions of
    * before, that the time of one is up. */
-  async heard({ limits_version: limits, taken_version: taken }) {
+  async heard({ limits_version: limits, taken_version: taken, claims_outside_filter: elsewhere }) {
     const { limits: known, taken: before } = this.versions;
     this.versions = { limits, taken };
     const onlyClaims = limits === known && taken !== before;
     if (!onlyClaims) await this.board.learn().catch(() => {});
-    this.board.list.follow(onlyClaims);
+    const isFirstClaim = !before; // the list gets its totals by person
+    if (!onlyClaims || !elsewhere || isFirstClaim) this.board.list.follow(onlyClaims);
     this.board.delivery.look();
     if (limits !== known) for (const part of [this.board.overview, this.board.promises]) part.look();
   }

@@ -75,7 +75,7 @@ func (b *board) run(ctx context.Context, phase float64) {
 	}
 }
 
-// follow reads the stream until it ends, and signals each change of the desk.
+// follow reads the stream until it ends, and signals each change of the desk that can concern the filter.
 func (b *board) follow(ctx context.Context, changed chan<- struct{}) {
 	response, err := b.open(ctx, http.MethodGet, "/v1/counts/stream?"+strings.TrimSuffix(b.filter, "&"), "")
 	if err != nil {
@@ -83,7 +83,10 @@ func (b *board) follow(ctx context.Context, changed chan<- struct{}) {
 	}
 	defer func() { _ = response.Body.Close() }()
 	for lines := bufio.NewScanner(response.Body); lines.Scan(); {
-		if lines.Text() == "event: desk" && len(changed) == 0 {
+		if lines.Text() != "event: desk" || !lines.Scan() {
+			continue
+		}
+		if !strings.Contains(lines.Text(), `"claims_outside_filter":true`) && len(changed) == 0 {
 			changed <- struct{}{}
 		}
 	}
