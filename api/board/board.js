@@ -20,6 +20,7 @@ import { Overview } from "./overview.js";
 import { Past } from "./past.js";
 import { Promises } from "./promises.js";
 import { Queue } from "./queue.js";
+import { untilRefresh } from "./refresh.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
 import { Selection } from "./selection.js";
@@ -104,7 +105,9 @@ export class Board {
   async repeat(part) {
     for (;;) {
       if (this.served(part) && (!this.connection.left || part === this.list && this.alarm.above !== null)) await part.look();
-      await new Promise((resolve) => setTimeout(resolve, part.every));
+      const scans = [this.list, this.promises, this.overview, this.filters].includes(part);
+      const wait = scans ? untilRefresh(this.now(), part.every, this.connection.wanted) : part.every;
+      await new Promise((resolve) => setTimeout(resolve, wait));
     }
   }
 

@@ -19,6 +19,9 @@ const (
 	boardSlowRefresh = time.Minute
 )
 
+// clockSpread is how far the clocks of the desk's computers are assumed to be apart.
+const clockSpread = 200 * time.Millisecond
+
 // boardRoom is what the simulated boards of one replica share.
 type boardRoom struct {
 	address            string
@@ -46,22 +49,25 @@ func (b *board) lists(moreRows int) []string {
 	}
 }
 
-// run keeps the board open until ctx ends. phase, from 0 to 1, spreads the timers of many boards.
-func (b *board) run(ctx context.Context, phase float64) {
+// run keeps the board open until ctx ends. The phases, from 0 to 1, spread the timers of many boards. As in
+// api/board/refresh.js, the scans follow the phase of the filter.
+func (b *board) run(ctx context.Context, ownPhase, filterPhase float64) {
 	var parts sync.WaitGroup
 	defer parts.Wait()
-	repeat := func(interval time.Duration, paths ...string) {
+	opened := time.Now()
+	repeat := func(interval time.Duration, phase float64, paths ...string) {
+		first := opened.Add(time.Duration(phase*float64(interval) + ownPhase*float64(clockSpread)))
 		parts.Go(func() {
-			for wait := time.Duration(phase * float64(interval)); pause(ctx, wait) == nil; wait = interval {
+			for next := first; pause(ctx, time.Until(next)) == nil; next = next.Add(interval) {
 				b.get(ctx, paths...)
 			}
 		})
 	}
 	lists := b.lists(0)
-	repeat(boardRefresh, lists...)
-	repeat(boardRefresh, "/v1/counts?"+b.filter+"promises=true")
-	repeat(boardSlowRefresh, "/v1/counts?by=region&order=live&limit=100", "/v1/counts?by=store_id&order=live&limit=100")
-	repeat(boardSlowRefresh, "/v1/counts/history?"+b.filter+"step=300s")
+	repeat(boardRefresh, filterPhase, lists...)
+	repeat(boardRefresh, filterPhase, "/v1/counts?"+b.filter+"promises=true")
+	repeat(boardSlowRefresh, filterPhase, "/v1/counts?by=region&order=live&limit=100", "/v1/counts?by=store_id&order=live&limit=100")
+	repeat(boardSlowRefresh, ownPhase, "/v1/counts/history?"+b.filter+"step=300s")
 
 	claimed := make(chan struct{}, 1)
 	parts.Go(func() {

@@ -139,7 +139,7 @@ func (s *stage) busyDesk(ctx context.Context, o options, r *service, in *populat
 	boards := make([]*board, o.boards)
 	for i := range boards {
 		boards[i] = &board{room: room, person: personOf(i), filter: fmt.Sprintf("region=region-%02d&", i%regions)}
-		people.Go(func() { boards[i].run(open, float64(i)/float64(o.boards)) })
+		people.Go(func() { boards[i].run(open, float64(i)/float64(o.boards), float64(i%regions)/regions) })
 	}
 	_ = pause(ctx, crowdWarmUp) // the result has the error of ctx
 	finish, began := s.startProfileAs(ctx, r, in.topic), time.Now()
@@ -165,8 +165,9 @@ func (r *results) writeDesks(b *strings.Builder) {
 	}
 	o := r.options
 	fmt.Fprintf(b, "\nA desk has %d live deliveries of %d stores. One board refreshes its four lists, without and with regional "+
-		"thresholds and working days. Then %d boards in %d regions are open for %d s, with one claim and %d events per second:\n\n",
-		o.live, deskStores, o.boards, regions, o.claims, viewedRate)
+		"thresholds and working days. Then %d boards in %d regions are open for %d s, with one claim and %d events per second. "+
+		"The clocks of the boards differ by up to %s:\n\n",
+		o.live, deskStores, o.boards, regions, o.claims, viewedRate, clockSpread)
 	b.WriteString("| | a refresh, CPU ms | with rules | all boards: cores | requests | failures |\n|---|---|---|---|---|---|\n")
 	for _, c := range r.desks {
 		fmt.Fprintf(b, "| %s | %d | %d | %.2f | %d | %d |\n",

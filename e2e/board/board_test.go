@@ -484,6 +484,16 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return Array.from(text).flatMap((c) => p.feed(c));`,
 			`[{"type":"counts","data":"{\"a\":1}","id":"0:1@x","retry":7},{"type":"as_of","data":"2","id":null,"retry":null}]`,
 		},
+		"boards with one filter refresh together, after 5 to 10 seconds": {
+			`const {untilRefresh} = await import("/board/refresh.js"); const waits = [];
+			const settled = (now, filter) => {
+				while (now < 60_000) { waits.push(untilRefresh(now, 10_000, filter)); now += waits.at(-1) + 40; }
+				return now;
+			};
+			const times = (filterOf) => new Set([0, 1234, 4999, 5001, 7777, 9999].map((opened, i) => settled(opened, filterOf(i)))).size;
+			return [times(() => "region=jeju"), times((i) => "region=r" + i), waits.every((ms) => ms > 5_000 && ms <= 10_000)];`,
+			`[1,6,true]`,
+		},
 		"pauses grow, to a bound": {`const {pause} = await import("/board/stream.js"); return [0, 1, 3, 4, 9].map((n) => pause(n, 1));`, `[500,1000,4000,8000,8000]`},
 		"ages in words": {
 			`const {Words} = await import("/board/words.js"); const [en, ko] = [new Words("en"), new Words("ko")];

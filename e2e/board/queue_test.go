@@ -60,7 +60,7 @@ func openQueue(t *testing.T, r *replica.Replica, token string) *browser.Page {
 	page := openBoard(t, r, "")
 	require.NoError(t, page.Size(1440, 900))
 	require.NoError(t, page.Before(`sessionStorage.setItem("token", "`+token+`");
-		const later = setTimeout; window.setTimeout = (f, ms) => later(f, ms === 10_000 ? 2_000 : ms);`+insist))
+		const later = setTimeout; window.setTimeout = (f, ms) => later(f, ms > 5_000 && ms <= 10_000 ? 2_000 : ms);`+insist))
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&theme=light"))
 	return page
 }
