@@ -47,10 +47,11 @@ func (b *Batch) Add(m *sarama.ProducerMessage) {
 func (b *Batch) Full() bool { return len(b.Pending) >= maxBatchRecords || b.bytes >= maxBatchBytes }
 
 // Connect opens the producer, unless it is open. Otherwise the first [Batch.Flush] with a record does.
-func (b *Batch) Connect(ctx context.Context) (err error) {
+// Any existing topic serves to discover the brokers.
+func (b *Batch) Connect(ctx context.Context, topic string) (err error) {
 	if b.producer == nil {
 		b.producer, err = Open(b.Client.Brokers, b.Client.Until(ctx).Sarama(), Options{
-			Partitioner: b.Partitioner, Retries: 50, Idempotent: true,
+			Topic: topic, Partitioner: b.Partitioner, Retries: 50, Idempotent: true,
 			MaxRequestRecords: maxBatchRecords, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
 		})
 	}
@@ -62,7 +63,7 @@ func (b *Batch) Flush(ctx context.Context) error {
 	if err := ctx.Err(); err != nil || len(b.Pending) == 0 {
 		return err
 	}
-	if err := b.Connect(ctx); err != nil {
+	if err := b.Connect(ctx, b.Pending[0].Topic); err != nil {
 		return err
 	}
 	acknowledged, err := b.producer.Send(b.Pending)

@@ -51,3 +51,18 @@ func TestABatchRestampsAllRecordsFromTheFirstRejection(t *testing.T) {
 	require.Equal(t, []int64{0, 1}, offsets)
 	require.Equal(t, 2, b.Sent)
 }
+
+func TestABatchPassesOverADeadBootstrapAddress(t *testing.T) {
+	t.Parallel()
+	live, dead := newCluster(t), newCluster(t)
+	brokers := append(dead.ListenAddrs(), live.ListenAddrs()...)
+	dead.Close()
+	for range 10 { // each client begins with a random address
+		b := &syncproducer.Batch{Client: kafka.ClientConfig{Brokers: brokers, ClientID: "test"}, Partitioner: sarama.NewManualPartitioner}
+		t.Cleanup(b.Close)
+		b.Add(message(1))
+
+		require.NoError(t, b.Flush(t.Context()))
+		require.Equal(t, 1, b.Sent)
+	}
+}

@@ -13,7 +13,8 @@ import (
 
 // Options are the settings in which producers differ.
 type Options struct {
-	// Topic, if set, is looked up first, so that [Producer.Client] knows the brokers.
+	// Topic is looked up first, so that [Producer.Client] knows the brokers. Otherwise Sarama would request a
+	// producer ID from a single bootstrap address, even if that address is dead.
 	Topic       string
 	Partitioner sarama.PartitionerConstructor
 	Retries     int
@@ -40,11 +41,7 @@ func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error
 		c.Producer.Idempotent, c.Net.MaxOpenRequests = true, 1
 	}
 	p = &Producer{}
-	if o.Topic == "" {
-		if p.Client, err = sarama.NewClient(brokers, c); err != nil {
-			return nil, fmt.Errorf("connecting producer: %w", err)
-		}
-	} else if p.Client, err = kafka.Connect(brokers, c, o.Topic); err != nil {
+	if p.Client, err = kafka.Connect(brokers, c, o.Topic); err != nil {
 		return nil, err
 	}
 	if p.SyncProducer, err = sarama.NewSyncProducerFromClient(p.Client); err != nil {

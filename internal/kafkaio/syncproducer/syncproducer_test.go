@@ -24,7 +24,7 @@ func newCluster(t *testing.T) *kfake.Cluster {
 
 func open(t *testing.T, cluster *kfake.Cluster, o syncproducer.Options) *syncproducer.Producer {
 	t.Helper()
-	o.Partitioner, o.Retries = sarama.NewManualPartitioner, 2
+	o.Topic, o.Partitioner, o.Retries = topic, sarama.NewManualPartitioner, 2
 	p, err := syncproducer.Open(cluster.ListenAddrs(), kafka.ClientConfig{ClientID: "test"}.Sarama(), o)
 	require.NoError(t, err)
 	t.Cleanup(func() {
@@ -41,7 +41,7 @@ func message(size int) *sarama.ProducerMessage {
 func TestOptionsReachTheBroker(t *testing.T) {
 	t.Parallel()
 	for name, o := range map[string]syncproducer.Options{
-		"plain":      {Topic: topic},
+		"plain":      {},
 		"idempotent": {Idempotent: true, MaxRequestRecords: 7},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -62,7 +62,7 @@ func (r *Replay) Connect(ctx context.Context, client kafka.ClientConfig) error {
 		return samePartition{byKey}
 	}
 	r.batch = &syncproducer.Batch{Client: client, Partitioner: partitioner}
-	return r.batch.Connect(ctx)
+	return r.batch.Connect(ctx, r.Topics[0])
 }
 
 // samePartition returns a record of a source to the partition that it came from, because the

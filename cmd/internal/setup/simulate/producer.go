@@ -26,6 +26,7 @@ type Record struct {
 // goroutines at the same time.
 type Producer struct {
 	topic    string
+	client   sarama.Client
 	producer sarama.AsyncProducer
 	pending  sync.WaitGroup // records that are neither acknowledged nor failed
 	done     sync.WaitGroup
@@ -52,11 +53,16 @@ func NewProducer(client kafka.ClientConfig, topic string, acked func(partition i
 	c.Metadata.Retry.Max = 240
 	c.Metadata.Retry.BackoffFunc = func(int, int) time.Duration { return 500 * time.Millisecond }
 	c.Producer.Partitioner = client.Hasher.Partitioner()
-	producer, err := sarama.NewAsyncProducer(client.Brokers, c)
+	connected, err := kafka.Connect(client.Brokers, c, topic) // a producer alone would try only one bootstrap address
 	if err != nil {
+		return nil, err
+	}
+	producer, err := sarama.NewAsyncProducerFromClient(connected)
+	if err != nil {
+		_ = connected.Close() // nothing was sent
 		return nil, fmt.Errorf("connecting producer: %w", err)
 	}
-	p := &Producer{topic: topic, producer: producer}
+	p := &Producer{topic: topic, client: connected, producer: producer}
 	p.done.Go(func() {
 		for m := range producer.Successes() {
 			if acked != nil {
@@ -108,6 +114,7 @@ func (p *Producer) Close() error {
 	p.pending.Wait()
 	p.producer.AsyncClose()
 	p.done.Wait()
+	_ = p.client.Close() // each record has its result already
 	return p.Err()
 }
 

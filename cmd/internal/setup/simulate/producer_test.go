@@ -5,6 +5,7 @@ import (
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
 
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
@@ -40,4 +41,18 @@ func TestCloseWaitsForRetries(t *testing.T) {
 	require.NoError(t, p.Send(t.Context(), Record{Value: []byte("x")}))
 	require.NoError(t, p.Close())
 	require.EqualValues(t, 1, p.Sent())
+}
+
+func TestTheProducerPassesOverADeadBootstrapAddress(t *testing.T) {
+	live, dead := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events")), kfake.MustCluster(kfake.NumBrokers(1))
+	defer live.Close()
+	brokers := append(dead.ListenAddrs(), live.ListenAddrs()...)
+	dead.Close()
+	for range 10 { // each client begins with a random address
+		p, err := NewProducer(kafka.ClientConfig{Brokers: brokers, Hasher: kafka.Murmur2}, "events", nil)
+		require.NoError(t, err)
+		require.NoError(t, p.Send(t.Context(), Record{Value: []byte("x")}))
+		require.NoError(t, p.Close())
+		require.EqualValues(t, 1, p.Sent())
+	}
 }
