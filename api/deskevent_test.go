@@ -62,3 +62,38 @@ func TestAStreamSaysWhenClaimsAreOutsideItsFilter(t *testing.T) {
 		require.False(t, nextIsOutside(), "one region is unknown")
 	})
 }
+
+func TestAStreamOfAServiceHearsOfAReleaseAfterASnooze(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		w, _ := deskWorld(t)
+		for id, service := range map[string]string{"near": "bike", "far": "van"} {
+			row := rowOf(id)
+			row.Attributes[codecs.Service] = service
+			w.deliveries.set(at(-1, -1, 17), row)
+		}
+		a := w.api(t)
+		stream := serve(t, a).subscribe(streamPath + "?service=bike")
+		requireInside := func(what string) {
+			for {
+				e, ok := stream.read()
+				require.True(t, ok)
+				if e.kind == "desk" {
+					require.NotContains(t, e.data, "claims_outside_filter", what)
+					return
+				}
+			}
+		}
+		change := func(method, path, body string) {
+			require.Equal(t, http.StatusOK, send(t, a, method, "/v1/deliveries/"+path, body).StatusCode)
+		}
+		requireInside("the first event")
+		change(http.MethodPut, "near/taken", `{"by":"kim","until":"2m"}`)
+		requireInside("the snooze")
+		requireInside("the end of the snooze")
+
+		change(http.MethodPut, "far/taken", `{"by":"kim"}`)
+		change(http.MethodDelete, "near/taken?by=kim", "")
+
+		requireInside("no claim was in force, but the list has shown an owner")
+	})
+}

@@ -347,3 +347,16 @@ func TestARequestWaitsForTheFirstEventAfterAnIdleTime(t *testing.T) {
 		require.Less(t, r.after(0, 11, func() {}).Staleness, time.Second)
 	})
 }
+
+func TestASourceThatNobodyNamesIsNoLongerProbed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := startIdle(t)
+		withoutSources := &codecs.Counts{Position: r.replica.Counts.Snapshot().Position}
+		r.after(2*time.Second, 10, func() { r.replica.Counts.current.Store(&published{counts: withoutSources}) })
+		r.probes.Store(0)
+
+		r.after(10*time.Second, 10, func() {})
+
+		require.EqualValues(t, 10, r.probes.Load(), "only the input")
+	})
+}

@@ -258,3 +258,14 @@ func TestAllPartitionsDecideWhetherAnEpochMayWait(t *testing.T) {
 		require.Equal(t, c.want, committed.isSmall(), name)
 	}
 }
+
+func TestALateReportOfACommitDoesNotRefillTheAllowance(t *testing.T) {
+	now, a := time.Unix(1_000_000, 0), allowance{interval: time.Second}
+	for range smallCommitBurst {
+		a.use(now)
+	}
+
+	a.use(now.Add(-3 * time.Second)) // the slow commit of another source
+
+	require.Equal(t, time.Second, a.wait(now))
+}

@@ -50,3 +50,8 @@ func TestABatchUpToTheFullBufferIsOneTable(t *testing.T) {
 		require.Equal(t, i+1, c.settle(), "after %d kB", kilobytes)
 	}
 }
+
+func TestTheFlushLimitIsBoundedWhateverTheShare(t *testing.T) {
+	require.Equal(t, 2<<20, newLargeStores(t).Get("rows", 0).store.pendingLimit, "a sole store")
+	require.Equal(t, 256<<10, oneOf120(t).store.pendingLimit)
+}
