@@ -30,10 +30,10 @@ type allowance struct {
 	period time.Time // the start of the interval to which used refers
 }
 
-// ShareSmallCommits makes the processors of all later copies of c count their small commits together. Use it for the
-// processors of many sources, where nearly every event is the lone event of its source. Set SmallCommitInterval first.
-func (c *Config) ShareSmallCommits() {
-	c.sharedAllowance = &allowance{interval: c.SmallCommitInterval}
+// ShareSmallCommits sets SmallCommitInterval, and makes the processors of all later copies of c count their small commits
+// together. Use it for the processors of many sources, where nearly every event is the lone event of its source.
+func (c *Config) ShareSmallCommits(interval time.Duration) {
+	c.SmallCommitInterval, c.sharedAllowance = interval, &allowance{interval: interval}
 }
 
 // wait returns the time until a small commit is allowed.

@@ -184,8 +184,8 @@ func TestThirtySourcesWithLoneEventsCommitTogetherOnceASecond(t *testing.T) {
 		commits, longestWaits := make([][]time.Time, sources), make([]time.Duration, sources)
 		var sending sync.WaitGroup
 		<-time.After(apart / 2)
-		cfg := Config{SmallCommitInterval: time.Second}
-		cfg.ShareSmallCommits()
+		var cfg Config
+		cfg.ShareSmallCommits(time.Second)
 		for i := range sources {
 			p := startPacedAs(t, cfg)
 			sending.Go(func() {

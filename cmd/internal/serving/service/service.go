@@ -264,7 +264,7 @@ func (s *Service) prepareProcessors(partitions int32) error {
 // prepareSources wires the processors that republish the sources.
 func (s *Service) prepareSources(base exactlyonce.Config, inputPartitions int32) error {
 	// The input has its own allowance, so that the sources do not delay a write for which a client waits with min_position.
-	base.ShareSmallCommits()
+	base.ShareSmallCommits(base.SmallCommitInterval)
 	for topic, decoder := range s.sourceDecoders {
 		cfg := processors.NormalizeConfig{
 			Runtime: base, Topics: s.topics, Source: topic, Settings: s.settings,
