@@ -5,7 +5,7 @@ import "time"
 // The baseline needs two weeks to learn new opening hours. Until then, the first pause under the new hours serves as
 // their pattern: a pause that was unusual, and that no backlog followed. When the feed stops at about the same time
 // again, no events are expected during the hours of that pause. There is no warning and no alert then. But an outage
-// can repeat too, so the feed is awaited while the pause is a lull, and afterwards its events count as possibly
+// can repeat too, so the feed is awaited for the first 25 minutes, and afterwards its events count as possibly
 // missing. Both precautions end once the pattern is established (repeats.go).
 
 const (
@@ -40,8 +40,9 @@ func (s *stretch) judgeByRecentHours(stop int64) Status {
 	if waitCoversPause || s.closesAsBefore() {
 		return allowing
 	}
-	if !status.Missing {
+	if !status.Missing && s.now-stop < minSilence {
 		// A doubt would begin anew after each single event, and so keep all notifications of the evening unsafe.
+		// The wait is short, because it delays the notifications of all sources.
 		status.Lull = !status.Limited
 		return status
 	}

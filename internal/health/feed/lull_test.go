@@ -6,7 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
+	"deliverystat/internal/health/warnings"
 )
 
 func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
@@ -88,11 +90,8 @@ func TestTheWaitEndsAtTheUsualClosingUnlessManyEventsAreDue(t *testing.T) {
 }
 
 // The second early closing may be an outage, so either the wait or the doubt must cover the whole pause.
-func TestASecondEarlyClosingIsAwaitedWithoutAnAlertUntilEventsAreMissing(t *testing.T) {
-	for interval, lull := range map[time.Duration]time.Duration{
-		time.Minute:     25 * time.Minute,
-		6 * time.Minute: 150 * time.Minute,
-	} {
+func TestASecondEarlyClosingIsAwaitedFor25MinutesWithoutAnAlert(t *testing.T) {
+	for _, interval := range []time.Duration{time.Minute, 6 * time.Minute} {
 		counts, closing := newTable(), time.Date(2026, 12, 16, 16, 0, 0, 0, time.UTC)
 		for at := closing.Add(-16 * day); at.Before(closing); at = at.Add(interval) {
 			closedEarly := at.Day() == closing.Day()-1 && at.Hour() >= closing.Hour()
@@ -103,12 +102,34 @@ func TestASecondEarlyClosingIsAwaitedWithoutAnAlertUntilEventsAreMissing(t *test
 		f := counts.commit()
 
 		for pause := 20 * time.Minute; pause < 3*time.Hour; pause += 10 * time.Minute {
-			isLull := pause < lull
+			isLull := pause < 25*time.Minute
 			want := feed.Status{Until: time.UnixMilli(f.Last), Awaited: isLull, Lull: isLull, Missing: !isLull}
 
 			got := feed.Judge(f, want.Until.Add(pause).UTC(), nil)
 
 			require.Equal(t, want, got, "an event every %v, after %v", interval, pause)
+		}
+	}
+}
+
+func TestALullOfOneSourceDoesNotHideTheLaterOutageOfAnother(t *testing.T) {
+	lullBegins := time.Date(2026, 12, 16, 16, 0, 0, 0, time.UTC)
+	ledger := func(source string, interval time.Duration, last time.Time) codecs.TopicLedger {
+		counts := newTable()
+		for at := last.Add(-9 * day); !at.After(last); at = at.Add(interval) {
+			counts.send(at, 0, 1)
+		}
+		return codecs.TopicLedger{Source: source, Feed: *counts.commit()}
+	}
+	small, busy := ledger("small", 6*time.Minute, lullBegins), ledger("busy", time.Minute, lullBegins.Add(30*time.Minute))
+	for _, topics := range [][]codecs.TopicLedger{{small, busy}, {busy, small}} {
+		counts := &codecs.Counts{Sources: []string{"small", "busy"}, Topics: topics}
+		for after, awaited := range map[time.Duration]string{31 * time.Minute: "small", time.Hour: "busy"} {
+			c := warnings.CompletenessOf(&warnings.Facts{Counts: counts, Now: lullBegins.Add(after)})
+
+			require.Equal(t, awaited, c.Awaited.Source)
+			require.Equal(t, awaited == "small", c.Status.Lull)
+			require.WithinDuration(t, lullBegins, c.Until, 0)
 		}
 	}
 }

@@ -12,7 +12,8 @@ import (
 type Completeness struct {
 	// Until is the time up to which the awaited topics are complete. It is Lag ago if none is behind.
 	Until time.Time
-	// Awaited is the topic that has set Until, or nil. Status is its status.
+	// Awaited is the topic that has set Until, or nil. A topic with an outage takes precedence, because a lull raises
+	// no alert. Status is the status of that topic.
 	Awaited *codecs.TopicLedger
 	Status  feed.Status
 	// Lag is how far the freshest busy topic is always behind. Until is at least that far in the past.
@@ -59,7 +60,17 @@ func CompletenessOf(f *Facts, unread ...string) Completeness {
 			c.Status = t.status
 		}
 	}
+	outage := slices.IndexFunc(watched, func(t judgedTopic) bool { return isOutage(t.status) })
+	if c.Awaited != nil && !isOutage(c.Status) && outage >= 0 {
+		c.Awaited, c.Status = watched[outage].TopicLedger, watched[outage].status
+	}
 	return c
+}
+
+// isOutage reports whether the baseline of an awaited topic confirms that many events are missing.
+func isOutage(s feed.Status) bool {
+	mayBeHarmless := s.Lull || s.Limited
+	return s.Awaited && s.Missing && !mayBeHarmless
 }
 
 // leastLag returns the lag of the freshest busy topic, or 0 if none is busy.
