@@ -3,6 +3,8 @@
 package board_test
 
 import (
+	"fmt"
+	"net/http"
 	"strconv"
 	"testing"
 
@@ -19,7 +21,13 @@ func TestTheBoardOfTheDemoShowsACompanysTopic(t *testing.T) {
 			c := scenario.NewCompany(harness.NewDeployment(t), name)
 			c.Publish(c.World.History())
 
-			page := openBoard(t, c.StartDemo(), "?lang=en")
+			demo := c.StartDemo()
+			if len(c.World.DaysOff) > 0 { // as the demo advises: on a Saturday, the topic has no earlier weekend
+				days := fmt.Sprintf(`{"days":["Mon-Fri"],"zone":%q}`, c.World.Zone)
+				code, body := harness.RequestAs(t, demo, "kim", http.MethodPut, "/v1/rules/working-days", days)
+				require.Equal(t, http.StatusOK, code, body)
+			}
+			page := openBoard(t, demo, "?lang=en")
 
 			live := len(c.World.Published(c.World.History()).Live())
 			waitValue(t, page, `document.getElementById("total").textContent.replace(",", "")`, strconv.Itoa(live))
