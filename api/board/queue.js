@@ -26,6 +26,7 @@ export class Queue {
     this.fresh = new Set();
     this.checking = false;
     this.top = 0; // of the list, from that of the page
+    this.width = innerWidth;
   }
 
   listen() {
@@ -56,8 +57,10 @@ export class Queue {
   /** Keeps the rows in place on the screen when something above them changes its height, such as a warning. */
   anchor() {
     const gap = element("list-top"), top = gap.getBoundingClientRect().top + scrollY, moved = this.top ? top - this.top : 0;
-    this.top = top;
-    if (Math.abs(moved) < 0.5 || !this.engaged || this.board.wall.on) return;
+    // A window of another width has another layout, in which a gap could push all rows off the screen.
+    const resized = innerWidth !== this.width;
+    Object.assign(this, { top, width: innerWidth });
+    if (resized || Math.abs(moved) < 0.5 || !this.engaged || this.board.wall.on) return;
     // A short page gets room to scroll, and at its very top a gap takes the place of what has gone.
     const wanted = scrollY - gap.offsetHeight + moved;
     gap.style.height = Math.max(0, -wanted) + "px";

@@ -65,7 +65,11 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 	t.Run("the late shift takes over, and both notes stay", func(t *testing.T) {
 		press(t, late, "jnsecond courier sent\r")
 		waitValue(t, late, withoutTimes("#taken, #past-claims li"), "Claimed by you since TIME · second courier sent|early shift, TIME: refund promised, <b>do not call</b>")
-		waitValue(t, late, `document.getElementById("list-top").offsetHeight`, "0") // no gap above the rows
+		for _, size := range [][2]int64{{200, 200}, {1440, 900}} {
+			require.NoError(t, late.Size(size[0], size[1]))
+			middleOf(t, late, "#delivery") // waits for the new layout
+		}
+		waitValue(t, late, `document.getElementById("list-top").offsetHeight`, "0") // no gap above the rows, even after a resize
 		require.NoError(t, late.Screenshot("handover"))
 		requireAccessible(t, late)
 		waitText(t, early, "list-title", "Live deliveries 1")

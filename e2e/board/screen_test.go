@@ -97,16 +97,13 @@ func TestTheFirstScreenOfTheBoard(t *testing.T) {
 			waitValue(t, page, openID, "S-17")
 			atLeast(t, 3, "#take, #timeline li")
 			waitValue(t, page, `((b) => [b.left, b.width === innerWidth, b.bottom === innerHeight])(document.getElementById("delivery").getBoundingClientRect())`, "0,true,true")
+			clean(t, "first-sheet-"+name)
 			mouseClick(t, page, "#close", false)
 			waitValue(t, page, focusedID, "S-17")
 			_, after := middleOf(t, page, row)
 			require.InDelta(t, before, after, 1, "closing the sheet keeps the place")
 			press(t, page, "x")
 			clean(t, "first-selected-"+name)
-			// A screenshot can scroll the page, because Chromium shrinks the window to one pixel for a moment.
-			open(t, 390, 844, "&delivery=S-17")
-			atLeast(t, 3, "#take, #timeline li")
-			clean(t, "first-sheet-"+name)
 		})
 		t.Run("wall-"+name, func(t *testing.T) {
 			open(t, 1920, 1080, "&wall=1")

@@ -216,7 +216,7 @@ func (p *Page) HeapBytes() (int64, error) {
 	return int64(usage.UsedSize), err
 }
 
-// Screenshot keeps a picture of the whole page, once nothing moves, as
+// Screenshot keeps a picture of the window, once nothing moves, as
 // e2e/.cache/board/NAME.png.
 func (p *Page) Screenshot(name string) error {
 	if _, err := Eval[bool](p, settled); err != nil {
@@ -230,8 +230,8 @@ func (p *Page) Screenshot(name string) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return fmt.Errorf("making the folder of screenshots: %w", err)
 	}
-	fullPage := true
-	picture, err := call(p, "taking a screenshot", page.CaptureScreenshot, page.CaptureScreenshotParams{CaptureBeyondViewport: &fullPage})
+	// For a picture of the whole page, Chromium would resize the window, which changes the page under test.
+	picture, err := call(p, "taking a screenshot", page.CaptureScreenshot, page.CaptureScreenshotParams{})
 	if err != nil {
 		return err
 	}
