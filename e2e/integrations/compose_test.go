@@ -4,7 +4,9 @@ package integrations_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
+	"net"
 	"os"
 	"os/exec"
 	"path"
@@ -163,9 +165,14 @@ func startComposeBroker(t *testing.T, s *composeService, local *strings.Replacer
 	require.NoError(t, err, "%s", output)
 	startLogged(t, "kafka", nil, "java", "-Xmx1g", "-Djava.io.tmpdir="+final, "-cp", jars, "kafka.Kafka", filepath.Join(final, "server.properties"))
 
+	// Compose repeats a failed health check. Waiting for the port has that effect without starting many JVMs.
+	harness.Eventually(t, "the broker listens", func() (string, bool) {
+		conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", local.Replace("kafka:19092"))
+		return fmt.Sprint(err), err == nil && conn.Close() == nil
+	})
 	arguments, isTopicsTool := strings.CutPrefix(strings.Join(s.Healthcheck.Test, " "), "CMD /opt/kafka/bin/kafka-topics.sh ")
 	require.True(t, isTopicsTool)
-	harness.KafkaTool(t, "org.apache.kafka.tools.TopicCommand", strings.Fields(local.Replace(arguments))...) // waits for the broker
+	harness.KafkaTool(t, "org.apache.kafka.tools.TopicCommand", strings.Fields(local.Replace(arguments))...)
 }
 
 func startLogged(t *testing.T, name string, env []string, argv ...string) {
