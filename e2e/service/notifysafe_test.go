@@ -230,6 +230,8 @@ func TestASourceWithUnreadRecordsIsNotSilent(t *testing.T) {
 
 		f.SendBackdated(scenario.Between(events, down-time.Second, 0))
 
-		require.Regexp(t, "^no recorded warnings\nwarning source_unavailable: .* 8 hours old.*serve is running", f.Run([]string{"warnings", "list"}).Stdout)
+		const afterSessionTimeout = "(warning source_unavailable: .* has no consumer .*\n)?"
+		const want = "^no recorded warnings\n" + afterSessionTimeout + "warning source_unavailable: .* 8 hours old.*serve is running"
+		require.Regexp(t, want, f.Run([]string{"warnings", "list"}).Stdout)
 	})
 }
