@@ -215,7 +215,13 @@ func wrongZone(s *shop) {
 	require.Contains(s.T, w.Detail, "correct zone in the profile, restart, and run deliverystat reread "+s.topic)
 
 	s.repair(&replica.Warning{Detail: w.Detail[strings.LastIndex(w.Detail, "deliverystat "):]}, 1)
-	s.await("the warning is acknowledged", "event_time_shifted/zone", func(j *checkedResponse) bool { return len(j.Warnings) == 0 })
+	// The acknowledgment accepts the wrong times, so the oracle must not judge these responses.
+	for _, one := range s.replicas {
+		harness.Eventually(s.T, "the warning is acknowledged", func() (string, bool) {
+			counts, err := one.Counts(s.T.Context(), "")
+			return fmt.Sprint(counts.Warnings, err), err == nil && len(counts.Warnings) == 0
+		})
+	}
 
 	const changed = "profile_changed/profile_changed"
 	s.useProfile(`{zone: "Z"}`)
