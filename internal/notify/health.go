@@ -36,7 +36,7 @@ func (f *Facts) AddHealth(health *warnings.Facts, countedUntil time.Time, input 
 	switch {
 	case c.Awaited == nil:
 		return Pause{}
-	case c.Status.Limited, c.Status.Lull:
+	case c.Status.MayBeHarmless():
 		return Pause{SourceInterrupted, cmp.Or(c.Awaited.Source, input)}
 	default:
 		return Pause{SourceBehind, cmp.Or(c.Awaited.Source, input)}

@@ -31,6 +31,9 @@ type Status struct {
 	Lull bool
 }
 
+// MayBeHarmless reports whether a pause may be a lull or an early closing, and not an outage.
+func (s Status) MayBeHarmless() bool { return s.Lull || s.Limited }
+
 const (
 	// A feed that stops after minBusy is interrupted, unless it usually closes within closingMargin.
 	minBusy, closingMargin = hour, 35 * minute

@@ -69,8 +69,7 @@ func CompletenessOf(f *Facts, unread ...string) Completeness {
 
 // isOutage reports whether the baseline of an awaited topic confirms that many events are missing.
 func isOutage(s feed.Status) bool {
-	mayBeHarmless := s.Lull || s.Limited
-	return s.Awaited && s.Missing && !mayBeHarmless
+	return s.Awaited && s.Missing && !s.MayBeHarmless()
 }
 
 // leastLag returns the lag of the freshest busy topic, or 0 if none is busy.
