@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"math"
+	"slices"
 
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
@@ -15,40 +16,75 @@ import (
 // All makes Last return every record of a topic.
 const All = math.MaxInt64
 
-// Last returns the newest committed records of a topic, by partition: about last in total, in equal
-// shares.
-func Last(ctx context.Context, client sarama.Client, topic string, last int64) ([][]*kafka.Record, error) {
-	partitions, err := client.Partitions(topic)
+// Last returns the newest committed records of topics, by partition: about last in total. The partitions have equal
+// shares, and the larger partitions make up for those that have fewer records.
+func Last(ctx context.Context, client sarama.Client, last int64, topics ...string) ([][]*kafka.Record, error) {
+	var spans []Span
+	for _, topic := range topics {
+		partitions, err := client.Partitions(topic)
+		if err != nil {
+			return nil, fmt.Errorf("reading %s: %w", topic, err)
+		}
+		for _, p := range partitions {
+			spans = append(spans, Span{Topic: topic, Partition: p})
+		}
+	}
+	err := forEachLog(client, spans, func(i int, log kafka.Log) (err error) {
+		spans[i].From, spans[i].To, err = log.Bounds()
+		return err
+	})
 	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", topic, err)
+		return nil, err
 	}
-	found := make([][]*kafka.Record, len(partitions))
-	var group errgroup.Group
-	for i, p := range partitions {
-		group.Go(func() (err error) {
-			found[i], err = readPartition(ctx, client, topic, p, max(1, last/int64(len(partitions))))
-			return err
-		})
-	}
-	if err := group.Wait(); err != nil {
-		return nil, fmt.Errorf("reading %s: %w", topic, err)
+	share := largestShare(spans, last)
+	found := make([][]*kafka.Record, len(spans))
+	err = forEachLog(client, spans, func(i int, log kafka.Log) (err error) {
+		found[i], err = readCommitted(ctx, log, max(spans[i].From, spans[i].To-share), spans[i].To)
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
 	return found, nil
 }
 
-func readPartition(ctx context.Context, client sarama.Client, topic string, p int32, share int64) ([]*kafka.Record, error) {
-	log := kafka.Log{Client: client, Topic: topic, Partition: p}
-	oldest, newest, err := log.Bounds()
-	if err != nil {
-		return nil, err
+// forEachLog visits the partitions of all spans concurrently.
+func forEachLog(client sarama.Client, spans []Span, visit func(i int, log kafka.Log) error) error {
+	var group errgroup.Group
+	for i, s := range spans {
+		group.Go(func() error {
+			if err := visit(i, kafka.Log{Client: client, Topic: s.Topic, Partition: s.Partition}); err != nil {
+				return fmt.Errorf("reading %s: %w", s.Topic, err)
+			}
+			return nil
+		})
 	}
-	start := max(oldest, newest-share)
+	return group.Wait()
+}
+
+// largestShare returns how many offsets each span may contribute to a total. The result is at least 1.
+func largestShare(spans []Span, total int64) int64 {
+	sizes := make([]int64, len(spans))
+	for i, s := range spans {
+		sizes[i] = s.To - s.From
+	}
+	slices.Sort(sizes)
+	for i, size := range sizes {
+		if share := total / int64(len(sizes)-i); share < size {
+			return max(1, share)
+		}
+		total -= size
+	}
+	return All
+}
+
+func readCommitted(ctx context.Context, log kafka.Log, start, newest int64) ([]*kafka.Record, error) {
 	end, err := log.VisibleEnd(ctx, start, newest)
 	if err != nil || end <= start {
 		return nil, err
 	}
 	var records []*kafka.Record
-	for r, err := range kafka.Records(ctx, client, topic, p, start, end) {
+	for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, start, end) {
 		if err != nil {
 			return nil, err
 		}

@@ -225,7 +225,7 @@ func (o *changeOptions) warnOfUnknown(ctx context.Context, p *command.Process, c
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the rule is already saved
 	defer cancel()
 	for dimension, value := range where {
-		found, err := brokers.Last(ctx, cluster.Client, o.Topics().History, 1)
+		found, err := brokers.Last(ctx, cluster.Client, 1, o.Topics().History)
 		records := slices.Concat(found...)
 		if err != nil || len(records) == 0 {
 			return

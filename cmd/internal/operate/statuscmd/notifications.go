@@ -33,7 +33,7 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 		in.checkUnpaged(last.InDoubt, facts)
 	}
 	const enoughRecords = 1000 // to get past the transaction markers of all partitions
-	partitions, err := brokers.Last(ctx, in.cluster.Client, in.topics.Notifications, enoughRecords)
+	partitions, err := brokers.Last(ctx, in.cluster.Client, enoughRecords, in.topics.Notifications)
 	if kafkaapi.Forbidden(err) { // the replicas only write this topic
 		return nil
 	}

@@ -50,7 +50,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 	if err != nil {
 		return err
 	}
-	deadLetters, err := brokers.Last(ctx, cluster.Client, o.Topics().DeadLetters, brokers.All)
+	deadLetters, err := brokers.Last(ctx, cluster.Client, brokers.All, o.Topics().DeadLetters)
 	if err != nil {
 		return err
 	}

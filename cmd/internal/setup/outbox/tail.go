@@ -156,9 +156,9 @@ func (t *Tail) delay(r *Record) {
 	t.delays = append(t.delays, max(d, 0))
 }
 
-// Read returns a [Tail] of the last committed records of topic, with an equal share from each partition.
+// Read returns a [Tail] of the last committed records of topic.
 func Read(ctx context.Context, client sarama.Client, topic string, hasher kafka.Hasher, last int) (*Tail, error) {
-	found, err := brokers.Last(ctx, client, topic, int64(last))
+	found, err := brokers.Last(ctx, client, int64(last), topic)
 	if err != nil {
 		return nil, err
 	}

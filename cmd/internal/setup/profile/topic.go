@@ -62,13 +62,9 @@ func (c *checkCommand) read(ctx context.Context, p *command.Process) ([]*kafka.R
 	if err != nil {
 		return nil, nil, err
 	}
-	var partitions [][]*kafka.Record
-	for _, name := range c.Topic {
-		ofTopic, err := brokers.Last(ctx, topic.Client, name, int64(c.Last/len(c.Topic)))
-		if err != nil {
-			return nil, nil, err
-		}
-		partitions = append(partitions, ofTopic...)
+	partitions, err := brokers.Last(ctx, topic.Client, int64(c.Last), c.Topic...)
+	if err != nil {
+		return nil, nil, err
 	}
 	records := interleave(partitions)
 	for _, r := range records {

@@ -50,6 +50,31 @@ func TestProfileCheckReadsATopicAsASource(t *testing.T) {
 	require.Equal(t, []string{"deliverystat: profile check: specify either --sample or --topic"}, got.Lines())
 }
 
+func TestProfileCheckReadsAsManyRecordsOfUnequalPartitionsAsAsked(t *testing.T) {
+	brokers := clitest.StartBroker(t)
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	var records []*kgo.Record
+	for topic, sizes := range map[string][]int{"parcels": {70, 0, 3}, "returns": {2, 25}} {
+		clitest.MakeTopic(t, brokers, topic, int32(len(sizes)), nil)
+		for partition, size := range sizes {
+			for range size {
+				event := fmt.Appendf(nil, `{"delivery_id":"P-%d","status":"CREATED","occurred_at":1700000000}`, len(records))
+				records = append(records, &kgo.Record{Topic: topic, Partition: int32(partition), Value: event})
+			}
+		}
+	}
+	require.NoError(t, client.ProduceSync(t.Context(), records...).FirstErr())
+
+	// Each of the four partitions with records contributes at least one record.
+	for last, want := range map[int]int{1: 4, 25: 25, 99: 99, 100: 100, 101: 100} {
+		got := clitest.Invoke(t, "profile", "check", "built-in", "--topic=parcels,returns", "--kafka-brokers="+brokers,
+			fmt.Sprint("--last=", last))
+		require.Contains(t, got.Stdout, fmt.Sprintf("\n%d records: %[1]d events,", want), "--last=%d", last)
+	}
+}
+
 func TestProfileCheckReportsTimesThatContradictTheLog(t *testing.T) {
 	sample, profile := filepath.Join(t.TempDir(), "changes.jsonl"), filepath.Join(t.TempDir(), "mine.yaml")
 	const change = `{"op":%q,"after":{"no":7,"state":%q,"began":"2026-03-14T09:00:0%dZ"},"source":{"connector":"postgresql","ts_ms":177347881%d000,"lsn":%[4]d}}` + "\n"
