@@ -62,8 +62,6 @@
 //   - layouts: deployments with more replicas, sources or partitions count a backlog, idle, and read 10 events per second, which
 //     go to random sources. The costs are measured as in the part day. Requests that require fresh counts follow.
 //     At the end, one replica restarts with an empty disk.
-//   - commits: a replica with --commit-interval=50ms reads three weeks of backdated events, and then single events, each after the
-//     previous one is counted. The growth of its topics, and of Kafka's offset and transaction logs, is divided by their number.
 //   - recovery: a system is killed with kill -9, more events are produced, and it is timed from
 //     its restart until its counts are exact for all input. Wrong counts are final after 30 s without a
 //     change, or after 5 s if Goka has committed the ends of both its input topics.

@@ -27,7 +27,6 @@ var parts = []part{
 	{"desk", (*stage).desks},
 	{"day", (*stage).ordinaryDays},
 	{"layouts", (*stage).layouts},
-	{"commits", (*stage).commits},
 	{"recovery", (*stage).recoveries},
 	{"starts", (*stage).starts},
 	{"takeovers", (*stage).takeovers},

@@ -24,7 +24,6 @@ type results struct {
 	latencies  []latency
 	days       []ordinaryDay
 	layouts    []layoutCost
-	commits    []commitCost
 	recoveries []recovered
 	backlogs   []backlog
 	rereads    []rereads
@@ -81,7 +80,6 @@ func (r *results) markdown() string {
 	r.writeDesks(&b)
 	r.writeBacklogs(&b)
 	r.writeRereads(&b)
-	r.writeCommits(&b)
 	r.writeRecoveries(&b)
 	r.writeStarts(&b)
 	r.writeCountsRole(&b)
@@ -111,15 +109,13 @@ func (r *results) writeThroughput(b *strings.Builder) {
 	}
 }
 
-// writeRatios compares each deliverystat configuration with the peers on the same topic and with the first
-// configuration, and Avro with JSON. Ratios are paired by round, so that background load affects both sides alike.
+// writeRatios compares each deliverystat configuration with the peers and baselines on the same topic.
+// Ratios are paired by round, so that background load affects both sides alike.
 func (r *results) writeRatios(b *strings.Builder) {
-	first := slices.IndexFunc(r.throughput, func(t series[measurement]) bool { return t.ours })
 	header := "\nSpeed ratios, paired within each round:\n\n| | ÷ | events/s | per CPU-second |\n|---|---|---|---|\n"
 	for i, t := range r.throughput {
 		for j, other := range r.throughput {
-			sameEvents := other.ours && t.shape == avroShape && other.shape == companyShape
-			if !t.ours || i == j || j != first && !sameEvents && (other.ours || other.shape != t.shape) {
+			if !t.ours || other.shape != t.shape || other.ours && j <= i {
 				continue
 			}
 			wall := ratios(other.runs, t.runs, func(m measurement) float64 { return m.Wall.Seconds() })
