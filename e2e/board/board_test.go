@@ -494,6 +494,21 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return [times(() => "region=jeju"), times((i) => "region=r" + i), waits.every((ms) => ms > 5_000 && ms <= 10_000)];`,
 			`[1,6,true]`,
 		},
+		"boards that open two seconds apart reach one time for their lists": {
+			`const {Board} = await import("/board/board.js");
+			const later = setTimeout;
+			const fifthRefresh = (now) => new Promise((resolve) => {
+				const b = new Board(() => now);
+				let left = 5;
+				b.list.look = () => {};
+				window.setTimeout = (f, ms) => { now += ms; if (--left > 0) f(); else resolve(now); };
+				b.repeat(b.list);
+			});
+			const apart = await fifthRefresh(2_000) - await fifthRefresh(0);
+			window.setTimeout = later;
+			return Math.abs(apart) % 10_000;`,
+			`0`,
+		},
 		"pauses grow, to a bound": {`const {pause} = await import("/board/stream.js"); return [0, 1, 3, 4, 9].map((n) => pause(n, 1));`, `[500,1000,4000,8000,8000]`},
 		"ages in words": {
 			`const {Words} = await import("/board/words.js"); const [en, ko] = [new Words("en"), new Words("ko")];
