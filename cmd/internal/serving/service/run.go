@@ -138,22 +138,25 @@ func (s *Service) stop(p *components) error {
 	if s.started.Load() && s.o.DrainDelay > 0 {
 		<-time.After(s.o.DrainDelay)
 	}
-	storesDue := time.Now().Add(apiGrace + margin + processorGrace + viewGrace + diskGrace)
+	due := time.Now().Add(apiGrace + margin)
+	withUnusedTime := func(grace time.Duration) time.Duration {
+		due = due.Add(grace)
+		return max(grace, time.Until(due).Round(time.Millisecond))
+	}
 	var errs []error
 	if p.api != nil {
 		s.api.Drain()
 		errs = append(errs, p.api.stop(apiGrace+margin))
 	}
-	errs = append(errs, stopAll(p.working, processorGrace)...)
-	for _, err := range stopAll(p.views, viewGrace) {
+	errs = append(errs, stopAll(p.working, withUnusedTime(processorGrace))...)
+	for _, err := range stopAll(p.views, min(withUnusedTime(viewGrace), maxViewGrace)) {
 		if errors.Is(err, errStopTimeout) { // they commit nothing, so a slow broker is no reason to fail
 			s.log.Warn("consumer shutdown timed out", "err", err)
 		} else {
 			errs = append(errs, err)
 		}
 	}
-	// A busy disk needs more than diskGrace, so the stores also get the time that the others left.
-	if err := p.stores.stop(max(diskGrace, time.Until(storesDue).Round(time.Millisecond))); err != nil { // unflushed rows are restored from Kafka
+	if err := p.stores.stop(withUnusedTime(diskGrace)); err != nil { // unflushed rows are restored from Kafka
 		s.log.Warn("failed to close the state stores", "err", err)
 	}
 	errs = append(errs, p.admin.stop(adminGrace+margin))

@@ -11,6 +11,45 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func stopsIn(t *testing.T, d time.Duration) *component {
+	t.Helper()
+	return start(t.Context(), "a component", func() {}, func(ctx context.Context) error {
+		<-ctx.Done()
+		<-time.After(d)
+		return nil
+	})
+}
+
+// The times are those of the chart's README.
+func TestShutdownWaitsForTheLastCommitOnABusyBroker(t *testing.T) {
+	for name, tc := range map[string]struct {
+		processors, consumers, stores, total time.Duration
+		err                                  error
+	}{
+		"a slow commit":       {processors: 7400 * time.Millisecond, total: 7400 * time.Millisecond},
+		"a commit that hangs": {processors: time.Hour, total: 7500 * time.Millisecond, err: errStopTimeout},
+		"consumers that hang": {consumers: time.Hour, total: 1200 * time.Millisecond},
+		"everything hangs":    {processors: time.Hour, consumers: time.Hour, stores: time.Hour, total: 8 * time.Second, err: errStopTimeout},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &Service{log: slog.New(slog.DiscardHandler)}
+				processor, consumer, stores := stopsIn(t, tc.processors), stopsIn(t, tc.consumers), stopsIn(t, tc.stores)
+				began := time.Now()
+
+				err := s.stop(&components{admin: stopsIn(t, 0), stores: stores, working: []*component{processor}, views: []*component{consumer}})
+
+				took := time.Since(began)
+				for _, c := range []*component{processor, consumer, stores} {
+					<-c.done
+				}
+				require.ErrorIs(t, err, tc.err)
+				require.Equal(t, tc.total, took)
+			})
+		})
+	}
+}
+
 // Container runtimes kill a process 10 s after they asked it to stop.
 func TestShutdownWaitsForASlowDiskWithinTenSeconds(t *testing.T) {
 	for name, tc := range map[string]struct {
@@ -23,16 +62,9 @@ func TestShutdownWaitsForASlowDiskWithinTenSeconds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				stopsIn := func(d time.Duration) *component {
-					return start(t.Context(), name, func() {}, func(ctx context.Context) error {
-						<-ctx.Done()
-						<-time.After(d)
-						return nil
-					})
-				}
 				var log bytes.Buffer
 				s := &Service{log: slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))}
-				p := components{admin: stopsIn(0), stores: stopsIn(tc.stores), working: []*component{stopsIn(tc.processors)}}
+				p := components{admin: stopsIn(t, 0), stores: stopsIn(t, tc.stores), working: []*component{stopsIn(t, tc.processors)}}
 				began := time.Now()
 
 				require.NoError(t, s.stop(&p))

@@ -328,12 +328,14 @@ func (s *Service) explain(group string, err error) error {
 }
 
 // The shutdown timeouts. They total less than 10 s, the default grace period of container runtimes. A
-// timeout has the effect of a crash, and loses no data.
+// timeout has the effect of a crash, and loses no data. Processors, views and stores also get the time that earlier
+// components did not use, because a busy broker or disk can need seconds.
 const (
 	apiGrace       = time.Second
-	processorGrace = 5 * time.Second
-	viewGrace      = 1200 * time.Millisecond
-	diskGrace      = 300 * time.Millisecond // plus the time that earlier components did not use
+	processorGrace = 6 * time.Second
+	viewGrace      = 200 * time.Millisecond
+	maxViewGrace   = 1200 * time.Millisecond // leaves the rest to the stores
+	diskGrace      = 300 * time.Millisecond
 	adminGrace     = 500 * time.Millisecond
 	margin         = 500 * time.Millisecond // for a server to close its remaining connections
 )
