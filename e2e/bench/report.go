@@ -109,7 +109,7 @@ func (r *results) writeThroughput(b *strings.Builder) {
 	}
 }
 
-// writeRatios compares each deliverystat configuration with the peers and baselines on the same topic.
+// writeRatios compares each deliverystat configuration with the other systems that read the same topic.
 // Ratios are paired by round, so that background load affects both sides alike.
 func (r *results) writeRatios(b *strings.Builder) {
 	header := "\nSpeed ratios, paired within each round:\n\n| | ÷ | events/s | per CPU-second |\n|---|---|---|---|\n"

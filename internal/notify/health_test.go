@@ -186,6 +186,20 @@ func TestNotificationsWaitForATopicThatHasStopped(t *testing.T) {
 	}
 }
 
+// The source usually has an event every six minutes, so it lacks only five events. That is no reason for an alert.
+func TestALullIsNotReportedAsASourceThatIsBehind(t *testing.T) {
+	t.Parallel()
+	d := healthtest.New(t, "orders")
+	for at := noon.Add(-3 * threeDays); !at.After(noon); at = at.Add(6 * time.Minute) {
+		d.Steady("orders", at, at)
+	}
+	var f notify.Facts
+
+	pause := f.AddHealth(&warnings.Facts{Counts: d.Commit(noon), Now: minute(31)}, minute(31), "delivery-events")
+
+	require.Equal(t, notify.Pause{Cause: "source_interrupted", Topic: "orders"}, pause)
+}
+
 func TestAChangedProfilePausesForAnHourAfterItsLastChange(t *testing.T) {
 	w := enabled(t)
 	w.event("D-1", "CREATED", 0)

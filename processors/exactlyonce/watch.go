@@ -83,7 +83,7 @@ func (s *session) watch() {
 	}
 }
 
-// markerLookupTimeout allows for a busy or distant broker. The service gives a processor about seven seconds to stop, and the
+// markerLookupTimeout allows for a busy or distant broker. The service gives a processor at least six seconds to stop, and the
 // last commit needs the rest.
 const markerLookupTimeout = 2500 * time.Millisecond
 

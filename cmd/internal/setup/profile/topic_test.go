@@ -56,7 +56,7 @@ func TestProfileCheckReadsAsManyRecordsOfUnequalPartitionsAsAsked(t *testing.T) 
 	require.NoError(t, err)
 	t.Cleanup(client.Close)
 	var records []*kgo.Record
-	for topic, sizes := range map[string][]int{"parcels": {70, 0, 3}, "returns": {2, 25}} {
+	for topic, sizes := range map[string][]int{"parcels": {70, 0, 43}, "returns": {2, 25}} {
 		clitest.MakeTopic(t, brokers, topic, int32(len(sizes)), nil)
 		for partition, size := range sizes {
 			for range size {
@@ -66,6 +66,10 @@ func TestProfileCheckReadsAsManyRecordsOfUnequalPartitionsAsAsked(t *testing.T) 
 		}
 	}
 	require.NoError(t, client.ProduceSync(t.Context(), records...).FirstErr())
+	expired := kadm.Offsets{}
+	expired.AddOffset("parcels", 2, 40, -1)
+	_, err = kadm.NewClient(client).DeleteRecords(t.Context(), expired)
+	require.NoError(t, err)
 
 	// Each of the four partitions with records contributes at least one record.
 	for last, want := range map[int]int{1: 4, 25: 25, 99: 99, 100: 100, 101: 100} {
