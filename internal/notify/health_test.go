@@ -191,7 +191,7 @@ func TestALullIsNotReportedAsASourceThatIsBehind(t *testing.T) {
 	t.Parallel()
 	d := healthtest.New(t, "orders")
 	for at := noon.Add(-3 * threeDays); !at.After(noon); at = at.Add(6 * time.Minute) {
-		d.Steady("orders", at, at)
+		d.Send("orders", at, 0, 1)
 	}
 	var f notify.Facts
 
