@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"iter"
+	"slices"
 
 	"deliverystat/processors/kafka"
 )
@@ -44,6 +45,29 @@ func FindLast(
 		}
 	}
 	return last, nil
+}
+
+// LastRecords returns the last n committed records in [start, end), in log order, or all if there are fewer.
+func LastRecords(ctx context.Context, log *kafka.Log, start, end, n int64) ([]*kafka.Record, error) {
+	var found []*kafka.Record
+	for from, to := range backward(start, end) {
+		missing := n - int64(len(found))
+		if missing == 0 {
+			break
+		}
+		var older []*kafka.Record
+		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
+			if err != nil {
+				return nil, err
+			}
+			older = append(older, r)
+			if int64(len(older)) > missing { // the span before a long gap can have too many records to hold
+				older = older[1:]
+			}
+		}
+		found = slices.Concat(older, found)
+	}
+	return found, nil
 }
 
 // LastValues returns the newest committed value of each key that has one. It reads back only as far as those.

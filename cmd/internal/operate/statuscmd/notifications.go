@@ -32,8 +32,7 @@ func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Fa
 		in.checkWriter(last.At, facts.Now)
 		in.checkUnpaged(last.InDoubt, facts)
 	}
-	const enoughRecords = 1000 // to get past the transaction markers of all partitions
-	partitions, err := brokers.Last(ctx, in.cluster.Client, enoughRecords, in.topics.Notifications)
+	partitions, err := brokers.Last(ctx, in.cluster.Client, 1, in.topics.Notifications)
 	if kafkaapi.Forbidden(err) { // the replicas only write this topic
 		return nil
 	}

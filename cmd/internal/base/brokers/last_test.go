@@ -1,0 +1,78 @@
+package brokers_test
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/clitest"
+)
+
+func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
+	address := clitest.StartBroker(t)
+	clitest.MakeTopic(t, address, "parcels", 4, nil)
+	producer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.DefaultProduceTopic("parcels"),
+		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.TransactionalID("connector"))
+	require.NoError(t, err)
+	t.Cleanup(producer.Close)
+
+	written := 0
+	begin := func(partition int32, size int) (values []string) {
+		require.NoError(t, producer.BeginTransaction())
+		var records []*kgo.Record
+		for range size {
+			written++
+			value := strconv.Itoa(written)
+			values = append(values, value)
+			records = append(records, &kgo.Record{Partition: partition, Value: []byte(value)})
+		}
+		require.NoError(t, producer.ProduceSync(t.Context(), records...).FirstErr())
+		return values
+	}
+	committed := make([][]string, 4)
+	commit := func(partition int32, size int) {
+		committed[partition] = append(committed[partition], begin(partition, size)...)
+		require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryCommit))
+	}
+	abort := func(partition int32, size int) {
+		begin(partition, size)
+		require.NoError(t, producer.EndTransaction(t.Context(), kgo.TryAbort))
+	}
+	commit(0, 150)
+	abort(0, 400)
+	for range 10 {
+		commit(0, 1)
+	}
+	commit(1, 3) // this partition has many offsets, but few records
+	abort(1, 900)
+	commit(1, 1)
+	abort(2, 20)
+	commit(3, 40)
+	abort(3, 70)
+	begin(3, 5) // stays open
+
+	client := clitest.ClientOf(t, address)
+	for last, sizes := range map[int64][]int{
+		1:           {1, 1, 0, 1},
+		9:           {3, 3, 0, 3},
+		30:          {13, 4, 0, 13},
+		100:         {56, 4, 0, 40},
+		203:         {159, 4, 0, 40},
+		205:         {160, 4, 0, 40},
+		brokers.All: {160, 4, 0, 40},
+	} {
+		found, err := brokers.Last(t.Context(), client, last, "parcels")
+		require.NoError(t, err)
+		require.Len(t, found, len(sizes))
+		for partition, all := range committed {
+			var got []string
+			for _, r := range found[partition] {
+				got = append(got, string(r.Value))
+			}
+			require.Equal(t, all[len(all)-sizes[partition]:], got, "the last %d, partition %d", last, partition)
+		}
+	}
+}
