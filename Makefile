@@ -144,7 +144,7 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 
 .PHONY: test-mishaps
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
-	GOGC=400 go test -count=1 -timeout 1h ./cmd/internal/repair/reconcile -run TestEachMishap -all-mishaps
+	GOGC=400 go test -count=1 ./cmd/internal/repair/reconcile -run TestEachMishap -all-mishaps
 
 .PHONY: test-month
 test-month: ## Precision and recall of the notifications in a month of four companies, and of the scheduled repair; the slow tier tries a sample
