@@ -227,6 +227,7 @@ func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) 
 	t.Parallel()
 	d, _ := install(t, twoLive(), "notify: true", "notify-delay: 1s", "stuck-after: CREATED=1h,PICKED_UP=1h,ASSIGNED=4s")
 	d.awaitReport(func(r report) bool { return len(r.Notes) == 0 }) // the writer has begun
+	began := time.Now()
 	row := clitest.ExportRow("D-4", "ASSIGNED", 0)
 	junk := slices.Repeat([]clitest.Record{{Value: "test"}}, 12)
 	clitest.SendTo(t, d.broker, d.source, append([]clitest.Record{clitest.Event("D-4", "ASSIGNED", 0)}, junk...)...)
@@ -238,6 +239,8 @@ func TestAnAcknowledgmentDoesNotHideTheDeliveriesThatWereNotPaged(t *testing.T) 
 		})
 	}
 	awaitInDoubt("1")
+	written := gjson.Get(d.invoke("status", "--output=json").Stdout, "notifications.last_written_at").Time()
+	require.WithinRange(t, written, began, time.Now(), "a transaction marker follows the notification")
 	require.Zero(t, d.invoke("warnings", "acknowledge", "events_refused").Code)
 
 	found := d.await("notifications_unsafe").Problems[0]

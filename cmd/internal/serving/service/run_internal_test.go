@@ -9,6 +9,10 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/api"
+	"deliverystat/codecs"
+	"deliverystat/views"
 )
 
 func stopsIn(t *testing.T, d time.Duration) *component {
@@ -48,6 +52,30 @@ func TestShutdownWaitsForTheLastCommitOnABusyBroker(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestShutdownTakesNineSecondsIfAllComponentsHang(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		routes, err := api.New(api.Options{
+			Counts: &views.Counts{}, CountsOnly: true, Freshness: &views.Freshness{}, Lifecycle: codecs.BuiltinLifecycle(),
+			StaleAfter: time.Minute, MaxStaleness: time.Minute, ClosedWindow: time.Hour,
+		})
+		require.NoError(t, err)
+		s := &Service{api: routes, log: slog.New(slog.DiscardHandler)}
+		hangs := func() *component {
+			c := stopsIn(t, time.Hour)
+			t.Cleanup(func() { <-c.done })
+			return c
+		}
+		began := time.Now()
+
+		err = s.stop(&components{
+			api: hangs(), admin: hangs(), stores: hangs(), working: []*component{hangs()}, views: []*component{hangs()},
+		})
+
+		require.ErrorIs(t, err, errStopTimeout)
+		require.Equal(t, 9*time.Second, time.Since(began))
+	})
 }
 
 // Container runtimes kill a process 10 s after they asked it to stop.
