@@ -14,10 +14,11 @@ const firstSpan = 64
 
 // backward divides [start, end) into spans, and yields the newest first. Kafka can only be read forward. A span is
 // half as long as all newer ones together, so a search needs few requests, and reads at most half more than it must.
-func backward(start, end int64) iter.Seq2[int64, int64] {
+// Only the oldest span can have fewer offsets than shortest.
+func backward(start, end, shortest int64) iter.Seq2[int64, int64] {
 	return func(yield func(from, to int64) bool) {
 		for to := end; to > start; {
-			from := max(start, to-max(firstSpan, (end-to)/2))
+			from := max(start, to-max(shortest, (end-to)/2))
 			if !yield(from, to) {
 				return
 			}
@@ -31,7 +32,7 @@ func FindLast(
 	ctx context.Context, log *kafka.Log, start, end int64, matches func(*kafka.Record) bool,
 ) (*kafka.Record, error) {
 	var last *kafka.Record
-	for from, to := range backward(start, end) {
+	for from, to := range backward(start, end, firstSpan) {
 		for r, err := range kafka.Records(ctx, log.Client, log.Topic, log.Partition, from, to) {
 			if err != nil {
 				return nil, err
@@ -50,9 +51,9 @@ func FindLast(
 // LastRecords returns the last n committed records in [start, end), in log order, or all if there are fewer.
 func LastRecords(ctx context.Context, log *kafka.Log, start, end, n int64) ([]*kafka.Record, error) {
 	var found []*kafka.Record
-	for from, to := range backward(start, end) {
+	for from, to := range backward(start, end, n) {
 		missing := n - int64(len(found))
-		if missing == 0 {
+		if missing <= 0 {
 			break
 		}
 		var older []*kafka.Record
@@ -61,7 +62,7 @@ func LastRecords(ctx context.Context, log *kafka.Log, start, end, n int64) ([]*k
 				return nil, err
 			}
 			older = append(older, r)
-			if int64(len(older)) > missing { // the span before a long gap can have too many records to hold
+			if int64(len(older)) > missing { // bounds the memory, because spans grow while they find no records
 				older = older[1:]
 			}
 		}
@@ -94,7 +95,7 @@ func findVersions(ctx context.Context, log *kafka.Log, start, end int64, keys []
 		versions[key] = &version{offset: absent}
 	}
 	missing := len(versions)
-	for from, to := range backward(start, end) {
+	for from, to := range backward(start, end, firstSpan) {
 		if missing == 0 {
 			break
 		}

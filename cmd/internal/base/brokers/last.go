@@ -16,9 +16,9 @@ import (
 // All makes Last return every record of a topic.
 const All = math.MaxInt64
 
-// Last returns the newest committed records of topics, by partition: about last in total, and at least one of each
+// Last returns the newest committed records of topics, by partition: about last in total, and at least one from each
 // partition that has any. The partitions have equal shares, so that a check also sees the quiet partitions. The larger
-// partitions make up for those that have fewer records.
+// partitions make up for those that have fewer records. Aborted records do not count, but take time to read.
 func Last(ctx context.Context, client sarama.Client, last int64, topics ...string) ([][]*kafka.Record, error) {
 	var tails []*tail
 	for _, topic := range topics {
@@ -37,7 +37,7 @@ func Last(ctx context.Context, client sarama.Client, last int64, topics ...strin
 	if err != nil {
 		return nil, err
 	}
-	// Transactions and compaction leave offsets without a record, so only reading shows that a partition lacks its share.
+	// Transactions and compaction leave offsets without a record, so a partition can turn out smaller than its share.
 	for share := int64(0); share < largestShare(tails, last); {
 		share = largestShare(tails, last)
 		if err := forEach(tails, func(t *tail) error { return t.extend(ctx, share) }); err != nil {
@@ -54,7 +54,7 @@ func Last(ctx context.Context, client sarama.Client, last int64, topics ...strin
 // tail is the newest committed records of a partition.
 type tail struct {
 	log        kafka.Log
-	start, end int64 // the unread offsets before the records
+	start, end int64 // the offsets [start, end) have not been read yet
 	records    []*kafka.Record
 }
 
@@ -88,8 +88,8 @@ func forEach(tails []*tail, visit func(*tail) error) error {
 	return group.Wait()
 }
 
-// largestShare returns how many records each tail may contribute to a total, if each unread offset has a record.
-// The result is at least 1.
+// largestShare returns how many records each tail may contribute to a total: at least 1, or [All] if all fit.
+// It assumes that each unread offset has a record.
 func largestShare(tails []*tail, total int64) int64 {
 	sizes := make([]int64, len(tails))
 	for i, t := range tails {

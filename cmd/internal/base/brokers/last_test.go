@@ -1,11 +1,17 @@
 package brokers_test
 
 import (
+	"slices"
 	"strconv"
+	"sync/atomic"
 	"testing"
 
+	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/clitest"
@@ -74,5 +80,55 @@ func TestLastCountsCommittedRecordsAndNotOffsets(t *testing.T) {
 			}
 			require.Equal(t, all[len(all)-sizes[partition]:], got, "the last %d, partition %d", last, partition)
 		}
+	}
+}
+
+// withThousandParcels returns a broker whose topic parcels has 1,000 records in one partition.
+func withThousandParcels(t *testing.T) (*kfake.Cluster, sarama.Client) {
+	t.Helper()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "parcels"))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	address := cluster.ListenAddrs()[0]
+	clitest.SendTo(t, address, "parcels", slices.Repeat([]clitest.Record{{Value: "a scan"}}, 1000)...)
+	return cluster, clitest.ClientOf(t, address)
+}
+
+func TestLastFetchesOnlyTheEndOfATopic(t *testing.T) {
+	cluster, client := withThousandParcels(t)
+	var fetches, lowest atomic.Int64
+	lowest.Store(1000)
+	cluster.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		fetches.Add(1)
+		lowest.Store(min(lowest.Load(), r.(*kmsg.FetchRequest).Topics[0].Partitions[0].FetchOffset))
+		return nil, nil, false
+	})
+
+	_, err := brokers.Last(t.Context(), client, 300, "parcels")
+
+	require.NoError(t, err)
+	require.EqualValues(t, 700, lowest.Load())
+	require.EqualValues(t, 2, fetches.Load(), "one finds the end, and one reads the records")
+}
+
+func TestLastReportsADeniedFetch(t *testing.T) {
+	for name, allowed := range map[string]int{"of the end": 0, "of the records": 1} {
+		t.Run(name, func(t *testing.T) {
+			cluster, client := withThousandParcels(t)
+			cluster.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+				cluster.KeepControl()
+				if allowed > 0 {
+					allowed--
+					return nil, nil, false
+				}
+				denied := []kmsg.FetchResponseTopicPartition{{ErrorCode: kerr.TopicAuthorizationFailed.Code, RecordBatches: []byte{}}}
+				topics := []kmsg.FetchResponseTopic{{Topic: "parcels", Partitions: denied}}
+				return &kmsg.FetchResponse{Version: r.GetVersion(), Topics: topics}, nil, true
+			})
+
+			_, err := brokers.Last(t.Context(), client, 300, "parcels")
+
+			require.ErrorIs(t, err, sarama.ErrTopicAuthorizationFailed)
+		})
 	}
 }
