@@ -23,18 +23,22 @@ type endless struct {
 	maxHeap uint64
 }
 
-func repeated(t *testing.T, text string) *endless {
+// liveMemory collects the garbage first, because the amount of garbage depends on GOGC and on timing.
+func liveMemory() uint64 {
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	return &endless{t: t, block: strings.Repeat(text, 4<<20/len(text)), maxHeap: m.HeapAlloc + m.StackInuse + 48<<20}
+	return m.HeapAlloc + m.StackInuse
+}
+
+func repeated(t *testing.T, text string) *endless {
+	block := strings.Repeat(text, 4<<20/len(text))
+	return &endless{t: t, block: block, maxHeap: liveMemory() + 16<<20}
 }
 
 func (e *endless) Read(p []byte) (int, error) {
 	if e.rest == "" {
-		var m runtime.MemStats
-		runtime.ReadMemStats(&m)
-		require.Less(e.t, m.HeapAlloc+m.StackInuse, e.maxHeap, "memory after %d bytes", e.read)
+		require.Less(e.t, liveMemory(), e.maxHeap, "memory after %d bytes", e.read)
 		require.Less(e.t, e.read, 72_000_000, "bytes read")
 		e.rest = e.block
 	}
