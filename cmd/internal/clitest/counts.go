@@ -3,20 +3,42 @@ package clitest
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/processors/kafka"
 	"deliverystat/processors/simulator"
 )
 
 // Tally is the part of the counts that closing a delivery may or may not change.
 type Tally struct{ Live, Delivered, Cancelled, Abandoned int }
 
+// atEndOfInput returns the query for counts that reflect every record now in the input. A lag of 0 does not prove
+// that, because the lag refers to the end offsets that the replica has last requested.
+func (s *Served) atEndOfInput(t *testing.T) string {
+	t.Helper()
+	const input = "delivery-events"
+	client := ClientOf(t, s.Address)
+	partitions, err := client.Partitions(input)
+	require.NoError(t, err)
+	var ends []string
+	for _, p := range partitions {
+		log := kafka.Log{Client: client, Topic: input, Partition: p}
+		_, end, err := log.VisibleBounds(t.Context(), 0)
+		require.NoError(t, err)
+		ends = append(ends, fmt.Sprintf("%d:%d", p, end))
+	}
+	return "min_position=" + strings.Join(ends, ",")
+}
+
 // AwaitTally waits until the counts are current and as given, and returns their event time.
 func (s *Served) AwaitTally(t *testing.T, want Tally) (eventTime string) {
 	t.Helper()
+	query := s.atEndOfInput(t)
 	Eventually(t, fmt.Sprintf("the counts are %+v", want), func() (string, bool) {
 		var counts struct {
 			Live   int
@@ -27,7 +49,10 @@ func (s *Served) AwaitTally(t *testing.T, want Tally) (eventTime string) {
 				Stale     bool
 			} `json:"as_of"`
 		}
-		_, body := s.AsCloser(t, "GET", "counts", "")
+		code, body := s.AsCloser(t, "GET", "counts?"+query, "")
+		if code != http.StatusOK {
+			return body, false
+		}
 		require.NoError(t, json.Unmarshal([]byte(body), &counts))
 		got := Tally{counts.Live, counts.Closed["DELIVERED"], counts.Closed["CANCELLED"], counts.Closed["ABANDONED"]}
 		eventTime = counts.AsOf.EventTime

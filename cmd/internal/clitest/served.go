@@ -50,11 +50,12 @@ func ServeInstalled(t *testing.T, address string, flags ...string) *Served {
 	return s
 }
 
-// Await waits until the counts are as given and nothing lags.
+// Await waits until the counts are as given and reflect the whole input.
 func (s *Served) Await(t *testing.T, part string) {
 	t.Helper()
+	query := s.atEndOfInput(t)
 	Eventually(t, "the answer has "+part, func() (string, bool) {
-		_, body := Get(t, "http://"+s.HTTP+"/v1/counts")
+		_, body := Get(t, "http://"+s.HTTP+"/v1/counts?"+query)
 		return body, strings.Contains(body, part) && strings.Contains(body, `"lag_records":0`)
 	})
 }

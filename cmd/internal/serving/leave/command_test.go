@@ -1,7 +1,6 @@
 package leave_test
 
 import (
-	"net/http"
 	"regexp"
 	"strings"
 	"testing"
@@ -94,10 +93,7 @@ func TestALiveReplicaRejoinsAfterLeave(t *testing.T) {
 		return metrics, len(rejoined.FindAllString(metrics, -1)) == 2
 	})
 	require.Equal(t, 0, clitest.Invoke(t, "simulate", broker, "--events=2000", "--deliveries=400", "--seed=2").Code)
-	clitest.Eventually(t, "nothing is behind", func() (string, bool) {
-		code, body := clitest.Get(t, "http://"+httpAddress+"/v1/counts")
-		return body, code == http.StatusOK && strings.Contains(body, `"lag_records":0`)
-	})
+	(&clitest.Served{Address: address, HTTP: httpAddress}).Await(t, `"lag_records":0`)
 	require.Equal(t, 0, stop().Code)
 	require.Equal(t, 0, clitest.Invoke(t, "verify", broker, "--from=events").Code)
 }

@@ -140,7 +140,7 @@ func TestServeWaitsForABroker(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(cluster.Close)
 	address := cluster.ListenAddrs()[0]
-	s := &clitest.Served{HTTP: clitest.FreeAddress(t), Admin: clitest.FreeAddress(t), Broker: "--kafka-brokers=" + address}
+	s := &clitest.Served{Address: address, HTTP: clitest.FreeAddress(t), Admin: clitest.FreeAddress(t), Broker: "--kafka-brokers=" + address}
 	require.Equal(t, 0, clitest.Invoke(t, "topics", "create", s.Broker, "--partitions=1", "--replication-factor=1").Code)
 	clitest.Send(t, address, clitest.Event("D-1", "ASSIGNED", time.Minute))
 	var up atomic.Bool
@@ -299,7 +299,7 @@ func TestOtherSettingsAreRejected(t *testing.T) {
 	_, stop := clitest.Background(t, serve...)
 	clitest.AwaitReady(t, admin)
 	clitest.Send(t, address, clitest.Event("D-1", "CREATED", time.Minute))
-	(&clitest.Served{HTTP: httpAddress}).Await(t, `"live":1`)
+	(&clitest.Served{Address: address, HTTP: httpAddress}).Await(t, `"live":1`)
 	require.Equal(t, 0, stop().Code)
 	require.Positive(t, joins.Swap(0))
 
