@@ -115,6 +115,43 @@ func (h *history) dropUndatedDeletes(e *codecs.Event) {
 	})
 }
 
+// beforeDelete returns the sorted events that precede a delete, and whether they leave the delivery closed or removed.
+//
+// With [BySequence], every event arrives with a sequence, but a simple row loses the sequences of its earlier events.
+// Such an event ranks lowest, which is right only in comparison with the latest event. So if another event follows
+// the delete, the event times stand in for the lost sequences.
+//
+// Example: CREATED at 12:00 has lost its sequence to PICKED_UP at 12:30. A delayed delete at 10:30 precedes both.
+func (h *history) beforeDelete(
+	deleted codecs.OrderKey, events []codecs.OrderKey,
+) (before []codecs.OrderKey, closed, removed bool) {
+	before = slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool {
+		return h.compareUnskewed(e, deleted) > 0
+	})
+	ranked := before
+	if h.settings.OrderBy == BySequence && len(before) < len(events) {
+		before = slices.DeleteFunc(before, func(e codecs.OrderKey) bool {
+			return !e.Sequenced() && h.placedAt(&e) > h.placedAt(&deleted)
+		})
+		ranked = withLastSequence(before, deleted.Sequence)
+	}
+	closed, removed = h.endOf(ranked)
+	return before, closed, removed
+}
+
+// withLastSequence returns a copy of events. If the last event by time has lost its sequence, the copy has the given one.
+func withLastSequence(events []codecs.OrderKey, sequence int64) []codecs.OrderKey {
+	if len(events) == 0 {
+		return nil
+	}
+	events = slices.Clone(events)
+	last := &events[slices.Index(events, slices.MaxFunc(events, compareEventTimes))]
+	if !last.Sequenced() {
+		last.Sequence = sequence
+	}
+	return events
+}
+
 // hasMoved reports whether the database has inserted the row again in the transaction of the delete c, as it does to
 // move a row to another partition of its table. events are sorted.
 //

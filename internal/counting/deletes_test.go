@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/counting/countingtest"
+	"deliverystat/internal/testtier"
 )
 
 func TestAReplacementWithTheSameEventsLeavesAnUndatedDeleteWhereItWas(t *testing.T) {
@@ -47,4 +49,86 @@ func TestAReplacementWithTheSameEventsLeavesAnUndatedDeleteWhereItWas(t *testing
 			require.Equal(t, c.removed, s.RowState(next, counting.NewStreamTime()).Removed, name)
 		}
 	}
+}
+
+// deleteOfKey makes an event the delete of a database row. The delete removes a live delivery.
+func deleteOfKey(e *codecs.Event) {
+	e.Correction = &codecs.Correction{
+		Kind: codecs.CorrectionRemove, By: "db", Reason: "the row was deleted",
+		AsOf: time.Unix(0, e.OccurredAt).UTC(), DeletedRow: codecs.DeletedKey,
+	}
+}
+
+// foldInOrderOf applies events with a value of --order-by. The allowed lateness is 5 seconds.
+func foldInOrderOf(order counting.Order, events []*codecs.Event) outline {
+	s := rememberingSettings()
+	s.OrderBy = order
+	for _, e := range events {
+		e.Hash = s.Lifecycle.HashEvent(e)
+	}
+	row := fold(s, events...)
+	if s.RowState(row, counting.NewStreamTime()).Removed {
+		return outline{}
+	}
+	return outline{s.Lifecycle.Name(row.Winner.Status), row.OpenedAt(), row.StatusSince()}
+}
+
+// outline is what a user sees of a delivery. It is zero for a removed delivery.
+type outline struct {
+	status          string
+	openedAt, since int64
+}
+
+func TestADeleteUnderOrderBySequence(t *testing.T) {
+	for name, c := range map[string]struct {
+		arrivals []*codecs.Event
+		want     outline
+	}{
+		"a delayed cleanup does not open the next delivery": {
+			[]*codecs.Event{
+				event("CREATED", 50, sequence(3)), event("PICKED_UP", 51, sequence(4)),
+				event("DELIVERED", 10, sequence(1)), event("CREATED", 20, sequence(2), deleteOfKey),
+			},
+			outline{"PICKED_UP", sec(50), sec(51)},
+		},
+		"a delayed cleanup does not move the closing": {
+			[]*codecs.Event{
+				event("CREATED", 1, sequence(1), region("seoul")), event("DELIVERED", 10, sequence(2)),
+				event("DELIVERED", 30, sequence(4)), event("CREATED", 20, sequence(3), deleteOfKey),
+			},
+			outline{"DELIVERED", sec(1), sec(10)},
+		},
+		"the last delete removes a delivery although its clock is behind": {
+			[]*codecs.Event{
+				event("CREATED", 10, sequence(1)), event("ASSIGNED", 11, sequence(2)),
+				event("CREATED", 9, sequence(3), deleteOfKey),
+			},
+			outline{},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.arrivals))
+		})
+	}
+}
+
+func TestDeletesCountAlikeInBothOrdersIfTimesAndSequencesAgree(t *testing.T) {
+	names := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "PICKED_UP", "DELIVERED", "CANCELLED", "delete"})
+	testtier.Check(t, func(t *rapid.T) {
+		var events []*codecs.Event
+		second := 0.0
+		for i, name := range rapid.SliceOfN(names, 3, 7).Draw(t, "events") {
+			second += rapid.SampledFrom([]float64{1, 2, 10}).Draw(t, "seconds")
+			changes := []countingtest.Change{
+				sequence(int64(i)), region(rapid.SampledFrom([]string{"", "seoul"}).Draw(t, "region")),
+			}
+			if name == "delete" {
+				name, changes = "CREATED", append(changes, deleteOfKey)
+			}
+			events = append(events, event(name, second, changes...))
+		}
+		arrivals := rapid.Permutation(events).Draw(t, "arrivals")
+
+		require.Equal(t, foldInOrderOf(counting.ByEventTime, arrivals), foldInOrderOf(counting.BySequence, arrivals))
+	})
 }

@@ -80,11 +80,8 @@ func (h *history) counted() (events []codecs.OrderKey, shown []codecs.CorrectedE
 	restoredAt := h.restoredAt()
 	for _, c := range deletes {
 		key := h.keyOf(&c)
-		before := slices.DeleteFunc(slices.Clone(events), func(e codecs.OrderKey) bool {
-			return h.compareUnskewed(e, key) > 0
-		})
+		before, closed, removed := h.beforeDelete(key, events)
 		moved := h.hasMoved(&c, events)
-		closed, removed := h.endOf(before)
 		staysRemoved := c.Marked() && restoredAt <= c.OccurredAt
 		if staysRemoved && !moved && !closed {
 			events = before
