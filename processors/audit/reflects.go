@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 	"deliverystat/processors"
 )
 
@@ -17,7 +18,7 @@ func reflects(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) 
 		return false
 	case row != nil && row.History == "" && (ending == nil || e.OccurredAt >= row.OpenedAt()):
 		return false
-	case ending != nil && precedes(s, e, ending):
+	case ending != nil && mayBeForgotten(s, row, ending, e):
 		return true
 	}
 	// An ending keeps only some events, and a row only those of the ID's current delivery. So all that can be
@@ -72,12 +73,26 @@ func plainlyEnded(s *processors.Settings, valid *codecs.Endings, stored []byte, 
 //nolint:gochecknoglobals // a pool has to be shared to be of use
 var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 
-// precedes reports whether e is older than all events of an ending. It may then belong to an earlier delivery of
-// the ID, whose ending this one has replaced.
-func precedes(s *processors.Settings, e *codecs.Event, ending *codecs.Row) bool {
+// mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
+// Only a new delivery replaces an ending, so e must be older than the first event that can begin one.
+//
+// An ending without such an event may date from a profile with other final statuses, so its first event stands in.
+// That does not excuse a final status that a row lacks, because the delivery could wrongly count as live.
+func mayBeForgotten(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
 	var h codecs.History
-	return s.Lifecycle.ReadHistory(ending.History, &h) == nil &&
-		s.OrderTime(e.OccurredAt, e.Status) < s.OrderTime(h.Events[0].OccurredAt, h.Events[0].Status)
+	l := s.Lifecycle
+	if l.ReadHistory(ending.History, &h) != nil {
+		return false
+	}
+	rules := counting.Settings{Lifecycle: l}
+	start := slices.IndexFunc(h.Events, func(known codecs.OrderKey) bool {
+		return rules.CanBegin(&codecs.Event{Status: known.Status})
+	})
+	if start < 0 && row != nil && l.Final(e.Status) {
+		return false
+	}
+	first := h.Events[max(start, 0)]
+	return s.OrderTime(e.OccurredAt, e.Status) < s.OrderTime(first.OccurredAt, first.Status)
 }
 
 // rowHas reports whether row is not older than e, and its timeline covers e.
