@@ -66,7 +66,8 @@ func (m *mapping) valuePaths() (found []jsonpath.Path) {
 func (d *Decoder) DecodeSelected(r *Record, out *Decoded) bool {
 	_, several := d.decode(r, out)
 	deletes := out.Event.Correction.FromStream() || r.Trace != nil && r.Trace.Deletes
-	return several == nil && !deletes && out.Cause == "" && out.Outcome != IsRefused
+	mayDelete := r.Trace == nil && out.Outcome == IsIgnored // only a trace tells an ignored delete from other records
+	return several == nil && !deletes && !mayDelete && out.Cause == "" && out.Outcome != IsRefused
 }
 
 // Members returns the selection of each member that is needed of an object with these names, or nil if the
@@ -83,7 +84,8 @@ func (s *Selection) Members(names []string, mayHave func(member, inner string) b
 		case ends,
 			s.role != inMember && (plainName(name) != "" || strings.HasPrefix(name, "__") || strings.HasPrefix(name, "deliverystat_")),
 			s.role == inRow && (name == "scale" || name == "value" || mayHave(name, "scale")), // see HasBinaryDecimals
-			change && (name == "op" || name == "source" || name == "ts_ms" || name == "updateDescription"):
+			s.role == inValue && name == "updateDescription", // also of a flattened change
+			change && (name == "op" || name == "source" || name == "ts_ms"):
 			members[name] = nil
 		case change && (name == "before" || name == "after"):
 			// A deleted or previous row is read as if it were the new one.

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/changeevent"
 	"deliverystat/internal/testtier"
 )
 
@@ -42,10 +43,13 @@ func selectionValues() []string {
 		`{"after":{"delivery_id":"D-1","status":"CREATED","UPDATED_AT":` + anyTime + `},"op":"c"}`,
 		`{"after":{"id":"E-1","aggregateid":"D-1","timestamp":1798120800000,"payload":"{\"status\":\"CREATED\"}"},"op":"c",` + pgSource + `}`,
 		`{"id":"D-1","state":"CREATED","changed":` + anyTime + `,"__deleted":"true","__op":"d","__source_lsn":9,"__source_ts_ms":1798120801000}`,
+		`{"after":` + newRow + `,"id":"D-1","state":"CREATED","status":"FAILED","changed":` + anyTime +
+			`,"__deleted":"true","__op":"d","__source_lsn":9,"__source_ts_ms":1798120801000}`,
 		`{"pk":4,"__deleted":"true","__op":"d","__source_ts_ms":1798120801000}`, // without pk, it looks like a delete of MongoDB
 		`{"before":{"pk":4,"id":"D-1","state":"CREATED","kind":"","changed":0},"op":"d",` + pgSource + `}`,
 		`{"id":"D-1","state":"CREATED","changed":1798120800000,"__deleted":"false","__op":"u"}`,
 		`{"after":null,"updateDescription":{"updatedFields":"{\"id\":\"D-1\",\"state\":\"FAILED\"}"},"op":"u",` + pgSource + `}`,
+		`{"id":"D-1","state":"CREATED","changed":1798120800000,"__op":"u","updateDescription":{"updatedFields":"{\"state\":\"FAILED\"}"}}`,
 		`{"ts_ms":1798120801000}`, `{"op":"t",` + pgSource + `}`,
 		`{"status":"END","id":"7:9","event_count":1,"data_collections":null}`,
 		`{"payload":` + newRow + `,"occurredAt":` + anyTime + `,"sequence":4}`,
@@ -242,10 +246,15 @@ func compareSelections(t *testing.T, decoders []*codecs.Decoder, text string, se
 		var got codecs.Decoded
 		var record codecs.Record
 		projector := d.Projector()
+		selected := func() (ok bool) {
+			record.Value, ok = r.root.selecting(d.Selection()).transcode(w.payload)
+			return ok && d.DecodeSelected(&record, &got)
+		}
 		for path, decode := range map[string]func() bool{
-			"selected": func() (ok bool) {
-				record.Value, ok = r.root.selecting(d.Selection()).transcode(w.payload)
-				return ok && d.DecodeSelected(&record, &got)
+			"selected": selected,
+			"selected with a trace": func() bool { // as the processors decode
+				record.Trace = &changeevent.Trace{}
+				return selected()
 			},
 			"projected": func() bool {
 				return projector != nil && projector.Decode(&record, &got, func() bool {
