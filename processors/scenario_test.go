@@ -307,6 +307,11 @@ func (a *arrivals) admit(rules *referencemodel.Rules, e *codecs.Event, streamTim
 		return false
 	}
 
+	// The same limit: events with one time and status are stored as one, so no event can be ordered between them.
+	if returnsToStatusAtOneTime(all) {
+		return false
+	}
+
 	// A limit: the ending of a reused ID replaces that of its earlier deliveries. From then on, an event is
 	// excluded if it has another effect without theirs.
 	kept := a.kept
@@ -326,6 +331,22 @@ func (a *arrivals) admit(rules *referencemodel.Rules, e *codecs.Event, streamTim
 	}
 	a.known, a.kept = all, kept
 	return true
+}
+
+// returnsToStatusAtOneTime reports whether a status is left and entered again at one event time, and the first two of
+// those three events disagree about an attribute.
+func returnsToStatusAtOneTime(events []codecs.Event) bool {
+	follows := func(a, b codecs.Event) bool { return a.OccurredAt == b.OccurredAt && a.Sequence > b.Sequence }
+	for _, first := range events {
+		for _, between := range events {
+			returns := func(last codecs.Event) bool { return last.Status == first.Status && follows(last, between) }
+			leaves := follows(between, first) && between.Status != first.Status
+			if leaves && between.Attributes != first.Attributes && slices.ContainsFunc(events, returns) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func withEvent(events []codecs.Event, e *codecs.Event) []codecs.Event {
