@@ -1,6 +1,7 @@
 package counting
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -204,18 +205,20 @@ func (h *history) refutesEstimate(estimate *codecs.CorrectedEvent, deletes []cod
 	if deletedBeforeExport {
 		return true
 	}
-	events := h.byEventTime()
-	return h.closedBeforeEstimate(estimate, events) || h.refutedByLaterEvent(estimate, events)
+	return h.closedBeforeEstimate(estimate) || h.refutedByLaterEvent(estimate, h.byEventTime())
 }
 
 // closedBeforeEstimate reports whether a real event had already given the delivery the estimated outcome.
 // An estimate may have the time of the last change of the database row, which can be after the closing.
-// events are in the order of their event times.
 //
 // Example: the database row was last changed at 12:00, so reconcile estimates DELIVERED at 12:00. A delayed
 // DELIVERED at 11:00 refutes the estimate.
-func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent, events []codecs.OrderKey) bool {
+func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent) bool {
 	l, outcome := h.settings.Lifecycle, h.keyOf(estimate).Status
+	// A higher sequence can reopen a delivery at the time of its closing, so the ranks alone cannot break a tie.
+	events := slices.SortedFunc(slices.Values(h.events), func(a, b codecs.OrderKey) int {
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), h.compareRanked(a, b))
+	})
 	for _, e := range slices.Backward(events) {
 		if e.OccurredAt > estimate.OccurredAt {
 			continue

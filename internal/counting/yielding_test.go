@@ -51,3 +51,33 @@ func TestWhatReconcileStatesAboutALiveDelivery(t *testing.T) {
 		})
 	}
 }
+
+// A producer that sends whole seconds orders the events of one second by their sequences.
+func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
+	estimate := event("DELIVERED", 12, sequence(2), hash(1), func(e *codecs.Event) {
+		e.Correction = &codecs.Correction{
+			Kind: codecs.CorrectionReconcile, By: "job", Reason: "r", AsOf: time.Unix(0, sec(100)).UTC(),
+		}
+	})
+	for name, c := range map[string]struct {
+		first, second string
+		latest        float64
+	}{
+		"closes a delivery that was reopened":    {"DELIVERED", "PICKED_UP", 12},
+		"yields to the real closing":             {"PICKED_UP", "DELIVERED", 10},
+		"yields to an outcome with a lower rank": {"FAILED", "DELIVERED", 10},
+	} {
+		t.Run(name, func(t *testing.T) {
+			events := []*codecs.Event{event(c.first, 10, sequence(1)), event(c.second, 10, sequence(2)), estimate}
+			testtier.Check(t, func(t *rapid.T) {
+				s := rememberingSettings()
+				s.OrderBy = rapid.SampledFrom([]counting.Order{counting.ByEventTime, counting.BySequence}).Draw(t, "order")
+
+				row := fold(s, rapid.Permutation(events).Draw(t, "arrivals")...)
+
+				require.Equal(t, status("DELIVERED"), row.Winner.Status)
+				require.Equal(t, sec(c.latest), row.Winner.OccurredAt)
+			})
+		})
+	}
+}

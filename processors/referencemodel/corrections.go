@@ -90,20 +90,20 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 	if changed := time.Unix(0, guess.OccurredAt); guess.Correction.Estimated && changed.Sub(guess.Correction.ClosedAt) > 1 {
 		known = changed
 	}
-	var closedAt int64
+	var closing codecs.Event
 	for _, e := range all {
-		beginsAtClosing := closed && e.Correction == nil && e.Status == firstStatus && e.OccurredAt == closedAt
+		tiesWithClosing := closed && e.OccurredAt == closing.OccurredAt
 		switch {
 		case e.Correction.FromStream():
 			if guess.OccurredAt < e.OccurredAt && e.OccurredAt <= asOf.UnixNano() {
 				return true
 			}
 		case e.OccurredAt > guess.OccurredAt, r.isGuess(&e), e.Correction != nil && e.Correction.AsOf.After(asOf):
-		case beginsAtClosing && r.final(guess.Status):
-			// No delivery begins at the time of a final closing, whatever the sequences are.
+		case tiesWithClosing && r.compare(&e, &closing) < 0:
+			// A final status or the terminal skew outranks the higher sequence.
 		case e.Correction != nil || !r.final(guess.Status) || r.final(e.Status) || e.Status == firstStatus:
 			closed = e.Correction == nil && e.Status == guess.Status
-			closedAt = e.OccurredAt
+			closing = e
 		}
 	}
 	for _, e := range all {
