@@ -59,6 +59,12 @@ func deleteOfKey(e *codecs.Event) {
 	}
 }
 
+// softDelete makes an event a database row with the mark of removal. Later events do not undo the removal.
+func softDelete(e *codecs.Event) {
+	deleteOfKey(e)
+	e.Correction.Reason = "the row is marked as removed"
+}
+
 // foldInOrderOf applies events with a value of --order-by. The allowed lateness is 5 seconds.
 func foldInOrderOf(order counting.Order, events []*codecs.Event) outline {
 	s := rememberingSettings()
@@ -105,11 +111,49 @@ func TestADeleteUnderOrderBySequence(t *testing.T) {
 			},
 			outline{},
 		},
+		"the last delete removes a delivery that was reopened with an earlier time": {
+			[]*codecs.Event{
+				event("DELIVERED", 11, sequence(1)), event("PICKED_UP", 9, sequence(2)),
+				event("CREATED", 13, sequence(3), deleteOfKey),
+			},
+			outline{},
+		},
+		"a delayed soft delete with the time of the closing is a cleanup": {
+			[]*codecs.Event{
+				event("PICKED_UP", 8, sequence(1)), event("DELIVERED", 10, sequence(2)),
+				event("DELIVERED", 30, sequence(4)), event("CREATED", 10, sequence(3), softDelete),
+			},
+			outline{"DELIVERED", sec(8), sec(10)},
+		},
+		"a soft delete after the closing is a cleanup although its clock is behind": {
+			[]*codecs.Event{
+				event("CREATED", 1, sequence(1)), event("DELIVERED", 10, sequence(2)),
+				event("CREATED", 9, sequence(3), softDelete), event("DELIVERED", 30, sequence(4)),
+			},
+			outline{"DELIVERED", sec(1), sec(10)},
+		},
+		"a soft delete removes a delivery that was reopened at the time of its closing": {
+			[]*codecs.Event{
+				event("DELIVERED", 10, sequence(1)), event("PICKED_UP", 10, sequence(2)),
+				event("CREATED", 12, sequence(3), softDelete), event("PICKED_UP", 13, sequence(4)),
+			},
+			outline{},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, foldInOrderOf(counting.BySequence, c.arrivals))
 		})
 	}
+}
+
+// In the order of event times, a source may send no sequences. Its closing then loses a tie, and has lost no sequence.
+func TestASoftDeleteRemovesADeliveryWhoseClosingLostATie(t *testing.T) {
+	arrivals := []*codecs.Event{
+		event("DELIVERED", 10), event("PICKED_UP", 10, sequence(1)),
+		event("CREATED", 12, sequence(2), softDelete), event("PICKED_UP", 13, sequence(3)),
+	}
+
+	require.Equal(t, outline{}, foldInOrderOf(counting.ByEventTime, arrivals))
 }
 
 func TestDeletesCountAlikeInBothOrdersIfTimesAndSequencesAgree(t *testing.T) {

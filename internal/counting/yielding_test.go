@@ -81,3 +81,19 @@ func TestAnEstimatedClosingAfterTwoEventsOfOneTime(t *testing.T) {
 		})
 	}
 }
+
+func TestAnEstimatedClosingYieldsToAClosingThatWinsByTheTerminalSkew(t *testing.T) {
+	s := rememberingSettings()
+	s.TerminalSkew = time.Second
+	estimate := event("DELIVERED", 12, sequence(2), hash(1), func(e *codecs.Event) {
+		e.Correction = &codecs.Correction{
+			Kind: codecs.CorrectionReconcile, By: "job", Reason: "r", AsOf: time.Unix(0, sec(100)).UTC(),
+		}
+	})
+
+	row := fold(s, event("DELIVERED", 10, sequence(1)), event("PICKED_UP", 10, sequence(2)), estimate)
+
+	require.Equal(t, status("DELIVERED"), row.Winner.Status)
+	require.Equal(t, sec(10), row.Winner.OccurredAt)
+	require.Empty(t, row.Corrections)
+}
