@@ -37,6 +37,26 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
 			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 5)}))
 	})
+	t.Run("a skipped final status has the time of the first event", func(t *testing.T) {
+		x := tableOf(event("b", "CREATED", 0), event("a", "CREATED", 10), event("a", "FAILED", 12), event("b", "CREATED", 50))
+
+		require.Equal(t,
+			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
+			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 10)}))
+	})
+	t.Run("an ending was replaced before the status became final", func(t *testing.T) {
+		log := []codecs.Event{
+			event("a", "DELIVERED", 0), event("b", "CREATED", 30),
+			event("a", "PICKED_UP", 60), event("a", "FAILED", 61), event("b", "CREATED", 100),
+		}
+		replay := processors.NewReplay(processors.DefaultSettings())
+		for _, e := range log {
+			replay.Apply(&codecs.Record{Timestamp: e.OccurredAt}, &codecs.Decoded{Event: e}, false)
+		}
+		require.NotNil(t, replay.Ending("a"))
+
+		require.Empty(t, faultsOf(t, effectsOf(t, s, replay, []string{"a", "b"}), log))
+	})
 
 	reused := []codecs.Event{
 		event("a", "DELIVERED", 0), event("a", "DELIVERED", 50),
