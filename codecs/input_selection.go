@@ -84,7 +84,7 @@ func (s *Selection) Members(names []string, mayHave func(member, inner string) b
 		case ends,
 			s.role != inMember && (plainName(name) != "" || strings.HasPrefix(name, "__") || strings.HasPrefix(name, "deliverystat_")),
 			s.role == inRow && (name == "scale" || name == "value" || mayHave(name, "scale")), // see HasBinaryDecimals
-			s.role == inValue && name == "updateDescription", // also of a flattened change
+			s.role == inValue && name == "updateDescription",                                  // also of a flattened change
 			change && (name == "op" || name == "source" || name == "ts_ms"):
 			members[name] = nil
 		case change && (name == "before" || name == "after"):
