@@ -76,8 +76,9 @@ var histories = sync.Pool{New: func() any { return new(codecs.History) }}
 // mayBeForgotten reports whether e may belong to an earlier delivery of the ID, whose ending this one has replaced.
 // Only a new delivery replaces an ending, so e must be older than the first event that can begin one.
 //
-// An ending without such an event may date from a profile with other final statuses, so its first event stands in.
-// That does not excuse a final status that a row lacks, because the delivery could wrongly count as live.
+// A delivery with a row is in the counts, so the check is stricter: e must be older than all events of the ending.
+// An ending in which no event can begin a delivery may date from a profile with other final statuses. That does not
+// excuse a final status that a row lacks, because the delivery could wrongly count as live.
 func mayBeForgotten(s *processors.Settings, row, ending *codecs.Row, e *codecs.Event) bool {
 	var h codecs.History
 	l := s.Lifecycle
@@ -88,10 +89,13 @@ func mayBeForgotten(s *processors.Settings, row, ending *codecs.Row, e *codecs.E
 	start := slices.IndexFunc(h.Events, func(known codecs.OrderKey) bool {
 		return rules.CanBegin(&codecs.Event{Status: known.Status})
 	})
-	if start < 0 && row != nil && l.Final(e.Status) {
+	first := h.Events[0]
+	switch {
+	case row == nil && start >= 0:
+		first = h.Events[start]
+	case row != nil && start < 0 && l.Final(e.Status):
 		return false
 	}
-	first := h.Events[max(start, 0)]
 	return s.OrderTime(e.OccurredAt, e.Status) < s.OrderTime(first.OccurredAt, first.Status)
 }
 

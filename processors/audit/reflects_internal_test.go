@@ -37,6 +37,14 @@ func TestLookingUpAnEventThatAnEndingLacks(t *testing.T) {
 			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
 			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 5)}))
 	})
+	t.Run("a skipped final status precedes a repeat of the first status", func(t *testing.T) {
+		x := tableOf(event("b", "CREATED", 0), event("a", "PICKED_UP", 5), event("a", "CREATED", 8),
+			event("a", "FAILED", 10), event("b", "CREATED", 50), event("a", "RETURNING", 20))
+
+		require.Equal(t,
+			[]string{`skipped: 1 event of source/0 in offsets 0 to 0 (first: delivery "a") never took effect`},
+			faultsOf(t, x, []codecs.Event{event("a", "DELIVERED", 6)}))
+	})
 	t.Run("a skipped final status has the time of the first event", func(t *testing.T) {
 		x := tableOf(event("b", "CREATED", 0), event("a", "CREATED", 10), event("a", "FAILED", 12), event("b", "CREATED", 50))
 
