@@ -55,6 +55,10 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	if sequenceContradictsRank(e, &row.Winner) {
 		return true
 	}
+	// A simple row loses sequences, and beforeDelete then takes the times for their order.
+	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Winner) {
+		return true
+	}
 	closing, closedAt, lastLive := codecs.Unknown, int64(0), e.OccurredAt
 	if s.Lifecycle.Terminal(e.Status) {
 		closing, closedAt, lastLive = e.Status, e.OccurredAt, codecs.None
@@ -85,6 +89,15 @@ func sequenceContradictsRank(e *codecs.Event, latest *codecs.OrderKey) bool {
 		return false
 	}
 	return cmp.Compare(e.Sequence, latest.Sequence)*cmp.Compare(e.Status, latest.Status) < 0
+}
+
+// sequenceContradictsTime reports whether the sequences of two events order them against their times. An example is
+// DELIVERED at 10:00 with sequence 1, and PICKED_UP at 09:59 with sequence 2.
+func sequenceContradictsTime(a, b codecs.OrderKey) bool {
+	if !a.Sequenced() || !b.Sequenced() {
+		return false
+	}
+	return cmp.Compare(a.Sequence, b.Sequence)*cmp.Compare(a.OccurredAt, b.OccurredAt) < 0
 }
 
 // needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the
