@@ -30,7 +30,7 @@ import (
 // under test is the real first stage, and the run is the real one between its requests to Kafka.
 //
 // The counted deliveries must be exact, or a warning must stay. In either case, what Kafka has lost must keep its old reading.
-// No producer changes, so no guard may refuse a run, unless the filter has ignored every record for a day.
+// No producer changes, so no guard may refuse a run, unless the whole last day is ignored or has no region.
 func TestPropertyRereadGivesWhatTheNewSettingsWouldHaveFromTheStart(t *testing.T) {
 	testtier.Check(t, func(rt *rapid.T) {
 		w := newWorld(t, rt, rapid.Uint64().Draw(rt, "seed"))
@@ -307,26 +307,29 @@ func (w *world) process(replay *processors.Replay, r *kafka.Record) {
 // begin returns a run that has read everything, and has its replacements in its batch.
 func (w *world) begin() *run {
 	r := w.newRun(time.Time{})
-	if w.choices.filter != "" && w.endsWithADayOfTests() {
-		r.Overrides = corrections.Overrides{guardIgnored}
+	if w.choices.filter != "" && w.endsWithADayOf(`"kind":"test"`) {
+		r.Overrides = append(r.Overrides, guardIgnored)
+	}
+	if w.choices.region == "to" && w.endsWithADayOf(`"to":""`) {
+		r.Overrides = append(r.Overrides, guardField)
 	}
 	w.read(r, w.retained())
 	return r
 }
 
-// endsWithADayOfTests reports whether the producer has sent only test records for more than 24 hours.
-func (w *world) endsWithADayOfTests() bool {
-	var lastTest, lastReal time.Time
+// endsWithADayOf reports whether every record of the producer's last 24 hours contains a text.
+func (w *world) endsWithADayOf(text string) bool {
+	var lastWith, lastWithout time.Time
 	for _, r := range w.arrived {
 		switch {
 		case r.correction:
-		case bytes.Contains(r.Value, []byte(`"kind":"test"`)):
-			lastTest = r.Timestamp
+		case bytes.Contains(r.Value, []byte(text)):
+			lastWith = r.Timestamp
 		default:
-			lastReal = r.Timestamp
+			lastWithout = r.Timestamp
 		}
 	}
-	return lastTest.Sub(lastReal) > 24*time.Hour
+	return lastWith.Sub(lastWithout) > 24*time.Hour
 }
 
 // retained returns the records of the input and of the source.
