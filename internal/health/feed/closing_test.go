@@ -1,6 +1,7 @@
 package feed_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -21,4 +22,37 @@ func TestABacklogIsAwaitedBeyondTheUsualClosing(t *testing.T) {
 	counts.send(closing.Add(-time.Second), 20*time.Minute, 1)
 
 	require.True(t, feed.Judge(counts.commit(), closing, nil).Awaited, "the first event of a backlog")
+}
+
+// A gap puts the deliveries of all sources in doubt, and a night is long enough for any rate to reach 25 events.
+func TestAnEarlyClosingLeavesAGapOnlyIfItLacks25Events(t *testing.T) {
+	lastDay := time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
+	const opens, closes = 8 * time.Hour, 22 * time.Hour
+	for name, c := range map[string]struct {
+		usualInterval, lastInterval, stopsEarlyBy time.Duration
+		gap                                       bool
+	}{
+		"10 events":                       {4 * time.Minute, 4 * time.Minute, 40 * time.Minute, false},
+		"30 events":                       {4 * time.Minute, 4 * time.Minute, 2 * time.Hour, true},
+		"40 events of a busier day":       {4 * time.Minute, time.Minute, 40 * time.Minute, true},
+		"21 events, at the end of a slot": {70 * time.Second, 70 * time.Second, 25 * time.Minute, false},
+	} {
+		counts := newTable()
+		send := func(date time.Time, until, interval time.Duration) {
+			for at := opens; at < until; at += interval {
+				counts.send(date.Add(at), 0, 1)
+			}
+		}
+		for n := -9; n < 0; n++ {
+			send(lastDay.AddDate(0, 0, n), closes, c.usualInterval)
+		}
+		send(lastDay, closes-c.stopsEarlyBy, c.lastInterval)
+
+		atNight := feed.Judge(counts.commit(), lastDay.Add(day+3*time.Hour), nil)
+		send(lastDay.Add(day), opens+time.Hour, c.usualInterval)
+		gaps := slices.DeleteFunc(feed.Gaps(counts.commit(), time.UTC, nil), func(g feed.Gap) bool { return g.Repeats })
+
+		require.Equal(t, c.gap, atNight.Missing, name)
+		require.Equal(t, c.gap, len(gaps) > 0, name)
+	}
 }

@@ -1,7 +1,5 @@
 package feed
 
-import "math"
-
 // A small feed can fill most of its slots, and still pause for half an hour by chance. So a pause is only a lull until
 // it lacks missedEvents. A feed with an event a minute lacks that many after minSilence. A feed that usually fills
 // every slot has no lulls, so [stretch.wasBusy] needs no minimum of events.
@@ -25,16 +23,34 @@ func (s *stretch) hasClosedAsUsual(stop int64) bool {
 
 // lacksEnough reports whether a pause from stop until a time is more than a lull. The baseline may be missing, or from
 // quieter days. So the pause of a feed that has stopped while it was busy is also compared with the time before.
+// That rate says nothing about the hours in which the feed is usually closed.
 func (s *stretch) lacksEnough(stop, until int64, stoppedWhileBusy bool) bool {
 	length := min(until-stop, maxInterruption)
 	sample := max(length, min(leadIn, stop-s.first), slot) // the rate of a shorter time varies too much
-	if stoppedWhileBusy && isEnough(s.eventsBefore(stop, sample)*float64(length)/float64(sample)) {
+	if stoppedWhileBusy && isEnough(s.eventsBefore(stop, sample)*float64(s.usuallyOpen(stop, length))/float64(sample)) {
 		return true
 	}
 	return isEnough(s.usualBetween(stop, until))
 }
 
-func isEnough(events float64) bool { return math.Round(events) >= missedEvents }
+// usuallyOpen returns how much of a span of time lies outside the usual closed hours. An empty slot between two hours
+// with events is chance, and counts as open. Without a baseline, all of the span counts.
+func (s *stretch) usuallyOpen(stop, length int64) (open int64) {
+	if len(s.periods) == 0 {
+		return length
+	}
+	usualDay := s.openAt(stop)
+	hasEvents := func(from int64) bool { return usualDay.usuallyFilled(from, hour) > hour/3 }
+	for at := stop; at < stop+length; at = nextSlot(at) {
+		if usualDay.usuallyFilled(at, slot) > 0 || hasEvents(at-hour) && hasEvents(at+slot) {
+			open += min(nextSlot(at), stop+length) - at
+		}
+	}
+	return open
+}
+
+// isEnough allows for the rounding errors of a sum of shares.
+func isEnough(events float64) bool { return events > missedEvents-0.01 }
 
 func isQuiet(events float64) bool { return !isEnough(2 * events) }
 
@@ -45,8 +61,8 @@ func (s *stretch) usualBetween(from, to int64) float64 {
 // expectedBetween returns the events that a span of time had one period earlier. It stops counting at missedEvents.
 func (s *stretch) expectedBetween(from, to, period int64) (events float64) {
 	to = min(to, from+baselineHours*hour)
-	for at := from; at < to && events < missedEvents; at += slot {
-		events += s.expected(at, period) * shareOfSlot(to-at)
+	for at := from; at < to && events < missedEvents; at = nextSlot(at) {
+		events += s.expected(at, period) * shareOfSlot(min(nextSlot(at), to)-at)
 	}
 	return events
 }
@@ -65,3 +81,5 @@ func (s *stretch) eventsBefore(stop, length int64) (events float64) {
 }
 
 func shareOfSlot(length int64) float64 { return float64(min(length, slot)) / float64(slot) }
+
+func nextSlot(at int64) int64 { return (at/slot + 1) * slot }
