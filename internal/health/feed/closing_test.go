@@ -56,3 +56,22 @@ func TestAnEarlyClosingLeavesAGapOnlyIfItLacks25Events(t *testing.T) {
 		require.Equal(t, c.gap, len(gaps) > 0, name)
 	}
 }
+
+// The last orders of a day are still delivered after the closing, so most slots of that hour have an event.
+func TestTheRateOfTheDayDoesNotApplyToAThinLastHour(t *testing.T) {
+	lastDay := time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
+	counts := newTable()
+	for n := -9; n <= 0; n++ {
+		date := lastDay.AddDate(0, 0, n)
+		for at := 8 * time.Hour; at < 21*time.Hour; at += time.Minute {
+			counts.send(date.Add(at), 0, 1)
+		}
+		for at := 21 * time.Hour; at < 22*time.Hour && n < 0; at += 5 * time.Minute {
+			counts.send(date.Add(at), 0, 1)
+		}
+	}
+
+	atNight := feed.Judge(counts.commit(), lastDay.Add(day+3*time.Hour), nil)
+
+	require.False(t, atNight.Missing, "only 12 usual events are missing")
+}

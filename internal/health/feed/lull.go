@@ -1,5 +1,7 @@
 package feed
 
+import "math"
+
 // A small feed can fill most of its slots, and still pause for half an hour by chance. So a pause is only a lull until
 // it lacks missedEvents. A feed with an event a minute lacks that many after minSilence. A feed that usually fills
 // every slot has no lulls, so [stretch.wasBusy] needs no minimum of events.
@@ -23,45 +25,48 @@ func (s *stretch) hasClosedAsUsual(stop int64) bool {
 
 // lacksEnough reports whether a pause from stop until a time is more than a lull. The baseline may be missing, or from
 // quieter days. So the pause of a feed that has stopped while it was busy is also compared with the time before.
-// That rate says nothing about the hours in which the feed is usually closed.
 func (s *stretch) lacksEnough(stop, until int64, stoppedWhileBusy bool) bool {
 	length := min(until-stop, maxInterruption)
 	sample := max(length, min(leadIn, stop-s.first), slot) // the rate of a shorter time varies too much
-	if stoppedWhileBusy && isEnough(s.eventsBefore(stop, sample)*float64(s.usuallyOpen(stop, length))/float64(sample)) {
-		return true
+	if stoppedWhileBusy {
+		share := min(float64(length)/float64(sample), s.remainingShare(stop, sample))
+		if isEnough(s.eventsBefore(stop, sample) * share) {
+			return true
+		}
 	}
 	return isEnough(s.usualBetween(stop, until))
 }
 
-// usuallyOpen returns how much of a span of time lies outside the usual closed hours. An empty slot between two hours
-// with events is chance, and counts as open. Without a baseline, all of the span counts.
-func (s *stretch) usuallyOpen(stop, length int64) (open int64) {
-	if len(s.periods) == 0 {
-		return length
-	}
+// remainingShare returns the usual events of the maxInterruption after stop, as a share of the usual events of a sample
+// before stop. Near closing time, that limits what a pause can lack. Without a baseline, there is no limit.
+//
+// Example: a shop usually has 200 events in the sample before 21:30, and 10 in the rest of the evening. The share is 0.05.
+func (s *stretch) remainingShare(stop, sample int64) float64 {
 	usualDay := s.openAt(stop)
-	hasEvents := func(from int64) bool { return usualDay.usuallyFilled(from, hour) > hour/3 }
-	for at := stop; at < stop+length; at = nextSlot(at) {
-		if usualDay.usuallyFilled(at, slot) > 0 || hasEvents(at-hour) && hasEvents(at+slot) {
-			open += min(nextSlot(at), stop+length) - at
-		}
+	events := func(from, to int64) float64 {
+		return usual(s.periods, func(period int64) float64 {
+			return usualDay.expectedBetween(from, to, period, math.Inf(1))
+		})
 	}
-	return open
+	earlier := events(stop-sample, stop)
+	if earlier == 0 {
+		return math.Inf(1)
+	}
+	return events(stop, stop+maxInterruption) / earlier
 }
 
-// isEnough allows for the rounding errors of a sum of shares.
-func isEnough(events float64) bool { return events > missedEvents-0.01 }
+func isEnough(events float64) bool { return math.Round(events) >= missedEvents }
 
 func isQuiet(events float64) bool { return !isEnough(2 * events) }
 
 func (s *stretch) usualBetween(from, to int64) float64 {
-	return usual(s.periods, func(period int64) float64 { return s.expectedBetween(from, to, period) })
+	return usual(s.periods, func(period int64) float64 { return s.expectedBetween(from, to, period, missedEvents) })
 }
 
-// expectedBetween returns the events that a span of time had one period earlier. It stops counting at missedEvents.
-func (s *stretch) expectedBetween(from, to, period int64) (events float64) {
+// expectedBetween returns the events that a span of time had one period earlier. It stops counting at limit.
+func (s *stretch) expectedBetween(from, to, period int64, limit float64) (events float64) {
 	to = min(to, from+baselineHours*hour)
-	for at := from; at < to && events < missedEvents; at = nextSlot(at) {
+	for at := from; at < to && events < limit; at = nextSlot(at) {
 		events += s.expected(at, period) * shareOfSlot(min(nextSlot(at), to)-at)
 	}
 	return events
