@@ -334,8 +334,8 @@ func (h *history) row() *codecs.Row {
 		}
 	}
 	slices.SortFunc(row.Timeline, func(a, b codecs.StatusTimes) int { return cmp.Compare(a.Status, b.Status) })
+	row.Since = h.since(events, &row.Winner, shown)
 	row.Corrections = h.shownIn(row, shown)
-	row.Since = h.since(events, row)
 
 	h.keepCandidates()
 	others := h.attributes[:0] // they stay in the history, in case a late event moves the start of the delivery
@@ -381,14 +381,14 @@ func (h *history) keepCandidates() {
 	h.attributes = kept
 }
 
-// since returns when the status of row began. events are those of its current delivery. An event with another
-// status interrupts the stay, with two exceptions. A final status is interrupted only by another final status.
-// A closing that came from a correction, and was superseded, interrupts nothing.
+// since returns when the status of the latest event began, given the events and corrections of the current delivery.
+// An event with another status interrupts the stay, with two exceptions. A final status is interrupted only by another
+// final status. A closing that came from a correction, and was superseded, interrupts nothing.
 //
 // Example: with ASSIGNED at 09:00 and at 10:00, the status began at 09:00. After a late PICKED_UP at 09:30, the
 // status began at 10:00.
-func (h *history) since(events []codecs.OrderKey, row *codecs.Row) int64 {
-	l, latest, corrections := h.settings.Lifecycle, &row.Winner, row.Corrections.All()
+func (h *history) since(events []codecs.OrderKey, latest *codecs.OrderKey, corrections []codecs.CorrectedEvent) int64 {
+	l := h.settings.Lifecycle
 	since, interrupted := latest.OccurredAt, int64(codecs.None)
 	for _, e := range events {
 		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {

@@ -97,3 +97,16 @@ func TestAnEstimatedClosingYieldsToAClosingThatWinsByTheTerminalSkew(t *testing.
 	require.Equal(t, sec(10), row.Winner.OccurredAt)
 	require.Empty(t, row.Corrections)
 }
+
+// A closing by hand that a real event has superseded interrupts nothing, however often it was made.
+func TestARepeatedOutcomeKeepsItsTimeAfterTwoSupersededClosings(t *testing.T) {
+	byHand := func(e *codecs.Event) {
+		e.Correction = &codecs.Correction{Kind: codecs.CorrectionClose, By: "desk", Reason: "r", AsOf: time.Unix(0, e.OccurredAt).UTC()}
+	}
+
+	row := fold(rememberingSettings(),
+		event("CANCELLED", 10), event("FAILED", 11, hash(1), byHand), event("FAILED", 12, hash(2), byHand), event("CANCELLED", 13))
+
+	require.Equal(t, status("CANCELLED"), row.Winner.Status)
+	require.Equal(t, sec(10), row.StatusSince())
+}
