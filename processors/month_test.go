@@ -50,6 +50,8 @@ type monthChecks struct {
 	deliveries map[string]*trueDelivery
 	raised     []monthRecord // without those of the exempt sources
 	raisedFor  map[string][]monthRecord
+
+	earlyClosings []int // the days on which the last event of the partner precedes monthCloses
 }
 
 func newMonthChecks(run *monthRun) *monthChecks {
@@ -57,6 +59,7 @@ func newMonthChecks(run *monthRun) *monthChecks {
 	for _, d := range m.database {
 		m.deliveries[d.id] = d
 	}
+	m.earlyClosings = earlyClosingsOf(m.database, slowSource)
 	for _, r := range m.written {
 		if r.State == "raised" && !isExemptSource(m.deliveries[r.DeliveryID].source) {
 			m.raised = append(m.raised, r)
@@ -64,6 +67,23 @@ func newMonthChecks(run *monthRun) *monthChecks {
 		}
 	}
 	return m
+}
+
+func earlyClosingsOf(database []*trueDelivery, source string) (days []int) {
+	staysOpen := map[int]bool{}
+	for _, d := range database {
+		for _, step := range d.steps {
+			if day := monthDayOf(step.At); d.source == source && !isMonthHoliday(step.At) {
+				staysOpen[day] = staysOpen[day] || step.At.After(monthTime(day, monthCloses))
+			}
+		}
+	}
+	for day := range monthDays {
+		if open, hasEvents := staysOpen[day]; hasEvents && !open {
+			days = append(days, day)
+		}
+	}
+	return days
 }
 
 func (r monthRecord) String() string {
@@ -97,6 +117,31 @@ func (m *monthChecks) safeRecordsAreTrue(t *testing.T) {
 	require.Less(t, right, len(m.raised), "the lost events must cause false records, or the mark is not tested")
 }
 
+// earlyClosingOf returns the day of an early closing after which a delivery has had no event until a deadline.
+//
+// In about one month of twelve, chance gives the partner an evening without any event after the closing. Nothing in the
+// stream tells that from an outage. So notifications may wait for four hours, and the gap may keep them in doubt.
+func (m *monthChecks) earlyClosingOf(d *trueDelivery, deadline time.Time) (day int, found bool) {
+	var lastEvent time.Time
+	for _, step := range d.steps {
+		if step.At.Before(deadline) {
+			lastEvent = step.At
+		}
+	}
+	for _, day := range m.earlyClosings {
+		resumed := monthTime(day+1, monthOpens+partnerAge+monthCalmRound)
+		if lastEvent.Before(resumed) && deadline.After(monthTime(day, monthCloses)) {
+			return day, true
+		}
+	}
+	return 0, false
+}
+
+// isInDoubtByPartner reports whether the only doubt of a record is a pause of the partner.
+func (r monthRecord) isInDoubtByPartner() bool {
+	return len(r.Doubts) == 1 && r.Doubts[0].Source == slowSource
+}
+
 // requireRaised requires a safe or backdated record within a time for each true condition that lasts so long,
 // and that chosen selects by its start.
 func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen func(from time.Time) bool) {
@@ -112,13 +157,19 @@ func (m *monthChecks) requireRaised(t *testing.T, within time.Duration, chosen f
 			if deadline.Before(nightsLearned) {
 				deadline = nightsLearned
 			}
+			day, closedEarly := m.earlyClosingOf(d, deadline)
+			waitEnds := monthTime(day, monthCloses+partnerAge+4*time.Hour+monthNightRound)
+			if closedEarly && deadline.Before(waitEnds) {
+				deadline = waitEnds
+			}
 			lasts := c.to.After(deadline) && monthDayOf(deadline) < monthDays
 			if isExemptSource(d.source) || !lasts || !chosen(c.from) {
 				continue
 			}
 			checked++
 			inTime := func(r monthRecord) bool {
-				return (r.Safe || r.Backdated) && c.matches(r.Kind, r.Delivery.Status) && !r.writtenAt.After(deadline)
+				rightMark := r.Safe || r.Backdated || closedEarly && r.isInDoubtByPartner()
+				return rightMark && c.matches(r.Kind, r.Delivery.Status) && !r.writtenAt.After(deadline)
 			}
 			if !slices.ContainsFunc(m.raisedFor[d.id], inTime) {
 				missed = append(missed, fmt.Sprintf("%s %s since %s; raised: %v; waits: %v",
