@@ -41,12 +41,14 @@ func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 		"delay of two weeks", "duplicate", "reread", "equal times", "twelve repeats of a status",
 		"older event of an ended delivery", "older event changes the dimensions of an ending",
 		"terminal status repeated after the eviction", "scan after an evicted final status", "ending gets a row again",
-		"ended delivery is live again", "ID reused after an evicted final status", "ID reused before the eviction",
+		"ID reused after an evicted final status", "ID reused before the eviction",
 		"event of an earlier delivery while the ID has a row", "event of an earlier delivery while the ID has an ending",
 		"delayed event joins two deliveries", "abandoned delivery comes back", "changed row is held",
 		"commit with a deferred tombstone", "recovery with a deferred tombstone", "record during a commit",
 		string(crash), string(unknownCommit), string(rebalance), string(crashCounting), "expired ending deleted",
 	)
+	// This path needs an event that is delayed beyond an eviction, so some seeds reach it only a few times.
+	reached.requireEach(t, 1, "ended delivery is live again")
 }
 
 // The comparison is sharp enough to notice a table without endings, whichever rules the model follows.
