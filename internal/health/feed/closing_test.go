@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
 )
 
@@ -34,6 +35,7 @@ func TestAnEarlyClosingLeavesAGapOnlyIfItLacks25Events(t *testing.T) {
 	}{
 		"10 events":                       {4 * time.Minute, 4 * time.Minute, 40 * time.Minute, false},
 		"30 events":                       {4 * time.Minute, 4 * time.Minute, 2 * time.Hour, true},
+		"27 events in over an hour":       {4 * time.Minute, 3 * time.Minute, 80 * time.Minute, true},
 		"40 events of a busier day":       {4 * time.Minute, time.Minute, 40 * time.Minute, true},
 		"21 events, at the end of a slot": {70 * time.Second, 70 * time.Second, 25 * time.Minute, false},
 	} {
@@ -74,4 +76,22 @@ func TestTheRateOfTheDayDoesNotApplyToAThinLastHour(t *testing.T) {
 	atNight := feed.Judge(counts.commit(), lastDay.Add(day+3*time.Hour), nil)
 
 	require.False(t, atNight.Missing, "only 12 usual events are missing")
+}
+
+// A source that is busy on a holiday is open on that day, so its usual closing applies.
+func TestAnEarlyClosingOnABusyHolidayLeavesAGapOnlyIfItLacks25Events(t *testing.T) {
+	holiday := time.Date(2026, 12, 16, 0, 0, 0, 0, time.UTC)
+	calendar := codecs.NewCalendar(time.UTC, func(date time.Time) bool { return !date.Equal(holiday) })
+	for stopsEarlyBy, missing := range map[time.Duration]bool{40 * time.Minute: false, 2 * time.Hour: true} {
+		counts, stop := newTable(), holiday.Add(22*time.Hour-stopsEarlyBy)
+		for at := holiday.Add(-9 * day); at.Before(stop); at = at.Add(4 * time.Minute) {
+			if 8 <= at.Hour() && at.Hour() < 22 {
+				counts.send(at, 0, 1)
+			}
+		}
+
+		atNight := feed.Judge(counts.commit(), holiday.Add(day+3*time.Hour), calendar)
+
+		require.Equal(t, missing, atNight.Missing, "%v early", stopsEarlyBy)
+	}
 }
