@@ -125,6 +125,13 @@ func TestADeleteUnderOrderBySequence(t *testing.T) {
 			},
 			outline{},
 		},
+		"a soft delete removes a reopened delivery whose closing arrived after the reopening": {
+			[]*codecs.Event{
+				event("PICKED_UP", 19, sequence(2)), event("DELIVERED", 20, sequence(1)),
+				event("CREATED", 24, sequence(3), softDelete), event("PICKED_UP", 25, sequence(4)),
+			},
+			outline{},
+		},
 		"a delayed soft delete with the time of the closing is a cleanup": {
 			[]*codecs.Event{
 				event("PICKED_UP", 8, sequence(1)), event("DELIVERED", 10, sequence(2)),
