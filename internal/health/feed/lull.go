@@ -28,31 +28,10 @@ func (s *stretch) hasClosedAsUsual(stop int64) bool {
 func (s *stretch) lacksEnough(stop, until int64, stoppedWhileBusy bool) bool {
 	length := min(until-stop, maxInterruption)
 	sample := max(length, min(leadIn, stop-s.first), slot) // the rate of a shorter time varies too much
-	if stoppedWhileBusy {
-		share := min(float64(length)/float64(sample), s.remainingShare(stop, sample))
-		if isEnough(s.eventsBefore(stop, sample) * share) {
-			return true
-		}
+	if stoppedWhileBusy && isEnough(s.eventsBefore(stop, sample)*float64(length)/float64(sample)) {
+		return true
 	}
 	return isEnough(s.usualBetween(stop, until))
-}
-
-// remainingShare returns the usual events of the maxInterruption after stop, as a share of the usual events of a sample
-// before stop. Near closing time, that limits what a pause can lack. Without a baseline, there is no limit.
-//
-// Example: a shop usually has 200 events in the sample before 21:30, and 10 in the rest of the evening. The share is 0.05.
-func (s *stretch) remainingShare(stop, sample int64) float64 {
-	usualDay := s.openAt(stop)
-	events := func(from, to int64) float64 {
-		return usual(s.periods, func(period int64) float64 {
-			return usualDay.expectedBetween(from, to, period, math.Inf(1))
-		})
-	}
-	earlier := events(stop-sample, stop)
-	if earlier == 0 {
-		return math.Inf(1)
-	}
-	return events(stop, stop+maxInterruption) / earlier
 }
 
 func isEnough(events float64) bool { return math.Round(events) >= missedEvents }
@@ -60,14 +39,14 @@ func isEnough(events float64) bool { return math.Round(events) >= missedEvents }
 func isQuiet(events float64) bool { return !isEnough(2 * events) }
 
 func (s *stretch) usualBetween(from, to int64) float64 {
-	return usual(s.periods, func(period int64) float64 { return s.expectedBetween(from, to, period, missedEvents) })
+	return usual(s.periods, func(period int64) float64 { return s.expectedBetween(from, to, period) })
 }
 
-// expectedBetween returns the events that a span of time had one period earlier. It stops counting at limit.
-func (s *stretch) expectedBetween(from, to, period int64, limit float64) (events float64) {
+// expectedBetween returns the events that a span of time had one period earlier. It stops counting at missedEvents.
+func (s *stretch) expectedBetween(from, to, period int64) (events float64) {
 	to = min(to, from+baselineHours*hour)
-	for at := from; at < to && events < limit; at = nextSlot(at) {
-		events += s.expected(at, period) * shareOfSlot(min(nextSlot(at), to)-at)
+	for at := from; at < to && events < missedEvents; at += slot {
+		events += s.expected(at, period) * shareOfSlot(to-at)
 	}
 	return events
 }
@@ -86,5 +65,3 @@ func (s *stretch) eventsBefore(stop, length int64) (events float64) {
 }
 
 func shareOfSlot(length int64) float64 { return float64(min(length, slot)) / float64(slot) }
-
-func nextSlot(at int64) int64 { return (at/slot + 1) * slot }

@@ -121,21 +121,16 @@ func (s *stretch) busyUntil(stop int64) int64 {
 	return busyFor
 }
 
-// usuallyCloses reports whether the baseline explains that a busy feed stops at a time.
+// usuallyCloses reports whether the baseline explains that a busy feed stops at a time. The calendar is no such
+// explanation: a feed that was busy on a holiday is open on that day.
 func (s *stretch) usuallyCloses(at int64) bool {
 	if len(s.periods) == 0 {
 		return s.isClosed(at + closingMargin)
 	}
-	return !s.openAt(at).usuallyBusy(at + closingMargin)
-}
-
-// openAt returns s for a feed that was busy at a time. The calendar does not explain its stop: a feed that was busy on a
-// holiday is open on that day.
-func (s *stretch) openAt(at int64) *stretch {
 	if !isDayOff(s.calendar, nanos(at)) {
-		return s
+		return !s.usuallyBusy(at + closingMargin)
 	}
 	everyDay := *s
 	everyDay.calendar = nil
-	return &everyDay
+	return !everyDay.usuallyBusy(at + closingMargin)
 }
