@@ -18,6 +18,8 @@ const (
 	// monthPromptly covers the delay, two rounds, and the wait for a source around its opening and closing. It is less than
 	// the age of the partner's events.
 	monthPromptly = 75 * time.Minute
+	// The last orders of a day are usually delivered about half an hour after monthCloses.
+	monthEarlyClosing = monthCloses + 15*time.Minute
 )
 
 // In the first two nights, nothing tells a closing from a loss. So a delivery from before or during those nights is in
@@ -51,7 +53,7 @@ type monthChecks struct {
 	raised     []monthRecord // without those of the exempt sources
 	raisedFor  map[string][]monthRecord
 
-	earlyClosings []int // the days on which the last event of the partner precedes monthCloses
+	earlyClosings []int // the days on which the last event of the partner precedes monthEarlyClosing
 }
 
 func newMonthChecks(run *monthRun) *monthChecks {
@@ -74,7 +76,7 @@ func earlyClosingsOf(database []*trueDelivery, source string) (days []int) {
 	for _, d := range database {
 		for _, step := range d.steps {
 			if day := monthDayOf(step.At); d.source == source && !isMonthHoliday(step.At) {
-				staysOpen[day] = staysOpen[day] || step.At.After(monthTime(day, monthCloses))
+				staysOpen[day] = staysOpen[day] || step.At.After(monthTime(day, monthEarlyClosing))
 			}
 		}
 	}
@@ -119,8 +121,8 @@ func (m *monthChecks) safeRecordsAreTrue(t *testing.T) {
 
 // earlyClosingOf returns the day of an early closing after which a delivery has had no event until a deadline.
 //
-// In about one month of twelve, chance gives the partner an evening without any event after the closing. Nothing in the
-// stream tells that from an outage. So notifications may wait for four hours, and the gap may keep them in doubt.
+// On some evenings, chance ends the events of the partner much earlier than usual. Nothing in the stream tells that from
+// an outage. So notifications may wait for four hours, and the gap may keep them in doubt.
 func (m *monthChecks) earlyClosingOf(d *trueDelivery, deadline time.Time) (day int, found bool) {
 	var lastEvent time.Time
 	for _, step := range d.steps {
