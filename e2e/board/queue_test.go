@@ -312,8 +312,10 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		waitText(t, page, "list-title", "Stuck deliveries")
 		press(t, page, "q")
 		waitText(t, page, "list-title", "Needs attention")
-		waitValue(t, page, `document.querySelector("#list:not(.asking)") !== null`, "true")
+		// A request that times out also ends the asking, but leaves no row to open.
+		waitValue(t, page, `document.querySelector("#list:not(.asking) [data-id=S-01]") !== null`, "true")
 		press(t, page, "j")
+		waitValue(t, page, "Boolean("+openID+")", "true") // which holds the list for the next case
 		require.Empty(t, claimsOf(t, r, "kim"))
 	})
 	t.Run("a held list goes on with its next page", func(t *testing.T) {
