@@ -370,7 +370,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Reason: "not_found",
 		Expiry: WithCondition,
 		Reach:  AnyRow,
-		Text:   "${topic} does not exist: create it, or remove it from --sources",
+		Text:   "${topic} does not exist: check its spelling, create it, or remove it from --sources",
 	},
 	{
 		Type:   SourceUnavailable,

@@ -88,7 +88,9 @@ func TestASourceThatIsMissingOrNotConsumedIsAProblem(t *testing.T) {
 	d, stop := install(t, twoLive())
 	d.source = "my-events,partner"
 	d.configure()
-	require.Equal(t, "kafka-topics.sh --bootstrap-server "+d.broker+" --list", d.awaitLive(2, "source_unavailable").Problems[0].Command)
+	missing := d.awaitLive(2, "source_unavailable").Problems[0]
+	require.Contains(t, missing.Detail, "partner does not exist: check its spelling")
+	require.Equal(t, "kafka-topics.sh --bootstrap-server "+d.broker+" --list", missing.Command)
 
 	clitest.MakeTopic(t, d.broker, "partner", 1, nil)
 	clitest.SendTo(t, d.broker, "partner", clitest.Event("P-1", "CREATED", 0))

@@ -101,7 +101,7 @@ func (c *createCommand) Run(ctx context.Context, p *command.Process) error {
 		c.warn(p, "%s", note)
 	}
 	for _, name := range cluster.MissingSources {
-		c.warn(p, "source %s does not exist: its owner must create it", name)
+		c.warn(p, "source %s does not exist: check its spelling, or have its owner create it", name)
 	}
 	var wrong []string
 	for _, f := range findings {

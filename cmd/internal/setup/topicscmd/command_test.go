@@ -56,7 +56,7 @@ func TestAMissingSourceFailsTheCheck(t *testing.T) {
 	without := clitest.Invoke(t, "topics", "check", broker, "--allow-unsafe")
 
 	require.Equal(t, 2, created.Code)
-	require.Contains(t, created.Stdout, "warning: source parcels does not exist: its owner must create it\n")
+	require.Contains(t, created.Stdout, "warning: source parcels does not exist: check its spelling, or have its owner create it\n")
 	require.NotContains(t, created.Stdout, "orders")
 	require.Equal(t, []string{"deliverystat: existing topics are misconfigured: topic delivery-events has max.message.bytes=1000, want at least 1048576"}, created.Lines())
 	require.Equal(t, 1, checked.Code)
