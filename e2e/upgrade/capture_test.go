@@ -160,7 +160,7 @@ func TestCapture(t *testing.T) {
 		{
 			Prefix: "courier-", Partitions: 2, Serve: []string{"--notify", "--notify-delay=1s", "--stuck-after=876000h"},
 			Paths: []string{"counts", "deliveries?limit=500"},
-			IDs:   []string{"repaired", "doubted"},
+			IDs:   []string{"repaired", "doubted", "contradicted"},
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
 		},

@@ -15,24 +15,25 @@ import (
 )
 
 // repairAndDoubt stores what releases have since 0.7.0: a scheduled repair with its verdict, and an open notification
-// that is in doubt.
+// that is in doubt. Since 0.8.0, the verdict also lists the live deliveries that the export contradicts.
 func repairAndDoubt(d *harness.Deployment, in *installation, r *replica.Replica) {
 	d.CreateTopics("--notify", "--partitions="+strconv.Itoa(int(in.Partitions)))
 	at := func(hours int) string { return in.start.Add(time.Duration(hours) * time.Hour).Format(time.RFC3339) }
-	for _, id := range []string{"repaired", "agrees"} {
+	for _, id := range []string{"repaired", "agrees", "contradicted"} {
 		d.Produce(in.happened(id, "CREATED", 0), in.happened(id, "PICKED_UP", 1))
 	}
 	d.CountsAtEnd(r)
 
 	export := d.WriteFile("export.csv", "delivery_id,status,occurred_at\n"+
 		"repaired,DELIVERED,"+at(2)+"\n"+
-		"agrees,PICKED_UP,"+at(1)+"\n")
+		"agrees,PICKED_UP,"+at(1)+"\n"+
+		"contradicted,CREATED,"+at(2)+"\n") // no job moves a delivery backwards
 	for _, asOf := range []string{at(4), at(5)} { // the job repairs what two runs have found
 		d.MustRun([]string{"reconcile"}, export, "--as-of="+asOf, "--record=once", "--repair")
 	}
 	harness.Eventually(d.T, "the repair and its verdict are served", func() (string, bool) {
 		counts := ask(d.T, r, "counts")
-		return string(counts), gjson.GetBytes(counts, "[live,as_of.comparison.repaired]").Raw == "[1,1]"
+		return string(counts), gjson.GetBytes(counts, "[live,as_of.comparison.repaired,as_of.comparison.differences]").Raw == "[2,1,1]"
 	})
 
 	now := time.Since(in.start).Hours()

@@ -22,10 +22,11 @@ const (
 	release050 = "63e04dbb"
 	release060 = "302ac640"
 	release070 = "55f95daa"
+	release080 = "61c17bc6"
 )
 
 // allReleases begins with the oldest release.
-var allReleases = []string{release010, release020, release030, release040, release050, release060, release070}
+var allReleases = []string{release010, release020, release030, release040, release050, release060, release070, release080}
 
 // A release that is missing from allReleases would be left out of the upgrade tests.
 func TestEachCapturedReleaseIsListed(t *testing.T) {
