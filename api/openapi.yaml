@@ -1816,6 +1816,18 @@ components:
         owner:
           type: string
           description: Who made the latest claim, even if a status or the end of a snooze has ended it. Absent after a release, and if the delivery is closed.
+        attributes:
+          type: object
+          description: The last value of each named attribute, such as `courier`. Absent if there are none.
+          patternProperties:
+            "^[a-z][a-z0-9_]*$": {type: string}
+          additionalProperties: {type: string}
+        attribute_times:
+          type: object
+          description: The event time of each value in `attributes` that is older than `occurred_at`. Absent if there are none.
+          patternProperties:
+            "^[a-z][a-z0-9_]*$": {type: string, format: date-time}
+          additionalProperties: {type: string, format: date-time}
         past_claims:
           type: array
           description: |

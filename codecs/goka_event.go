@@ -3,6 +3,7 @@ package codecs
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 )
@@ -21,6 +22,8 @@ type NativeEvent struct {
 	Service    string
 	PromisedBy time.Time // zero if there is none; at most [MaxScheduleDistance] from OccurredAt
 	StartsAt   time.Time // likewise, and at most [MaxStartAhead] after OccurredAt
+
+	Attributes NamedAttributes // see [NewNamedAttributes]
 }
 
 // EventCodec is the goka.Codec of the native event, the value of delivery-events. Its values are
@@ -49,7 +52,7 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	e := Event{
 		DeliveryID: in.DeliveryID, EventID: in.EventID, RawStatus: in.Status, OccurredAt: in.OccurredAt.UnixNano(),
 		Attributes: [NumAttributes]string{OrderID: in.OrderID, StoreID: in.StoreID, Region: in.Region, Service: in.Service},
-		PromisedBy: optionalNanos(in.PromisedBy), StartsAt: optionalNanos(in.StartsAt),
+		PromisedBy: optionalNanos(in.PromisedBy), StartsAt: optionalNanos(in.StartsAt), Named: in.Attributes,
 	}
 	if in.Sequence != nil {
 		e.Sequence, e.Sequenced = *in.Sequence, true
@@ -66,7 +69,8 @@ func (c *EventCodec) Encode(value any) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encoding event of delivery %q: %w", in.DeliveryID, err)
 	}
-	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || out.Attributes != e.Attributes || c.lifecycle.sentName(out) != in.Status {
+	sameAttributes := out.Attributes == e.Attributes && maps.Equal(out.Named.Map(), e.Named.Map())
+	if out.DeliveryID != e.DeliveryID || out.EventID != e.EventID || !sameAttributes || c.lifecycle.sentName(out) != in.Status {
 		return nil, fmt.Errorf("encoding event of delivery %q: a field is not valid UTF-8, or holds a reserved value", in.DeliveryID)
 	}
 	if !optionalTime(out.PromisedBy).Equal(in.PromisedBy) || !optionalTime(out.StartsAt).Equal(in.StartsAt) {
@@ -86,7 +90,7 @@ func (c *EventCodec) Decode(data []byte) (any, error) {
 	out := &NativeEvent{
 		DeliveryID: e.DeliveryID, Status: c.lifecycle.sentName(e), OccurredAt: time.Unix(0, e.OccurredAt).UTC(), EventID: e.EventID,
 		OrderID: e.Attributes[OrderID], StoreID: e.Attributes[StoreID], Region: e.Attributes[Region], Service: e.Attributes[Service],
-		PromisedBy: optionalTime(e.PromisedBy), StartsAt: optionalTime(e.StartsAt),
+		PromisedBy: optionalTime(e.PromisedBy), StartsAt: optionalTime(e.StartsAt), Attributes: e.Named,
 	}
 	if e.Sequenced {
 		out.Sequence = &e.Sequence

@@ -23,6 +23,8 @@ type Summary struct {
 	Region    string `json:"region,omitempty"`
 	Service   string `json:"service,omitempty"`
 
+	Attributes map[string]string `json:"attributes,omitempty"` // the named attributes
+
 	OpenedAt        time.Time `json:"opened_at,omitzero"`         // the earliest event time
 	ClosedAt        time.Time `json:"closed_at,omitzero"`         // zero in a retraction
 	DurationSeconds *float64  `json:"duration_seconds,omitempty"` // nil in a retraction
@@ -119,6 +121,8 @@ func (s *Summary) readMember(name string, value *gjson.Result) bool {
 		return summaryText(&s.Region, value)
 	case "service":
 		return summaryText(&s.Service, value)
+	case "attributes":
+		return summaryTexts(&s.Attributes, value)
 	case "opened_at":
 		return summaryTime(&s.OpenedAt, value)
 	case "closed_at":
@@ -191,6 +195,19 @@ func summaryList[T any](to *[]T, list *gjson.Result, readMember func(*T, string,
 func summaryText(to *string, value *gjson.Result) bool {
 	*to = value.Str
 	return value.Type == gjson.String
+}
+
+func summaryTexts(to *map[string]string, object *gjson.Result) bool {
+	valid := object.IsObject()
+	*to = nil
+	object.ForEach(func(name, value gjson.Result) bool {
+		if *to == nil {
+			*to = map[string]string{}
+		}
+		(*to)[name.Str], valid = value.Str, valid && value.Type == gjson.String
+		return valid
+	})
+	return valid
 }
 
 func summaryCorrection(to **Correction, value *gjson.Result) (ok bool) {

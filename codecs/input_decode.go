@@ -40,6 +40,10 @@ type Decoder struct {
 	profile        *mapping // the profile's field mapping; nil for the native event
 	mapping        *mapping // profile, for the semantics version
 
+	// attributes are the rules of the named attributes that d maps. The decoder of an input has them only in
+	// sampleAttributes: a row must follow from the log and the settings of its table, which do not have these rules.
+	attributes, sampleAttributes []mappingRule
+
 	// statuses maps the status names of a source that the lifecycle lacks to canonical names.
 	statuses  map[string]string
 	spellings spellings // alternative spellings of known names
@@ -139,6 +143,9 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 		f.semantics, f.mapping = d.semantics, d.mapping
 		if f.scanFlat(textOf(r.Value)) && (f.isPlain() || d.allowed == 0 && d.semantics < Rules2) {
 			noteDelete(r, f.hasDeletedFlag())
+			if d.attributes != nil {
+				f.layers = []layer{{raw: textOf(r.Value), kind: wholeValue}, {raw: textOf(r.Value), kind: plainLayer}}
+			}
 			d.complete(r, &f, out)
 			return "", nil
 		}
@@ -148,7 +155,7 @@ func (d *Decoder) decode(r *Record, out *Decoded) (list string, around *fields) 
 
 // decodeWrapped decodes a value that is not a flat JSON object, or may have an envelope.
 func (d *Decoder) decodeWrapped(r *Record, out *Decoded) (list string, around *fields) {
-	f := fields{semantics: d.semantics, mapping: d.mapping, marksDefaults: r.MarksDefaults, index: d.newIndex()}
+	f := fields{semantics: d.semantics, mapping: d.mapping, mapsNamed: d.attributes != nil, marksDefaults: r.MarksDefaults, index: d.newIndex()}
 	defer f.index.Release()
 	if d.excludesRecord(r, &f) { // whose value need not be JSON
 		*out = Decoded{Outcome: IsIgnored}

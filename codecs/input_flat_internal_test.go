@@ -41,10 +41,14 @@ func (f *fields) all() []*jsonvalue.Value {
 	for a := range f.attributes {
 		all = append(all, &f.attributes[a])
 	}
+	for i := range f.namedFields.all {
+		all = append(all, &f.namedFields.all[i].value)
+	}
 	return all
 }
 
 var flatTexts = []string{
+	`{"deliverystat_attr_b":"x","deliverystat_attr_a":1}`,
 	`{"event_id":"e","order_id":"o","store_id":"s","region":"r","service":"v","statusx":1}`,
 	`{}`, " {\t}\r\n", `{"status":"A"}`, `{"status" : "배차완료" , "x":1}`,
 	`{"delivery_id":"D-1","status":"PICKED_UP","occurred_at":"2026-11-30T10:00:00.123456+09:00","sequence":4}`,

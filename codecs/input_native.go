@@ -1,6 +1,8 @@
 package codecs
 
 import (
+	"strings"
+
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
@@ -14,6 +16,7 @@ type fields struct {
 	row       bool     // the object is a database row
 	unixOnly  bool     // a schema identified the time columns, so numeric times are UTC
 	wallTimes bool     // see markWallTimes
+	mapsNamed bool     // the profile has paths of named attributes, which need the layers
 
 	marksDefaults bool             // see Record.MarksDefaults
 	index         *jsonvalue.Index // of the record that is being read; may be nil
@@ -22,6 +25,7 @@ type fields struct {
 	deliveryID, eventID, status, occurredAt, sequence jsonvalue.Value
 	attributes                                        [NumAttributes]jsonvalue.Value
 	schedule
+	namedFields namedFields
 
 	null       bool // the value is null, perhaps in envelopes
 	outbox     bool // the record comes from an outbox router: its key is the delivery ID
@@ -64,7 +68,7 @@ func (e *extra) hasDeletedFlag() bool { return e.deletedFlag.Text == "true" }
 
 // blank returns empty fields with the decoding settings of f.
 func (f *fields) blank() fields {
-	return fields{semantics: f.semantics, mapping: f.mapping, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
+	return fields{semantics: f.semantics, mapping: f.mapping, mapsNamed: f.mapsNamed, unixOnly: f.unixOnly, marksDefaults: f.marksDefaults, index: f.index}
 }
 
 // isEvent reports whether the object of f is the event itself rather than an envelope: it has a
@@ -213,6 +217,9 @@ func (f *fields) named(key string) *jsonvalue.Value {
 		return &f.unmarkedFlag
 	case "__deleted":
 		return &f.deletedFlag
+	}
+	if name, ok := strings.CutPrefix(key, namedPrefix); ok {
+		return f.namedFields.field(name)
 	}
 	return f.schedule.named(key)
 }

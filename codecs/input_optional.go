@@ -23,6 +23,8 @@ const (
 	ScheduleRepairs = dropped<<(2*promisedByBits) | (trimmed|dropped)<<(2*startsAtBits)
 	// ClosingRepairs contains the repair of a closing time, which the time of the report replaces.
 	ClosingRepairs = dropped << (2 * closedAtBits)
+	// NamedRepairs contains every repair of a named attribute. All of them share the field "attributes".
+	NamedRepairs = namedTrimmed | namedDropped
 )
 
 // Each field has two bits: the attributes by their number, then these.
@@ -36,6 +38,10 @@ const (
 const (
 	trimmed Repairs = 1
 	dropped Repairs = 2
+
+	// Every pair of bits has a field, but these two times are never trimmed.
+	namedTrimmed = trimmed << (2 * promisedByBits)
+	namedDropped = trimmed << (2 * closedAtBits)
 )
 
 func repairedField(bits int) string {
@@ -48,6 +54,10 @@ func repairedField(bits int) string {
 // All yields the name of each field in r with its action, "trimmed" or "dropped".
 func (r Repairs) All() iter.Seq2[string, string] {
 	return func(yield func(field, action string) bool) {
+		if r&namedTrimmed != 0 && !yield("attributes", "trimmed") || r&namedDropped != 0 && !yield("attributes", "dropped") {
+			return
+		}
+		r := r &^ NamedRepairs
 		for a := range closedAtBits + 1 {
 			field := repairedField(a)
 			if r>>(2*a)&trimmed != 0 && !yield(field, "trimmed") || r>>(2*a)&dropped != 0 && !yield(field, "dropped") {
@@ -82,17 +92,25 @@ func (f *fields) repair(name string, field int, v *jsonvalue.Value, out *Decoded
 		*v = jsonvalue.Value{}
 	case f.semantics < Rules3:
 		return checkText(name, *v, out)
-	case v.Kind != gjson.String || v.Note == jsonvalue.BinaryDecimal:
-		*v = jsonvalue.Value{}
-		out.Repairs |= dropped << (2 * field)
-	case len(v.Text) > maxText || !printable(v.Text):
-		action := trimmed
-		if v.Text = trim(v.Text); v.Text == "" {
-			action = dropped
-		}
-		out.Repairs |= action << (2 * field)
+	default:
+		out.Repairs |= repairText(v) << (2 * field)
 	}
 	return true
+}
+
+// repairText makes an optional text valid, and returns trimmed, dropped or 0.
+func repairText(v *jsonvalue.Value) Repairs {
+	switch {
+	case v.Kind != gjson.String || v.Note == jsonvalue.BinaryDecimal:
+		*v = jsonvalue.Value{}
+		return dropped
+	case len(v.Text) <= maxText && printable(v.Text):
+		return 0
+	}
+	if v.Text = trim(v.Text); v.Text == "" {
+		return dropped
+	}
+	return trimmed
 }
 
 // isDefault reports whether v is the default of a Protobuf field that was not sent.

@@ -41,7 +41,7 @@ func (d *Decoder) Projector() *Projector {
 	p.scanner.Root.Rejects = func(name string) bool { return marksEnvelope(name) || plainName(name) == "payload" }
 	p.operation = p.scanner.Root.Add("metadata").Add("operation")
 	p.leaves = append(p.leaves, projectedPath{leaf: p.operation})
-	for _, path := range d.mapping.valuePaths() {
+	for _, path := range d.valuePaths() {
 		first, leaf := path[:1].Name(), &p.scanner.Root
 		if marksEnvelope(first) {
 			return nil

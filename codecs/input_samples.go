@@ -2,6 +2,7 @@ package codecs
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/tidwall/gjson"
 
@@ -20,15 +21,21 @@ const (
 // delivery ID, but supply it if the value has none and the profile gives no path for it.
 func (d *Decoder) ForSamples() *Decoder {
 	other := *d
-	other.sampled = true
+	other.sampled, other.attributes = true, d.sampleAttributes
 	return &other
 }
 
 // ReadsKey reports whether the profile of d has a path that starts with $key.
-func (d *Decoder) ReadsKey() bool { return d.mapping.reads(jsonpath.Key) }
+func (d *Decoder) ReadsKey() bool { return d.reads(jsonpath.Key) }
 
 // ReadsTopic reports whether the profile of d has the path $topic.
-func (d *Decoder) ReadsTopic() bool { return d.mapping.reads(jsonpath.Topic) }
+func (d *Decoder) ReadsTopic() bool { return d.reads(jsonpath.Topic) }
+
+func (d *Decoder) reads(root string) bool {
+	return d.mapping.reads(root) || slices.ContainsFunc(d.attributes, func(rule mappingRule) bool {
+		return slices.ContainsFunc(slices.Concat(rule.paths, rule.parts), func(p jsonpath.Path) bool { return p.Root() == root })
+	})
+}
 
 // original returns the original key or topic of a sample from header, or else current.
 func (s *scope) original(header, current string) string {
@@ -54,16 +61,17 @@ func (s *scope) useKeyAsID() {
 
 // Usage records which settings of a profile had an effect on a sample.
 type Usage struct {
-	mapping  *mapping
-	used     map[string]bool // fields, filters, "deleted", "removed", "truncated" and "events"
-	keyedIDs int
-	deletes  int // that had no effect, because the profile does not set deleted
+	mapping    *mapping
+	attributes []mappingRule
+	used       map[string]bool // fields, attributes, filters, "deleted", "removed", "truncated" and "events"
+	keyedIDs   int
+	deletes    int // that had no effect, because the profile does not set deleted
 }
 
 // Observed returns a decoder like d that records its usage. Only one goroutine may use it.
 func (d *Decoder) Observed() (*Decoder, *Usage) {
 	other := *d
-	other.usage = &Usage{mapping: d.mapping, used: map[string]bool{}}
+	other.usage = &Usage{mapping: d.mapping, attributes: d.attributes, used: map[string]bool{}}
 	return &other, other.usage
 }
 
@@ -79,6 +87,15 @@ func (u *Usage) note(f *fields) {
 	u.used["deleted"] = u.used["deleted"] || f.deleted
 	u.used[settingRemoved] = u.used[settingRemoved] || f.mark != nil || f.deleted
 	u.used["events"] = u.used["events"] || f.inList
+}
+
+func (u *Usage) noteNamed(values NamedAttributes) {
+	if u == nil {
+		return
+	}
+	for v := range values.All() {
+		u.used["attribute "+v.Name] = true
+	}
 }
 
 func (u *Usage) noteFilter(filter *mappingFilter) {
@@ -102,6 +119,11 @@ func (u *Usage) Notes() (notes []string) {
 	if u.deletes > 0 {
 		notes = append(notes, "the profile does not set deleted, so "+plural.Count(u.deletes, "delete")+" had no effect: "+
 			"set deleted: remove under event, or deleted: ignore if a delete does not end a delivery")
+	}
+	for _, rule := range u.attributes {
+		if !u.used["attribute "+rule.field] {
+			notes = append(notes, fmt.Sprintf("attribute %s had no effect: no event has text or an integer at %s", rule.field, rule.describePaths()[0]))
+		}
 	}
 	m := u.mapping
 	if m == nil {

@@ -45,7 +45,7 @@ const (
 )
 
 func (f *fields) addLayer(raw string, kind layerKind) {
-	if f.mapping != nil && f.mapping.needsScope {
+	if f.mapsNamed || f.mapping != nil && f.mapping.needsScope {
 		f.layers = append(f.layers, layer{raw: raw, kind: kind})
 	}
 }

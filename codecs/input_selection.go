@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -28,21 +29,17 @@ const (
 
 // Selection returns the part of a record's value that [Decoder.DecodeSelected] needs.
 func (d *Decoder) Selection() *Selection {
-	s := &Selection{role: inValue}
-	if d.mapping == nil {
-		return s
-	}
-	if d.mapping.events != nil || d.mapping.hasMarks() { // a mark tells a null member from a missing one
+	if d.mapping != nil && (d.mapping.events != nil || d.mapping.hasMarks()) { // a mark tells a null member from a missing one
 		return nil
 	}
-	s.paths = d.mapping.valuePaths()
-	return s
+	return &Selection{role: inValue, paths: d.valuePaths()}
 }
 
 // valuePaths returns the paths of all rules and filters that start in the event or in the value, without a root.
-func (m *mapping) valuePaths() (found []jsonpath.Path) {
+func (d *Decoder) valuePaths() (found []jsonpath.Path) {
+	m := cmp.Or(d.mapping, &mapping{})
 	var paths []jsonpath.Path
-	for _, r := range slices.Concat(m.rules, m.closings) {
+	for _, r := range slices.Concat(m.rules, m.closings, d.attributes) {
 		paths = slices.Concat(paths, r.paths, r.times, r.parts)
 	}
 	for i := range m.filters {

@@ -5,8 +5,8 @@ import "slices"
 // Attribute names one of the attributes that events carry and rows keep.
 type Attribute uint8
 
-// The attributes of the native event. Rows store them by index, so add new ones last and remove
-// none. The set is fixed because every row would have to store arbitrary names.
+// The attributes of the native event. The set is fixed, because histories, endings and [Repairs] have no room
+// for a fifth. Further fields are [NamedAttributes].
 const (
 	OrderID Attribute = iota
 	StoreID

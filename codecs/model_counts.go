@@ -68,6 +68,7 @@ type Delivery struct {
 	Since      int64 // start of the current status
 	Timeline   []StatusTimes
 	Attributes [NumAttributes]string
+	Named      NamedAttributes
 	Closed     bool
 	ClosedAt   int64 // None while live
 

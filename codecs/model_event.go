@@ -30,5 +30,7 @@ type Event struct {
 	// The hash does not cover it.
 	Unmarked bool
 
+	Named NamedAttributes // the hash does not cover them
+
 	Correction *Correction // nil for an event of the system of record
 }

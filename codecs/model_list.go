@@ -3,10 +3,12 @@ package codecs
 // LiveQuery selects live deliveries, or with Closed, closed ones. The zero value selects all live
 // deliveries, in key order.
 type LiveQuery struct {
-	Status  *Status          // nil: any
-	Where   []DimensionValue // all must match
-	OrderID string           // "" = any
-	Search  string           // a part of the delivery ID or of the order ID, in any letter case; "" = any
+	Status *Status          // nil: any
+	Where  []DimensionValue // all must match
+	// Named selects the live deliveries that have all these values of named attributes; "" stands for no value.
+	Named   map[string]string
+	OrderID string // "" = any
+	Search  string // a part of the delivery ID or of the order ID, in any letter case; "" = any
 	// IDs selects the live deliveries whose ID is a key with the value true; nil: any.
 	IDs map[string]bool
 	// TakenBy selects the deliveries that this person has claimed: "" for unclaimed ones, nil for
@@ -23,9 +25,10 @@ type LiveQuery struct {
 	Margins *Limits // as Limits.AtRisk
 
 	// Closed asks for the closed deliveries that are still in the table, instead of the live
-	// ones. TakenBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
+	// ones. Named, TakenBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
 	Closed      bool
 	ClosedSince int64 // with Closed: only those that closed then or later, in Unix nanoseconds; 0: all
+	Late        bool  // with Closed: only those that count as [PromiseCounts.Late]
 	// WithClosed also asks for the closed deliveries of OrderID that match Where: see LivePage.Closed.
 	WithClosed bool
 
@@ -84,6 +87,10 @@ type GroupQuery struct {
 	Limits    *Limits // the stuck thresholds; not nil
 	Now       int64   // Unix nanoseconds
 	Durations bool    // compute Stays.Median and Stays.P90
+
+	// Closed deliveries are not indexed by named attributes, so with either of these, only live ones are counted.
+	Named   map[string]string // as in LiveQuery
+	ByNamed string            // in place of By, one grouping by this named attribute
 
 	// Promises asks for PromiseCounts, and for the groups that have only closed deliveries.
 	Promises    bool

@@ -69,6 +69,8 @@ type Row struct {
 	PartialUntil int64 // the time up to which dropped events may have started a stay
 
 	UnmarkedAt int64 // the latest time of an event that is [Event.Unmarked]; a row with History has it there
+
+	Named NamedAttributes // in every semantics version; see [Row.CurrentNamed]
 }
 
 // OpenedAt returns the earliest event time of the delivery.

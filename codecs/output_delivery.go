@@ -17,6 +17,10 @@ type DeliveryObject struct {
 	StuckAfter *float64              `json:"stuck_after_seconds"`
 	Taken      *DeliveryClaim        `json:"taken,omitempty"`
 
+	// Attributes are the named attributes. AttributeTimes has the event time of those that only an earlier event has carried.
+	Attributes     map[string]string `json:"attributes,omitempty"`
+	AttributeTimes map[string]string `json:"attribute_times,omitempty"`
+
 	Correction *Correction `json:"correction,omitempty"`
 
 	LastEventAt string         `json:"last_event_at"`

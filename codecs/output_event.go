@@ -26,6 +26,10 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 			b = appendMember(b, Attribute(a).String(), v)
 		}
 	}
+	for v := range e.Named.All() {
+		b = append(append(b, `"`+namedPrefix...), v.Name...)
+		b = appendValue(b, v.Text)
+	}
 	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
 	if e.ReportedAt != 0 {
 		b = times.appendMember(b, memberReportedAt, e.ReportedAt)

@@ -1,6 +1,7 @@
 package codecs
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strconv"
@@ -35,6 +36,13 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 		if v := row.Attributes[a].Value; v != "" {
 			b = appendMember(b, Attribute(a).String(), v)
 		}
+	}
+	if values := row.CurrentNamed(); values != "" {
+		b = append(b, `"attributes":{`...)
+		for v := range values.All() {
+			b = appendMember(b, v.Name, v.Text)
+		}
+		b = append(bytes.TrimSuffix(b, []byte(",")), "},"...)
 	}
 	b = appendCorrection(b, "correction", row.Correction())
 	var buf [16]StatusTimes
@@ -143,8 +151,11 @@ func appendSeconds(b []byte, nanos int64) []byte {
 }
 
 func appendMember(b []byte, name, value string) []byte {
-	b = append(b, '"')
-	b = append(b, name...)
+	return appendValue(append(append(b, '"'), name...), value)
+}
+
+// appendValue ends the name of a member, and appends its text and a comma.
+func appendValue(b []byte, value string) []byte {
 	b = append(b, `":`...)
 	if !jsonvalue.NeedsNoEscapes(value) {
 		return append(gjson.AppendJSONString(b, value), ',')

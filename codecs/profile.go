@@ -27,6 +27,7 @@ type Profile struct {
 
 	dimensionLabels *dimensionLabels // nil if there are none
 	deliveryURL     string
+	named           *namedSections // nil if it has neither
 }
 
 // profiles holds one file per built-in profile. The folder rules1 has the mappings that differ in
@@ -100,6 +101,7 @@ func (p *Profile) NewDecoder(format string) (*Decoder, error) {
 		return nil, err
 	}
 	d.profile, d.mapping, d.ignoresDeletes = p.mapping, p.mapping, p.ignoresDeletes
+	d.sampleAttributes = p.namedRules()
 	return d, nil
 }
 
@@ -112,6 +114,7 @@ func (p *Profile) NewSourceDecoder(format string, deployment *Lifecycle) (*Decod
 		return nil, err
 	}
 	d.profile, d.mapping, d.ignoresDeletes = p.mapping, p.mapping, p.ignoresDeletes
+	d.attributes, d.sampleAttributes = p.namedRules(), p.namedRules()
 	d.statuses = map[string]string{}
 	maps.Copy(d.synonyms, p.lifecycle.synonymsIn(deployment))
 	for sent, status := range p.lifecycle.bySentName {
@@ -157,6 +160,7 @@ func (p *Profile) Describe() []string {
 	for _, line := range p.mapping.lines() {
 		lines = append(lines, "  "+line)
 	}
+	lines = append(lines, p.describeNamed()...)
 	if p.ignoresDeletes {
 		lines = append(lines, "  a deleted row changes nothing, and raises no warning")
 	}

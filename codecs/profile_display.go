@@ -38,7 +38,8 @@ func (p *Profile) DimensionLabels() map[string]map[string]string {
 func (p *Profile) DeliveryURL() string { return p.deliveryURL }
 
 func (p *Profile) describeDisplay() (lines []string) {
-	all := p.DimensionLabels()
+	all := p.AttributeLabels()
+	maps.Copy(all, p.DimensionLabels())
 	for _, dimension := range slices.Sorted(maps.Keys(all)) {
 		for _, code := range slices.Sorted(maps.Keys(all[dimension])) {
 			lines = append(lines, fmt.Sprintf("  %s is shown as %q in %s", dimension, all[dimension][code], code))
@@ -53,16 +54,22 @@ func (p *Profile) describeDisplay() (lines []string) {
 func (r *profileReader) dimensionLabels(n *yaml.Node) *dimensionLabels {
 	all := &dimensionLabels{}
 	for _, m := range r.members(n, "dimension_labels") {
-		switch a, ok := ParseAttribute(m.key); {
-		case !ok || a == OrderID:
+		if a, ok := ParseAttribute(m.key); ok && a != OrderID {
+			all[a] = r.labelsOf(m)
+		} else {
 			r.errorf(m.line, "dimension_labels has %q, which is not one of region, service, store_id", m.key)
-		case m.value.Kind != yaml.MappingNode:
-			r.errorf(m.line, "the labels of %s are %s, not a mapping such as {en: Warehouse, ko: 창고}", m.key, kindOf(m.value))
-		default:
-			all[a] = r.labels(m.value)
 		}
 	}
 	return all
+}
+
+// labelsOf parses the labels of a dimension or of a named attribute.
+func (r *profileReader) labelsOf(m yamlMember) map[string]string {
+	if m.value.Kind != yaml.MappingNode {
+		r.errorf(m.line, "the labels of %s are %s, not a mapping such as {en: Warehouse, ko: 창고}", m.key, kindOf(m.value))
+		return nil
+	}
+	return r.labels(m.value)
 }
 
 func (r *profileReader) deliveryURL(m yamlMember) string {

@@ -50,6 +50,10 @@ func (e *ProfileError) Error() string {
 //	dimension_labels:
 //	  store_id: {en: Warehouse}
 //	delivery_url: https://ops.example.com/parcels/{delivery_id}
+//	attributes:           # up to eight further fields of a source, which are shown but not counted
+//	  courier: data.rider.name
+//	attribute_labels:
+//	  courier: {en: Rider}
 //	event:                # without it, events are native ones
 //	  delivery_id: data.id              # or $key, $header.id, {join: [carrier, data.id]}
 //	  status: [data.state, state]       # the first that is present
@@ -181,7 +185,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 			p.dimensionLabels = r.dimensionLabels(m.value)
 		case "delivery_url":
 			p.deliveryURL = r.deliveryURL(m)
-		case "event":
+		case "event", "attributes", "attribute_labels":
 			if m.value.Tag != "!!null" { // a section may have only comments
 				sections[m.key] = m.value
 			}
@@ -190,7 +194,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 				sections[m.key] = m.value
 				continue
 			}
-			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url and event", m.key)
+			r.errorf(m.line, "unknown key %q; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url, attributes, attribute_labels and event", m.key)
 		}
 	}
 	if root.Kind == yaml.MappingNode && p.name == "" {
@@ -211,6 +215,7 @@ func (r *profileReader) profile(root *yaml.Node, p *Profile) {
 		}
 		p.lifecycle.setSynonyms(all)
 	}
+	p.named = r.namedSections(sections["attributes"], sections["attribute_labels"])
 	p.mapping = base.mapping
 	event := sections["event"]
 	event, p.ignoresDeletes = withoutIgnoredDeletes(event, p.lifecycle)

@@ -45,6 +45,8 @@ func (r *profileReader) mapping(n *yaml.Node, base *mapping, l *Lifecycle) *mapp
 			m.filters = append(m.filters, r.filters(k)...)
 		case k.key == settingRemoved:
 			m.marks = r.filters(k)
+		case k.key == "attributes":
+			r.errorf(k.line, "attributes is a section of the profile, not of event: remove its indentation")
 		default:
 			r.errorf(k.line, "unknown key %q; an event has delivery_id, status, occurred_at, sequence, event_id, order_id, store_id, region, service, "+
 				"promised_by, starts_at, closed_at, zone, dates, unix_times, events, deleted, removed, only and except", k.key)

@@ -23,6 +23,9 @@ func (b PackedRow) Pack(r *Row) PackedRow {
 	if b = b.flag(unusual); unusual {
 		b = b.text(r.History).number(r.Since).number(r.Changed).number(r.ThinnedUntil).number(r.PartialUntil)
 	}
+	if b = b.flag(r.Named != ""); r.Named != "" {
+		b = b.text(string(r.Named))
+	}
 	b = b.flag(r.UnmarkedAt != 0)
 	if r.UnmarkedAt != 0 {
 		b = b.number(r.UnmarkedAt)
@@ -83,6 +86,9 @@ func (buf *RowBuffer) Unpack(b PackedRow) *Row {
 	r.Summarized.Status, r.Summarized.ClosedAt = Status(u.byte()), u.number()
 	if r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = "", 0, 0, 0, 0; u.byte() != 0 {
 		r.History, r.Since, r.Changed, r.ThinnedUntil, r.PartialUntil = u.text(), u.number(), u.number(), u.number(), u.number()
+	}
+	if r.Named = ""; u.byte() != 0 {
+		r.Named = NamedAttributes(u.text())
 	}
 	r.UnmarkedAt = 0
 	if u.byte() != 0 {

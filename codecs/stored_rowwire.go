@@ -32,6 +32,7 @@ const (
 	rowThinnedUntil  protowire.Number = 17
 	rowPartialUntil  protowire.Number = 18
 	rowUnmarkedAt    protowire.Number = 19
+	rowNamed         protowire.Number = 20
 
 	attributeKey    protowire.Number = 1
 	attributePlaces protowire.Number = 2
@@ -85,7 +86,8 @@ func (l *Lifecycle) AppendRow(b []byte, r *Row) []byte {
 	}
 	b = wire.AppendInt(b, rowThinnedUntil, r.ThinnedUntil)
 	b = wire.AppendInt(b, rowPartialUntil, r.PartialUntil)
-	return wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
+	b = wire.AppendInt(b, rowUnmarkedAt, r.UnmarkedAt)
+	return wire.AppendText(b, rowNamed, string(r.Named))
 }
 
 func (l *Lifecycle) appendAttributes(b []byte, all *[NumAttributes]AttributeValue) []byte {
@@ -257,6 +259,8 @@ func (r *rowReader) read(row *Row) error {
 			row.PartialUntil = r.Int()
 		case rowUnmarkedAt:
 			row.UnmarkedAt = r.Int()
+		case rowNamed:
+			row.Named = NamedAttributes(r.string())
 		case rowHorizon:
 			row.Horizon = r.Time()
 		case rowSummarized:

@@ -63,15 +63,39 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
 	switch {
 	case merged.Row == known:
+		l.updateNamed(ctx, old, in.event)
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
 		l.updateEnding(ctx, in, known, merged.Row)
 	default:
+		merged.Row.Named = counting.NamedAfter(known, in.event)
 		l.limitHeld(old, merged.Row)
 		next := l.deliveryOf(merged.Row, old)
 		l.retractAndAdd(old, next)
 		l.summarizeChange(ctx, old, known, next)
 		ctx.SetValue(next)
 	}
+}
+
+// updateNamed stores the named attributes of an event that adds nothing else. No count changes. old is nil for an
+// evicted delivery, whose ending keeps no named attributes.
+func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, e *codecs.Event) {
+	if old == nil {
+		return
+	}
+	values := counting.NamedAfter(old.row, e)
+	if values == old.row.Named {
+		return
+	}
+	if old.summaryDue() {
+		l.emitSummary(ctx, old)
+	}
+	l.next = *old
+	l.next.row = new(*old.row)
+	l.next.row.Named = values
+	if old.Closed && !old.Removed && !counting.SameNamed(old.row, l.next.row) {
+		l.emitSummary(ctx, &l.next)
+	}
+	ctx.SetValue(&l.next)
 }
 
 // updateEnding stores what an event adds to a delivery that stays ended. No count changes.

@@ -265,7 +265,7 @@ func newRepairMetric(f promauto.Factory) repairMetric {
 		Name: "deliverystat_invalid_attributes_total",
 		Help: "Invalid optional fields of accepted events, by field and action: trimmed or dropped. Counted at commit; sum over replicas.",
 	}, []string{"field", "action"})}
-	m.add(records.RepairCounts{codecs.AllRepairs | codecs.ScheduleRepairs | codecs.ClosingRepairs: 0})
+	m.add(records.RepairCounts{codecs.AllRepairs | codecs.ScheduleRepairs | codecs.ClosingRepairs | codecs.NamedRepairs: 0})
 	return m
 }
 

@@ -8,6 +8,7 @@
 //	transition.go   merges an event into the usual row, with timeline.go, since.go and schedule.go
 //	history.go      derives any other row from a list of its events
 //	corrections.go  how a history keeps corrections apart from real events
+//	named.go        the named attributes, which no count depends on
 //	samerow.go      whether an event has changed a row, or its summary
 //	reports.go      the place of an event that was reported later than it happened
 //	deletes.go      which deletes concern a row, and which events undo them

@@ -136,7 +136,7 @@ func (s *Settings) Recall(row, ending *codecs.Row) *codecs.Row {
 	h.addRow(row)
 	h.addRow(ending)
 	both := h.row()
-	both.Summarized, both.Changed = row.Summarized, row.Changed
+	both.Summarized, both.Changed, both.Named = row.Summarized, row.Changed, row.Named
 	return both
 }
 

@@ -65,6 +65,7 @@ func (s *Settings) Replace(row, ending *codecs.Row, r *Replacement, at StreamTim
 	if next != nil {
 		next.Changed = 0 // no further events are on their way, so the row need not be held
 		s.keepAbandoned(known, next)
+		next.Named = r.namedAfter(row, next)
 	}
 	return next, true
 }

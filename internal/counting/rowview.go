@@ -23,6 +23,7 @@ func (s *Settings) Delivery(id string, row *codecs.Row, checkpointRow *codecs.Pr
 		OccurredAt: row.Winner.OccurredAt,
 		Since:      row.StatusSince(),
 		Timeline:   row.Timeline,
+		Named:      row.CurrentNamed(),
 		Closed:     st.Closed,
 		ClosedAt:   st.ClosedAt,
 

@@ -20,7 +20,7 @@ func sameStoredRow(a, b *codecs.Row) bool {
 // SameSummary reports whether two rows with the same closing have the same summary. Legacy tables emit one for
 // every change.
 func (s *Settings) SameSummary(a, b *codecs.Row, closing codecs.Closing) bool {
-	if Legacy(s.Rules) || !sameDelivery(a, b) {
+	if Legacy(s.Rules) || !sameDelivery(a, b) || !SameNamed(a, b) {
 		return false
 	}
 	if a.Schedule.Times() != b.Schedule.Times() || a.Partial() != b.Partial() {

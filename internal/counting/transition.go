@@ -102,11 +102,16 @@ func (s *Settings) Merge(row *codecs.Row, e *codecs.Event, at StreamTime) Transi
 			return Transition{Ignored, row}
 		}
 	}
-	return s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
+	t := s.MergeInto(row, e, s.CompareToLatest(row, e), at, &MergeBuffer{})
+	if values := NamedAfter(row, e); values != t.Row.Named {
+		t.Row = new(*t.Row)
+		t.Row.Named = values
+	}
+	return t
 }
 
 // MergeInto returns row after e, usually in the memory of buffer, or row itself if e adds nothing. order is
-// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete].
+// the result of [Settings.CompareToLatest]. A delete must have passed [Settings.AdmitDelete]. The caller adds [NamedAfter].
 func (s *Settings) MergeInto(row *codecs.Row, e *codecs.Event, order Result, at StreamTime, buffer *MergeBuffer) Transition {
 	switch {
 	case order == Duplicate && (Legacy(s.Rules) || !duplicateMayAdd(e)):

@@ -44,6 +44,9 @@ func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]co
 		Closed:     d.Closed,
 		Correction: d.Correction,
 
+		Attributes:     d.Named.Map(),
+		AttributeTimes: earlierTimes(d),
+
 		LastEventAt:     Time(d.LastEventAt),
 		PromisedBy:      optionalTime(d.PromisedBy),
 		FirstPromisedBy: optionalTime(d.FirstPromisedBy),
@@ -73,6 +76,20 @@ func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]co
 		}
 	}
 	return out
+}
+
+// earlierTimes returns the event times of the named attributes that precede the latest event of d, or nil.
+func earlierTimes(d *codecs.Delivery) (times map[string]string) {
+	for v := range d.Named.All() {
+		if v.At >= d.OccurredAt {
+			continue
+		}
+		if times == nil {
+			times = map[string]string{}
+		}
+		times[v.Name] = Time(v.At)
+	}
+	return times
 }
 
 // Starts returns the times from which the stuck threshold and the silence threshold of d count, for [codecs.Limits.StuckAt].

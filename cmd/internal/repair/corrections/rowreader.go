@@ -380,7 +380,7 @@ func (f *rowReader) checkOptional(d *codecs.Decoded, row *Row) {
 	for i := range has {
 		f.readable[i] = f.readable[i] || has[i]
 	}
-	for field, action := range d.Repairs.All() {
+	for field, action := range (d.Repairs &^ codecs.NamedRepairs).All() { // named attributes are not compared
 		if i := f.columns.named(field).column; action == "dropped" && i != columnEventID && !has[i] {
 			f.noteUnread(row, i, cmp.Or(d.Detail, "the value is no text"))
 		}

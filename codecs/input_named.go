@@ -1,0 +1,137 @@
+package codecs
+
+import (
+	"slices"
+
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/changeevent"
+	"deliverystat/internal/named"
+)
+
+// Named attributes are read after a record has been accepted, and their rules are no part of the mapping. So they
+// cannot change the outcome of a record.
+
+// namedPrefix begins the members of a native event that are named attributes. The members are flat, so that the event
+// keeps the fast path. Older releases skip them.
+const namedPrefix = "deliverystat_attr_"
+
+// namedFields holds the unvalidated named attributes of an event.
+type namedFields struct {
+	all     []namedField // the first named.Max by name, in that order
+	dropped bool         // a name was invalid, or beyond the limit
+}
+
+type namedField struct {
+	name  string
+	value jsonvalue.Value
+}
+
+// field returns the value of an attribute, which it adds if needed, or nil. The pointer is valid until the next call.
+func (n *namedFields) field(name string) *jsonvalue.Value {
+	i := len(n.all)
+	for i > 0 && n.all[i-1].name >= name { // sources write the names in order
+		i--
+	}
+	switch {
+	case i < len(n.all) && n.all[i].name == name:
+		return &n.all[i].value
+	case i == named.Max || !named.ValidName(name):
+		n.dropped = true
+		return nil
+	case len(n.all) == named.Max:
+		n.all, n.dropped = n.all[:named.Max-1], true
+	case n.all == nil:
+		n.all = make([]namedField, 0, named.Max/2)
+	}
+	n.all = slices.Insert(n.all, i, namedField{name: name})
+	return &n.all[i].value
+}
+
+// override replaces the attributes of n by those of inner that have a value.
+func (n *namedFields) override(inner []namedField) {
+	n.all = slices.Clone(n.all) // the events of a list share the fields around it
+	for i := range inner {
+		if inner[i].value.Absent() {
+			continue
+		}
+		if to := n.field(inner[i].name); to != nil {
+			*to = inner[i].value
+		}
+	}
+}
+
+// checkNamed gives an accepted event its named attributes. Invalid values are trimmed or dropped.
+func (d *Decoder) checkNamed(r *Record, f *fields, out *Decoded) {
+	all := f.namedFields.all
+	if d.attributes != nil {
+		all = (&scope{d: d, f: f, r: r}).appendNamed(make([]namedField, 0, named.Max))
+		if f.namedFields.all != nil {
+			f.namedFields.override(all)
+			all = f.namedFields.all
+		}
+	}
+	if f.namedFields.dropped {
+		out.Repairs |= namedDropped
+	}
+	valid := make([]named.Value, 0, named.Max)
+	for i := range all {
+		if text := f.namedText(all[i].value.AsText(), out); text != "" {
+			valid = append(valid, named.Value{Name: all[i].name, Text: text})
+		}
+	}
+	out.Event.Named = named.Of(valid...)
+	d.usage.noteNamed(out.Event.Named)
+}
+
+// namedText returns the valid text of a named attribute, or "".
+func (f *fields) namedText(v jsonvalue.Value, out *Decoded) string {
+	if f.isUnset(v) {
+		return ""
+	}
+	if !isClean(&v) {
+		if action := repairText(&v); action == trimmed {
+			out.Repairs |= namedTrimmed
+		} else if action == dropped {
+			out.Repairs |= namedDropped
+		}
+	}
+	return v.Text
+}
+
+func (f *fields) isUnset(v jsonvalue.Value) bool {
+	return v.Absent() || v.Kind == gjson.String && v.Text == "" || isUnavailable(v) || f.isDefault(v)
+}
+
+// appendNamed appends the attributes that the profile names, without the values that an update may have invented;
+// see [scope.dropFilledColumns].
+func (s *scope) appendNamed(all []namedField) []namedField {
+	var previous *scope
+	if c := s.f.change; c != nil && c.Op == changeevent.Update && c.FillsUpdate() {
+		previous = &scope{d: s.d, f: s.versionAlone(c.Before), r: &Record{}}
+	}
+	for i := range s.d.attributes {
+		rule := &s.d.attributes[i]
+		if v := s.namedValue(rule); previous == nil || previous.namedValue(rule).Text != v.Text {
+			all = append(all, namedField{rule.field, v})
+		}
+	}
+	return all
+}
+
+func (s *scope) namedValue(rule *mappingRule) jsonvalue.Value {
+	if rule.parts != nil {
+		return s.join(rule)
+	}
+	for _, p := range rule.paths {
+		switch v := s.find(p); {
+		case s.f.isUnset(v):
+		case s.f.seen&changes != 0:
+			return s.f.column(v)
+		default:
+			return v
+		}
+	}
+	return jsonvalue.Value{}
+}

@@ -1,0 +1,41 @@
+package codecs
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"deliverystat/internal/named"
+)
+
+// NamedAttributes holds the attributes that a user names, such as a courier. No count depends on them. The method
+// Get(name) returns one value, and Map() returns all. The zero value has none.
+type NamedAttributes = named.Values
+
+// NewNamedAttributes returns the attributes of an event, without the empty values. It fails for attributes that
+// the service would trim or drop.
+func NewNamedAttributes(values map[string]string) (NamedAttributes, error) {
+	if len(values) > named.Max {
+		return "", fmt.Errorf("%d attributes exceed the limit of %d", len(values), named.Max)
+	}
+	var all []named.Value
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		switch text := values[name]; {
+		case !named.ValidName(name):
+			return "", fmt.Errorf("attribute name %q is not %s", name, named.NameRule)
+		case len(text) > maxText || !printable(text):
+			return "", fmt.Errorf("attribute %s is not at most %d bytes of UTF-8 without control characters", name, maxText)
+		case text != "":
+			all = append(all, named.Value{Name: name, Text: text})
+		}
+	}
+	return named.Of(all...), nil
+}
+
+// CurrentNamed returns the named attributes of the current delivery, without those of earlier deliveries of the ID.
+func (r *Row) CurrentNamed() NamedAttributes {
+	if r.Named == "" {
+		return ""
+	}
+	return r.Named.Since(r.OpenedAt())
+}

@@ -1,0 +1,93 @@
+package codecs
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"deliverystat/internal/named"
+)
+
+// namedSections holds the sections attributes and attribute_labels. They are in no hash and no checkpoint row.
+type namedSections struct {
+	rules  []mappingRule                // ordered by name
+	labels map[string]map[string]string // by name and language
+}
+
+func (p *Profile) namedRules() []mappingRule {
+	if p.named == nil {
+		return nil
+	}
+	return p.named.rules
+}
+
+// Attributes returns the names of the attributes that the profile maps, in alphabetical order. Only the decoders of
+// [Profile.NewSourceDecoder] and [Decoder.ForSamples] map them.
+func (p *Profile) Attributes() (names []string) {
+	for _, rule := range p.namedRules() {
+		names = append(names, rule.field)
+	}
+	return names
+}
+
+// AttributeLabels returns the display names by attribute and language. The map is empty if the profile has none.
+func (p *Profile) AttributeLabels() map[string]map[string]string {
+	all := map[string]map[string]string{}
+	if p.named != nil {
+		for name, labels := range p.named.labels {
+			all[name] = maps.Clone(labels)
+		}
+	}
+	return all
+}
+
+func (p *Profile) describeNamed() (lines []string) {
+	for _, rule := range p.namedRules() {
+		lines = append(lines, "  attribute "+rule.field+" at "+strings.Join(rule.describePaths(), ", else "))
+	}
+	return lines
+}
+
+// namedSections parses both sections, either of which may be nil. A label needs no path, because native events and
+// the profiles of other sources have attributes too.
+func (r *profileReader) namedSections(attributes, labels *yaml.Node) *namedSections {
+	if attributes == nil && labels == nil {
+		return nil
+	}
+	s := &namedSections{labels: map[string]map[string]string{}}
+	for _, m := range r.namedMembers(attributes, "attributes") {
+		rule := mappingRule{field: m.key}
+		if m.value.Kind == yaml.MappingNode {
+			rule.parts = r.joined(m)
+		} else {
+			rule.paths = r.paths(m.value, m.key)
+		}
+		s.rules = append(s.rules, rule)
+	}
+	slices.SortFunc(s.rules, func(a, b mappingRule) int { return strings.Compare(a.field, b.field) })
+	for _, m := range r.namedMembers(labels, "attribute_labels") {
+		s.labels[m.key] = r.labelsOf(m)
+	}
+	return s
+}
+
+// namedMembers returns the members of a section whose keys are the names of attributes.
+func (r *profileReader) namedMembers(n *yaml.Node, section string) []yamlMember {
+	if n == nil {
+		return nil
+	}
+	all := r.members(n, section)
+	for i, m := range all {
+		switch {
+		case i == named.Max:
+			r.errorf(m.line, "%s has %d names, and the limit is %d: remove %d", section, len(all), named.Max, len(all)-named.Max)
+		case !named.ValidName(m.key):
+			r.errorf(m.line, "%s has the name %q, which is not %s, such as tracking_number", section, m.key, named.NameRule)
+		case slices.Contains(mappedFields(), m.key):
+			r.errorf(m.line, "%s has the name %s, which is a field of event: choose another name", section, m.key)
+		}
+	}
+	return all
+}

@@ -1,0 +1,64 @@
+package counting
+
+import (
+	"maps"
+	"slices"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/named"
+)
+
+// Named attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no
+// verdict or count can depend on them.
+
+// NamedAfter returns the named attributes of row, which may be nil, after e.
+func NamedAfter(row *codecs.Row, e *codecs.Event) named.Values {
+	if row == nil {
+		return withNamed("", e)
+	}
+	return withNamed(row.Named, e)
+}
+
+func withNamed(values named.Values, e *codecs.Event) named.Values {
+	if e.Named == "" {
+		return values
+	}
+	return values.With(e.Named, named.Stamp{At: e.OccurredAt, Sequence: e.Sequence, Rank: uint8(e.Status)})
+}
+
+// SameNamed reports whether the current deliveries of two rows have the same texts in their named attributes.
+func SameNamed(a, b *codecs.Row) bool {
+	return maps.Equal(a.CurrentNamed().Map(), b.CurrentNamed().Map())
+}
+
+// namedAfter returns the named attributes of next, which r has made of row. row may be nil.
+//
+// The value of a retracted event stays, unless an added event has that attribute. If no added event has the value's
+// time, the time moves into the span of next. An earlier time would hide the value, and a later time would outrank
+// the values of new events.
+//
+// Example: a wrong zone has dated a courier at 19:00. The replacement moves all events to between 09:00 and 10:00,
+// and has no courier. The courier stays, with the time 10:00.
+func (r *Replacement) namedAfter(row, next *codecs.Row) named.Values {
+	var kept []named.Value
+	if row != nil {
+		for v := range row.Named.All() {
+			_, retracted := slices.BinarySearch(r.Retract, v.At)
+			hasName := func(e codecs.Event) bool { return e.Named.Get(v.Name) != "" }
+			hasTime := func(e codecs.Event) bool { return e.OccurredAt == v.At }
+			switch {
+			case retracted && slices.ContainsFunc(r.Add, hasName):
+			case !retracted || slices.ContainsFunc(r.Add, hasTime):
+				kept = append(kept, v)
+			case v.At >= row.OpenedAt():
+				v.At = min(max(v.At, next.OpenedAt()), MaxEventTime(next))
+				kept = append(kept, v)
+			}
+		}
+	}
+	values := named.Of(kept...)
+	for i := range r.Add {
+		values = withNamed(values, &r.Add[i])
+	}
+	return values
+}

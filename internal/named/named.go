@@ -1,0 +1,178 @@
+// Package named holds the attributes that a user names, such as a courier or a tracking number.
+//
+// Each value carries its name, so a table needs no setting for them. No count, order of events or hash depends on
+// them, and a release that skips them has the same counts.
+package named
+
+import (
+	"cmp"
+	"encoding/binary"
+	"iter"
+	"slices"
+	"strings"
+)
+
+const (
+	// Max limits the attributes of a profile, of an event and of a row.
+	Max = 8
+	// NameRule describes the names that [ValidName] accepts.
+	NameRule = "1 to 32 characters of [a-z][a-z0-9_]*"
+
+	maxName = 32
+	// typicalSize is enough for most encodings, whose buffer then stays on the stack.
+	typicalSize = 256
+)
+
+// ValidName reports whether name follows [NameRule]. Such a name needs no escapes in JSON or in a URL.
+func ValidName(name string) bool {
+	for i := range len(name) {
+		switch c := name[i]; {
+		case c >= 'a' && c <= 'z':
+		case i > 0 && (c >= '0' && c <= '9' || c == '_'):
+		default:
+			return false
+		}
+	}
+	return name != "" && len(name) <= maxName
+}
+
+// Stamp orders the events that have carried an attribute. The time comes first under any order of the table,
+// because the sequences of a reused delivery ID begin again.
+type Stamp struct {
+	At       int64 // event time, Unix nanoseconds
+	Sequence int64
+	Rank     uint8 // of the event's status
+}
+
+func (s Stamp) compare(other Stamp) int {
+	return cmp.Or(cmp.Compare(s.At, other.At), cmp.Compare(s.Sequence, other.Sequence), cmp.Compare(s.Rank, other.Rank))
+}
+
+// Value is one attribute. In a row, Stamp is that of the latest event with the attribute. In an event, Stamp is zero.
+type Value struct {
+	Name, Text string
+	Stamp
+}
+
+// Values is up to [Max] attributes, ordered by name and encoded as codecs/deliverystat.proto describes. It is a string,
+// so that events stay comparable. The zero value has no attributes.
+type Values string
+
+// Of encodes at most [Max] values with valid names, which must be distinct and in order.
+func Of(values ...Value) Values {
+	b, previous := make([]byte, 0, typicalSize), Stamp{}
+	for i := range values {
+		v := &values[i]
+		head := byte(len(v.Name))
+		if v.Stamp != previous {
+			head |= hasStamp
+		}
+		b = binary.LittleEndian.AppendUint16(append(b, head), uint16(len(v.Text)))
+		b = append(append(b, v.Name...), v.Text...)
+		if v.Stamp != previous {
+			b = binary.LittleEndian.AppendUint64(b, uint64(v.At))
+			b = binary.LittleEndian.AppendUint64(b, uint64(v.Sequence))
+			b, previous = append(b, v.Rank), v.Stamp
+		}
+	}
+	return Values(b)
+}
+
+const (
+	hasStamp  = 0x80 // in the first byte of a value
+	headSize  = 3
+	stampSize = 17
+)
+
+// next decodes the first value into v, which holds the previous one. It returns false at the end, and for damaged bytes.
+func (all Values) next(v *Value) (rest Values, ok bool) {
+	if len(all) < headSize {
+		return all, false
+	}
+	text := headSize + int(all[0]&^hasStamp)
+	stamp := text + int(all[1]) + int(all[2])<<8
+	end := stamp
+	if all[0]&hasStamp != 0 {
+		end += stampSize
+	}
+	if end > len(all) {
+		return all, false
+	}
+	v.Name, v.Text = string(all[headSize:text]), string(all[text:stamp])
+	if end > stamp {
+		b := []byte(all[stamp:end])
+		v.Stamp = Stamp{int64(binary.LittleEndian.Uint64(b)), int64(binary.LittleEndian.Uint64(b[8:])), b[16]}
+	}
+	return all[end:], true
+}
+
+// All yields the values in the order of their names.
+func (all Values) All() iter.Seq[Value] {
+	return func(yield func(Value) bool) {
+		var v Value
+		rest, ok := all.next(&v)
+		for ok && yield(v) {
+			rest, ok = rest.next(&v)
+		}
+	}
+}
+
+// Get returns the text of an attribute, or "".
+func (all Values) Get(name string) string {
+	for v := range all.All() {
+		if v.Name == name {
+			return v.Text
+		}
+	}
+	return ""
+}
+
+// Map returns the texts by name, or nil if there are none.
+func (all Values) Map() map[string]string {
+	if all == "" {
+		return nil
+	}
+	texts := map[string]string{}
+	for v := range all.All() {
+		texts[v.Name] = v.Text
+	}
+	return texts
+}
+
+// Since returns the values of a row that were carried at or after an event time.
+func (all Values) Since(at int64) Values {
+	for v := range all.All() {
+		if v.At < at {
+			return Of(slices.DeleteFunc(slices.Collect(all.All()), func(v Value) bool { return v.At < at })...)
+		}
+	}
+	return all
+}
+
+// With returns the values of a row after those of an event. Each name keeps its greatest value by stamp and then by
+// text. Beyond [Max] names, those with the greatest stamps stay, so a renamed attribute displaces its former name.
+// Neither rule depends on the order or the repetition of events.
+func (all Values) With(event Values, stamp Stamp) Values {
+	merged := make([]Value, 0, Max)
+	for v := range all.All() {
+		merged = append(merged, v)
+	}
+	i := 0
+	for v := range event.All() {
+		v.Stamp = stamp
+		for i < len(merged) && merged[i].Name < v.Name {
+			i++
+		}
+		if i == len(merged) || merged[i].Name != v.Name {
+			merged = slices.Insert(merged, i, v)
+		} else if order := stamp.compare(merged[i].Stamp); order > 0 || order == 0 && v.Text > merged[i].Text {
+			merged[i] = v
+		}
+	}
+	if len(merged) > Max {
+		slices.SortStableFunc(merged, func(a, b Value) int { return b.compare(a.Stamp) })
+		merged = merged[:Max]
+		slices.SortFunc(merged, func(a, b Value) int { return strings.Compare(a.Name, b.Name) })
+	}
+	return Of(merged...)
+}

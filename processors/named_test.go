@@ -1,0 +1,140 @@
+package processors_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/counting"
+	"deliverystat/internal/testtier"
+	"deliverystat/processors"
+)
+
+const courierMember = "deliverystat_attr_courier"
+
+// carriedBy returns an event of delivery a with a courier.
+func carriedBy(courier, status string, at float64) fakeRecord {
+	return wire("a", status, at, courierMember, courier)
+}
+
+func TestTheCourierOfADelivery(t *testing.T) {
+	closedByHand := fakeRecord{key: "a", value: fmt.Appendf(nil,
+		`{"deliverystat_correction":{"kind":"close","by":"desk","reason":"lost","as_of":%[1]q},"delivery_id":"a","status":"FAILED","occurred_at":%[1]q}`,
+		counting.FormatTime(sec(12)))}.arriving(12)
+	for name, c := range map[string]struct {
+		after      []fakeRecord // ASSIGNED to Kim at second 10
+		want       string
+		summarized []string
+	}{
+		"stays without a new value": {after: []fakeRecord{wire("a", "PICKED_UP", 11), carriedBy("", "DELIVERING", 12)}, want: "Kim"},
+		"ignores an older event":    {after: []fakeRecord{carriedBy("Lee", "CREATED", 9)}, want: "Kim"},
+		"follows the later status":  {after: []fakeRecord{carriedBy("Ahn", "PICKED_UP", 10)}, want: "Ahn"},
+		"survives a correction":     {after: []fakeRecord{closedByHand}, want: "Kim", summarized: []string{"Kim"}},
+		"renews the summary once": {
+			after: []fakeRecord{wire("a", "DELIVERED", 11), carriedBy("Lee", "DELIVERED", 11), carriedBy("Lee", "DELIVERED", 11)},
+			want:  "Lee", summarized: []string{"Kim", "Lee"},
+		},
+		"is not inherited": {
+			after:      []fakeRecord{wire("a", "DELIVERED", 11), wire("a", "CREATED", 40), carriedBy("Lee", "PICKED_UP", 10.5)},
+			summarized: []string{"Kim"},
+		},
+		"is not inherited if the closing arrives last": {after: []fakeRecord{wire("a", "CREATED", 40), wire("a", "DELIVERED", 11)}},
+		"is not compared by a replacement": {
+			after: []fakeRecord{replacing([]float64{10}, carriedBy("Lee", "ASSIGNED", 10))}, want: "Kim",
+		},
+		"survives a replacement": {after: []fakeRecord{replacing([]float64{10}, wire("a", "PICKED_UP", 10))}, want: "Kim"},
+		"survives later times":   {after: []fakeRecord{replacing([]float64{10}, wire("a", "ASSIGNED", 20))}, want: "Kim"},
+		"changes after earlier times": {
+			after: []fakeRecord{replacing([]float64{10}, carriedBy("Kim", "ASSIGNED", 2)), carriedBy("Ahn", "PICKED_UP", 3)}, want: "Ahn",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := run(t, rememberingSettings(), carriedBy("Kim", "ASSIGNED", 10))
+			f.corrupt = true // the reference model has no replacements
+			f.crash()
+			f.produce(c.after...)
+			f.drain()
+
+			require.Contains(t, f.deliveries(), "a")
+			require.Equal(t, c.want, f.deliveries()["a"].Named.Get("courier"))
+			var summarized []string
+			for _, summary := range f.summaries()["a"] {
+				summarized = append(summarized, gjson.Get(summary, "attributes.courier").Str)
+			}
+			require.Equal(t, c.summarized, summarized)
+		})
+	}
+}
+
+// replayNative returns a replay, and a function that applies a record to it.
+func replayNative(t *rapid.T, s *processors.Settings) (*processors.Replay, func(fakeRecord) processors.Verdict) {
+	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
+	require.NoError(t, err)
+	replay := processors.NewReplay(s)
+	return replay, func(r fakeRecord) processors.Verdict {
+		record, decoded := &codecs.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano()}, &codecs.Decoded{}
+		decoder.Decode(record, decoded)
+		require.Equal(t, codecs.IsEvent, decoded.Outcome)
+		return replay.Apply(record, decoded, false)
+	}
+}
+
+// A release that skips named attributes has the same verdicts, counts and endings, and otherwise the same rows.
+func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
+	testtier.Check(t, func(t *rapid.T) {
+		s := rememberingSettings()
+		s.AbandonAfter = 3 * s.Lateness
+		s.OrderBy = rapid.SampledFrom([]processors.Order{processors.ByEventTime, processors.BySequence}).Draw(t, "order")
+		s.Rules = rapid.SampledFrom([]codecs.Rules{codecs.Rules4, codecs.Rules4, codecs.Rules3}).Draw(t, "semantics")
+		with, applyWith := replayNative(t, s)
+		without, applyWithout := replayNative(t, s)
+		for i := range 60 {
+			id := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "id")
+			status := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERED", "CANCELLED"}).Draw(t, "status")
+			at, sequence := float64(2*i-rapid.IntRange(0, 30).Draw(t, "delay")), strconv.Itoa(rapid.IntRange(0, 3).Draw(t, "sequence"))
+			for _, courier := range rapid.SliceOfN(rapid.SampledFrom([]string{"", "Kim", "Lee"}), 1, 2).Draw(t, "copies") {
+				require.Equal(t,
+					applyWithout(wire(id, status, at, "sequence", sequence)),
+					applyWith(wire(id, status, at, "sequence", sequence, courierMember, courier)))
+			}
+			require.Equal(t, without.Tally(), with.Tally())
+			require.Equal(t, without.StreamTime(), with.StreamTime())
+			require.Equal(t, without.Ending(id), with.Ending(id))
+			rows := maps.Collect(with.Rows())
+			for _, row := range rows {
+				row.Named = ""
+			}
+			require.Equal(t, maps.Collect(without.Rows()), rows)
+		}
+	})
+}
+
+func TestPropertyNamedAttributesAreEqualInAnyOrder(t *testing.T) {
+	event := rapid.Custom(func(t *rapid.T) fakeRecord {
+		var members []string
+		for _, name := range rapid.SliceOfN(rapid.IntRange(0, 11), 1, 9).Draw(t, "names") {
+			members = append(members, fmt.Sprint("deliverystat_attr_n", name), strconv.Itoa(rapid.IntRange(0, 2).Draw(t, "value")))
+		}
+		status := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERED"}).Draw(t, "status")
+		return wire("a", status, float64(rapid.IntRange(0, 3).Draw(t, "at")), members...)
+	})
+	testtier.Check(t, func(t *rapid.T) {
+		after := func(records []fakeRecord) codecs.NamedAttributes {
+			replay, apply := replayNative(t, rememberingSettings())
+			for _, r := range records {
+				apply(r)
+			}
+			return replay.Row("a").CurrentNamed()
+		}
+		events := rapid.SliceOfN(event, 2, 10).Draw(t, "events")
+		require.NotEmpty(t, after(events))
+		require.Equal(t, after(events), after(rapid.Permutation(slices.Concat(events, events)).Draw(t, "arrival")))
+	})
+}
