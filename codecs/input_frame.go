@@ -34,7 +34,7 @@ func unframed(text string, key bool) string {
 	return text
 }
 
-// frameProblem describes a framed value that is not JSON. It returns "" for an unframed one.
+// frameProblem describes a framed or binary value that is not JSON. It returns "" for text.
 func frameProblem(text string) string {
 	switch {
 	case len(text) > 5 && text[0] == 0:
@@ -42,8 +42,18 @@ func frameProblem(text string) string {
 			"read its topic with --sources and --schema-registry-url", binary.BigEndian.Uint32([]byte(text[1:5])))
 	case len(text) > 18 && text[0] == 3 && (text[1] == 0 || text[1] == 5):
 		return "value is in the AWS Glue Schema Registry wire format, which is supported only for uncompressed JSON"
+	case isBinary(text) && text[0] != 0:
+		return "value is binary, not JSON, and does not begin with a schema ID: Avro and Protobuf need a schema registry. " +
+			"Have the producer use the registry's serializer, and read its topic with --sources and --schema-registry-url"
 	}
 	return ""
+}
+
+// isBinary reports whether text has a control character, and does not begin like JSON. Avro and Protobuf write small
+// lengths and field numbers as such characters. Text in another character set has none.
+func isBinary(text string) bool {
+	isControl := func(r rune) bool { return r < ' ' && r != '\t' && r != '\n' && r != '\r' }
+	return strings.IndexAny(text, "{[") != 0 && strings.ContainsFunc(text, isControl)
 }
 
 // textOf returns a value as JSON text, or the reason why it is invalid.

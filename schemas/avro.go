@@ -21,7 +21,8 @@ type avroReader struct {
 // newAvroReader compiles a schema, after those that it refers to.
 func newAvroReader(schema string, references []string) (reader, error) {
 	var cache avro.SchemaCache
-	options := append(avroTypes(), avro.WithLaxNames(func(string) error { return nil }))
+	branches := branchNames{} // filled before the first record is decoded
+	options := append(avroTypes(branches), avro.WithLaxNames(func(string) error { return nil }))
 	for _, reference := range references {
 		if _, err := cache.Parse(reference, options...); err != nil {
 			return nil, fmt.Errorf("parsing a referenced schema: %w", err)
@@ -35,7 +36,9 @@ func newAvroReader(schema string, references []string) (reader, error) {
 	if root.Type == "bytes" {
 		return &avroReader{schema: s, bytes: true}, nil
 	}
-	return &avroReader{schema: s, root: namedTypes{}.compile(root, "")}, nil
+	branches.collect(root, "")
+	known := namedTypes{types: map[string]*avroType{}, branches: branches}
+	return &avroReader{schema: s, root: known.compile(root, "")}, nil
 }
 
 // read implements reader.
@@ -74,7 +77,7 @@ type blob []byte
 // avroTypes returns the conversions that differ from Kafka Connect's converter, which would lose
 // information. Timestamps stay integers, because a profile may set their zone. Local times become
 // text without a zone, and decimals become digits.
-func avroTypes() []avro.SchemaOpt {
+func avroTypes(branches branchNames) []avro.SchemaOpt {
 	asTime := func(logical, layout string, of func(n int64) time.Time) avro.SchemaOpt {
 		return avro.CustomType{LogicalType: logical, Decode: func(v any, _ *avro.SchemaNode) (any, error) {
 			switch n := v.(type) {
@@ -112,7 +115,7 @@ func avroTypes() []avro.SchemaOpt {
 		}},
 		avro.CustomType{AvroType: "bytes", Decode: asBinary},
 		avro.CustomType{AvroType: "fixed", Decode: asBinary},
-		avro.CustomType{AvroType: "record", Decode: new(records).decode},
+		avro.CustomType{AvroType: "record", Decode: (&records{branches: branches}).decode},
 	}
 }
 
@@ -143,7 +146,10 @@ const (
 
 // records converts the records of one schema to objects. Maps need several times the memory, which
 // matters because a small payload can hold a million records.
-type records struct{ names sync.Map } // of fields, by *avro.SchemaNode
+type records struct {
+	names    sync.Map // of fields, by *avro.SchemaNode
+	branches branchNames
+}
 
 func (r *records) decode(v any, schema *avro.SchemaNode) (any, error) {
 	fields, _ := v.(map[string]any)
@@ -152,6 +158,9 @@ func (r *records) decode(v any, schema *avro.SchemaNode) (any, error) {
 		if unscaled, ok := fields["value"].(blob); ok && hasScale {
 			return decimal([]byte(unscaled), int(scale))
 		}
+	}
+	if name := r.branches.typeOf(schema); name != "" {
+		fields[typeMember] = name
 	}
 	known, ok := r.names.Load(schema)
 	if !ok { // all records of a schema have the same fields

@@ -187,7 +187,10 @@ func (t *avroType) transcoder() transcoder {
 }
 
 // namedTypes compiles schemas. It holds the named types that were compiled, by full name.
-type namedTypes map[string]*avroType
+type namedTypes struct {
+	types    map[string]*avroType
+	branches branchNames
+}
 
 func (known namedTypes) compile(s *avro.SchemaNode, namespace string) *avroType {
 	// A named type may be called "record" or "map", and a reference to it has that as its type.
@@ -197,11 +200,11 @@ func (known namedTypes) compile(s *avro.SchemaNode, namespace string) *avroType 
 		switch {
 		case s.LogicalType != "" || strings.HasSuffix(name, "VariableScaleDecimal"):
 		case s.Type == "enum":
-			known[name] = newType(otherKind, transcodeEnum(s.Symbols))
+			known.types[name] = newType(otherKind, transcodeEnum(s.Symbols))
 		default:
-			known[name] = known.record(s, name[:max(0, strings.LastIndexByte(name, '.'))])
+			known.types[name] = known.record(s, namespaceOf(s))
 		}
-		return known[name]
+		return known.types[name]
 	case s.Type == "union" && s.Branches != nil:
 		branches := make([]*avroType, len(s.Branches))
 		for i := range branches {
@@ -217,7 +220,7 @@ func (known namedTypes) compile(s *avro.SchemaNode, namespace string) *avroType 
 	case slices.Contains(typeNames(), s.Type):
 		return newType(map[string]kind{"null": nullKind, "string": stringKind, "long": longKind, "double": doubleKind}[s.Type], transcodePrimitive(s))
 	}
-	return known[fullName(s.Type, namespace)]
+	return known.types[fullName(s.Type, namespace)]
 }
 
 func typeNames() []string {
@@ -229,6 +232,11 @@ func fullName(name, namespace string) string {
 		return name
 	}
 	return namespace + "." + name
+}
+
+func namespaceOf(named *avro.SchemaNode) string {
+	name := fullName(named.Name, named.Namespace)
+	return name[:max(0, strings.LastIndexByte(name, '.'))]
 }
 
 func transcodePrimitive(s *avro.SchemaNode) transcoder {
@@ -344,15 +352,21 @@ func transcodeMap(value transcoder) transcoder {
 
 func (known namedTypes) record(s *avro.SchemaNode, namespace string) *avroType {
 	t := &avroType{kind: recordKind}
-	values := make([]transcoder, len(s.Fields))
+	var values []transcoder
+	add := func(name string, field *avroType) {
+		t.parts, t.names, values = append(t.parts, field), append(t.names, name), append(values, field.write)
+		t.namesText, t.depth = t.namesText+maxByteText*len(name)+len(`"":,`), max(t.depth, field.depth+1)
+	}
+	if name := known.branches.typeOf(s); name != "" { // as a field without bytes, it can be selected like any other
+		add(typeMember, newType(otherKind, func(c *conversion) { c.out = append(c.out, name...) }))
+	}
 	for i := range s.Fields {
 		f := &s.Fields[i]
 		field := known.compile(&f.Type, namespace)
 		if field == nil {
 			return nil
 		}
-		t.parts, t.names, values[i] = append(t.parts, field), append(t.names, f.Name), field.write
-		t.namesText, t.depth = t.namesText+maxByteText*len(f.Name)+len(`"":,`), max(t.depth, field.depth+1)
+		add(f.Name, field)
 	}
 	t.write = t.transcodeRecord(values, true)
 	return t

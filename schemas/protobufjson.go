@@ -46,6 +46,7 @@ func (r *protobufReader) appendMessage(to []byte, m protoreflect.Message, anys i
 		if !sent && field.HasPresence() {
 			continue
 		}
+		to = appendCase(to, field)
 		to = append(gjson.AppendJSONString(separated(to), string(field.Name())), ':')
 		if text, marked := unsentDefault(field); marked && !sent {
 			to = fmt.Appendf(to, `"\u%04x%s"`, text[0], text[1:])
@@ -57,6 +58,21 @@ func (r *protobufReader) appendMessage(to []byte, m protoreflect.Message, anys i
 		return nil, errTooLarge
 	}
 	return append(to, '}'), nil
+}
+
+// appendCase writes a member such as "step_case":"packed" if field is the set branch of a oneof. The plain name of the
+// oneof could be status or payload, which the decoder reads without a path. A field of the schema keeps its name.
+func appendCase(to []byte, field protoreflect.FieldDescriptor) []byte {
+	oneof := field.ContainingOneof()
+	if oneof == nil || oneof.IsSynthetic() { // as for an optional field
+		return to
+	}
+	name := oneof.Name() + "_case"
+	if field.ContainingMessage().Fields().ByName(name) != nil {
+		return to
+	}
+	to = append(gjson.AppendJSONString(separated(to), string(name)), ':')
+	return gjson.AppendJSONString(to, string(field.Name()))
 }
 
 func hasKinds(fields protoreflect.FieldDescriptors, kinds ...protoreflect.Kind) bool {

@@ -66,6 +66,8 @@ func TestTheCauseOfUnreadableValuesIsNamed(t *testing.T) {
 	for value, cause := range map[string]string{
 		"\x00\x00\x00\x00\x2a\x02\x0eCREATED":                 "value is Avro or Protobuf with schema registry ID 42",
 		"\x00\x00\x00\x00\x07\x02\x0eCREATED":                 "with --topic and --schema-registry-url",
+		"\x08\x96\x01\x12\x07CREATED":                         "Avro and Protobuf need a schema registry",
+		"\x0a\x03D-1\x12\x07CREATED":                          "Avro and Protobuf need a schema registry",
 		"\x03\x05" + strings.Repeat("\x01", 16) + "x\x9c\x01": "AWS Glue Schema Registry wire format",
 	} {
 		var sample recordList
