@@ -82,7 +82,8 @@ func (r Reason) Remedy() string {
 	case WrongPartition:
 		return "the records are not in the partitions of their keys: " + keyadvice.FixProducer
 	case Future:
-		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future"
+		return "the event times are ahead of the record timestamps: correct the producers' clocks, set zone in the profile if the times are local, or raise --max-future; " +
+			"zone never overrides a Z or an offset, so if that is wrong, use the record timestamps with occurred_at: $record"
 	case TooLate:
 		return "the event times are so old that the table may have forgotten the deliveries: if a clock or the date format is wrong, fix the producer or the profile; " +
 			"after that, or after a backlog, run deliverystat reconcile FILE --as-of=now --repair with a current export"

@@ -108,7 +108,8 @@ func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 		c := s.rejected[reason]
 		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
 		if reason == codecs.Future {
-			b.WriteString("; if these are local times, set zone in the profile or, if they are marked as UTC, correct the producer")
+			b.WriteString("; if these are local times, set zone in the profile. But zone never overrides a Z or an offset: " +
+				"if that is wrong, correct the producer, or use the record timestamps with occurred_at: $record")
 		}
 		b.WriteString("\n")
 	}

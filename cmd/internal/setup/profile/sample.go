@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/internal/plural"
+	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )
@@ -29,8 +31,9 @@ type sampleCheck struct {
 
 	feed            *samples.Feed
 	order           *trial.LogOrder
+	resting         *trial.IgnoredStatuses
 	events, ignored int
-	notes           []string
+	notes, warnings []string
 	inTopic         string // names the topic of the current record, if there are several
 }
 
@@ -44,6 +47,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 	defer func() { c.notes = sample.Notes() }()
 	settings := trial.SettingsOf(c.profile)
 	c.order = trial.NewLogOrder(settings, decoder.ForSamples())
+	c.resting = trial.NewIgnoredStatuses(decoder.ForSamples())
 	for c.events+c.ignored > 0 || c.feed.Refused() < maxLeadingRejections {
 		var record samples.Record
 		switch err := sample.Read(&record); {
@@ -55,6 +59,7 @@ func (c *sampleCheck) readFile(sample *samples.Reader) error {
 			c.feed.Refuse("too_long", record.Place, fmt.Sprintf("the record exceeds %d bytes", samples.MaxRecord))
 			continue
 		}
+		c.resting.Add(new(record.AsWritten())) // before Decode, which gives a timestamp only to counted records
 		decoded := c.feed.Decode(&record)
 		verdict := settings.ValidateEvent(&decoded, record.AsWritten().Timestamp, false)
 		if verdict.Reason != "" && record.Why() != "" {
@@ -74,9 +79,11 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 		return err
 	}
 	c.order = trial.NewLogOrder(settings, decoder.AnyKey())
+	c.resting = trial.NewIgnoredStatuses(decoder.AnyKey())
 	c.feed, decoder = samples.NewTopicFeed(decoder.AnyKey())
-	readers, events := map[string]*processors.SourceReader{}, map[string]int{}
+	readers, shifted := map[string]*processors.SourceReader{}, map[string]shifts{}
 	for _, topic := range topics {
+		shifted[topic] = shifts{}
 		readers[topic] = processors.NewSourceReader(&processors.NormalizeConfig{Source: topic, Settings: settings, Decoder: decoder, Schemas: schemas})
 	}
 	for _, r := range records {
@@ -86,19 +93,23 @@ func (c *sampleCheck) readTopics(topics []string, records []*kafka.Record, schem
 		}
 		readers[r.Topic].Read(r, func(decoded *codecs.Decoded, _ codecs.Element, verdict processors.Verdict) {
 			if decoded.Outcome == codecs.IsEvent {
-				events[r.Topic]++
+				shifted[r.Topic].add(readers[r.Topic].Shift())
 				c.feed.Event(decoded, at)
 			}
 			c.add(decoded, verdict, at)
 		})
-		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: r.Topic}
+		opened := codecs.Record{Timestamp: r.Timestamp.UnixNano(), Topic: r.Topic, Headers: table.Record(r).Headers}
 		if reason, _ := processors.OpenRecord(schemas, r, &opened); reason == "" {
 			c.order.Add(&opened)
+			c.resting.Add(&opened)
 		}
 	}
-	if len(topics) > 1 {
-		for _, topic := range topics {
-			c.notes = append(c.notes, "the sample has "+plural.Count(events[topic], "event")+" of topic "+topic)
+	for _, topic := range topics {
+		if len(topics) > 1 {
+			c.notes = append(c.notes, "the sample has "+plural.Count(shifted[topic].events(), "event")+" of topic "+topic)
+		}
+		if warning := shifted[topic].warning(topic); warning != "" {
+			c.warnings = append(c.warnings, warning)
 		}
 	}
 	return nil
@@ -128,8 +139,11 @@ func (c *sampleCheck) report(readErr error, failOnUnknown bool) error {
 	total := c.events + c.ignored + rejected
 	_, _ = fmt.Fprintf(c.out, "%s: %s, %d ignored, %d rejected\n", plural.Count(total, "record"), plural.Count(c.events, "event"), c.ignored, rejected) // see out
 	_, _ = c.feed.WriteTo(c.out)                                                                                                                        // see out
-	for _, note := range append(c.notes, c.feed.Notes()...) {
+	for _, note := range slices.Concat(c.notes, c.feed.Notes(), c.resting.Findings()) {
 		_, _ = fmt.Fprintf(c.out, "Note: %s.\n", note) // see out
+	}
+	for _, warning := range c.warnings {
+		_, _ = fmt.Fprintf(c.out, "Warning: %s.\n", warning) // see out
 	}
 	if err := c.out.Flush(); err != nil {
 		return fmt.Errorf("printing sample: %w", err)

@@ -11,7 +11,7 @@ import (
 	"deliverystat/processors"
 )
 
-// maxCompared bounds the deliveries, and so the memory, of a [LogOrder].
+// maxCompared bounds the deliveries, and so the memory, of a [LogOrder] and of [IgnoredStatuses].
 const maxCompared = 100_000
 
 // LogOrder counts a change stream both in the order of a profile and in commit order.

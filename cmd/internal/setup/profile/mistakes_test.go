@@ -1,0 +1,88 @@
+package profile_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/cmd/internal/clitest"
+)
+
+// scanTopic publishes 30 scans of 10 parcels with times two hours east of UTC, and returns a function that checks a
+// profile with more keys under event. The newest scan of each parcel has the status at_hub.
+func scanTopic(t *testing.T, layout string) (check func(keys string) clitest.Outcome) {
+	t.Helper()
+	brokers := clitest.StartBroker(t)
+	clitest.MakeTopic(t, brokers, "scans", 3, nil)
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("scans"))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	var records []*kgo.Record
+	for i := range 30 {
+		at := time.Date(2026, 7, 1, 9, i, 0, 0, time.UTC)
+		status := []string{"CREATED", "PICKED_UP", "at_hub"}[i/10]
+		records = append(records, &kgo.Record{
+			Key:       fmt.Append(nil, i%10),
+			Value:     fmt.Appendf(nil, `{"no":%d,"state":%q,"at":%q}`, i%10, status, at.Add(2*time.Hour).Format(layout)),
+			Timestamp: at.Add(time.Duration(5*i) * time.Second), // the last five scans are over two minutes late
+		})
+	}
+	require.NoError(t, client.ProduceSync(t.Context(), records...).FirstErr())
+	return func(keys string) clitest.Outcome {
+		profile := clitest.ProfileWithEvent(t, "delivery_id: no, status: state, "+keys)
+		return clitest.Invoke(t, "profile", "check", profile, "--topic=scans", "--kafka-brokers="+brokers)
+	}
+}
+
+func TestProfileCheckNoticesAWrongZone(t *testing.T) {
+	check := scanTopic(t, time.DateTime)
+
+	got := check("occurred_at: at, zone: Asia/Dubai")
+	require.Zero(t, got.Code)
+	require.Contains(t, got.Stdout,
+		"Warning: in 25 of 30 events of topic scans, the event time is 2h behind the record timestamp: correct zone")
+
+	require.Contains(t, check("occurred_at: at, zone: UTC").Stdout, "the event time is 2h ahead of the record timestamp")
+
+	got = check("occurred_at: at, zone: Europe/Berlin, except: {state: [at_hub]}")
+	require.Regexp(t, `20 events, 10 ignored, 0 rejected\nNote: the latest record of 10 of 10 deliveries .*\n$`, got.Stdout)
+}
+
+func TestTheAdviceForLocalTimesWithAZWorks(t *testing.T) {
+	check := scanTopic(t, time.RFC3339)
+
+	got := check("occurred_at: at, zone: Europe/Berlin")
+	require.Contains(t, got.Stdout, "0 events, 0 ignored, 30 rejected")
+	require.Regexp(t, `zone never overrides .* occurred_at: \$record`, got.Stdout)
+
+	require.Contains(t, check("occurred_at: $record").Stdout, "30 events, 0 ignored, 0 rejected")
+}
+
+func TestProfileCheckCountsTheDeliveriesInAnIgnoredStatus(t *testing.T) {
+	var sample strings.Builder
+	for _, scan := range []string{
+		"rests CREATED 1 scan", "rests at_hub 2 scan",
+		"moved at_hub 1 scan", "moved DELIVERED 2 scan",
+		"late PICKED_UP 3 scan", "late at_hub 2 scan",
+		"uncounted at_hub 1 scan",
+		"tested CREATED 1 scan", "tested at_hub 2 test",
+	} {
+		f := strings.Fields(scan)
+		fmt.Fprintf(&sample, `{"no":%q,"state":%q,"at":"2026-07-01T09:0%s:00Z","kind":%q}`+"\n", f[0], f[1], f[2], f[3])
+	}
+	for filter, other := range map[string]string{
+		"except: {state: [at_hub, null]}":                "only: {kind: [scan]}",
+		"only: {state: [CREATED, PICKED_UP, DELIVERED]}": "except: {kind: [test]}",
+	} {
+		profile := clitest.ProfileWithEvent(t, "delivery_id: no, status: state, occurred_at: at, "+filter+", "+other)
+
+		got := clitest.InvokeWithInput(t, sample.String(), "profile", "check", profile, "--sample=-", "--fail-on-unknown")
+
+		require.Zero(t, got.Code, got.Stderr)
+		require.Contains(t, got.Stdout, `the latest record of 2 of 5 deliveries has the status "at_hub", which is ignored by `+filter+". ")
+	}
+}
