@@ -191,7 +191,7 @@ func TestTheTextReportIsShortAndEndsWithItsResult(t *testing.T) {
 	require.Regexp(t, `^DELIVERY .*\ngone .*, left: not_exported\na .*, corrected\n(forgotten.*\n){98}and 22 more`, text.String())
 	require.Regexp(t, `\nDELIVERED +1 +0 +0 +-1\n\n1 equal, 0 moved after the export, 122 different`, text.String())
 	require.Regexp(t, `\n300 older closings .*\nleft 120 \(abandoned\).*\nleft 1 \(not_exported\).*--remove-missing\n`+
-		`301 corrected, 1 remaining, 120 left out on purpose\n$`, text.String())
+		`300 of the older closings corrected\n1 corrected, 1 remaining, 120 left out on purpose\n$`, text.String())
 	require.Equal(t, 1+422, strings.Count(csv.String(), "\n"))
 }
 

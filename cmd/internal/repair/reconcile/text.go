@@ -135,7 +135,7 @@ func (r *Report) printDifferences(b *strings.Builder) {
 	if !r.Applied { // otherwise printCorrections has them
 		printCount(b, "%d left out: "+leftFinal.advice()+"\n", overruled)
 	}
-	printCount(b, "%d older closings differ too, but are in no served count; --output=csv lists them\n",
+	printCount(b, "%d older closings differ too, but the board and the API no longer count closings of that age; --output=csv lists them\n",
 		len(r.Differences)-counted-overruled)
 }
 
@@ -168,7 +168,9 @@ func (r *Report) printCorrections(b *strings.Builder) {
 	}
 	printCount(b, "%d kept live, which were about to be abandoned\n", r.KeptLive)
 	corrected := r.having(func(d *Difference) bool { return d.Corrected })
-	fmt.Fprintf(b, "%d corrected, %d remaining", corrected, r.Remaining())
+	older := r.having(func(d *Difference) bool { return d.Corrected && d.uncounted })
+	printCount(b, "%d of the older closings corrected\n", older)
+	fmt.Fprintf(b, "%d corrected, %d remaining", corrected-older, r.Remaining())
 	printCount(b, ", %d left out on purpose", len(r.Differences)-corrected-r.Remaining())
 	b.WriteString("\n")
 }

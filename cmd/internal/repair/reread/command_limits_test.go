@@ -132,7 +132,7 @@ func TestRereadOnlyAddsIfTheEndingsAreUnreadable(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Contains(t, got.Stdout, "note: this run only adds events, so what an earlier profile has counted stays: the endings of evicted deliveries cannot be read")
-	require.Contains(t, got.Stdout, "settled 1 rejected events")
+	require.Contains(t, got.Stdout, "settled 1 rejected event,")
 	s.Await(t, `"live":2`)
 }
 

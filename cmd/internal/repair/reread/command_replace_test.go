@@ -66,7 +66,7 @@ func TestRereadReplacesOnceAndCanBeUndone(t *testing.T) {
 
 	require.Zero(t, got.Code, got.Stderr)
 	require.Equal(t, "orders: read 3 records and 0 dead letters, published 3 events to delivery-events\n"+
-		"corrected 2 deliveries\n  A: region north -> south\n  B: region north -> south\nsettled 0 rejected events and up to 0 skipped records\n", got.Stdout)
+		"corrected 2 deliveries\n  A: region north -> south\n  B: region north -> south\n", got.Stdout)
 	s.awaitState(2, 0)
 	require.Equal(t, map[string]int64{"south": 2}, s.regions())
 	s.RequireVerified(t, s.flags...)

@@ -168,7 +168,7 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 	dry := s.reread("--dry-run")
 	require.Zero(t, dry.Code, dry.Stderr)
 	require.Contains(t, dry.Stdout, "orders: read 30 records and 0 dead letters, would publish 20 events to delivery-events\nwould correct 20 deliveries\n  B0: not counted -> CREATED\n")
-	require.Contains(t, dry.Stdout, "would settle 20 rejected events and up to 0 skipped records\nnote: without --dry-run, this would be refused")
+	require.Contains(t, dry.Stdout, "would settle 20 rejected events, for which no warning remains\nnote: without --dry-run, this would be refused")
 	require.Equal(t, input, s.ends("delivery-events"))
 
 	s.restart(func() {})
@@ -177,7 +177,7 @@ func TestRereadCountsTheEventsOfARenamedField(t *testing.T) {
 		got := s.repair(counts)
 		require.Zero(t, got.Code, got.Stderr)
 		require.Regexp(t, fmt.Sprintf("(?s)^orders: read 30 records and 0 dead letters, published %d events to delivery-events\ncorrected %[1]d deliveries\n"+
-			".*settled %[1]d rejected events and up to 0 skipped records\n$", settled), got.Stdout)
+			".*%s$", settled, settledLine(settled)), got.Stdout)
 		after := s.awaitState(30, 0)
 		require.WithinDuration(t, gjson.Get(newest.Value, "occurred_at").Time(), after.Get("as_of.sources.0.event_time").Time(), time.Millisecond)
 	}
@@ -276,7 +276,7 @@ func TestRereadRepairsAnOffsetReset(t *testing.T) {
 
 	partly := s.repair(counts)
 	require.Equal(t, 1, partly.Code)
-	require.Contains(t, partly.Stdout, "settled 0 rejected events and up to 9 skipped records")
+	require.Contains(t, partly.Stdout, "settled up to 9 skipped records")
 	counts = s.awaitState(14, 0, "events_skipped/offset_reset")
 	require.EqualValues(t, 1, counts.Get("warnings.0.count").Int())
 
@@ -385,7 +385,7 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 		got := s.repair(counts)
 		require.Zero(t, got.Code, got.Stderr)
 		require.Regexp(t, fmt.Sprintf("(?s)^delivery-events: read 17 records and 0 dead letters, published %d events to delivery-events\n"+
-			".*settled %[1]d rejected events and up to 0 skipped records\n$", n), got.Stdout)
+			".*%s$", n, settledLine(n)), got.Stdout)
 		s.awaitState(17, 0)
 	}
 	require.Contains(t, s.reread("delivery-events").Stdout, "read 17 records and 0 dead letters, published 0 events")
@@ -576,4 +576,11 @@ func TestVerifyClaimsOnlyTheLossThatItFinds(t *testing.T) {
 			require.Zero(t, got.Code, got.Stdout+got.Stderr)
 		})
 	}
+}
+
+func settledLine(rejected int) string {
+	if rejected == 0 {
+		return ""
+	}
+	return fmt.Sprintf("settled %d rejected events, for which no warning remains\n", rejected)
 }

@@ -109,7 +109,12 @@ func (r *Report) Write(w io.Writer) error {
 	for _, example := range r.Examples {
 		b.WriteString("  " + example + "\n")
 	}
-	fmt.Fprintf(&b, "%s %d rejected events and up to %d skipped records\n", settled, r.Settled.Rejected, r.Settled.Skipped)
+	if r.Settled.Rejected > 0 {
+		fmt.Fprintf(&b, "%s %s, for which no warning remains\n", settled, plural.Count(r.Settled.Rejected, "rejected event"))
+	}
+	if r.Settled.Skipped > 0 {
+		fmt.Fprintf(&b, "%s up to %s, for which no warning remains\n", settled, plural.Count(r.Settled.Skipped, "skipped record"))
+	}
 	for _, note := range r.Notes {
 		b.WriteString("note: " + note + "\n")
 	}
