@@ -48,12 +48,12 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 			`unknown flag --foo`,
 			`unknown flag --bar`,
 			`--order-by: "luck" is not one of event-time, sequence`,
-			`--kafka-brokers: required: give at least one broker as host:port`,
+			`--kafka-brokers: required: give at least one broker as host:port, or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG`,
 		}},
 		{"bad values", "serve --allowed-lateness=-1h --roles=processors,coffee --commit-interval=often --stuck-after=DELIVERED=1m", []string{
 			`--roles: "coffee" is not one of processors, api, counts`,
 			`--commit-interval: want a duration such as 50ms, 30s, 24h, 7d, got "often"`,
-			`--kafka-brokers: required: give at least one broker as host:port`,
+			`--kafka-brokers: required: give at least one broker as host:port, or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG`,
 			`--allowed-lateness: -1h0m0s is not positive`,
 			`--stuck-after: "DELIVERED" is not a live status`,
 		}},
@@ -74,7 +74,7 @@ func TestWrongUsageIsOneLineEach(t *testing.T) {
 				"deliverystat profile propose derives a profile from your events",
 		}},
 		{"profile with faults", "serve --profile=" + profile + " --events-format=xml", []string{
-			`--kafka-brokers: required: give at least one broker as host:port`,
+			`--kafka-brokers: required: give at least one broker as host:port, or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG`,
 			`--profile: ` + profile + `:2: unknown key "colour"; a profile has name, extends, lifecycle, aliases, final, successful, dimension_labels, delivery_url, attributes, attribute_labels and event`,
 			`--profile: ` + profile + `:3: event has no path for status`,
 			`--profile: ` + profile + `:3: event has no path for occurred_at`,

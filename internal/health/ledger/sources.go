@@ -70,8 +70,11 @@ func sourcesAreDisjoint(partitions []codecs.PartitionCounts) bool {
 func OtherSources(partitions []codecs.PartitionCounts, own []string) (others []string, found bool) {
 	for i := range partitions {
 		p := &partitions[i]
+		if p.Position <= 0 {
+			continue
+		}
 		// Older releases record neither the sources nor their hash.
-		readsOnlyInput := p.Sources == "" && p.SourcesHash != 0 && p.Position > 0
+		readsOnlyInput := p.Sources == "" && p.SourcesHash != 0
 		if readsOnlyInput || p.Sources != "" && !overlap(sourcesOf(p), own) {
 			return sourcesOf(p), true
 		}

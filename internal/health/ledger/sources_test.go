@@ -36,7 +36,7 @@ func TestAProcessorWithoutACommonSourceBelongsToAnotherDeployment(t *testing.T) 
 		found   bool
 	}{
 		"one source in common": {other: codecs.PartitionCounts{Sources: "parcel,food", SourcesHash: 1, Position: 5}},
-		"other sources":        {codecs.PartitionCounts{Sources: "parcel,mail"}, []string{"parcel", "mail"}, true},
+		"other sources":        {codecs.PartitionCounts{Sources: "parcel,mail", Position: 5}, []string{"parcel", "mail"}, true},
 		"only the input":       {codecs.PartitionCounts{SourcesHash: 1, Position: 5}, nil, true},
 		"an empty input":       {other: codecs.PartitionCounts{SourcesHash: 1}},
 		"an older release":     {other: codecs.PartitionCounts{Position: 5}},
@@ -49,6 +49,12 @@ func TestAProcessorWithoutACommonSourceBelongsToAnotherDeployment(t *testing.T) 
 		require.ElementsMatch(t, c.sources, sources, name)
 		require.Equal(t, c.sources != nil, summarize(ledger.NewMonitor(1, 0), 0, partitions...).Disjoint, name)
 	}
+}
+
+func TestAProcessorThatHasCountedNothingIsNoOtherDeployment(t *testing.T) {
+	_, found := ledger.OtherSources([]codecs.PartitionCounts{{Sources: "fodo", SourcesHash: 1}}, []string{"food"})
+
+	require.False(t, found)
 }
 
 func TestARemovedSourceHasTheGreatestOffsetsOfItsCurrentTopic(t *testing.T) {

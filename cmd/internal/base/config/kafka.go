@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"log/slog"
@@ -53,7 +54,8 @@ func (k *Kafka) Check(problems *Problems) {
 		return // the flags lack what the file failed to provide
 	}
 	if len(k.KafkaBrokers) == 0 {
-		problems.Add("kafka-brokers", "required: give at least one broker as host:port%s", k.orInFile("bootstrap.servers"))
+		problems.Add("kafka-brokers", "required: give at least one broker as host:port%s",
+			cmp.Or(k.orInFile("bootstrap.servers"), ", or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG"))
 	}
 	for _, broker := range k.KafkaBrokers {
 		if host, port, err := net.SplitHostPort(broker); err != nil || host == "" || port == "" {

@@ -95,6 +95,29 @@ func (s *Serve) ProfileWarnings() (lines []string) {
 	return lines
 }
 
+// UnmappedDimensions returns a line for each dimension that no source maps, so that all deliveries would be in one
+// group without a name. Call it after Check.
+func (s *Serve) UnmappedDimensions() (lines []string) {
+	var profiles []*codecs.Profile
+	for _, source := range s.SourceList() {
+		p, err := ReadProfile(cmp.Or(source.Profile, s.Profile))
+		if err != nil {
+			return nil // the unreadable profile may map any dimension
+		}
+		profiles = append(profiles, p)
+	}
+	if len(profiles) == 0 {
+		profiles = append(profiles, s.checked())
+	}
+	for _, name := range s.Dimensions {
+		if !slices.ContainsFunc(profiles, func(p *codecs.Profile) bool { return p.Reads(name) }) {
+			lines = append(lines, fmt.Sprintf("--dimensions has %s, which no profile maps: "+
+				"map %[1]s under event in the profile, or remove it from --dimensions", name))
+		}
+	}
+	return lines
+}
+
 // Decoder returns a decoder of the input. With sources, the input holds their republished events in the
 // native format, and the profile and format flags describe the sources.
 func (s *Serve) Decoder() (*codecs.Decoder, error) {

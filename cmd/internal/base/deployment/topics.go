@@ -120,6 +120,7 @@ func (c *Topics) Check(ctx context.Context) *TopicsReport {
 	for _, f := range topics.CompactedSources(c.Admin, c.settings.Names()) {
 		r.Notes = append(r.Notes, f.Text)
 	}
+	r.Notes = append(r.Notes, c.settings.UnmappedDimensions()...)
 	err := c.compareSettings(ctx, r)
 	if err != nil && !errors.Is(err, sarama.ErrTopicAuthorizationFailed) { // as in inspectTables
 		r.Notes = append(r.Notes, "the settings were not compared with those of the table: "+err.Error())

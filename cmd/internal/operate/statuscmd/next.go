@@ -2,6 +2,7 @@ package statuscmd
 
 import (
 	"cmp"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -20,7 +21,9 @@ func (in *inspection) commandFor(w *codecs.Warning) string {
 	switch w.Type {
 	case warnings.EventsRefused, warnings.EventsMisplaced:
 		return in.parsed.NextCommand("dead-letters list")
-	case warnings.UnknownStatuses, warnings.EventsIgnored, warnings.FieldMissing, warnings.EventTimeShifted:
+	case warnings.UnknownStatuses: // the counts do not say which source has sent a status
+		return in.checkAllProfiles()
+	case warnings.EventsIgnored, warnings.FieldMissing, warnings.EventTimeShifted:
 		return in.checkProfile(w.Source)
 	case warnings.SettingsDiffer, warnings.ClosedInexact:
 		return in.parsed.NextCommand("topics check")
@@ -84,13 +87,31 @@ func (in *inspection) eventsTopic(source string) string {
 }
 
 func (in *inspection) checkProfile(source string) string {
-	topic, profile := in.eventsTopic(source), in.settings.Profile
+	topic := in.eventsTopic(source)
+	return in.parsed.NextCommand("profile check", in.profileOf(topic), "--topic="+topic)
+}
+
+// checkAllProfiles returns a command line that checks each source with its profile.
+func (in *inspection) checkAllProfiles() string {
+	sources := map[string][]string{} // by profile
+	for _, s := range in.report.Sources {
+		profile := in.profileOf(s.Topic)
+		sources[profile] = append(sources[profile], s.Topic)
+	}
+	var commands []string
+	for _, profile := range slices.Sorted(maps.Keys(sources)) {
+		commands = append(commands, in.parsed.NextCommand("profile check", profile, "--topic="+strings.Join(sources[profile], ",")))
+	}
+	return cmp.Or(strings.Join(commands, "; "), in.checkProfile(""))
+}
+
+func (in *inspection) profileOf(topic string) string {
 	for _, s := range in.settings.SourceList() {
-		if s.Topic == topic {
-			profile = cmp.Or(s.Profile, profile)
+		if s.Topic == topic && s.Profile != "" {
+			return s.Profile
 		}
 	}
-	return in.parsed.NextCommand("profile check", profile, "--topic="+topic)
+	return in.settings.Profile
 }
 
 func (in *inspection) listTopics() string {

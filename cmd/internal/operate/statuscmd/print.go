@@ -74,7 +74,10 @@ func describeProcessors(names []string) string {
 	if names == nil {
 		return "unknown"
 	}
-	return listOrNone(names)
+	if len(names) == 0 {
+		return "none"
+	}
+	return fmt.Sprintf("%d running, named %s", len(names), strings.Join(names, ", "))
 }
 
 func describeProgress(t topicProgress, now time.Time) string {

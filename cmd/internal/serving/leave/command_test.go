@@ -103,7 +103,7 @@ func TestLeaveNeedsAName(t *testing.T) {
 
 	require.Equal(t, 2, got.Code)
 	require.Equal(t, []string{
-		"deliverystat: --kafka-brokers: required: give at least one broker as host:port",
+		"deliverystat: --kafka-brokers: required: give at least one broker as host:port, or name a configuration file that has it with --config or DELIVERYSTAT_CONFIG",
 		"deliverystat: --sources: delivery-events is the input itself: remove it from --sources; or, " + keyadvice.StartOver("delivery-events"),
 		"deliverystat: --instance-id: required",
 	}, got.Lines())

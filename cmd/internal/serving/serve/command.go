@@ -41,6 +41,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	for _, warning := range c.ProfileWarnings() {
 		p.Logger.Warn("a profile setting has no effect", "finding", warning)
 	}
+	for _, finding := range c.UnmappedDimensions() {
+		p.Logger.Warn("a dimension has no field", "finding", finding)
+	}
 	if finding := c.UnreachableThresholds(nil); finding != "" {
 		p.Logger.Warn("a stuck threshold cannot be reached", "finding", finding)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
+	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/internal/plural"
 	"deliverystat/processors/topics"
 )
@@ -35,7 +36,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	r := cluster.Check(ctx)
 	labels := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}
-	for _, f := range r.Findings {
+	for _, f := range deployment.ByCause(r.Findings) {
 		p.Printf("%s: %s\n", labels[f.Weight], f.Text)
 	}
 	for _, name := range r.MissingSources {
@@ -44,7 +45,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	for _, note := range slices.Concat(r.Notes, r.Change) {
 		p.Printf("note: %s\n", note)
 	}
-	failures := len(r.Failures) + len(r.MissingSources)
+	failures := len(deployment.ByCause(r.Failures)) + len(r.MissingSources)
 	missing := slices.ContainsFunc(r.Findings, func(f topics.Finding) bool { return f.Missing })
 	wrongSettings := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Setting != "" })
 	unsafe := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Weight == topics.Unsafe })

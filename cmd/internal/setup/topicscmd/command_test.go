@@ -38,7 +38,7 @@ func TestTopicsAreCreatedOnce(t *testing.T) {
 	require.True(t, strings.HasSuffix(check.Stdout, "\n9 topics are configured correctly\n"), check.Stdout)
 	strict := clitest.Invoke(t, "topics", "check", broker, "--topic-prefix=a-")
 	require.Equal(t, 1, strict.Code)
-	require.Contains(t, strict.Stdout, "unsafe: topic a-delivery-events has replication factor 1: losing one broker loses its records\n")
+	require.Regexp(t, `^unsafe: topic a-delivery-events has replication factor 1: .* \(likewise [a-z-]+(, [a-z-]+)+\)\n$`, strict.Stdout)
 	require.Len(t, strict.Lines(), 1)
 	require.NotContains(t, strict.Stdout, "configured correctly")
 }
