@@ -9,7 +9,7 @@ CREATE EXTERNAL TABLE delivery_summaries (
   unreadable binary, told_at timestamp, kafka_partition int, kafka_offset bigint,
   correction struct<kind:string, `by`:string, reason:string, as_of:timestamp>,
   promised_by timestamp, first_promised_by timestamp, starts_at timestamp, delay_seconds double,
-  `partial` boolean, stays array<struct<status:string, since:timestamp, seconds:double>>)
+  `partial` boolean, stays array<struct<status:string, since:timestamp, seconds:double>>, attributes map<string,string>)
 PARTITIONED BY (dt string) STORED AS PARQUET LOCATION 's3://books/deliveries/'
 TBLPROPERTIES (
   'projection.enabled' = 'true', 'projection.dt.type' = 'date', 'projection.dt.format' = 'yyyy-MM-dd',
@@ -24,7 +24,7 @@ CREATE TABLE delivery_summaries (
   unreadable varbinary, told_at timestamp, kafka_partition integer, kafka_offset bigint,
   correction row(kind varchar, "by" varchar, reason varchar, as_of timestamp),
   promised_by timestamp, first_promised_by timestamp, starts_at timestamp, delay_seconds double,
-  partial boolean, stays array(row(status varchar, since timestamp, seconds double)), dt varchar
+  partial boolean, stays array(row(status varchar, since timestamp, seconds double)), attributes map(varchar, varchar), dt varchar
 ) WITH (external_location = 's3://books/deliveries/', format = 'PARQUET', partitioned_by = ARRAY['dt']);
 
 CALL system.sync_partition_metadata('default', 'delivery_summaries', 'ADD');

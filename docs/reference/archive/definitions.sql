@@ -8,7 +8,8 @@ FROM read_parquet('archive/dt=*/*.parquet', hive_partitioning = true, union_by_n
 UNION ALL BY NAME    -- in case no file has these columns yet
 SELECT NULL::STRUCT(kind VARCHAR, "by" VARCHAR, reason VARCHAR, as_of TIMESTAMPTZ) AS correction,
   NULL::TIMESTAMPTZ AS promised_by, NULL::TIMESTAMPTZ AS first_promised_by, NULL::TIMESTAMPTZ AS starts_at,
-  NULL::DOUBLE AS delay_seconds, NULL::BOOLEAN AS partial, NULL::STRUCT(status VARCHAR, since TIMESTAMPTZ, seconds DOUBLE)[] AS stays
+  NULL::DOUBLE AS delay_seconds, NULL::BOOLEAN AS partial, NULL::STRUCT(status VARCHAR, since TIMESTAMPTZ, seconds DOUBLE)[] AS stays,
+  NULL::MAP(VARCHAR, VARCHAR) AS attributes
 WHERE false;
 
 CREATE VIEW delivery_summaries AS

@@ -42,6 +42,13 @@ type Row struct {
 	Stays           []SingleStay `parquet:"stays,list,optional"` // Iceberg can add only optional columns to a table
 }
 
+// AttributedRow is the Row of a day on which a summary has named attributes. Other days lack the column, so that
+// their files have the same bytes in every release.
+type AttributedRow struct {
+	Row
+	Attributes map[string]string `parquet:"attributes,optional" parquet-key:",dict" parquet-value:",plain"`
+}
+
 // SingleStay is one uninterrupted time in a status.
 type SingleStay struct {
 	Status  string   `parquet:"status,optional,dict"`

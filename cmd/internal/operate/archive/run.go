@@ -157,12 +157,19 @@ func (a *Archive) write(ctx context.Context, d Day, starts []logStart, firstComp
 	if err != nil {
 		return err
 	}
+	if err = a.writeObject(ctx, d, extent, false); errors.Is(err, errHasAttributes) { // usually at the first record
+		return a.writeObject(ctx, d, extent, true)
+	}
+	return err
+}
+
+func (a *Archive) writeObject(ctx context.Context, d Day, extent *Extent, attributed bool) error {
 	draft, err := a.Store.Create(d)
 	if err != nil {
 		return err
 	}
 	defer draft.Discard()
-	object := newObject(draft, extent)
+	object := newObject(draft, extent, attributed)
 	done, of := int64(0), extent.records()
 	for p, span := range extent.Spans {
 		err := a.Log.read(ctx, int32(p), span, func(r *kafka.Record) error {
