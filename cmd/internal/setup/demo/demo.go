@@ -18,6 +18,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/serving/service"
 	"deliverystat/cmd/internal/setup/demo/mirror"
+	"deliverystat/cmd/internal/setup/market"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/topics"
@@ -99,9 +100,9 @@ func (o *Options) openProducer(ctx context.Context, cluster *brokers.Cluster) (p
 		run := func(ctx context.Context, s *service.Service) error { return o.produceLines(ctx, s, cluster) }
 		return producer{run: run}, nil
 	default:
-		market, err := o.openMarket(ctx, cluster.Config)
+		company, err := o.openMarket(ctx, cluster.Config)
 		run := func(ctx context.Context, s *service.Service) error {
-			return market.produceLive(ctx, o, s, cluster.Config)
+			return company.produceLive(ctx, o, s, cluster.Config)
 		}
 		return producer{run: run}, err
 	}
@@ -151,7 +152,7 @@ func (o *Options) welcome(s *service.Service, broker string) error {
 	case o.Topic != nil:
 		commands = "" // the variable would divert the user's next commands from the real cluster
 	case o.Events == nil:
-		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # includes %d days of simulated history\n", baseURL, week/(24*time.Hour))
+		past = fmt.Sprintf("  history  curl -s %s/v1/counts/history    # includes %d days of simulated history\n", baseURL, market.Week/(24*time.Hour))
 	}
 	_, err := fmt.Fprintf(o.Out, "deliverystat demo is ready; Ctrl-C stops it and deletes its data\n"+
 		"  board    %s/\n  counts   curl -s %s/v1/counts\n  live     curl -sN %s/v1/counts/stream\n%s%s"+

@@ -23,6 +23,7 @@ import (
 type Command struct {
 	config.Deployment
 
+	Live          bool          `help:"Send the demo's deliveries in real time until stopped. Begins with the past day, or with the backlog since an earlier run with the same --seed."`
 	Events        int           `help:"Number of records, including duplicates and malformed ones." default:"10000"`
 	Deliveries    int           `help:"Number of deliveries; 0 for a sixth of --events." default:"0"`
 	Rate          float64       `help:"Records per second; 0 for unlimited." default:"0"`
@@ -70,6 +71,11 @@ func (c *Command) options(end time.Time) simulator.Options {
 
 // Run implements command.Command.
 func (c *Command) Run(ctx context.Context, p *command.Process) error {
+	if c.Live {
+		if err := checkLive(p); err != nil {
+			return err
+		}
+	}
 	topic := c.Topics().Events
 	cluster, err := p.Connect(ctx, "simulate", &c.Kafka, c.Hasher())
 	if err != nil {
@@ -77,6 +83,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	}
 	if err := p.RequireCreated(cluster, topic); err != nil {
 		return err
+	}
+	if c.Live {
+		return c.runLive(ctx, p, cluster)
 	}
 	simulated, err := simulator.New(c.options(time.Now()))
 	if err != nil {

@@ -1,4 +1,4 @@
-package demo
+package market
 
 import (
 	"math/rand/v2"
@@ -12,6 +12,7 @@ import (
 // order is the whole course of one simulated delivery. The events and the history are both derived from it, so they agree.
 type order struct {
 	id         string
+	number     int
 	attributes [codecs.NumAttributes]string // the service is known from the second step
 	steps      []step                       // the last one is terminal
 	startsAt   time.Time                    // zero unless the order is for later

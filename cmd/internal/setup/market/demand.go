@@ -1,4 +1,4 @@
-package demo
+package market
 
 import (
 	"fmt"
@@ -24,6 +24,7 @@ const (
 type demand struct {
 	random    *rand.Rand
 	lifecycle *codecs.Lifecycle
+	prefix    string // of the delivery IDs
 	start     time.Time
 	speed     float64 // how many times as fast as in reality everything happens after the start
 
@@ -47,7 +48,8 @@ func (d *demand) next() *order {
 	}
 	d.today++
 	d.ever++
-	o.id = fmt.Sprintf("D-%s-%06d", d.day, d.today)
+	o.number = d.ever
+	o.id = fmt.Sprintf("%s%s-%06d", d.prefix, d.day, d.today)
 	o.attributes[codecs.OrderID] = "O-" + strconv.Itoa(d.ever)
 	return o
 }

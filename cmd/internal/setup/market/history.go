@@ -1,60 +1,57 @@
-package demo
+package market
 
 import (
 	"cmp"
-	"context"
-	"errors"
+	"iter"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"deliverystat/cmd/internal/setup/simulate"
-	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/internal/closings"
 	"deliverystat/processors"
-	"deliverystat/processors/kafka"
 )
 
-// The history of the market goes back to the same weekday of last week.
-const (
-	week     = 8 * 24 * time.Hour
-	weekStep = 5 * time.Minute
-)
+// Week is how far the history of a market goes back: to the same weekday of last week.
+const Week = 8 * day
 
-// writeWeek writes the history that a replica would have recorded of these orders, which are in the order of their creation.
-func (o *Options) writeWeek(ctx context.Context, client kafka.ClientConfig, orders []*order, now time.Time) error {
-	lifecycle := o.Lifecycle()
-	thresholds, err := o.Stuck(lifecycle)
-	if err != nil {
-		return err
-	}
-	replay := &replay{lifecycle: lifecycle, thresholds: thresholds, future: orders, scopes: map[string]*scope{}}
-	var complete []string
-	for _, dimension := range o.Settings(lifecycle).Dimensions {
-		if dimension != codecs.StoreID { // a replica would not record all stores either
-			replay.dimensions, complete = append(replay.dimensions, dimension), append(complete, dimension.String())
+const historyStep = 5 * time.Minute
+
+// Past has the orders that precede the start of a market.
+type Past struct {
+	lifecycle *codecs.Lifecycle
+	orders    []*order // in the order of their creation
+	end       time.Time
+}
+
+// Newest returns the ID of the delivery that was created last.
+func (p *Past) Newest() string { return p.orders[len(p.orders)-1].id }
+
+// History yields the counts that a replica would have recorded, without their positions.
+func (p *Past) History(s *processors.Settings, thresholds map[codecs.Status]time.Duration) iter.Seq[codecs.PastCounts] {
+	return func(yield func(codecs.PastCounts) bool) {
+		replay := &replay{lifecycle: p.lifecycle, thresholds: thresholds, future: p.orders, scopes: map[string]*scope{}}
+		var complete []string
+		for _, dimension := range s.Dimensions {
+			if dimension != codecs.StoreID { // a replica would not record all stores either
+				replay.dimensions, complete = append(replay.dimensions, dimension), append(complete, dimension.String())
+			}
+		}
+		window := closings.NewLayout(p.lifecycle, s.Lateness, 0)
+		for at := p.end.Add(-Week).Truncate(historyStep); at.Before(p.end.Add(-time.Minute)); at = at.Add(historyStep) {
+			past := codecs.PastCounts{
+				EventTime: at.UnixNano(), Window: s.Lateness,
+				ClosedSince: window.Since(at.UnixNano(), codecs.None), Complete: strings.Join(complete, ","),
+			}
+			replay.advance(at, time.Unix(0, past.ClosedSince))
+			replay.fill(&past, at)
+			if !yield(past) {
+				return
+			}
 		}
 	}
-	producer, err := simulate.NewProducer(client, o.Topics().History, nil)
-	if err != nil {
-		return err
-	}
-	window := closings.NewLayout(lifecycle, o.AllowedLateness, 0)
-	for at := now.Add(-week).Truncate(weekStep); at.Before(now.Add(-time.Minute)); at = at.Add(weekStep) {
-		past := codecs.PastCounts{
-			Position: codecs.Position{Next: make([]int64, trial.Partitions)}, EventTime: at.UnixNano(), Window: o.AllowedLateness,
-			ClosedSince: window.Since(at.UnixNano(), codecs.None), Complete: strings.Join(complete, ","),
-		}
-		replay.advance(at, time.Unix(0, past.ClosedSince))
-		replay.fill(&past, at)
-		if err := producer.Send(ctx, simulate.Record{Value: codecs.AppendPastCounts(nil, &past), Time: at.UnixNano()}); err != nil {
-			return errors.Join(err, producer.Close())
-		}
-	}
-	return producer.Close()
 }
 
 // replay counts the orders at one time after another.
