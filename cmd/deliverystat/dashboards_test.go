@@ -104,13 +104,16 @@ func TestEverySelectorNamesOneDeployment(t *testing.T) {
 // A grid row takes 38 pixels. Grafana's own bars, with two lines of controls, take about 200.
 func TestTheWallFitsOneScreen(t *testing.T) {
 	var titles []string
+	var ids []int
 	area, rows := 0, 0
 	for _, p := range panels(t, deployed(t, "grafana/*.json")["deliverystat.json"]) {
 		if bottom := p.GridPos.Y + p.GridPos.H; 200+38*bottom <= 1080 {
 			titles, area, rows = append(titles, p.Title), area+p.GridPos.W*p.GridPos.H, max(rows, bottom)
+			ids = append(ids, p.ID)
 		}
 	}
-	require.Equal(t, []string{"Now", "Delivered today", "Counts are", "Warnings", "Live by status", "Worst regions: stuck of live", "Stuck by status", "Outcomes"}, titles)
+	require.Equal(t, []string{"Now", "Delivered today", "Counts are", "Live by status", "Stuck by status", "Warnings", "Worst regions: stuck of live", "Outcomes"}, titles)
+	require.Equal(t, []int{1, 2, 3, 5, 7, 4, 6, 8}, ids, "links of users refer to these IDs")
 	require.Equal(t, 24*rows, area, "without gaps")
 }
 

@@ -16,7 +16,13 @@ import (
 // Grafana formats text that looks like a number with the panel's unit and value mappings, unless the panel prevents it.
 func TestTheDashboardKeepsNamesAsTheyAreSpelled(t *testing.T) {
 	t.Parallel()
-	regions := []string{"seoul", "11", "06236", "", "-1", "1.50", "1e3", "강남 & 서초"} // the worst first
+	requireSpelling(t, "seoul", "11", "06236", "", "-1", "1.50", "1e3", "강남 & 서초")
+	requireSpelling(t, "1.50", "1e3", "06236", "강남 & 서초", "seoul", "11", "", "-1")
+}
+
+// requireSpelling takes the worst region first. The wall shows five.
+func requireSpelling(t *testing.T, regions ...string) {
+	t.Helper()
 	statuses := []string{"010", "2000"}
 	at := time.Now().Truncate(time.Second)
 	var samples strings.Builder
@@ -49,8 +55,8 @@ func TestTheDashboardKeepsNamesAsTheyAreSpelled(t *testing.T) {
 
 	rendered := backfill(t, samples.String()).render(t, at, all, chosen)
 
-	require.Equal(t, want, namesOf(rendered[all][worst]))
-	for rank, region := range regions {
+	require.Equal(t, want[:5], namesOf(rendered[all][worst]))
+	for rank, region := range regions[:5] {
 		require.Equal(t, url.Values{"region": {region}}, boardFilter(t, rendered[all][worst][rank].Link))
 	}
 	for _, title := range []string{"Live by status", "Stuck by status", "Closed today", "Live by status, over time"} {

@@ -37,33 +37,34 @@ func wall(meanings map[string][]meaning) []cog.Builder[dashboard.Panel] {
 			orUnknown(total(live)), "Live", orUnknown(total(stuck)), "Stuck", share(total(stuck), total(live)), "Stuck share",
 			total(selected("overdue_deliveries", "")), "Overdue", total(selected("at_risk_deliveries", "")), "At risk").
 			OverrideByQuery("C", []dashboard.DynamicConfigValue{{Id: "unit", Value: units.PercentUnit}, {Id: "decimals", Value: 1}, {Id: "thresholds", Value: built(stuckShare())}}).
-			Text(large(18)).Span(15),
+			Text(large(18).ValueSize(60)).Span(15).Height(4),
 		numbers("Delivered today", "Deliveries with a successful outcome since midnight in --time-zone. Unknown while the window (--allowed-lateness) does not reach back to midnight.",
-			sinceMidnight(), "{{note}}").Text(large(18)).Span(5),
-		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old, or a busy source has stopped. Unreliable: it has a warning, or deployments are mixed. The panel below explains which.",
+			sinceMidnight(), "{{note}}").Text(large(18).ValueSize(60)).Span(5).Height(4),
+		signal("Counts are", "The state of the replica that supplied these counts. Delayed: they may be over 30 seconds old, or a busy source has stopped. Unreliable: it has a warning, or deployments are mixed. The panel Warnings explains which.",
 			trust(), units.Short, steps(unknown)).ColorMode(common.BigValueColorModeBackgroundSolid).
 			Mappings(words(map[string]word{"0": {"current", "green"}, "1": {"delayed", "orange"}, "2": {"unreliable", "red"}})).
-			OverrideByFieldType("number", dataLink("Open the board", boardLink(boardFilter("region")))),
+			OverrideByFieldType("number", dataLink("Open the board", boardLink(boardFilter("region")))).Height(4),
 
-		banner(meanings),
+		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Height(7).Id(5),
+		// A bar gauge would cut the names. At the same width and in the same order, each number stands below its gauge.
+		numbersByStatus("Stuck by status", "Live deliveries that are over a stuck threshold, by their latest status.", labelled(stuck)).
+			Text(large(16).ValueSize(36)).Span(24).Height(3).Id(7),
 
-		gauges("Live by status", "Live deliveries by their latest status, relative to the largest count.", labelled(live)).Text(large(20)).Height(5),
+		banner(meanings).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(22)).Id(4),
 
 		// Only the names are shown, because the value is not the share of a small region. A bar gauge would omit the name of a single row.
-		numbers("Worst regions: stuck of live", fmt.Sprintf("The eight regions with the highest stuck share, where fewer than %[1]d live deliveries count as %[1]d. "+
+		numbers("Worst regions: stuck of live", fmt.Sprintf("The five regions with the highest stuck share, where fewer than %[1]d live deliveries count as %[1]d. "+
 			"Orange from 10 %%, and red from 20 %%, at which the alert fires by default. Requires --dimensions=region.", minLive)).
-			WithTarget(table(worstRegions())).Transformations(rowsOf("Value", true, "region", "summary")).ReduceOptions(everyRow().Limit(8)).
+			WithTarget(table(worstRegions())).Transformations(rowsOf("Value", true, "region", "summary")).ReduceOptions(everyRow().Limit(5)).
 			Unit(units.PercentUnit).Thresholds(stuckShare()).TextMode(common.BigValueTextModeName).JustifyMode(common.BigValueJustifyModeAuto).
-			Orientation(common.VizOrientationHorizontal).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(30)).
+			Orientation(common.VizOrientationHorizontal).Text(common.NewVizTextDisplayOptionsBuilder().ValueSize(22)).
 			OverrideByFieldType("string", verbatim()).
-			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(9).Height(9),
-		bars("Stuck by status", "Live deliveries that are over a stuck threshold, by their latest status.", labelled(stuck)).
-			NamePlacement(common.BarGaugeNamePlacementLeft).Text(large(18).ValueSize(26)).Span(10).Height(9),
+			OverrideByFieldType("number", dataLink("Open the region on the board", boardLink("region=${__data.fields.region:percentencode}"))).Span(12).Height(5).Id(6),
 		numbers("Outcomes", "Unsuccessful: the share of today's closed deliveries whose outcome the profile does not call successful. "+
 			"On time: the share of successful deliveries that met their first promise, among those for which that is known. Coverage: the share for which it is known.",
 			unsuccessfulToday(), "Unsuccessful today", punctuality("on_time", "on_time|late"), "On time, last {{hours}} h",
 			punctuality("on_time|late", ".+"), "Coverage of on time").
-			Unit(units.PercentUnit).Decimals(1).Orientation(common.VizOrientationHorizontal).Text(large(20).ValueSize(56)).Span(5).Height(9),
+			Unit(units.PercentUnit).Decimals(1).Text(large(20).ValueSize(44)).Span(12).Height(5),
 	}
 }
 

@@ -40,7 +40,7 @@ func write(path string, b *dashboard.DashboardBuilder) error {
 		id := uint32(i + 1)
 		if built.Panels[i].RowPanel != nil {
 			built.Panels[i].RowPanel.Id = id
-		} else {
+		} else if built.Panels[i].Panel.Id == nil { // a panel that has moved keeps the ID of its first place
 			built.Panels[i].Panel.Id = &id
 		}
 	}

@@ -130,6 +130,12 @@ func gauges(title, description, expr string) *gauge.PanelBuilder {
 		Transformations(rowsOf("rank", false, "status_label")).OverrideByFieldType("string", verbatim()).WithTarget(table(expr))
 }
 
+// numbersByStatus is gauges as plain numbers.
+func numbersByStatus(title, description, expr string) *stat.PanelBuilder {
+	return numbers(title, description).ReduceOptions(everyRow()).Thresholds(steps(unknown, threshold{0, "blue"})).
+		Transformations(rowsOf("rank", false, "status_label")).OverrideByFieldType("string", verbatim()).WithTarget(table(expr))
+}
+
 // bars is gauges as horizontal bars.
 func bars(title, description, expr string) *bargauge.PanelBuilder {
 	return bargauge.NewPanelBuilder().Title(title).Description(description).Datasource(source()).Unit(units.LocaleFormat).Min(0).
