@@ -296,6 +296,10 @@ chaos: ## Inject each failure, and a mixed schedule, on three brokers (SEED, DUR
 soak: ## A long mixed schedule of failures (SEED, DURATION=20m; SOURCE=1 writes to a source)
 	DURATION=$${DURATION:-20m} go test -tags chaos -count=1 -v -timeout 2h -run TestAMixedSchedule ./e2e/chaos
 
+.PHONY: soak-compose
+soak-compose: ## Watch the commands of Docker Compose as processes for 40 minutes: moving gauges, no alert, flat memory
+	$(call E2E,1) -v -run TestTheComposeFile ./e2e/integrations -compose-minutes=40
+
 .PHONY: controls
 controls: ## Mutation tests: break each exactness rule, and check that a test fails
 	go test -tags controls -count=1 -v -timeout 90m ./e2e/controls

@@ -17,3 +17,9 @@ updates:
     schedule: {interval: monthly}
     groups:
       tools: {patterns: ["*"]}
+  - package-ecosystem: docker
+    directory: /
+    schedule: {interval: monthly}
+  - package-ecosystem: docker-compose
+    directory: /deploy/compose
+    schedule: {interval: monthly}

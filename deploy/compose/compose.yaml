@@ -32,9 +32,12 @@ services:
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: "1"
     healthcheck:
       test: [CMD, /opt/kafka/bin/kafka-topics.sh, --bootstrap-server, "kafka:19092", --list]
-      interval: 10s
+      # Each check starts a JVM, and only the first success matters.
+      start_period: 5m
+      start_interval: 5s
+      interval: 1h
       timeout: 30s
-      retries: 12
+      retries: 1
 
   topics:
     <<: *deliverystat
@@ -54,23 +57,24 @@ services:
 
   simulator:
     <<: *deliverystat
-    command: [simulate, --events=30000, --duplicates=0.05, --out-of-order=0.05, --promised=0.8]
+    command: [simulate, --live]
+    restart: on-failure # as after an outage of the broker
 
   prometheus:
     image: prom/prometheus:v3.5.0
     ports: ["127.0.0.1:9090:9090"]
     volumes:
-      - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ../prometheus:/etc/prometheus/deliverystat:ro
+      - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro,z
+      - ../prometheus:/etc/prometheus/deliverystat:ro,z
 
   grafana:
-    image: grafana/grafana:12.1.1
+    image: grafana/grafana:13.2.3
     ports: ["127.0.0.1:3000:3000"]
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/deliverystat.json
     volumes:
-      - ./grafana-datasource.yaml:/etc/grafana/provisioning/datasources/deliverystat.yaml:ro
-      - ./grafana-dashboards.yaml:/etc/grafana/provisioning/dashboards/deliverystat.yaml:ro
-      - ../grafana/deliverystat.json:/etc/grafana/dashboards/deliverystat.json:ro
-      - ../grafana/deliverystat-health.json:/etc/grafana/dashboards/deliverystat-health.json:ro
+      - ./grafana-datasource.yaml:/etc/grafana/provisioning/datasources/deliverystat.yaml:ro,z
+      - ./grafana-dashboards.yaml:/etc/grafana/provisioning/dashboards/deliverystat.yaml:ro,z
+      - ../grafana/deliverystat.json:/etc/grafana/dashboards/deliverystat.json:ro,z
+      - ../grafana/deliverystat-health.json:/etc/grafana/dashboards/deliverystat-health.json:ro,z

@@ -4,6 +4,7 @@ global:
 rule_files:
   - /etc/prometheus/deliverystat/recording.yaml
   - /etc/prometheus/deliverystat/alerts.yaml
+  - /etc/prometheus/deliverystat/operations.yaml
 scrape_configs:
   - job_name: deliverystat
     static_configs:

@@ -5,7 +5,6 @@ package integrations_test
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net"
 	"os"
 	"os/exec"
@@ -93,6 +92,8 @@ func TestTheComposeFile(t *testing.T) {
 	})
 	t.Run("Grafana is given both dashboards and Prometheus", func(t *testing.T) {
 		grafana := services["grafana"]
+		version := strings.TrimPrefix(grafana.Image, "grafana/grafana:")
+		require.Contains(t, fileText(t, "../../.ci/node/package.json"), `"@grafana/data": "`+version+`"`, "the tested version")
 		mounted := func(name string) string { return fileText(t, grafana.onHost(name)) }
 		home := grafana.Environment["GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH"]
 		require.Contains(t, mounted(home), `"uid": "deliverystat"`)
@@ -100,7 +101,7 @@ func TestTheComposeFile(t *testing.T) {
 		require.Contains(t, mounted("/etc/grafana/provisioning/dashboards/deliverystat.yaml"), "{path: "+path.Dir(home)+"}")
 		require.Contains(t, mounted("/etc/grafana/provisioning/datasources/deliverystat.yaml"), "url: http://prometheus:9090\n")
 	})
-	t.Run("its commands give the simulator's counts", func(t *testing.T) { runAsProcesses(t, services) })
+	t.Run("its commands keep the counts changing", func(t *testing.T) { runAsProcesses(t, services) })
 }
 
 // runAsProcesses replaces what a container would keep apart, the addresses and the folders, and nothing else.
@@ -130,21 +131,13 @@ func runAsProcesses(t *testing.T, services map[string]*composeService) {
 	}
 	settings := fileText(t, services["prometheus"].onHost("/etc/prometheus/prometheus.yml"))
 	p := runPrometheus(t, dir, local.Replace(services["prometheus"].onHost(settings)))
-	truthFile := filepath.Join(dir, "truth.json")
-	run(services["simulator"], append(services["simulator"].Command, "--truth="+truthFile)...)
-
-	var truth harness.Truth
-	require.NoError(t, json.Unmarshal([]byte(fileText(t, truthFile)), &truth))
-	require.Positive(t, truth.Live)
-	for _, name := range replicas {
-		harness.Eventually(t, name+" has the simulator's counts", func() (string, bool) {
-			body, err := exec.CommandContext(t.Context(), "curl", "-fs", local.Replace("http://"+name+":8080/v1/counts")).Output()
-			var got replica.Counts
-			isRead := err == nil && json.Unmarshal(body, &got) == nil
-			return string(body), isRead && maps.Equal(harness.NonZero(truth.Counts), harness.NonZero(got.Counts))
-		})
-	}
-	p.waitScraped("compose", truth.Counts, truth.Closed)
+	requireLivingMarket(t, p, func() *process.Process {
+		s := services["simulator"]
+		return startLogged(t, "simulator", s.env(local), append([]string{string(harness.Binary)}, s.Command...)...)
+	})
+	require.Len(t, p.query(`count by (instance) (deliverystat_deliveries)`), 2)
+	require.Contains(t, settings, "/operations.yaml")
+	run(services["replica-1"], "verify", "--from=events")
 	p.requireRulesWork()
 	require.Len(t, p.query("up == 1"), 2)
 	// As from the host, through the published port.
@@ -175,11 +168,12 @@ func startComposeBroker(t *testing.T, s *composeService, local *strings.Replacer
 	harness.KafkaTool(t, "org.apache.kafka.tools.TopicCommand", strings.Fields(local.Replace(arguments))...)
 }
 
-func startLogged(t *testing.T, name string, env []string, argv ...string) {
+func startLogged(t *testing.T, name string, env []string, argv ...string) *process.Process {
 	t.Helper()
 	log := filepath.Join(t.TempDir(), "log")
 	running, err := process.Start(log, env, argv...)
 	require.NoError(t, err)
 	keepLogOfFailure(t, name, log)
 	t.Cleanup(func() { require.NoError(t, running.Kill()) })
+	return running
 }
