@@ -30,7 +30,7 @@ type Batch struct {
 	Pending []*sarama.ProducerMessage
 	Sent    int // acknowledged records
 
-	producer   *Producer
+	producer   *sender
 	bytes      int // of Pending
 	restamping bool
 }
@@ -50,15 +50,16 @@ func (b *Batch) Full() bool { return len(b.Pending) >= maxBatchRecords || b.byte
 // Any existing topic serves to discover the brokers.
 func (b *Batch) Connect(ctx context.Context, topic string) (err error) {
 	if b.producer == nil {
-		b.producer, err = Open(b.Client.Brokers, b.Client.Until(ctx).Sarama(), Options{
-			Topic: topic, Partitioner: b.Partitioner, Retries: 50, Idempotent: true,
+		b.producer, err = openSender(ctx, b.Client, Options{
+			Topic: topic, Partitioner: b.Partitioner, Idempotent: true,
 			MaxRequestRecords: maxBatchRecords, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
 		})
 	}
 	return err
 }
 
-// Flush sends the pending records, and waits for their acknowledgments.
+// Flush sends the pending records, and waits for their acknowledgments. It outlasts a leader election, and returns
+// when ctx ends. After an error, any of the records may have been written.
 func (b *Batch) Flush(ctx context.Context) error {
 	if err := ctx.Err(); err != nil || len(b.Pending) == 0 {
 		return err
@@ -66,9 +67,11 @@ func (b *Batch) Flush(ctx context.Context) error {
 	if err := b.Connect(ctx, b.Pending[0].Topic); err != nil {
 		return err
 	}
-	acknowledged, err := b.producer.Send(b.Pending)
-	if errors.Is(err, sarama.ErrInvalidTimestamp) && b.Restamp != nil && !b.restamping {
+	acknowledged, err := b.producer.send(ctx, b.Pending)
+	if err != nil {
 		b.Close()
+	}
+	if errors.Is(err, sarama.ErrInvalidTimestamp) && b.Restamp != nil && !b.restamping {
 		b.restamping = true
 		for i, m := range b.Pending { // Sarama has left its state in them
 			b.Pending[i] = &sarama.ProducerMessage{
@@ -91,8 +94,6 @@ func (b *Batch) Flush(ctx context.Context) error {
 
 // Close disconnects without sending the pending records.
 func (b *Batch) Close() {
-	if b.producer != nil {
-		b.producer.Close()
-		b.producer = nil
-	}
+	b.producer.close()
+	b.producer = nil
 }

@@ -1,15 +1,18 @@
 package syncproducer_test
 
 import (
+	"context"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/kafkaio/syncproducer"
+	"deliverystat/internal/testtier"
 	"deliverystat/processors/kafka"
 )
 
@@ -65,4 +68,49 @@ func TestABatchPassesOverADeadBootstrapAddress(t *testing.T) {
 		require.NoError(t, b.Flush(t.Context()))
 		require.Equal(t, 1, b.Sent)
 	}
+}
+
+// failingBatch returns a batch of 100 records, whose leader resets a write while fails returns true.
+func failingBatch(t *testing.T, cluster *kfake.Cluster, fails func() bool) *syncproducer.Batch {
+	t.Helper()
+	cluster.ControlKey(kmsg.Produce.Int16(), func(kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		if fails() {
+			return nil, sarama.ErrNotConnected, true
+		}
+		return nil, nil, false
+	})
+	b := &syncproducer.Batch{Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Partitioner: sarama.NewManualPartitioner}
+	t.Cleanup(b.Close)
+	for range 100 {
+		b.Add(message(1))
+	}
+	return b
+}
+
+func TestABatchOutlastsTheTimeInWhichKafkaNoticesACrash(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	crashed := time.Now()
+	b := failingBatch(t, newCluster(t), func() bool { return time.Since(crashed) < 9*time.Second })
+	var next int64
+	b.Written = func(_ int32, offset int64) {
+		require.Equal(t, next, offset)
+		next++
+	}
+
+	require.NoError(t, b.Flush(t.Context()))
+	require.EqualValues(t, 100, next)
+}
+
+func TestABatchStopsWithItsContext(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	b := failingBatch(t, newCluster(t), func() bool {
+		cancel()
+		return true
+	})
+
+	require.ErrorIs(t, b.Flush(ctx), context.Canceled)
+	require.Zero(t, b.Sent)
 }

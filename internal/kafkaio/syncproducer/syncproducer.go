@@ -3,7 +3,6 @@ package syncproducer
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 
 	"github.com/IBM/sarama"
@@ -30,8 +29,7 @@ type Producer struct {
 	Client sarama.Client
 }
 
-// Open applies o to c and connects.
-func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error) {
+func (o Options) applyTo(c *sarama.Config) {
 	c.Producer.RequiredAcks = sarama.WaitForAll
 	c.Producer.Return.Successes, c.Producer.Return.Errors = true, true
 	c.Producer.Partitioner, c.Producer.Retry.Max = o.Partitioner, o.Retries
@@ -40,6 +38,11 @@ func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error
 	if o.Idempotent {
 		c.Producer.Idempotent, c.Net.MaxOpenRequests = true, 1
 	}
+}
+
+// Open applies o to c and connects.
+func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error) {
+	o.applyTo(c)
 	p = &Producer{}
 	if p.Client, err = kafka.Connect(brokers, c, o.Topic); err != nil {
 		return nil, err
@@ -49,16 +52,6 @@ func Open(brokers []string, c *sarama.Config, o Options) (p *Producer, err error
 		return nil, fmt.Errorf("connecting producer: %w", err)
 	}
 	return p, nil
-}
-
-// Send sends messages, and returns how many were acknowledged and the error of the first that failed.
-func (p *Producer) Send(messages []*sarama.ProducerMessage) (acknowledged int, err error) {
-	err = p.SendMessages(messages)
-	failed, _ := errors.AsType[sarama.ProducerErrors](err) // Sarama returns no other error
-	if len(failed) > 0 {
-		err = failed[0].Err
-	}
-	return len(messages) - len(failed), err
 }
 
 // Close disconnects. It cannot lose records, since every send has returned its result.

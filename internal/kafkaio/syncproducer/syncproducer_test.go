@@ -53,9 +53,7 @@ func TestOptionsReachTheBroker(t *testing.T) {
 				return nil, nil, false
 			})
 			p := open(t, cluster, o)
-			acknowledged, err := p.Send([]*sarama.ProducerMessage{message(1)})
-			require.NoError(t, err)
-			require.Equal(t, 1, acknowledged)
+			require.NoError(t, p.SendMessages([]*sarama.ProducerMessage{message(1)}))
 
 			request := <-requests
 			require.EqualValues(t, sarama.WaitForAll, request.Acks)
@@ -68,14 +66,4 @@ func TestOptionsReachTheBroker(t *testing.T) {
 			require.Equal(t, o.MaxRequestRecords, p.Client.Config().Producer.Flush.MaxMessages)
 		})
 	}
-}
-
-func TestSendCountsAcknowledgmentsAndReturnsTheFirstError(t *testing.T) {
-	t.Parallel()
-	p := open(t, newCluster(t), syncproducer.Options{MaxRecordBytes: 1000})
-	misplaced := message(1)
-	misplaced.Partition = 3
-	acknowledged, err := p.Send([]*sarama.ProducerMessage{message(1), misplaced, message(2000), message(1)})
-	require.Equal(t, sarama.ErrInvalidPartition, err)
-	require.Equal(t, 2, acknowledged)
 }

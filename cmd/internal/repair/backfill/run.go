@@ -56,7 +56,7 @@ func Run(ctx context.Context, table *corrections.Table, file *corrections.File, 
 		err = table.AwaitCounted(ctx, at, func(string, int32, *codecs.Row) {})
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w; it is safe to run the command again", err)
+		return nil, corrections.Unfinished(err)
 	}
 	return &p.report, nil
 }

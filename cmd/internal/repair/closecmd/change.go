@@ -114,7 +114,7 @@ func apply(ctx context.Context, t *corrections.Table, ids []string, dryRun bool,
 			err = t.AwaitCounted(ctx, at, visit)
 		}
 		if err != nil {
-			return err
+			return corrections.Unfinished(err)
 		}
 	}
 	for _, r := range records {

@@ -57,7 +57,7 @@ func (o *Flags) WithTable(ctx context.Context, p *command.Process, name string, 
 func (o *Flags) RunLong(ctx context.Context, p *command.Process, name string, work func(context.Context) error) error {
 	err := p.RunLong(ctx, o.Timeout, memoryRemedy(name), work)
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) {
-		return errors.New("interrupted; some events may have been published, and it is safe to run the command again")
+		return Unfinished(errors.New("interrupted"))
 	}
 	return err
 }

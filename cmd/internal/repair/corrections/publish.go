@@ -97,3 +97,8 @@ func (in *input) message(r *Record) *sarama.ProducerMessage {
 	}
 	return m
 }
+
+// Unfinished adds the advice to an error that has ended a command after its first write.
+func Unfinished(err error) error {
+	return fmt.Errorf("%w; some events may have been published, and it is safe to run the command again", err)
+}

@@ -167,7 +167,7 @@ func (c *replayCommand) Run(ctx context.Context, p *command.Process) error {
 		return chosen, err
 	})
 	if err = replay.Close(ctx, err); err != nil {
-		return fmt.Errorf("stopped after %d dead letters were sent: %w", replay.Sent, err)
+		return fmt.Errorf("stopped after %d dead letters were sent: %w; it is safe to run the command again", replay.Sent, err)
 	}
 	if err := printer.Close(); err != nil {
 		return err

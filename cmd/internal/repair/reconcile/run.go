@@ -255,7 +255,7 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 		err = r.readEndings(ctx)
 	}
 	if err != nil {
-		return fmt.Errorf("%w; it is safe to run the command again", err)
+		return corrections.Unfinished(err)
 	}
 	c = r.comparer()
 	for _, difference := range published {

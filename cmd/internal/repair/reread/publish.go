@@ -32,6 +32,7 @@ type publisher struct {
 	sent   []sourceprogress.Range // End is 1 + the last offset written to each partition
 	mark   []sourceprogress.Range // an earlier value of sent
 	marked int                    // the records sent before mark
+	wrote  bool                   // a record may have reached Kafka
 }
 
 func newPublisher(table *corrections.Table, dryRun bool, partitions int) publisher {
@@ -106,6 +107,7 @@ func (p *publisher) drain(ctx context.Context) error {
 
 // flush sends the buffered records, and waits for their acknowledgments.
 func (p *publisher) flush(ctx context.Context) error {
+	p.wrote = p.wrote || len(p.batch.Pending) > 0
 	if err := p.batch.Flush(ctx); err != nil {
 		return fmt.Errorf("producing to %s: %w", p.table.Topics.Events, err)
 	}

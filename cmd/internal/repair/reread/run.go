@@ -85,6 +85,8 @@ func Run(ctx context.Context, table *corrections.Table, o Options) (*Report, err
 	switch err := r.execute(ctx); {
 	case kafkaapi.Forbidden(err):
 		return nil, exit.With(exit.Usage, fmt.Errorf("%w; deliverystat topics acls --roles=corrections, with the same --sources, prints the ACLs", err))
+	case err != nil && r.wrote:
+		return nil, corrections.Unfinished(err)
 	case err != nil:
 		return nil, err
 	}
