@@ -6,6 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/closings"
+	"deliverystat/internal/health/warnings"
 )
 
 // contributions runs the callbacks of count-per-status, and is their table: the counts of each input
@@ -35,7 +36,8 @@ func newContributions(partitions int32) *contributions {
 // that has not caught up yet.
 func (c *contributions) outdated(t *codecs.Tally) bool {
 	known := &c.partitions[t.Partition]
-	return known.TopicID == t.TopicID && t.Position < known.Position
+	isBehind := known.TopicID == t.TopicID && t.Position < known.Position
+	return isBehind && !warnings.RolledBackSince(known.Incidents, t.Incidents)
 }
 
 // minDriftAge is how long a drift outlasts clean audits, so that its alert has time to fire.

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
 )
@@ -18,7 +19,7 @@ import (
 //
 // The first snapshot appears once the table has recovered and every input partition has sent a full tally
 // since its last gap. While the table recovers again, is incomplete or changes its settings, the previous snapshot stays.
-// Positions are monotonic for one input topic ID, and an earlier ID never returns.
+// Positions are monotonic for one input topic ID, unless Kafka has gone back in time. An earlier ID never returns.
 type Counts struct {
 	settings []uint64 // see processors.Settings.Hashes
 	table    Table
@@ -147,17 +148,18 @@ func (c *Counts) publish() {
 	if c.broken || next == nil || !next.Complete || next == old.counts || !c.table.Recovered() {
 		return
 	}
-	if old.counts != nil && !c.follows(old.counts.Position, next.Position) {
+	if old.counts != nil && !c.follows(old.counts, next) {
 		return
 	}
 	c.current.Store(&published{counts: next, next: make(chan struct{})})
 	close(old.next)
 }
 
-// follows reports whether a snapshot at next may replace one at old.
-func (c *Counts) follows(old, next codecs.Position) bool {
+// follows reports whether a snapshot may replace the current one.
+func (c *Counts) follows(current, candidate *codecs.Counts) bool {
+	old, next := current.Position, candidate.Position
 	if old.TopicID == next.TopicID {
-		return next.Reaches(old)
+		return next.Reaches(old) || warnings.RolledBackSince(current.Incidents, candidate.Incidents)
 	}
 	if c.retired[next.TopicID] {
 		return false

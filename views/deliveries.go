@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 	"deliverystat/processors/tablestore"
@@ -283,11 +284,15 @@ func (d *Deliveries) SettingsDiffer() bool {
 	return false
 }
 
-// monotonic returns checkpoint, or nil if it is behind the partition's position before a reset.
+// monotonic returns checkpoint, or nil if it is behind the partition's position before a reset. If Kafka has gone
+// back in time, the partition would not reach that position for as long as the lost period.
 func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *codecs.Progress {
 	if v, ok := d.beforeReset.Load(partition); ok && checkpoint != nil {
 		if before := v.(*codecs.Progress); before.TopicID == checkpoint.TopicID && before.Position > checkpoint.Position {
-			return nil
+			if !warnings.RolledBackSince(before.Incidents, checkpoint.Incidents) {
+				return nil
+			}
+			d.beforeReset.CompareAndSwap(partition, v, checkpoint)
 		}
 	}
 	return checkpoint

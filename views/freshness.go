@@ -51,6 +51,9 @@ type Freshness struct {
 	history  atomic.Pointer[endHistory] // nil before the first probe
 	gaps     gapFinder
 	schedule *probeSchedule
+	counts   *Counts // may be nil
+
+	readAgainUpTo map[int]int64 // by partition; see beyondEnd
 }
 
 // NewFreshness returns a Freshness, which probes once Run is called.
@@ -87,16 +90,17 @@ func (f *Freshness) Run(ctx context.Context) (err error) {
 
 // probe records the end offsets, and compares the positions of the views with them.
 func (f *Freshness) probe(ctx context.Context) error {
-	if err := f.recordEnds(ctx); err != nil {
+	if err := f.recordEnds(ctx, f.cfg.Positions()...); err != nil {
 		return err
 	}
 	f.settle(ctx, f.cfg.Positions())
 	return nil
 }
 
-func (f *Freshness) recordEnds(ctx context.Context) error {
+// recordEnds probes the log. The positions must be from before the call.
+func (f *Freshness) recordEnds(ctx context.Context, positions ...codecs.Position) error {
 	p, err := f.cfg.Log.Probe(ctx)
-	if err != nil {
+	if err != nil || f.rejects(ctx, p, positions) {
 		f.schedule.activate(activeAfterTrouble)
 		return err
 	}
@@ -177,7 +181,7 @@ func (f *Freshness) Ends(p codecs.Position) (ends []PartitionEnd) {
 	newest := e.newest()
 	for i := range e.gaps {
 		lag, ok := e.lag(i, p)
-		if !ok {
+		if !ok || e.rolledBack {
 			lag = -1
 		}
 		// The high watermark was fetched first, so a write between the two requests can make the

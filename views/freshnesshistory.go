@@ -33,10 +33,20 @@ type endHistory struct {
 	probes   []*observation // oldest first; end offsets never decrease
 	gaps     [][]gap        // by partition, in the order of discovery
 	previous *endHistory    // of the previous topic ID or partition count, to which positions may still refer
+
+	rolledBack bool // the log has lost records that the views reflect, so no probe is valid
+}
+
+// describes reports whether a probe has the topic ID and the partition count of e, which may be nil.
+func (e *endHistory) describes(p *Probe) bool {
+	return e != nil && e.topicID == p.TopicID && len(e.gaps) == len(p.Stable)
 }
 
 func (e *endHistory) with(p *observation) *endHistory {
-	if e == nil || e.topicID != p.TopicID || len(e.gaps) != len(p.Stable) {
+	if e != nil && e.rolledBack {
+		e = nil
+	}
+	if !e.describes(p.Probe) {
 		return &endHistory{topicID: p.TopicID, probes: []*observation{p}, gaps: make([][]gap, len(p.Stable)), previous: e}
 	}
 	next := *e
@@ -188,7 +198,7 @@ func (e *endHistory) pastGaps(p codecs.Position) codecs.Position {
 
 // age returns the lag and staleness of p. e may be nil.
 func (e *endHistory) age(p codecs.Position, now time.Time) codecs.Age {
-	if e == nil {
+	if e == nil || e.rolledBack {
 		return codecs.Age{Lag: -1}
 	}
 	var age codecs.Age

@@ -94,6 +94,7 @@ func NewReplica(counts *Counts, deliveries *Deliveries, freshness FreshnessConfi
 	r := &Replica{Counts: counts, Deliveries: deliveries}
 	freshness.Positions = r.positions
 	r.Freshness = NewFreshness(freshness)
+	r.Freshness.counts = counts
 	r.Sources = newSources(nil, r.Freshness, counts.Snapshot)
 	deliveries.caughtUp, deliveries.backlog = r.caughtUp, func() bool { return r.Sources.backlog(0) }
 	return r
@@ -186,6 +187,7 @@ func NewCountsAlone(cfg Config) (*CountsAlone, error) {
 		probes.Interval = 5 * time.Second
 	}
 	r.Freshness = NewFreshness(probes)
+	r.Freshness.counts = r.Counts
 	r.Sources = newSources(&cfg, r.Freshness, r.Counts.Snapshot)
 	return (*CountsAlone)(r), nil
 }

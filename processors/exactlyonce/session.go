@@ -173,13 +173,18 @@ func (s *session) recover(op *ownedPartition, committed *sarama.OffsetFetchRespo
 		}
 		as.Side, as.SideLogStart = op.side.Committed(), start
 	}
+	var err error
+	as.Loss, err = op.table.Loss(s.Context(), &kafka.Log{Client: a.cluster, Topic: op.table.topic, Partition: op.id})
+	if err != nil {
+		return err
+	}
 	op.table.Acquire(s) // a group without a table has not acquired it yet
 	op.state = a.cfg.NewState(op.id)
 	as.Former = a.former.pop(op)
 	if in := as.Inputs[0]; in.LogEnd-in.Start <= int64(a.cfg.MaxEpochEvents) { // during a backlog, the readers' index would cost 26% of the CPU time
 		as.Table = op.table.Recovering()
 	}
-	err := op.state.Recover(as)
+	err = op.state.Recover(as)
 	as.Table = op.table.Committed()
 	as.Former = nil // or each state would retain all earlier ones
 	if err != nil {

@@ -97,6 +97,8 @@ type Assignment struct {
 	Side SideTable
 	// SideLogStart is the log start offset of that partition at the assignment. Compaction does not move it.
 	SideLogStart int64
+	// Loss is set if this process has read records of the table that Kafka has lost since. Later assignments repeat it.
+	Loss *tablestore.Loss
 	// Former is the previous state, if the partition was retained through a rebalance, all its epochs are
 	// committed and its tables are unchanged; else nil. Recover may reuse its data, but must not keep it.
 	Former State

@@ -25,7 +25,8 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 			return err
 		}
 		if m.Offset >= end {
-			return &unusableError{fmt.Sprintf("its offset %d is beyond the end offset %d of the changelog", m.Offset, end)}
+			why := fmt.Sprintf("its offset %d is beyond the end offset %d of the changelog", m.Offset, end)
+			return lostRecordError{&unusableError{why}}
 		}
 		l := &kafka.Log{Client: c, Topic: topic, Partition: partition}
 		replaced, err := l.Replaced(ctx, m.Offset, m.Sum)
@@ -33,7 +34,8 @@ func check(ctx context.Context, c *kafka.Cluster, topic string, partition int32,
 			return err
 		}
 		if replaced {
-			return &unusableError{fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)}
+			why := fmt.Sprintf("the changelog has a different record at its offset %d: the brokers lost records", m.Offset)
+			return lostRecordError{&unusableError{why}}
 		}
 		retention, reported, err := tombstoneRetention(c, topic)
 		if err != nil || retention == forever {

@@ -3,6 +3,7 @@ package tablestore
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -48,6 +49,8 @@ type Copy struct {
 	next    atomic.Int64 // next changelog offset that the writer reads
 	target  atomic.Int64 // end offset that the writer must reach first; -1 if unknown
 	closed  atomic.Bool  // for good: nothing would close it again if a writer that was abandoned at a shutdown opened it
+
+	lost atomic.Pointer[lostRecord] // see Loss
 
 	publishMu sync.Mutex   // held from when the sink receives a batch until readers see it
 	viewMu    sync.RWMutex // shared by readers, exclusive while their rows change
@@ -161,7 +164,11 @@ func (c *Copy) open(writer any, topicID string, check func(storeMetadata) error)
 				stored = c.applied
 			}
 			c.mu.RUnlock()
-			return check(stored)
+			err := check(stored)
+			if errors.As(err, new(lostRecordError)) {
+				c.rememberLoss(stored)
+			}
+			return err
 		},
 		reset: c.reset,
 	})

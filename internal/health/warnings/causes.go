@@ -85,6 +85,16 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 	},
 	{
 		Type:        EventsLost,
+		Reason:      CauseRolledBack,
+		Merge:       MergeCounts,
+		Reach:       RowsBefore,
+		DisprovedBy: comparison.CoversCounts,
+		Text: "Kafka has gone back in time, as after a restore from an older copy, " +
+			"so events that were counted may be missing (partition ${partitions}): " +
+			"restart any replica whose responses stay stale or unavailable, and run " + reconcile + "${afterwards}",
+	},
+	{
+		Type:        EventsLost,
 		Reason:      codecs.CauseTableRebuilt,
 		Reach:       RowsBefore,
 		DisprovedBy: comparison.CoversCounts,

@@ -59,6 +59,18 @@ func (all *incidents) add(occurred ...codecs.Incident) {
 	}
 }
 
+// addLoss records that Kafka has lost records of the table. Each replica notices the same loss, and may be assigned the
+// partition days later. A second record would then undo the acknowledgment.
+func (all *incidents) addLoss(a *exactlyonce.Assignment) {
+	if a.Loss == nil {
+		return
+	}
+	known := all.find(warnings.CauseRolledBack, "", a.Partition)
+	if known == nil || known.At < a.Loss.ReadAt.UnixNano() {
+		all.add(codecs.Incident{Cause: warnings.CauseRolledBack, Partition: a.Partition, At: a.Loss.NoticedAt.UnixNano()})
+	}
+}
+
 func (all *incidents) dropReset(source string, partition int32) {
 	*all = slices.DeleteFunc(*all, func(in codecs.Incident) bool {
 		return in.Cause == codecs.CauseOffsetReset && in.Source == source && in.Partition == partition

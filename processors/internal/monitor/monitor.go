@@ -61,10 +61,12 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 		if in.Committed >= 0 && in.LogStart > 0 {
 			m.incidents.add(codecs.Incident{Cause: codecs.CauseTableRebuilt, Partition: partition, To: in.LogStart, At: now.UnixNano()})
 		}
+		m.incidents.addLoss(m.cfg.Assignment)
 		return
 	}
 	m.incidents, m.sources, m.accounts.book, m.scheduled = row.Incidents, row.Sources, row.Rejected, row.Scheduled
 	m.deletes = row.Deletes
+	m.incidents.addLoss(m.cfg.Assignment)
 	if missingRows > 0 {
 		m.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
 	}

@@ -1,0 +1,84 @@
+package views
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/codecs"
+	"deliverystat/processors/kafka"
+)
+
+// A position beyond the end of the log usually means that the probe is older than the position. After Kafka has gone
+// back in time, such a position reflects none of the new records, and must not pass for current.
+
+// endChecker is a [Log] that can tell a truncation from a new leader whose high watermark is behind.
+type endChecker interface {
+	endsBefore(ctx context.Context, partition int32, offset int64) bool
+}
+
+// endsBefore implements endChecker. A broker accepts a fetch beyond its high watermark if it has the records.
+func (l *KafkaLog) endsBefore(ctx context.Context, partition int32, offset int64) bool {
+	log := kafka.Log{Client: l.client, Topic: l.topic, Partition: partition}
+	_, _, err := log.NextRecord(ctx, offset)
+	return errors.Is(err, sarama.ErrOffsetOutOfRange)
+}
+
+// rejects reports whether the end of the log has moved back behind a position from before the probe. Such a probe proves
+// nothing. If the records are gone, the earlier probes prove nothing either.
+func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []codecs.Position) bool {
+	e := f.history.Load()
+	partition, offset, found := f.beyondEnd(p, positions)
+	if !found || !e.describes(p) {
+		return false
+	}
+	checker, canCheck := f.cfg.Log.(endChecker)
+	if !canCheck || e.rolledBack {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, f.cfg.SettleTimeout)
+	defer cancel()
+	if checker.endsBefore(ctx, partition, offset) {
+		f.cfg.Logger.Error("the input has lost counted records; responses are stale until the processors have recovered",
+			"partition", partition, "position", offset, "end_offset", p.High[partition])
+		next := *e
+		next.rolledBack = true
+		f.history.Store(&next)
+	}
+	return true
+}
+
+// beyondEnd returns an offset of the positions that exceeds the end of its partition.
+//
+// If only the input was truncated, a processor reads it again, with a warning. The position then stays beyond the end
+// although new records are counted, perhaps for longer than the warning lasts. A position that is beyond the end from
+// the start is of that kind too, because the views have just read it from Kafka.
+func (f *Freshness) beyondEnd(p *Probe, positions []codecs.Position) (partition int32, offset int64, found bool) {
+	isFirst := f.readAgainUpTo == nil
+	if isFirst && len(positions) > 0 {
+		f.readAgainUpTo = map[int]int64{}
+	}
+	for _, at := range positions {
+		for i, next := range at.Next[:min(len(at.Next), len(p.High))] {
+			switch {
+			case at.TopicID != p.TopicID, next <= p.High[i], next == f.readAgainUpTo[i]:
+			case isFirst, f.isReadAgain(int32(i)):
+				f.readAgainUpTo[i] = next
+			default:
+				return int32(i), next, true
+			}
+		}
+	}
+	return 0, 0, false
+}
+
+func (f *Freshness) isReadAgain(partition int32) bool {
+	if f.counts == nil || f.counts.Snapshot() == nil {
+		return false
+	}
+	return slices.ContainsFunc(f.counts.Snapshot().Incidents, func(in codecs.Incident) bool {
+		return in.Cause == codecs.CauseTopicReplaced && in.Source == "" && in.Partition == partition
+	})
+}

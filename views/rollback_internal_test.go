@@ -1,0 +1,8 @@
+package views
+
+import "context"
+
+// TruncatedLog is a log whose lower end offsets always stem from a truncation.
+type TruncatedLog struct{ Log }
+
+func (TruncatedLog) endsBefore(context.Context, int32, int64) bool { return true }

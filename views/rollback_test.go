@@ -1,0 +1,107 @@
+package views_test
+
+import (
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+	"deliverystat/views"
+)
+
+func TestAPositionBeyondALogThatHasGoneBackIsNeverFresh(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &movingPosition{}
+		s.at(10, 5)
+		log := &fakeLog{topicID: topicA, stable: []int64{10, 5}, visible: map[int32]int64{0: 99, 1: 99}}
+		f := views.NewFreshness(views.FreshnessConfig{
+			Log: views.TruncatedLog{Log: log}, Positions: s.positions, Interval: interval, Logger: quiet(),
+		})
+		start(t, f.Run)
+		synctest.Wait()
+		frozen := s.at(10, 20) // no probe has seen these records
+
+		for _, ends := range [][]int64{{10, 5}, {10, 19}, {11, 19}, {11, 21}} {
+			log.set(func(l *fakeLog) { l.stable = ends })
+			pass(interval)
+			require.False(t, of(f, frozen).known, ends)
+		}
+		require.Equal(t, seen{0, 0, true}, of(f, s.at(11, 21)))
+	})
+}
+
+func TestAReplicaThatStartsAfterATruncationOfTheInputAloneIsFresh(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &movingPosition{}
+		p := s.at(10)
+		f := watch(t, &fakeLog{topicID: topicA, stable: []int64{4}}, s)
+
+		pass(3 * interval)
+
+		require.Equal(t, seen{0, 0, true}, of(f, p))
+	})
+}
+
+func TestALowerOffsetOfANewLeaderOnlyDelaysTheNextProof(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &movingPosition{}
+		p := s.at(10)
+		log := &fakeLog{topicID: topicA, stable: []int64{10}}
+		f := watch(t, log, s)
+
+		log.set(func(l *fakeLog) { l.stable = []int64{8} })
+		pass(2 * interval)
+		require.Equal(t, seen{0, 2 * interval, true}, of(f, p))
+
+		log.set(func(l *fakeLog) { l.stable = []int64{10} })
+		pass(interval)
+		require.Equal(t, seen{0, 0, true}, of(f, p))
+	})
+}
+
+func TestResponsesAreFreshAgainOnceTheCountsHaveTheWarning(t *testing.T) {
+	for cause, position := range map[codecs.Cause]int64{"rolled_back": 4, codecs.CauseTopicReplaced: 10} {
+		synctest.Test(t, func(t *testing.T) {
+			table := newFakeTable(1)
+			table.recovered.Store(true)
+			log := &fakeLog{topicID: topicA, stable: []int64{10}}
+			r := views.NewReplica(newCounts(t, table), newDeliveries(newFakeTable(1)),
+				views.FreshnessConfig{Log: views.TruncatedLog{Log: log}, Interval: interval, Logger: quiet()})
+			table.write(0, total("", live("CREATED", 10)), countsCheckpoint(topicA, 10))
+			start(t, r.Freshness.Run)
+			synctest.Wait()
+			log.set(func(l *fakeLog) { l.stable = []int64{4} })
+			pass(interval)
+			require.False(t, of(r.Freshness, r.Counts.Snapshot().Position).known)
+
+			warn := func(p *codecs.PartitionCounts) { p.Incidents = []codecs.Incident{{Cause: cause, At: 1}} }
+			table.write(0, total("", live("CREATED", 4)), countsCheckpointOf(warn, topicA, position))
+			table.write(0, total("", live("CREATED", 3)), countsCheckpointOf(warn, topicA, 3))
+			pass(interval)
+
+			require.Equal(t, []int64{position}, r.Counts.Snapshot().Position.Next)
+			require.Equal(t, seen{0, 0, true}, of(r.Freshness, r.Counts.Snapshot().Position))
+		})
+	}
+}
+
+func TestDeliveriesFollowATableThatHasGoneBackInTime(t *testing.T) {
+	table := newFakeTable(1)
+	deliveries := newDeliveries(table)
+	table.write(0, checkpointRow(topicA, 10, epoch))
+	table.wipe(0)
+	table.recovered.Store(true)
+	row := checkpointRow(topicA, 4, epoch)
+	checkpoint, err := codecs.ReadProgress(row.Value)
+	require.NoError(t, err)
+	checkpoint.Incidents = []codecs.Incident{{Cause: "rolled_back", At: 1}}
+	row.Value = codecs.AppendProgress(nil, checkpoint)
+
+	table.write(0, row)
+	table.write(0, checkpointRow(topicA, 5, epoch)) // the incident has expired
+
+	at, ready := deliveries.Position()
+	require.True(t, ready)
+	require.Equal(t, []int64{5}, at.Next)
+}
