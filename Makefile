@@ -149,7 +149,7 @@ test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tri
 .PHONY: test-month
 test-month: ## Precision and recall of the notifications in a month of four companies, and of the scheduled repair; the slow tier tries a sample
 	go test -count=1 -v -timeout 4h ./processors -run TestAMonthOfACompany -all-companies
-	GOGC=400 go test -count=1 -v -timeout 1h ./cmd/internal/repair/reconcile -run TestTheJobHeals -whole-month
+	GOGC=400 go test -count=1 -v -timeout 1h ./cmd/internal/repair/reconcile -run 'TestTheJob(Heals|Copies)' -whole-month
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)

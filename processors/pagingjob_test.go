@@ -36,7 +36,10 @@ func (m *pagingRun) admitted(x pagingExport) (admitted []companytest.Event) {
 	run, previous := m.verdict(x), m.p.comparison
 	changes := make([]comparison.Change, len(x.lost))
 	for i, e := range x.lost {
-		changes[i] = comparison.Change{To: e.Status, StepAt: e.At, Confirmed: previous.Confirms(run, keyOfDifference(e))}
+		changes[i] = comparison.Change{
+			To: e.Status, Closes: slices.Contains(m.Terminal, e.Status),
+			StepAt: e.At, Confirmed: previous.Confirms(run, keyOfDifference(e), e.At),
+		}
 		if row, live := m.p.table.live[e.Delivery.ID]; live {
 			changes[i].From = m.p.settings.Lifecycle.Name(row.Status)
 			changes[i].EventAt = time.Unix(0, row.OccurredAt)
@@ -46,6 +49,9 @@ func (m *pagingRun) admitted(x pagingExport) (admitted []companytest.Event) {
 		ComparedAt: run.ComparedAt, PreviousAt: previous.ComparedAt,
 		Live: run.Live, ClosedPerDay: int64(min(m.perDay, m.begun-len(m.exported))),
 	}
+	if len(changes) >= 10 { // the pace of fewer is never judged
+		limit.Pace = m.pace(x.rowsAt)
+	}
 	limit.Apply(changes)
 	for i, c := range changes {
 		if c.Confirmed && !c.Refused {
@@ -53,6 +59,18 @@ func (m *pagingRun) admitted(x pagingExport) (admitted []companytest.Event) {
 		}
 	}
 	return admitted
+}
+
+// pace counts the latest steps of the deliveries of the last week, without those of the bursts.
+func (m *pagingRun) pace(at time.Time) (p comparison.Pace) {
+	for _, d := range m.Deliveries[max(0, m.begun-7*m.perDay):m.begun] {
+		step, exists := d.Steps.At(at)
+		if _, lost := m.mishaps.Bursts.At(step.At); exists && !lost {
+			p.AddOpening(d.Steps[0].At)
+			p.AddStep(step.Status, slices.Contains(m.Terminal, step.Status), step.At)
+		}
+	}
+	return p
 }
 
 func (m *pagingRun) compare(rowsAt time.Time) pagingExport {

@@ -11,7 +11,8 @@ import (
 //   - A burst: most of the missing steps lie within burstLength.
 //   - Deliveries whose events have stopped, such as the lost closings that are all that is live at night.
 //
-// Both are measured against the day's business, which does not depend on the hour.
+// Both are measured against the day's business, which does not depend on the hour. Nothing is corrected if steps are
+// faster than the business (pace.go), or if the export seems to be that of another database.
 
 const (
 	// burstLength covers a loss of 20 minutes, and the events that were late when the loss began.
@@ -29,6 +30,8 @@ const (
 type Change struct {
 	// From is the status in the table, or "". To is the status in the export, or "".
 	From, To string
+	// Closes means that the change ends the delivery.
+	Closes bool
 	// EventAt is the time of the delivery's latest event, or zero.
 	EventAt time.Time
 	// StepAt is the row's time of the step that the table lacks. It is zero if the row shows no such step, as when the
@@ -52,13 +55,35 @@ type Limit struct {
 	// Relabeled counts the further differences, which no job corrects, whose row has another status at the very time
 	// of the event. If a query swaps two statuses, those are one half of the fault.
 	Relabeled int64
+	// Uncorrectable counts all further differences that no job corrects, except the intended ones.
+	Uncorrectable int64
+	// RefusedBefore means that the previous run has left changes to a person.
+	RefusedBefore bool
+
+	Pace Pace
+	// Precision is the unit to which the export rounds its times.
+	Precision time.Duration
 }
 
 // Apply marks the changes that are left to a person.
 func (l *Limit) Apply(changes []Change) {
-	if !isLargeShare(int64(len(changes))+l.Relabeled, l.Live) {
-		return
+	count := int64(len(changes))
+	areMany := count+l.Relabeled >= minLargeShare && isLargeShare(count+l.Uncorrectable, l.Live)
+	// A refused batch shrinks as real events overwrite its rows, and must not pass as a small share then.
+	needsPace := areMany || l.RefusedBefore
+	switch {
+	case isLargeShare(l.Uncorrectable, l.business()), needsPace && l.hasBatch(changes):
+		for i := range changes {
+			changes[i].Refused = true
+		}
+	case areMany:
+		l.allowOnlyLosses(changes)
 	}
+}
+
+func (l *Limit) business() int64 { return l.Live + l.ClosedPerDay }
+
+func (l *Limit) allowOnlyLosses(changes []Change) {
 	suspect := l.suspectMappings(changes)
 	var steps, starts []*Change
 	for i := range changes {
@@ -74,14 +99,13 @@ func (l *Limit) Apply(changes []Change) {
 			steps = append(steps, c)
 		}
 	}
-	business := l.Live + l.ClosedPerDay
 	for _, burst := range [][]*Change{burstOf(steps), starts} {
-		if 100*int64(len(burst)) <= burstPercent*business {
+		if 100*int64(len(burst)) <= burstPercent*l.business() {
 			allow(burst)
 		}
 	}
 	stopped := slices.DeleteFunc(steps, func(c *Change) bool { return !c.Refused || !l.hasStopped(c) })
-	if !isLargeShare(int64(len(stopped)), business) {
+	if !isLargeShare(int64(len(stopped)), l.business()) {
 		allow(stopped)
 	}
 }
@@ -128,17 +152,9 @@ func (l *Limit) suspectMappings(changes []Change) map[mapping]bool {
 }
 
 // burstOf returns the most steps that lie within burstLength, or nil unless those are the majority. It sorts steps.
-func burstOf(steps []*Change) (burst []*Change) {
-	slices.SortFunc(steps, func(a, b *Change) int { return a.StepAt.Compare(b.StepAt) })
-	first := 0
-	for last, c := range steps {
-		for c.StepAt.Sub(steps[first].StepAt) > burstLength {
-			first++
-		}
-		if within := steps[first : last+1]; len(within) > len(burst) {
-			burst = within
-		}
-	}
+func burstOf(steps []*Change) []*Change {
+	sortByTime(steps)
+	burst := densest(steps, burstLength)
 	if 2*len(burst) <= len(steps) {
 		return nil
 	}

@@ -178,11 +178,13 @@ func Disproved(previous, next *Record) (coverage Coverage, before time.Time) {
 }
 
 // Confirms reports whether the run before this one has found the difference with a key, in an older export. It is
-// false for nil. Beyond the size of the sample, the other differences are confirmed once these are corrected.
-func (r *Record) Confirms(run *Run, key uint32) bool {
+// false for nil. If that run has found too many differences to list this key, the difference was among them if it is
+// older than that export. since is when the difference has begun, or zero if that is unknown.
+func (r *Record) Confirms(run *Run, key uint32, since time.Time) bool {
 	if r == nil || r.Refusal != nil || !run.ComparedAt.After(r.ComparedAt) {
 		return false
 	}
-	_, found := slices.BinarySearch(r.Sample, key)
-	return found
+	i, found := slices.BinarySearch(r.Sample, key)
+	isBeyondSample := i == maxSample && r.Differences() > maxSample
+	return found || isBeyondSample && !since.IsZero() && since.Before(r.ComparedAt)
 }

@@ -155,8 +155,8 @@ func TestOnlyThePreviousRunConfirmsADifference(t *testing.T) {
 	next := run(30, 100, 1, 2)
 	keys := next.Keys["missed_event"]
 
-	require.True(t, after(first).Confirms(next, keys[0]))
-	require.False(t, after(first).Confirms(next, keys[1]))
-	require.False(t, after(first, refused(15)).Confirms(next, keys[0]))
-	require.False(t, after().Confirms(next, keys[0]))
+	require.True(t, after(first).Confirms(next, keys[0], time.Time{}))
+	require.False(t, after(first).Confirms(next, keys[1], time.Time{}))
+	require.False(t, after(first, refused(15)).Confirms(next, keys[0], time.Time{}))
+	require.False(t, after().Confirms(next, keys[0], time.Time{}))
 }

@@ -48,7 +48,8 @@ func RepairCaution(r *comparison.Record) (text string) {
 		return ""
 	}
 	if r.Suspect {
-		text = "the job has refused corrections, so check the export's query and its statuses before you repair; "
+		text = "the job has refused corrections, because lost events, a mistaken update and a faulty query can look alike, " +
+			"so check some of the rows before you repair; "
 	}
 	if r.Causes["newer_event"] > 0 {
 		text += IfDatabaseTrails

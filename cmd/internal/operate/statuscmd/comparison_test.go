@@ -121,6 +121,6 @@ func TestStatusDoesNotAdviseTheRepairThatTheJobHasRefused(t *testing.T) {
 	problem := d.awaitLive(40, "differs_from_database").Problems[0]
 
 	require.Equal(t, 1, d.runAsPrinted(problem.Command).Code, "the command only lists the differences")
-	require.Regexp(t, `check the export's query.*--repair`, problem.Detail)
+	require.Regexp(t, `a faulty query.*check some of the rows.*--repair`, problem.Detail)
 	d.awaitLive(40, "differs_from_database")
 }

@@ -25,6 +25,8 @@ type File struct {
 	Future  int      // rows whose time is in the future, which are not in Rows
 	Ignored int      // rows that the profile excludes, and tombstones
 	Notes   []string // how the file was read
+	// IgnoredStatuses has those of the ignored rows that would count with another status.
+	IgnoredStatuses IgnoredStatuses
 	// HasHeader means that the file is a table, which has a header even without rows.
 	HasHeader bool
 	// TwoIDs is not nil if the profile and the column delivery_id name different deliveries.

@@ -26,7 +26,8 @@ type rowReader struct {
 	settings                 *processors.Settings
 	format                   Format
 	own, strict, native, utc *codecs.Decoder
-	timeField                string // the folded name at which the profile expects the time
+	anyStatus                *codecs.Decoder // strict without its filters on the status; nil if there are none
+	timeField                string          // the folded name at which the profile expects the time
 
 	decoded  codecs.Decoded
 	columns  columns
@@ -86,6 +87,8 @@ func newRowReader(format Format, s *processors.Settings) (*rowReader, error) {
 		return nil, err
 	}
 	f.strict = f.own.RejectingIncomplete()
+	f.anyStatus, f.IgnoredStatuses.Filter = f.strict.WithoutStatusFilters()
+	f.IgnoredStatuses.ByID = map[string]string{}
 	return f, nil
 }
 
@@ -145,6 +148,9 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 			native = f.decodeNative(element, d)
 		case d.Outcome == codecs.IsIgnored && f.own.Filters():
 			native = f.decodeUnfiltered(element, d)
+			if d.Outcome == codecs.IsIgnored {
+				f.noteIgnoredStatus(element)
+			}
 		case d.Outcome == codecs.IsEvent:
 			f.checkID(d.Event.DeliveryID, r.Place.Line())
 		}

@@ -26,6 +26,7 @@ const (
 	causeNewerEvent    = "newer_event"
 	causeFinalStatus   = "final_status"
 	causeUnknownStatus = "unknown_status"
+	causeIgnoredStatus = "ignored_status"
 )
 
 func isUncorrectable(cause string) bool {
@@ -42,6 +43,8 @@ func (c *comparer) cause(d *delivery, v verdict, st processors.RowState) string 
 		return causeNewerEvent
 	case d.marked != nil:
 		return causeMarked
+	case c.hasIgnoredStatus(d):
+		return causeIgnoredStatus
 	case v == closedOnlyHere:
 		return causeNotExported
 	case d.export == nil:
@@ -111,7 +114,8 @@ func advice(cause string) string {
 		causeSince:         "the status began at another time in deliverystat",
 		causeOldSemantics:  "the table's semantics version is older than 4, and cannot correct this; " + corrections.UpgradeStep,
 		causeNewerEvent:    "an event that is dated after the row contradicts it",
-		causeFinalStatus:   "the profile declares deliverystat's status final, so no correction can replace it",
+		causeFinalStatus:   "the profile declares deliverystat's status final, so no correction can replace it now",
 		causeUnknownStatus: "the exported status is not in the lifecycle, so it is not applied; add an alias to the profile",
+		causeIgnoredStatus: "a filter of the profile ignores the exported status, so the row is treated as missing",
 	}[cause]
 }

@@ -140,7 +140,7 @@ func (c *comparer) replaceClosing(d *delivery, e codecs.Event) []codecs.Event {
 	// That later time must not be in the future. For a terminal status, the later time must also be too old for the
 	// counts of recently closed deliveries, which would otherwise include a closing at an invented time.
 	restart := s.Lifecycle.Final(d.status) && !s.Lifecycle.Final(e.Status)
-	start := max(e.OccurredAt, newFrom, s.OrderTime(d.newest, d.status)+1)
+	start := c.restartTime(d, e.OccurredAt)
 	startsInFuture := start > min(c.asOf, c.eventTime)
 	closesInWindow := terminal && start+int64(s.Lateness) >= c.eventTime
 	cannotStartLater := startsInFuture || closesInWindow

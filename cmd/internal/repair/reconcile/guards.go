@@ -41,14 +41,21 @@ func (c *comparer) checkEmpty(hasHeader bool) *corrections.Refusal {
 		return nil
 	}
 	var live int
+	var ignored []string
 	for d := range c.all() {
 		st := c.state(&d.tableRow)
 		if !st.Forgotten && !st.Closed {
 			live++
+			if c.hasIgnoredStatus(&d) {
+				ignored = append(ignored, d.id)
+			}
 		}
 	}
 	if live == 0 {
 		return nil
+	}
+	if len(ignored) > 0 {
+		return corrections.GuardEmpty.Refuse("no row can be compared: %s", c.describeIgnored(ignored))
 	}
 	return corrections.GuardEmpty.Refuse("the export is empty, but deliverystat has %s: check that the query has succeeded", plural.Count(live, "live delivery"))
 }
@@ -73,17 +80,27 @@ func (c *comparer) checkCorrections(r *Report, o *Options) []*corrections.Refusa
 // checkMassClose rejects an export that may be empty, cut off or older than --as-of says. newer is the number of
 // differing deliveries whose latest event in the table is newer than all exported rows.
 func (c *comparer) checkMassClose(r *Report, newer int) *corrections.Refusal {
-	const suspicion = "so the export may be empty, cut off or outdated"
 	flag, verb := "--close-missing", "close"
 	if c.removeMissing {
 		flag, verb = "--remove-missing", "remove"
 	}
 	many := func(n, of int) bool { return 2*n > of || n > few && 10*n > of }
+	suspicion := func(kind verdict, of int) string {
+		const incomplete = "so the export may be empty, cut off or outdated"
+		switch ignored := r.ignoredAmong(func(d *Difference) bool { return d.kind == kind }); {
+		case len(ignored) == 0:
+			return incomplete
+		case many(r.absent(kind)-len(ignored), of):
+			return incomplete + "; besides, " + c.describeIgnored(ignored)
+		default:
+			return "because " + c.describeIgnored(ignored)
+		}
+	}
 	switch live, closed := r.absent(liveOnlyHere), r.absent(closedOnlyHere); {
 	case many(live, r.live):
-		return corrections.GuardMassClose.Refuse("%s would %s %d of %d live deliveries, %s", flag, verb, live, r.live, suspicion)
+		return corrections.GuardMassClose.Refuse("%s would %s %d of %d live deliveries, %s", flag, verb, live, r.live, suspicion(liveOnlyHere, r.live))
 	case c.removeMissing && many(closed, r.closed):
-		return corrections.GuardMassClose.Refuse("%s would %s %d of %d closed deliveries, %s", flag, verb, closed, r.closed, suspicion)
+		return corrections.GuardMassClose.Refuse("%s would %s %d of %d closed deliveries, %s", flag, verb, closed, r.closed, suspicion(closedOnlyHere, r.closed))
 	case newer > few:
 		return corrections.GuardMassClose.Refuse("%d deliveries have events after the export's newest row, so --as-of may be too late for %s", newer, flag)
 	}
@@ -116,6 +133,11 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 	})
 	if absent[g] < minGroup {
 		return nil
+	}
+	ignored := r.ignoredAmong(func(d *Difference) bool { return c.others[d.ID].groups.Value()[g.attribute] == g })
+	if len(ignored) > 0 {
+		return corrections.GuardMissingRegion.Refuse("all %d deliveries whose %s is %q would end: %s",
+			absent[g], g.attribute, g.value, c.describeIgnored(ignored))
 	}
 	return corrections.GuardMissingRegion.Refuse("the export lacks all %d deliveries whose %s is %q: export every %[2]s", absent[g], g.attribute, g.value)
 }

@@ -12,7 +12,7 @@ func (c *comparer) mismatches(r *Report) (live, closed *corrections.Mismatch) {
 	for i := range r.Differences {
 		d := c.lookup(r.Differences[i].ID)
 		switch {
-		case r.Differences[i].uncounted, d.marked != nil:
+		case r.Differences[i].uncounted, d.marked != nil, c.hasIgnoredStatus(&d):
 		case d.export == nil:
 			m := side[c.settings.Lifecycle.Terminal(d.status)]
 			m.Absent = append(m.Absent, corrections.Unmatched{ID: d.id, Status: d.status, At: d.occurredAt})

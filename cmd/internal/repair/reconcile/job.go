@@ -13,18 +13,27 @@ import (
 // the previous run has not found, because a single run finds events that are merely late. previous may be nil.
 func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
 	run := r.verdict()
-	limit := comparison.Limit{ComparedAt: run.ComparedAt, Live: run.Live, ClosedPerDay: c.closedPerDay()}
+	limit := comparison.Limit{
+		ComparedAt: run.ComparedAt, Live: run.Live, ClosedPerDay: c.closedPerDay(), Pace: c.pace(), Precision: c.precision,
+	}
 	if previous != nil && !previous.ComparedAt.IsZero() {
 		limit.PreviousAt = previous.ComparedAt.Add(time.Duration(c.tolerance()))
+		limit.RefusedBefore = previous.Suspect
 	}
+	staysWrong := func(d *Difference) bool { return d.left != "" && !d.intended }
+	limit.Uncorrectable = int64(r.having(staysWrong))
 	limit.Relabeled = int64(r.having(func(d *Difference) bool {
-		return d.left != "" && !d.intended && d.kind == otherStatus && c.near(d.exportTime, d.tableTime)
+		return staysWrong(d) && d.kind == otherStatus && c.near(d.exportTime, d.tableTime)
 	}))
 	differences := slices.Collect(r.correctable())
 	changes := make([]comparison.Change, len(differences))
 	for i, d := range differences {
 		changes[i] = c.changeOf(d)
-		changes[i].Confirmed = previous.Confirms(run, d.key())
+		since := changes[i].StepAt
+		if changes[i].LacksStart {
+			since = changes[i].EventAt
+		}
+		changes[i].Confirmed = previous.Confirms(run, d.key(), since)
 	}
 	limit.Apply(changes)
 	for i, d := range differences {
@@ -52,9 +61,25 @@ func (c *comparer) closedPerDay() (most int64) {
 	return most
 }
 
+// pace returns the pace of the events in the table. Corrections are left out, so that one batch excuses no other.
+func (c *comparer) pace() (p comparison.Pace) {
+	l := c.settings.Lifecycle
+	for d := range c.all() {
+		if !d.present || !d.isReported() {
+			continue
+		}
+		p.AddStep(l.Name(d.status), l.Terminal(d.status), time.Unix(0, d.since))
+		if d.opened != 0 {
+			p.AddOpening(time.Unix(0, d.opened))
+		}
+	}
+	return p
+}
+
 func (c *comparer) changeOf(difference *Difference) comparison.Change {
 	d := c.lookup(difference.ID)
 	change := comparison.Change{From: difference.tableStatus, To: difference.exportStatus}
+	change.Closes = d.export == nil || c.settings.Lifecycle.Terminal(d.export.Status)
 	if d.present {
 		change.EventAt = time.Unix(0, d.occurredAt)
 	}
@@ -62,6 +87,9 @@ func (c *comparer) changeOf(difference *Difference) comparison.Change {
 	case row == nil:
 	case difference.kind == otherAttributes, difference.kind == otherSchedule:
 		change.LacksStart = d.opened == 0 && c.onlyAddsValues(&d)
+		if change.LacksStart && row.OccurredAt > d.occurredAt+c.tolerance() { // a statement may have added the values
+			change.StepAt = time.Unix(0, row.OccurredAt)
+		}
 	case difference.kind > otherStatus:
 	case !d.present, exportedClosing(row) > d.occurredAt+c.tolerance():
 		change.StepAt = time.Unix(0, exportedClosing(row))

@@ -1,6 +1,8 @@
 package reconcile
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -21,12 +23,16 @@ func TestBeyondASmallShareAJobCorrectsOnlyWhatLooksLikeALoss(t *testing.T) {
 		events, rows string
 		corrected    int
 	}{
-		"a burst":               {underWay, "20*a DELIVERED 19:22; 10*b DELIVERED 19:42", 30},
-		"a burst of new orders": {"", "30*a CREATED 19:30", 30},
+		"a burst":               {spread("PICKED_UP", 0), spread("DELIVERED", 22), 30},
+		"a burst of new orders": {"", spread("CREATED", 22), 30},
 		"lost first events":     {"30*a ASSIGNED 19:30", "30*a ASSIGNED 19:30 region=seoul", 30},
 		"the losses of a day":   {allDay, scattered, 12},
 		"beside deleted rows":   {"14*gone CREATED 10:00; 2*a PICKED_UP 19:10", "2*a CANCELLED 19:10", 2},
 
+		"two statements":        {underWay, "20*a DELIVERED 19:22; 10*b DELIVERED 19:42", 0},
+		"an import of orders":   {"", "30*a CREATED 19:30", 0},
+		"a filled column":       {"30*a ASSIGNED 19:00", "30*a ASSIGNED updated_at=19:30 region=seoul", 0},
+		"another database":      {"40*gone CREATED 10:00", "6*test CREATED 19:30", 0},
 		"too large a burst":     {"110*a PICKED_UP 19:10", "110*a DELIVERED 19:30", 0},
 		"too many have stopped": {"20*a PICKED_UP 11:00; 20*b PICKED_UP 14:00", "20*a FAILED 12:00; 20*b FAILED 15:00", 0},
 		"a renamed field":       {"30*a CREATED 19:30", "30*a CREATED 19:30 region=seoul", 0},
@@ -51,4 +57,13 @@ func TestBeyondASmallShareAJobCorrectsOnlyWhatLooksLikeALoss(t *testing.T) {
 			require.NotNil(t, comparison.Next(o.Previous, report.verdict()).Warning, name)
 		}
 	}
+}
+
+// spread returns the steps of 30 deliveries within 20 minutes, from a minute after 19:00.
+func spread(status string, minute int) string {
+	var steps []string
+	for i := range 30 {
+		steps = append(steps, fmt.Sprintf("a%d %s 19:%02d", i, status, minute+i*2/3))
+	}
+	return strings.Join(steps, "; ")
 }

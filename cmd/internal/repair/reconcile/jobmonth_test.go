@@ -40,7 +40,7 @@ func TestTheJobHealsOrdinaryMishaps(t *testing.T) {
 		for seed := range seeds {
 			t.Run(fmt.Sprint(perDay, " orders a day/seed ", seed), func(t *testing.T) {
 				t.Parallel()
-				j := newJobMonth(t, companytest.Options{
+				j := newJobMonth(t, companytest.Meals(), companytest.Options{
 					Days: days, PerDay: perDay, Seed: seed, Late: 0.02, Repeated: 0.02, Lost: 0.001, Touched: 0.1, Delayed: 0.05,
 				})
 				for now := j.Start().Add(j.Opens); now.Before(j.Options.End); now = now.Add(jobInterval) {
@@ -68,19 +68,23 @@ type jobMonth struct {
 	arrived int
 	table   *exampleTable
 	verdict *comparison.Record
+	recent  time.Duration // the age up to which a delivery is checked
+
+	mistakes []*mistake
+	mistaken map[string]*mistake // by ID, the rows of the last export that a mistake has changed
+	copied   map[string]int      // the mistaken rows that the job would have copied, by case
 
 	wrongFor                        map[string]int // by ID and true status, the number of runs
 	corrected, stalled, leftOut     int
 	warned, warning, longestWarning int // numbers of runs
 }
 
-func newJobMonth(t *testing.T, o companytest.Options) *jobMonth {
+func newJobMonth(t *testing.T, company *companytest.Company, o companytest.Options) *jobMonth {
 	t.Helper()
-	company := companytest.Meals()
 	company.Terminal = append(company.Terminal, returned)
 	o.End = time.Date(2025, time.December, 1, 0, 0, 0, 0, company.Zone)
 	o.PerDay = o.PerDay * 2 / 3
-	j := &jobMonth{World: company.Simulate(o), t: t, wrongFor: map[string]int{}}
+	j := &jobMonth{World: company.Simulate(o), t: t, wrongFor: map[string]int{}, copied: map[string]int{}}
 	j.mishaps, j.records = j.Mishaps(), j.History()
 	j.addRushHours()
 	j.addReturns()
@@ -90,10 +94,15 @@ func newJobMonth(t *testing.T, o companytest.Options) *jobMonth {
 	})
 	slices.SortStableFunc(j.records, func(a, b companytest.Record) int { return a.Timestamp.Compare(b.Timestamp) })
 
-	profile, err := codecs.ParseProfile([]byte(company.Profile() + "final: [HANDED_OVER]"))
+	profile, err := codecs.ParseProfile([]byte(company.Profile() + "final: [" + company.Terminal[0] + "]"))
 	require.NoError(t, err)
 	s := processors.DefaultSettings()
 	s.Lifecycle = profile.Lifecycle()
+	j.recent = 20 * time.Hour
+	if len(company.DaysOff) > 0 { // parcels rest over the weekend
+		s.AbandonAfter = 21 * 24 * time.Hour
+		j.recent = s.AbandonAfter
+	}
 	decoder, err := codecs.NewDecoder(codecs.FormatAuto, s.Lifecycle)
 	require.NoError(t, err)
 	j.table = &exampleTable{t: t, settings: s, decoder: decoder, partitions: [2]*processors.Replay{processors.NewReplay(s)}}
@@ -143,15 +152,20 @@ func (j *jobMonth) arrivalsAfter(at int64) corrections.Arrivals {
 	return all
 }
 
-// read returns the table, and the replica's rows of the last three days.
+// read returns the table, and the replica's rows that are live or from the last three days.
 func (j *jobMonth) read(now time.Time) *ledger {
 	if stall, found := j.mishaps.Stalls.At(now); found {
 		now = stall.From
 	}
 	var file corrections.File
+	j.mistaken = map[string]*mistake{}
+	open := slices.IndexFunc(j.mistakes, func(m *mistake) bool { return m.isOpen(now) })
 	for i, r := range j.Database(now) {
-		if now.Sub(r.UpdatedAt) > 72*time.Hour {
+		if !r.ClosedAt.IsZero() && now.Sub(r.UpdatedAt) > 72*time.Hour {
 			continue
+		}
+		if open >= 0 && r.ClosedAt.IsZero() && j.mistakes[open].applyTo(&r, now) {
+			j.mistaken[r.ID] = j.mistakes[open]
 		}
 		row := corrections.NewRow(new(strings.Builder), j.event(r.ID, r.Status, r.UpdatedAt), int64(i+2))
 		row.Updated = true
@@ -186,9 +200,16 @@ func (j *jobMonth) run(now time.Time) {
 	require.Nil(j.t, c.checkIDs(report), now)
 	require.NoError(j.t, c.admit(report, o))
 
+	isLargeShare := report.verdict().LargeShare() // release 0.7.0 corrected nothing then
 	wrong := j.wrong(now)
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: o.AsOf}
 	for e, d := range c.corrections(report, nil, mark) {
+		if m := j.mistaken[d.ID]; m != nil {
+			j.judgeCopy(m, isLargeShare, now)
+			delete(m.updatedAt, d.ID) // the simulation goes on as if a person had undone the mistake on both sides
+			d.Corrected = true
+			continue
+		}
 		require.Contains(j.t, wrong, d.ID, "at %v, a right delivery is corrected: %+v", now, d)
 		j.table.publish(0, &e)
 		d.Corrected = true
@@ -203,7 +224,7 @@ func (j *jobMonth) run(now time.Time) {
 func (j *jobMonth) wrong(now time.Time) map[string]string {
 	all := map[string]string{}
 	for _, d := range j.Deliveries {
-		if age := now.Sub(d.Steps[0].At); age < 0 || age > 20*time.Hour {
+		if age := now.Sub(d.Steps[0].At); age < 0 || age > j.recent {
 			continue
 		}
 		step, _ := d.Steps.At(now)

@@ -36,6 +36,7 @@ type ledger struct {
 	timeless       map[string]timelessRow
 	ambiguous      map[string]bool // see corrections.File
 	loneOccurredAt bool            // likewise
+	ignored        corrections.IgnoredStatuses
 
 	spellings corrections.ValueSpellings
 	groups    map[group]*groupState
@@ -105,6 +106,7 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
 		zone: time.UTC, limits: &codecs.Limits{}, spellings: corrections.ValueSpellings{},
 		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
+		ignored: file.IgnoredStatuses,
 	}
 	for id, status := range file.Timeless {
 		l.timeless[id] = timelessRow{status: status}

@@ -110,9 +110,8 @@ func (c *comparer) rowMayTrail(d *delivery) bool {
 func (c *comparer) overruledByFinal(d *delivery) bool {
 	l := c.settings.Lifecycle
 	isFinal := d.present && !d.removed && l.Final(d.status)
-	isReported := d.origin != byDelete && d.origin < byMissing
 	exportsWeakerOutcome := d.export != nil && l.Terminal(d.export.Status) && !l.Final(d.export.Status)
-	if !isFinal || !isReported || !exportsWeakerOutcome {
+	if !isFinal || !d.isReported() || !exportsWeakerOutcome {
 		return false
 	}
 	// If the table knows no event with that outcome, the ID may have been reused. Only --apply assumes so.

@@ -20,6 +20,7 @@ const (
 	leftAbandoned     reason = "abandoned"
 	leftChanged       reason = "changed_since"
 	leftAbsent        reason = "not_exported"
+	leftIgnored       reason = "ignored_status"
 	leftUncorrectable reason = "not_correctable"
 	leftForPerson     reason = "needs_a_person"
 	leftUnconfirmed   reason = "first_seen"
@@ -46,11 +47,13 @@ func (why reason) advice() string {
 			"so they count as differences; if the database is right, " + restore,
 		leftAbsent: "the export lacks them; look some of them up in the database, " +
 			"and only if their rows were deleted or never existed, add --remove-missing",
-		leftUncorrectable: "no flag corrects them; see their causes above",
-		leftForPerson:     "they would move backwards or return; if the database is right, run --repair without --record",
+		leftIgnored: "the profile ignores their exported status; " + countIgnoredStatus + "; " +
+			"only if deliveries in that status must not be counted, add --remove-missing",
+		leftUncorrectable: "no flag corrects them now; see their causes and the notes above",
+		leftForPerson:     "they would move backwards, return, or leave a final status; if the database is right, run --repair without --record",
 		leftUnconfirmed:   "the next run corrects them if it finds them too",
-		leftLargeShare: "many deliveries differ, and no short loss of events explains these, so check the statuses in the export; " +
-			"if the export is right, run --repair without --record",
+		leftLargeShare: "many deliveries differ, and the job cannot tell lost events from a mistaken update or a faulty query; " +
+			"look some of these deliveries up, and if their rows are right, run --repair without --record",
 		leftByGuard: "a guard has refused the corrections; if the export is right, run --repair without --record",
 	}[why]
 }
@@ -74,13 +77,15 @@ func (c *comparer) whyLeft(d *delivery, v verdict, st processors.RowState, cause
 		return leftDesk
 	case isAbandoned:
 		return leftAbandoned
-	case c.scheduled && (st.Removed || c.movesBackwards(d)):
+	case c.scheduled && (st.Removed || c.movesBackwards(d) || c.contradictsFinalCorrection(d) && !c.reusesID(d)):
 		return leftForPerson
 	// The next repeat would undo the correction, and the job would hide that fault in every second run.
 	case c.scheduled && !st.Forgotten && c.laterChange(d, st) != equal:
 		return leftRepeating
 	case cause == causeNewerEvent:
 		return c.whyEventWins(d, st)
+	case cause == causeIgnoredStatus && !c.endsAbsent(v):
+		return leftIgnored
 	case d.export == nil && d.marked == nil && !c.endsAbsent(v):
 		return leftAbsent
 	case c.mayBeOutdated(d, st) && !c.overridden(corrections.GuardAge):

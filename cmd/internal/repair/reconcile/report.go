@@ -86,6 +86,7 @@ type Difference struct {
 	left                      reason
 	exportStatus, tableStatus string
 	exportTime, tableTime     int64
+	replaceableFrom           int64 // when a final correction can be replaced; 0 for other differences
 }
 
 // Err returns an error unless the export and the table agree now.
@@ -95,6 +96,8 @@ func (r *Report) Err() error {
 		return nil
 	case r.repairs:
 		return fmt.Errorf("differences remaining: %d; the lines that begin with \"left\" say what corrects them", n)
+	case len(r.ignoredAmong(func(d *Difference) bool { return !d.Corrected })) > 0:
+		return fmt.Errorf("differences remaining: %d; see the note about the status that the profile ignores", n)
 	case r.Applied && !r.endsMissing && r.absent(liveOnlyHere) == n:
 		return fmt.Errorf("differences remaining: %d; if the export is complete and current, --close-missing=STATUS closes the deliveries that it lacks, "+
 			"and --remove-missing removes them from all counts", n)
@@ -210,6 +213,7 @@ func (c *comparer) report(at codecs.Position) *Report {
 	slices.SortFunc(r.Differences, func(a, b Difference) int { return cmp.Compare(a.ID, b.ID) })
 	unproved.addTo(r)
 	c.addNotes(r, unseen)
+	r.noteFinalCorrections()
 	if c.repairs { // no verdict counts them
 		r.harmless = nil
 	}
@@ -229,7 +233,10 @@ func (c *comparer) addNotes(r *Report, unseen int64) {
 	if !c.repairs && c.settings.AbandonAfter > 0 && c.keptFor() <= 24*time.Hour {
 		r.Notes = append(r.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", c.keptFor()))
 	}
-	if len(c.exported) == 0 {
+	if ignored := r.ignoredAmong(func(*Difference) bool { return true }); len(ignored) > 0 {
+		r.Notes = append(r.Notes, c.describeIgnored(ignored))
+	}
+	if len(c.exported)+len(c.ignored.ByID) == 0 {
 		r.Notes = append(r.Notes, "the export has no rows")
 	}
 }
@@ -316,6 +323,13 @@ func (c *comparer) describe(d *delivery, v verdict, st processors.RowState) Diff
 	}
 	if out.left == leftFinal {
 		details = append(details, "to count "+out.exportStatus+", add it to final in the profile")
+	}
+	if out.Cause == causeFinalStatus && !out.intended && c.contradictsFinalCorrection(d) {
+		out.replaceableFrom = c.replaceableFrom(d)
+		details = append(details, "set by a correction, which --repair can replace from "+corrections.Instant(out.replaceableFrom))
+	}
+	if out.Cause == causeIgnoredStatus {
+		details = append(details, fmt.Sprintf("the row has the status %q", c.ignored.ByID[d.id]))
 	}
 	if v == otherSince {
 		out.tableTime = d.since

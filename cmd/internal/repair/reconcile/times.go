@@ -182,6 +182,8 @@ func (c *comparer) sinceToState(d *delivery, occurredAt int64) int64 {
 		return e.OccurredAt
 	case d.status == e.Status && d.statedSince: // a row keeps only the latest correction of each status
 		return d.since
+	case c.contradictsFinalCorrection(d) && d.realStatus == e.Status: // the new delivery has none of the earlier events
+		return min(e.OccurredAt, d.realAt)
 	case d.status == e.Status, e.Updated, d.realStatus == e.Status && c.near(e.OccurredAt, d.realAt):
 	case occurredAt != e.OccurredAt || d.correctedAsOf != 0:
 		return e.OccurredAt
