@@ -23,12 +23,22 @@ const ofRequest = ["unknown_value", "too_many_values", "values_left_out"];
 const stopped = ["source_silent", "interrupted"];
 
 /**
+ * Responses report events with a wrong key under two types, of which events_misplaced has the better remedy.
+ * @param {Warning} warning
+ * @param {Warning[]} all
+ */
+function isRepeated({ type, source, reason, count = 0 }, all) {
+  const misplaced = all.find((other) => other.type === "events_misplaced" && other.source === source && other.reason === reason);
+  return type === "events_refused" && misplaced !== undefined && (misplaced.count ?? 0) >= count;
+}
+
+/**
  * Returns the warnings that put the counts in doubt. A silent feed comes first, because it makes the desk call couriers for nothing.
  * @param {Warning[]} all
  */
 export function aboutCounts(all = []) {
   const later = (/** @type {Warning} */ { type }) => Number(type !== "source_silent");
-  return all.filter(({ type }) => !ofRequest.includes(type)).sort((a, b) => later(a) - later(b));
+  return all.filter((warning) => !ofRequest.includes(warning.type) && !isRepeated(warning, all)).sort((a, b) => later(a) - later(b));
 }
 
 /**

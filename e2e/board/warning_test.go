@@ -228,6 +228,14 @@ func TestWarningsOnTheBoard(t *testing.T) {
 			}
 		}
 	})
+	t.Run("wrong keys give one message", func(t *testing.T) {
+		open(t, "one", "")
+		shown, err := browser.Eval[[]string](page, `import("/board/warnings.js").then(({aboutCounts}) => aboutCounts([
+			{type: "events_refused", reason: "key_mismatch", count: 10}, {type: "events_refused", reason: "unreadable", count: 3},
+			{type: "events_misplaced", reason: "key_mismatch", count: 10}]).map(({type, reason}) => type + "/" + reason))`)
+		require.NoError(t, err)
+		require.Equal(t, []string{"events_refused/unreadable", "events_misplaced/key_mismatch"}, shown)
+	})
 	t.Run("several", func(t *testing.T) {
 		lines := strings.Replace(texts("#meanings li"), "textContent", `textContent.replace(/4\d/, "45")`, 1)
 		want := []string{

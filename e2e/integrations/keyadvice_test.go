@@ -76,7 +76,7 @@ func TestANewDeploymentFollowsTheAdviceAboutKeys(t *testing.T) {
 	}
 }
 
-// misplaceTenEvents starts a replica, makes the mistake, and returns the text of the only warning.
+// misplaceTenEvents starts a replica, makes the mistake, and returns the text of the only problem.
 func (p *mistakenProducer) misplaceTenEvents(t *testing.T, d *harness.Deployment) (*replica.Replica, *userShell, string) {
 	t.Helper()
 	r := d.Serve("one")
@@ -85,15 +85,15 @@ func (p *mistakenProducer) misplaceTenEvents(t *testing.T, d *harness.Deployment
 	shell.sendEvents(p.mistake, "CREATED", 10)
 
 	warnings := d.CountsAtEnd(r).Warnings
-	require.Equal(t, []string{"events_misplaced"}, harness.WarningTypes(warnings))
-	require.Equal(t, p.reason, warnings[0].Reason)
+	require.Equal(t, []string{"events_refused", "events_misplaced"}, harness.WarningTypes(warnings))
+	require.Equal(t, p.reason, warnings[1].Reason)
 	metrics, err := r.Metrics(t.Context())
 	require.NoError(t, err)
 	require.Equal(t, map[string]int64{"events_misplaced": 1, "events_refused": 1},
 		harness.NonZero(metrics.By("deliverystat_warnings", "type")), "an alert on either type fires")
 	status := d.Run([]string{"status"}, "--allow-unsafe").Stdout
-	require.Equal(t, []string{"problem: " + warnings[0].Detail}, regexp.MustCompile(`(?m)^problem: .*`).FindAllString(status, -1))
-	return r, shell, warnings[0].Detail
+	require.Equal(t, []string{"problem: " + warnings[1].Detail}, regexp.MustCompile(`(?m)^problem: .*`).FindAllString(status, -1))
+	return r, shell, warnings[1].Detail
 }
 
 func (s *userShell) sendEvents(producer, status string, deliveries int) {

@@ -45,7 +45,7 @@ func Doubts(f *Facts, c *Completeness) []Doubt {
 	}
 	for in, w := range ofState(f) {
 		isAdded := w.Type == SourceSilent || w.Type == SourceGap || isAboutDifferences(w.Type, w.Reason)
-		if !isAdded {
+		if !isAdded && !f.repeatsMisplaced(&w) {
 			add(&w, &in)
 		}
 	}

@@ -29,7 +29,9 @@ func IncidentsOf(f *Facts, types ...string) []codecs.Incident {
 			all = append(all, in)
 		}
 	}
-	all = append(all, refusalsShownAsMisplaced(f, types)...)
+	if slices.Contains(types, EventsMisplaced) && !slices.Contains(types, EventsRefused) {
+		all = append(all, refusalsOfMisplaced(f)...)
+	}
 	if slices.Contains(types, SourceSilent) {
 		all = append(all, f.Cache.feeds(f).presentStops(f)...)
 	}
@@ -57,7 +59,7 @@ func ofState(f *Facts) iter.Seq2[codecs.Incident, codecs.Warning] {
 	return func(yield func(codecs.Incident, codecs.Warning) bool) {
 		for _, r := range f.Counts.Refusals {
 			w := codecs.Warning{Type: EventsRefused, Source: r.Source, Reason: string(r.Reason), Share: roundShare(r.Share), Count: r.Count}
-			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) || isShownAsMisplaced(f, &r) {
+			if r.Reason == codecs.AllIgnored || areDeletesWithoutID(f, &r) {
 				continue
 			}
 			if !yield(r.Incident(), Described(w, map[string]string{"rejection": describeRefusal(f, &r)})) {

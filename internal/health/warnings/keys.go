@@ -9,69 +9,63 @@ import (
 )
 
 // A record with the wrong key or partition is recorded twice: as an incident of events_misplaced, and among the
-// rejected events of events_refused. This file makes one warning of the two.
+// rejected events of events_refused. Clients may look for either type, but people get one message, and acknowledge once.
 
-// isShownAsMisplaced reports whether an active warning events_misplaced covers all events of r.
-func isShownAsMisplaced(f *Facts, r *codecs.Refusal) bool {
-	if !isAboutKeys(r.Reason) || hasMostlyOtherReasons(f, r.Source) {
-		return false
-	}
-	var records int64
-	var active bool
-	for i := range f.Counts.Incidents {
-		in := &f.Counts.Incidents[i]
-		if in.Cause == codecs.Cause(r.Reason) && in.Source == r.Source && !in.Rewound {
-			records += in.Count
-			active = active || f.active(in)
-		}
-	}
-	return active && r.Count <= records
+// isRepeated reports whether w is a warning events_refused whose events another of the warnings describes with a
+// better remedy. The board has the same rule.
+func isRepeated(w *codecs.Warning, all []codecs.Warning) bool {
+	return w.Type == EventsRefused && slices.ContainsFunc(all, func(other codecs.Warning) bool {
+		hasSameCause := other.Reason == w.Reason && other.Source == w.Source
+		return other.Type == EventsMisplaced && hasSameCause && other.Count >= w.Count
+	})
 }
 
-// hasMostlyOtherReasons reports whether most rejections of a topic are not about keys. The topic then has
-// events_refused anyway, and clients of earlier releases find all its reasons there.
-func hasMostlyOtherReasons(f *Facts, source string) bool {
-	var keys, others int64
-	for _, r := range f.Counts.Refusals {
-		switch {
-		case r.Source != source:
-		case isAboutKeys(r.Reason):
-			keys += r.Count
-		default:
-			others += r.Count
-		}
-	}
-	return others > keys
+// WithoutRepeats returns the warnings that a person should read.
+func WithoutRepeats(all []codecs.Warning) []codecs.Warning {
+	return slices.DeleteFunc(slices.Clone(all), func(w codecs.Warning) bool { return isRepeated(&w, all) })
 }
 
 func isAboutKeys(reason codecs.Reason) bool {
 	return reason == codecs.KeyMismatch || reason == codecs.WrongPartition
 }
 
-// refusalsShownAsMisplaced returns the hidden incidents that an acknowledgment of these types covers too. Without
-// them, acknowledging events_misplaced would raise events_refused for the same records.
-func refusalsShownAsMisplaced(f *Facts, types []string) (hidden []codecs.Incident) {
-	// The incident of a refusal has no reason, so its acknowledgment may also cover the other reasons of the input.
+// refusalsOfMisplaced returns the incidents of events_refused that an acknowledgment of events_misplaced covers too.
+func refusalsOfMisplaced(f *Facts) (covered []codecs.Incident) {
+	// The incident of a refusal has no reason, so its acknowledgment would also cover the other reasons of the input.
 	hasOtherReasons := slices.ContainsFunc(f.Counts.Refusals, func(r codecs.Refusal) bool {
 		return r.Source == "" && !isAboutKeys(r.Reason)
 	})
-	covered := slices.Contains(types, EventsRefused) || slices.Contains(types, EventsMisplaced) && !hasOtherReasons
-	for _, r := range f.Counts.Refusals {
-		if covered && isShownAsMisplaced(f, &r) {
-			hidden = append(hidden, r.Incident())
+	if hasOtherReasons {
+		return nil
+	}
+	for in, w := range ofState(f) {
+		if f.repeatsMisplaced(&w) {
+			covered = append(covered, in)
 		}
 	}
-	return hidden
+	return covered
 }
 
-// OfRejections returns the warnings events_refused and events_ignored, including those that [Of] shows as
-// events_misplaced.
-func OfRejections(f *Facts) []codecs.Warning {
-	unmerged := *f
-	unmerged.Acknowledged = func(in *codecs.Incident) bool {
-		return isAboutKeys(codecs.Reason(in.Cause)) || f.acknowledged(in)
+// repeatsMisplaced reports whether a warning events_misplaced is active, and describes all events of w.
+func (f *Facts) repeatsMisplaced(w *codecs.Warning) bool {
+	if w.Type != EventsRefused || !isAboutKeys(codecs.Reason(w.Reason)) {
+		return false
 	}
-	return slices.DeleteFunc(Of(&unmerged), func(w codecs.Warning) bool {
+	var records int64
+	var active bool
+	for i := range f.Counts.Incidents {
+		in := &f.Counts.Incidents[i]
+		if in.Cause == codecs.Cause(w.Reason) && in.Source == w.Source && !in.Rewound {
+			records += in.Count
+			active = active || f.active(in)
+		}
+	}
+	return active && w.Count <= records
+}
+
+// OfRejections returns the warnings events_refused and events_ignored.
+func OfRejections(f *Facts) []codecs.Warning {
+	return slices.DeleteFunc(Of(f), func(w codecs.Warning) bool {
 		return w.Type != EventsRefused && w.Type != EventsIgnored
 	})
 }

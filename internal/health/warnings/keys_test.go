@@ -29,9 +29,10 @@ func typesAndReasons(all []codecs.Warning) (names []string) {
 	return names
 }
 
-func TestWrongKeysRaiseOneWarningThatOneAcknowledgmentEnds(t *testing.T) {
+func TestWrongKeysGiveOneMessageAndTwoTypesThatOneAcknowledgmentEnds(t *testing.T) {
 	f := withoutKeys()
-	require.Equal(t, []string{"events_misplaced/key_mismatch"}, typesAndReasons(warnings.Of(f)))
+	require.Equal(t, []string{"events_refused/key_mismatch", "events_misplaced/key_mismatch"}, typesAndReasons(warnings.Of(f)))
+	require.Equal(t, []string{"events_misplaced/key_mismatch"}, typesAndReasons(warnings.WithoutRepeats(warnings.Of(f))))
 	require.Equal(t, []string{"events_refused/key_mismatch"}, typesAndReasons(warnings.OfRejections(f)))
 
 	chosen := warnings.IncidentsOf(f, warnings.EventsMisplaced)
@@ -43,7 +44,7 @@ func TestWrongKeysRaiseOneWarningThatOneAcknowledgmentEnds(t *testing.T) {
 func TestTheWarningAboutKeysHidesNoOtherRejection(t *testing.T) {
 	f := withoutKeys()
 	f.Counts.Refusals[0].Count = 11
-	require.Contains(t, typesAndReasons(warnings.Of(f)), "events_refused/key_mismatch")
+	require.Contains(t, typesAndReasons(warnings.WithoutRepeats(warnings.Of(f))), "events_refused/key_mismatch")
 
 	f = withoutKeys()
 	f.Counts.Refusals = append(f.Counts.Refusals, codecs.Refusal{Reason: codecs.InvalidTime, Count: 10, Raised: 5})
@@ -52,18 +53,8 @@ func TestTheWarningAboutKeysHidesNoOtherRejection(t *testing.T) {
 	require.Contains(t, typesAndReasons(warnings.Of(f)), "events_refused/invalid_time")
 }
 
-func TestRejectionsForMostlyOtherReasonsStayListedInFull(t *testing.T) {
-	f := withoutKeys()
-	f.Counts.Refusals = append(f.Counts.Refusals, codecs.Refusal{Reason: codecs.Unreadable, Count: 2, Raised: 5})
-	require.Equal(t, []string{"events_refused/unreadable", "events_misplaced/key_mismatch"}, typesAndReasons(warnings.Of(f)))
-
-	f.Counts.Refusals[1].Count = 11
-	require.Equal(t, []string{"events_refused/key_mismatch", "events_refused/unreadable", "events_misplaced/key_mismatch"},
-		typesAndReasons(warnings.Of(f)))
-}
-
 func TestOnlyANewDeploymentIsOfferedANewPrefix(t *testing.T) {
-	require.Regexp(t, "record key .*--topic-prefix=.* leaves the present topics behind", warnings.Of(withoutKeys())[0].Detail)
+	require.Regexp(t, "record key .*--topic-prefix=.* leaves the present topics behind", warnings.Of(withoutKeys())[1].Detail)
 
 	for name, use := range map[string]func(*warnings.Facts){
 		"sources":    func(f *warnings.Facts) { f.Counts.Sources = []string{"orders"} },
@@ -74,6 +65,6 @@ func TestOnlyANewDeploymentIsOfferedANewPrefix(t *testing.T) {
 	} {
 		f := withoutKeys()
 		use(f)
-		require.Regexp(t, "record key .* run deliverystat reread.* acknowledge events_misplaced$", warnings.Of(f)[0].Detail, name)
+		require.Regexp(t, "record key .* run deliverystat reread.* acknowledge events_misplaced$", warnings.Of(f)[1].Detail, name)
 	}
 }

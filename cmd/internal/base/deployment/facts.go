@@ -126,7 +126,7 @@ func (s *State) SetDesk(state *desk.State) {
 // Warnings returns the warnings of API responses, and a warning for each topic whose counts a response would call
 // stale. It omits source_unverified, because the Kafka user of a command may have fewer ACLs than the replicas.
 func (s *State) Warnings() []codecs.Warning {
-	all := append(warnings.Of(s.Facts), warnings.OfUnread(s.Facts)...)
+	all := append(warnings.WithoutRepeats(warnings.Of(s.Facts)), warnings.OfUnread(s.Facts)...)
 	return slices.DeleteFunc(all, func(w codecs.Warning) bool { return w.Type == warnings.SourceUnverified })
 }
 

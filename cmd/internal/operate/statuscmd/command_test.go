@@ -39,7 +39,7 @@ func TestStatusLeadsFromAnEmptyBrokerToCounts(t *testing.T) {
 	d.awaitLive(2, "no_processor")
 	got := d.invoke("status")
 	require.Contains(t, got.Stdout, "my-events: lag 1,")
-	require.Contains(t, got.Stdout, "problem: no processor is running, so the counts stand still\n    run: deliverystat serve "+d.config()+"\n")
+	require.Contains(t, got.Stdout, "problem: no processor is running, so the counts stand still: if replicas are running, their /readyz names the cause, such as a full disk; otherwise start a replica\n    run: deliverystat serve "+d.config()+"\n")
 }
 
 func TestStatusExitsLikeTheOtherCommands(t *testing.T) {

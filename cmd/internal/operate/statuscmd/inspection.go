@@ -150,7 +150,9 @@ func (in *inspection) checkProcessors() error {
 	in.report.Processors = slices.AppendSeq([]string{}, maps.Keys(members))
 	slices.Sort(in.report.Processors)
 	if in.stopped() {
-		in.addProblem(noProcessor, "no processor is running, so the counts stand still", in.serve())
+		const detail = "no processor is running, so the counts stand still: " +
+			"if replicas are running, their /readyz names the cause, such as a full disk; otherwise start a replica"
+		in.addProblem(noProcessor, detail, in.serve())
 	}
 	return nil
 }
@@ -161,7 +163,11 @@ func (in *inspection) stopped() bool {
 }
 
 func (in *inspection) checkWarnings(facts *warnings.Facts) {
-	for _, w := range warnings.Of(facts) {
+	all := warnings.Of(facts)
+	if in.settings.Output != "json" {
+		all = warnings.WithoutRepeats(all)
+	}
+	for _, w := range all {
 		in.report.Warnings = append(in.report.Warnings, w)
 		in.addProblem(w.Type, w.Detail, in.commandFor(&w))
 	}

@@ -29,7 +29,8 @@ func incidentLines(facts *warnings.Facts, incidents []codecs.Incident, state *de
 				status += fmt.Sprintf(", %q", a.Note)
 			}
 		}
-		for _, warning := range warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) }) {
+		recorded := warnings.Recorded(facts, func(in *codecs.Incident) bool { return slices.Contains(group, *in) })
+		for _, warning := range warnings.WithoutRepeats(recorded) {
 			lines = append(lines, fmt.Sprintf("warning %s (%s): %s", warning.Type, status, codecs.Printable(warning.Detail)))
 		}
 	}

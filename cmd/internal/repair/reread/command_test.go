@@ -379,7 +379,7 @@ func TestRereadWithoutSourcesCorrectsKeysAndPartitions(t *testing.T) {
 		byOrder[i].Key = fmt.Sprint("order-", i)
 	}
 	clitest.Send(t, s.Address, slices.Concat(byOrder, created("C", "status", 10))...)
-	counts := s.awaitState(10, 7, "events_misplaced/key_mismatch", "events_misplaced/wrong_partition")
+	counts := s.awaitState(10, 7, "events_refused/key_mismatch", "events_refused/wrong_partition", "events_misplaced/key_mismatch", "events_misplaced/wrong_partition")
 
 	for _, n := range []int{7, 0} {
 		got := s.repair(counts)

@@ -115,7 +115,7 @@ func (s *Service) logWarnings(ctx context.Context) error {
 	}
 	for kafka.Pause(ctx, warningsPollInterval) == nil {
 		active := map[identity]bool{}
-		for _, w := range append(current(), s.dimensionWarnings()...) {
+		for _, w := range append(warnings.WithoutRepeats(current()), s.dimensionWarnings()...) {
 			id := identity{w.Type, cmp.Or(w.Source, s.topics.Events), w.Reason, w.Field}
 			if active[id] = true; !logged[id] {
 				s.logWarning(&w, id.topic)
@@ -153,11 +153,6 @@ func (s *Service) warningMetrics() {
 			if active[w.Type]++; w.Type == warnings.SourceSilent {
 				silent[w.Source] = 1
 			}
-		}
-		if active[warnings.EventsMisplaced] > 0 {
-			// Responses show wrong keys only as events_misplaced, but users' alerts may select either type.
-			isOther := func(w codecs.Warning) bool { return w.Type != warnings.EventsRefused }
-			active[warnings.EventsRefused] = float64(len(slices.DeleteFunc(s.rejectionWarnings(), isOther)))
 		}
 		if counts := s.views.Counts.Snapshot(); counts != nil {
 			interrupted := map[string]float64{}
