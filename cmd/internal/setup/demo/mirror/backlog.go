@@ -9,6 +9,7 @@ import (
 	"github.com/IBM/sarama"
 	"golang.org/x/sync/errgroup"
 
+	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/processors/kafka"
 )
 
@@ -30,15 +31,7 @@ type Backlog struct {
 	Selected bool
 	Partial  bool      // older records were left out
 	Since    time.Time // the copy has all records after this timestamp; zero if no record has one
-	Topics   []TopicBacklog
-}
-
-// TopicBacklog is the part of a backlog that one topic has.
-type TopicBacklog struct {
-	Name    string
-	Records int64
-	Since   time.Time // the earliest timestamp with which a partition begins; zero if there is none
-	Expired bool      // Kafka has deleted older records
+	Topics   []trial.TopicExtent
 }
 
 // Backlog returns the current state of the backlog.
@@ -98,7 +91,7 @@ func (m *Mirror) copyBacklog(ctx context.Context) error {
 func (m *Mirror) writeBacklog(backlog Backlog, partitions [][]*kafka.Record) error {
 	m.setBacklog(backlog)
 	for _, t := range m.copies {
-		part := TopicBacklog{Name: t.name, Expired: t.expired.Load()}
+		part := trial.TopicExtent{Name: t.name, Expired: t.expired.Load()}
 		for p, records := range partitions[:len(t.next)] {
 			part.Records += int64(len(records))
 			part.Since = earlierStart(part.Since, records)

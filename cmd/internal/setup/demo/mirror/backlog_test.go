@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"deliverystat/cmd/internal/setup/trial"
 )
 
 // The closing of the old record's delivery may be among the records that were left out of another partition.
@@ -70,7 +72,7 @@ func TestTopicsShareTheLimitAndTheCut(t *testing.T) {
 	require.InDelta(t, 760, backlog.Records, 40)
 	require.Equal(t, monday.Add(time.Duration(2999-backlog.Records)*time.Minute), backlog.Since.UTC())
 	require.InDelta(t, backlog.Records/3, backlog.Topics[1].Records, 1)
-	require.Equal(t, TopicBacklog{Name: "empty"}, backlog.Topics[2])
+	require.Equal(t, trial.TopicExtent{Name: "empty"}, backlog.Topics[2])
 	f.send(kgo.TryCommit, scans(3000, 4001-int(backlog.Records))...)
 	require.ErrorIs(t, f.poll(), ErrFull)
 }

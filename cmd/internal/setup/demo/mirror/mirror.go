@@ -77,7 +77,7 @@ type topicCopy struct {
 	name     string
 	identity kafka.TopicIdentity
 	original views.Log   // open during Run
-	expired  atomic.Bool // see TopicBacklog
+	expired  atomic.Bool // see trial.TopicExtent
 
 	// By partition. Only Run uses these fields.
 	next []int64 // offset to read in the original

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/cmd/internal/base/brokers"
+	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/processors/kafka"
 	"deliverystat/views"
@@ -117,7 +118,7 @@ func TestTheCopyHasTheCommittedRecords(t *testing.T) {
 	require.Len(t, f.contents(f.To, monday), 422)
 	require.Equal(t, f.contents(f.From, monday), f.contents(f.To, monday))
 	since := monday.Add(time.Minute).Local()
-	require.Equal(t, Backlog{Records: 401, Selected: true, Since: since, Topics: []TopicBacklog{{"scans", 401, since, false}}}, f.Backlog())
+	require.Equal(t, Backlog{Records: 401, Selected: true, Since: since, Topics: []trial.TopicExtent{{Name: "scans", Records: 401, Since: since}}}, f.Backlog())
 	require.Empty(t, f.Warnings())
 }
 

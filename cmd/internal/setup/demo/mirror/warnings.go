@@ -38,24 +38,12 @@ func (m *Mirror) missingDeliveries(backlog *Backlog) []codecs.Warning {
 	return nil
 }
 
-// minLostRecords tells a shorter retention from the usual time between the records of a quiet topic.
-const minLostRecords = 25
-
 // missingClosings returns a warning for each topic that has lost the closings of deliveries which other topics still have.
 func (m *Mirror) missingClosings(backlog *Backlog, now time.Time) (all []codecs.Warning) {
-	needed := backlog.Since
-	if abandoned := now.Add(-m.AbandonAfter); m.AbandonAfter > 0 && abandoned.After(needed) {
-		needed = abandoned
-	}
 	for _, t := range backlog.Topics {
-		if !t.Expired || !m.Closing[t.Name] || t.Records == 0 {
-			continue
-		}
-		if interval := now.Sub(t.Since) / time.Duration(t.Records); t.Since.Sub(needed) > minLostRecords*interval.Abs() {
+		if detail := t.LostClosings(backlog.Since, now, m.AbandonAfter); detail != "" && m.Closing[t.Name] {
 			all = append(all, codecs.Warning{
-				Type: warnings.EventsLost, Reason: string(codecs.CauseRetention), Source: t.Name,
-				Detail: "Kafka has deleted the records of source " + t.Name + " before " + t.Since.UTC().Format(time.RFC3339) +
-					", and other topics reach back further, so deliveries that ended before that time may count as live",
+				Type: warnings.EventsLost, Reason: string(codecs.CauseRetention), Source: t.Name, Detail: detail,
 			})
 		}
 	}
