@@ -95,6 +95,15 @@ func (s *Serve) ProfileWarnings() (lines []string) {
 	return lines
 }
 
+// AttributesNeedSource is the limit of a profile's key attributes.
+const AttributesNeedSource = "attributes has no effect on a direct input (--events-topic), because only --sources map attributes; " +
+	"native events can carry them as deliverystat_attr_NAME"
+
+// IgnoresAttributes reports whether the profile has attributes, but no source maps them. Call it after Check.
+func (s *Serve) IgnoresAttributes() bool {
+	return len(s.Sources) == 0 && len(s.checked().Attributes()) > 0
+}
+
 // UnmappedDimensions returns a line for each dimension that no source maps, so that all deliveries would be in one
 // group without a name. Call it after Check.
 func (s *Serve) UnmappedDimensions() (lines []string) {

@@ -41,6 +41,9 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	for _, warning := range c.ProfileWarnings() {
 		p.Logger.Warn("a profile setting has no effect", "finding", warning)
 	}
+	if c.IgnoresAttributes() {
+		p.Logger.Warn("a profile setting has no effect", "finding", config.AttributesNeedSource)
+	}
 	for _, finding := range c.UnmappedDimensions() {
 		p.Logger.Warn("a dimension has no field", "finding", finding)
 	}

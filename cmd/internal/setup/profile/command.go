@@ -50,6 +50,9 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	for _, warning := range profile.Warnings() {
 		lines = append(lines, "Warning: "+warning+".")
 	}
+	if len(profile.Attributes()) > 0 { // this command does not know how serve reads the topic
+		lines = append(lines, "Note: "+config.AttributesNeedSource+".")
+	}
 	if _, err := fmt.Fprintln(p.Stdout, strings.Join(lines, "\n")); err != nil {
 		return fmt.Errorf("printing profile: %w", err)
 	}
