@@ -42,7 +42,7 @@ func TestOrdinaryCompaniesFollowTheREADMEAndFirstDay(t *testing.T) {
 			settings := c.Fill(scenario.FirstDayExamples(t, "settings", "single-broker"))
 			c.WriteFile("deliverystat.yaml", settings)
 			thresholds := run(scenario.FirstDayExamples(t, "token", "propose", "propose-again", "thresholds"))
-			c.WriteFile("deliverystat.yaml", regexp.MustCompile("stuck-after: .*\nabandon-after: .*\n").ReplaceAllString(settings, thresholds))
+			c.WriteFile("deliverystat.yaml", thresholds+regexp.MustCompile("(?m)^(dimensions|stuck-after|abandon-after): .*\n").ReplaceAllString(settings, ""))
 			run(scenario.FirstDayExamples(t, "check", "topics", "acls"))
 			r := c.Start("one", scenario.FirstDayExamples(t, "environment", "serve"))
 			c.AwaitGauges(r, c.World.Published(c.World.History()))

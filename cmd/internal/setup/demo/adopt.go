@@ -23,6 +23,9 @@ func (c *Command) withProposal(p *command.Process, proposed *proposal.Proposal, 
 		return fmt.Errorf("creating a temporary directory for the profile: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if err := proposed.EnableAttributes(); err != nil {
+		return err
+	}
 	if proposed.Native {
 		p.Printf("\nThe events are native, so they need no profile.\n")
 	} else {

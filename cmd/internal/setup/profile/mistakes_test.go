@@ -2,11 +2,13 @@ package profile_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
@@ -85,4 +87,41 @@ func TestProfileCheckCountsTheDeliveriesInAnIgnoredStatus(t *testing.T) {
 		require.Zero(t, got.Code, got.Stderr)
 		require.Contains(t, got.Stdout, `the latest record of 2 of 5 deliveries has the status "at_hub", which is ignored by `+filter+". ")
 	}
+}
+
+func TestProfileCheckSaysThatOnlySourcesMapAttributes(t *testing.T) {
+	profile := filepath.Join(t.TempDir(), "mine.yaml")
+	clitest.WriteFile(t, profile, "name: mine\nextends: built-in\nattributes: {courier: rider}\n")
+
+	got := clitest.Invoke(t, "profile", "check", profile)
+
+	require.Zero(t, got.Code)
+	require.Contains(t, got.Stdout, "attributes has no effect on a direct input")
+}
+
+func TestAProposalSaysThatTheClosingsBeginLater(t *testing.T) {
+	brokers := clitest.StartBroker(t)
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	start := time.Now().UTC().Add(-20 * time.Hour)
+	var records []*kgo.Record
+	for step, topic := range []string{"created", "delivered"} {
+		clitest.MakeTopic(t, brokers, topic, 1, nil)
+		for order := range 200 {
+			at := start.Add(time.Duration(5*order+30*step) * time.Minute)
+			value := fmt.Appendf(nil, `{"order_id":%d,"at":%q}`, order, at.Format(time.RFC3339))
+			records = append(records, &kgo.Record{Topic: topic, Value: value, Timestamp: at})
+		}
+	}
+	require.NoError(t, client.ProduceSync(t.Context(), records...).FirstErr())
+	expired := kadm.Offsets{}
+	expired.AddOffset("delivered", 0, 120, -1)
+	_, err = kadm.NewClient(client).DeleteRecords(t.Context(), expired)
+	require.NoError(t, err)
+
+	got := clitest.Invoke(t, "profile", "propose", "--topic=created,delivered", "--kafka-brokers="+brokers, "--last=200")
+
+	require.Contains(t, got.Stdout,
+		"# ? Kafka has deleted the records of source delivered before "+records[200+120].Timestamp.Format(time.RFC3339))
 }

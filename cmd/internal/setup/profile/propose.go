@@ -18,7 +18,7 @@ type proposeCommand struct {
 
 	Last    int    `help:"Number of records to read from all of --topic; at least one of each partition." default:"1000000"`
 	Sample  string `arg:"" optional:"" help:"JSON or CSV file of events; - for stdin." placeholder:"FILE"`
-	Profile string `help:"Keep the paths of this profile, such as an edited proposal, and derive the rest again." placeholder:"FILE" argsonly:""`
+	Profile string `help:"Keep the paths and answers of this profile, such as an edited proposal, and add what is new." placeholder:"FILE" argsonly:""`
 }
 
 // Check implements config.Checker.
@@ -60,7 +60,7 @@ func (c *proposeCommand) Run(ctx context.Context, p *command.Process) error {
 	return nil
 }
 
-func (c *proposeCommand) readGiven() (proposal.Given, error) {
+func (c *proposeCommand) readGiven() (*proposal.Given, error) {
 	if c.Profile == "" {
 		return nil, nil
 	}

@@ -25,7 +25,7 @@ func TestAProposedProfilePassesItsCheck(t *testing.T) {
 	require.Equal(t, 0, got.Code, got.Stderr)
 	for _, line := range []string{
 		"# Proposed for " + sample + ": 4 records, 2 deliveries.", "  delivery_id: 배달번호", "  status: 상태", "  occurred_at: 변경일시", `  zone: "Asia/Seoul"`,
-		"  - {name: STATUS, labels: {ko: 조리중}} # 1 reached, 1 moved on, 0 still here", "  배달완료: DELIVERED",
+		"  - {name: STATUS, labels: {en: 조리중, ko: 조리중}} # 1 reached, 1 moved on, 0 still here", "  배달완료: DELIVERED",
 	} {
 		require.Contains(t, got.Stdout, line+"\n")
 	}

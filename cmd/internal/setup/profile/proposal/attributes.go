@@ -12,7 +12,7 @@ import (
 
 // findAttributes chooses the fields for order_id, store_id, region and service by their names. A field qualifies if its
 // value changes in at most half of the deliveries that have several events, or if the field has the attribute's own
-// name. A constant is no dimension.
+// name. A constant is no dimension. A compound name such as deliveryRegion is used only if no exact name fits.
 // A path in the user's profile (--profile) overrides the choice. The fields in used already have another role.
 //
 // findAttributes also lists in r.unmapped the remaining fields that could be dimensions.
@@ -32,6 +32,11 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 			isPerson := f.name == "_courier_" && len(f.values) > maxCarriers
 			return hasOwnName || (kept(f) && !isPerson)
 		}), 0.9)
+		if r.attributes[i].field == nil {
+			r.attributes[i] = s.pick(s.named(hints, used, func(f *field) bool {
+				return f.score(hints) == compoundName && r.groupsDeliveries(s, f) && kept(f)
+			}), 0)
+		}
 		if key := codecs.Attribute(i).String(); s.given.has(key) && !slices.Contains(s.givenFields(key), r.attributes[i].field) {
 			r.attributes[i] = choice{field: cmp.Or(s.givenFields(key)...), given: true}
 		}
@@ -45,14 +50,27 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 		if slices.Contains(used, f) || !canBeAttribute || !f.onlyTextsAndNumbers() {
 			continue
 		}
-		named := max(f.score(n.store), f.score(n.region), f.score(n.service)) > 0
-		hasFewValues := len(f.values) > 1 && len(f.values) <= fewValues && 3*len(f.values) <= len(r.groups)
-		isCategory := f.texts == f.n && hasFewValues && kept(f)
-		isTime := func() bool { return s.readingOf(r, f) != nil || timeOfDay.MatchString(f.order[0]) }
-		if named || isCategory && !isTime() {
+		named := dimensionScore(f) > compoundName
+		isCategory := r.groupsDeliveries(s, f) && (len(f.values) <= fewValues || nameSuffix.MatchString(f.name)) && kept(f)
+		if named || isCategory {
 			r.unmapped = append(r.unmapped, f)
 		}
 	}
+}
+
+// dimensionScore returns how strongly the name of f suggests any dimension.
+func dimensionScore(f *field) float64 {
+	n := vocabulary()
+	return max(f.score(n.store), f.score(n.region), f.score(n.service))
+}
+
+// groupsDeliveries reports whether f has several values, which several deliveries share, and is neither a
+// measurement nor a time.
+func (r *roles) groupsDeliveries(s *Sample, f *field) bool {
+	if len(f.values) < 2 || 2*len(f.values) > len(r.groups) || isFractional(f) {
+		return false
+	}
+	return s.readingOf(r, f) == nil && !timeOfDay.MatchString(f.order[0])
 }
 
 // isConstant reports whether f has one value, which most deliveries have. Counts by f would only repeat the total.
@@ -106,36 +124,53 @@ func (w *writer) unmapped() {
 
 var nameSuffix = regexp.MustCompile(`_?(id|uuid|no|number|code|name|slug|번호|코드|명)_$`)
 
-// dimensionLabels labels each dimension whose field has another name, so that a warehouse is not shown as a store.
+// dimensionLabels labels each dimension whose field has another name, so that a warehouse is not shown as a store. A
+// given label stays, unless it is the proposed label of another field.
 func (w *writer) dimensionLabels() {
+	const key = "dimension_labels"
+	s, header := w.sample, key+":\n"
+	w.written = append(w.written, key)
+	given := parseSection(s.given.top.text(key))
+	for i, c := range w.roles.attributes {
+		dimension, labels := codecs.Attribute(i).String(), ""
+		if c.field != nil && codecs.Attribute(i) != codecs.OrderID && !w.isDeclined(dimension) {
+			labels = labelsOf(c.field, dimension)
+		}
+		isItsField := func(f *field) bool { return dimensionScore(f) > 0 && labelsOf(f, dimension) == given.text(dimension) }
+		switch {
+		case !given.sets(dimension) || given.text(dimension) == labels:
+		case slices.ContainsFunc(s.fields, isItsField):
+			s.noteDropped("label "+given.entry(dimension), "it names another field")
+		default:
+			labels = given.text(dimension)
+		}
+		if labels != "" {
+			w.line("%s  %s: %s", header, dimension, labels)
+			header = ""
+		}
+	}
+}
+
+// labelsOf returns the labels for a dimension that f holds as YAML, or "" if f is named after the dimension.
+func labelsOf(f *field, dimension string) string {
 	korean := map[string]string{
 		"warehouse": "창고", "depot": "영업소", "hub": "허브", "restaurant": "음식점", "merchant": "판매자", "seller": "판매자", "branch": "지점",
 		"country": "국가", "city": "도시", "zone": "구역", "carrier": "배송사", "courier": "배송사",
 	}
-	header := "dimension_labels:\n"
-	for i, c := range w.roles.attributes {
-		dimension := codecs.Attribute(i)
-		if c.field == nil || dimension == codecs.OrderID {
-			continue
-		}
-		name := c.name
-		if vocabulary().generic.MatchString(name) {
-			name = c.parent
-		}
-		name = strings.ReplaceAll(strings.Trim(nameSuffix.ReplaceAllString(name, ""), "_"), "_", " ")
-		var labels string
-		switch {
-		case name == "" || name == strings.TrimSuffix(dimension.String(), "_id"):
-			continue
-		case name[0] > 'z':
-			labels = "ko: " + scalar(name)
-		default:
-			labels = "en: " + scalar(strings.ToUpper(name[:1])+name[1:])
-			if korean[name] != "" {
-				labels += ", ko: " + korean[name]
-			}
-		}
-		w.line("%s  %s: {%s}", header, dimension, labels)
-		header = ""
+	name := f.name
+	if vocabulary().generic.MatchString(name) {
+		name = f.parent
 	}
+	name = strings.ReplaceAll(strings.Trim(nameSuffix.ReplaceAllString(name, ""), "_"), "_", " ")
+	switch {
+	case name == "" || name == strings.TrimSuffix(dimension, "_id"):
+		return ""
+	case name[0] > 'z':
+		return "{ko: " + scalar(name) + "}"
+	}
+	labels := "en: " + scalar(strings.ToUpper(name[:1])+name[1:])
+	if korean[name] != "" {
+		labels += ", ko: " + korean[name]
+	}
+	return "{" + labels + "}"
 }

@@ -13,15 +13,15 @@ func isVagueID(f *field) bool {
 	return f.score(hints) <= best(hints, "_id_")
 }
 
-// looksLikeID reports whether the name, the form of the values or the record key suggests that f is an ID.
-func (s *Sample) looksLikeID(f *field) bool {
-	return isNamedLikeID(f) || holdsCodes(f) || s.isKeyedBy(f)
+// looksLikeID reports whether the name or the form of the values suggests that f is an ID.
+func looksLikeID(f *field) bool {
+	return isNamedLikeID(f) || isItem(f) || holdsCodes(f)
 }
 
 // behavesLikeID reports whether the sample confirms an ID whose name does not: its values pass through the statuses,
 // and do so only once. A customer or a vehicle begins and ends again.
 func (r *roles) behavesLikeID(s *Sample) bool {
-	if !s.looksLikeID(r.delivery.field) {
+	if !looksLikeID(r.delivery.field) {
 		return false
 	}
 	changed, _ := r.changes(s, r.status.field, nil)
@@ -100,6 +100,9 @@ func (r *roles) behavesLikeStatus(s *Sample) bool {
 	return 2*changed > len(r.groups) && stepsRecur && 5*reversed <= all
 }
 
+// minPairs is the number of values from which two fields do not correspond by chance.
+const minPairs = 10
+
 // pairing holds the combinations of the values of two fields.
 type pairing map[[2]string]bool
 
@@ -123,18 +126,12 @@ func (p pairing) isNested() bool {
 
 // endsAlike reports whether other would give the same counts as the status, under other names.
 func (r *roles) endsAlike(s *Sample, other *field) bool {
-	deliveries := map[[2]string]int{}
+	pairs := pairing{}
 	for _, rows := range r.groups {
 		last := &s.rows[rows[len(rows)-1]]
-		deliveries[[2]string{last.text(r.status.field), last.text(other)}]++
+		pairs[[2]string{last.text(r.status.field), last.text(other)}] = true
 	}
-	pairs := pairing{}
-	for pair, n := range deliveries {
-		if pair[1] != "" || !isFew(n, len(r.groups)) {
-			pairs[pair] = true
-		}
-	}
-	return len(pairs) > 1 && pairs.surplus() == 0
+	return pairs.surplus() == 0
 }
 
 // idIn returns a function that reads the ID f of a row. It returns "" for a placeholder such as 0 or N/A, which
@@ -172,13 +169,13 @@ func (s *Sample) pairIDs(a, b *field) (pairs pairing, lacking int) {
 func (r *roles) lateParcelID(s *Sample) *field {
 	hints := vocabulary().delivery
 	for _, f := range s.fields {
-		if f.score(hints) <= max(1, r.delivery.score(hints)) || f.inList || f.previous {
+		if f.score(hints) <= max(1, r.delivery.score(hints)) {
 			continue
 		}
 		pairs, _ := s.pairIDs(r.delivery.field, f)
-		repeated, differing := s.repeats(f, r.status.field)
+		_, differing := s.repeats(f, r.status.field)
 		hasOneOrder := len(pairs) <= len(f.values)
-		if hasOneOrder && repeated > 0 && differing > 0.6 && !isFew(pairs.surplus(), len(pairs)) {
+		if hasOneOrder && differing > 0.6 && !isFew(pairs.surplus(), len(pairs)) {
 			return f
 		}
 	}
@@ -215,14 +212,13 @@ func (s *Sample) preferEarlierID(found choice, all []candidate, status *field) c
 // mayReplace reports whether early may identify the deliveries of the ID late. If the two correspond only mostly, the
 // proposal stops at the alternative. An order with several parcels is no such case, because its parcels count.
 func (s *Sample) mayReplace(early, late *field) bool {
-	const minPairs = 10 // fewer values may correspond by chance
 	pairs, lacking := s.pairIDs(early, late)
 	if s.standsFor(early, late) {
 		return isNamedLikeID(early) || len(pairs) >= minPairs
 	}
-	mostlyCorrespond := len(pairs) >= minPairs && pairs.isNested() && 3*pairs.surplus() <= len(pairs)
-	coversLate := early.inList == late.inList && isFew(lacking, late.n)
-	return mostlyCorrespond && coversLate && s.looksLikeID(early) && early.score(vocabulary().order) <= 0
+	mostlyCorrespond := 3*pairs.surplus() <= len(pairs) && isFew(lacking, late.n)
+	mayBeID := looksLikeID(early) && early.score(vocabulary().order) <= 0
+	return mostlyCorrespond && mayBeID
 }
 
 // withoutPreviousStatuses removes each candidate that holds the status which another candidate had one event earlier.
@@ -273,8 +269,8 @@ func ends(f *field) (n int) {
 
 // roughTimes returns a time by which to order each row before the event time is chosen, or zeros.
 func (s *Sample) roughTimes() []int64 {
-	isTime := func(f *field) bool { return s.share(f) > 0.9 && holdsTimes(f) }
-	f := s.pick(s.named(vocabulary().time, nil, isTime), 0).field
+	inMostRows := func(f *field) bool { return s.share(f) > 0.9 }
+	f := s.pick(s.named(vocabulary().time, nil, inMostRows), 0).field
 	if f == nil {
 		return make([]int64, len(s.rows))
 	}

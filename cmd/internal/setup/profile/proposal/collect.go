@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -35,7 +36,7 @@ func (p place) path() string {
 }
 
 // collect appends the scalar values in v to a row's values. Of a list, only one element is collected (see
-// [Sample.newest]), and its path has the index -1: scans.-1.status.
+// [Sample.newest]), and its path has the index -1: scans.-1.status. The given profile may name further elements.
 func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	v = unquoted(v)
 	switch {
@@ -47,6 +48,11 @@ func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 		s.note(at, v.Raw, v.Type, to)
 	case len(at.names) >= maxNesting:
 	case v.IsArray():
+		for _, index := range s.indexes[at.path()] {
+			if all := v.Array(); -len(all) <= index && index < len(all) {
+				s.collect(all[(index+len(all))%len(all)], at.to(strconv.Itoa(index)), to)
+			}
+		}
 		newest := s.newest(v, at.path())
 		at.inList = true
 		s.collect(newest, at.to("-1"), to)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"gopkg.in/yaml.v3"
 
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/profile/proposal"
@@ -116,10 +117,11 @@ func (s scenario) check(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, p.InDoubt, p.YAML)
 	require.False(t, p.Native)
-	right, err := proposal.ParseGiven([]byte(w.Profile()))
+	var right struct{ Event map[string]yaml.Node }
+	err = yaml.Unmarshal([]byte(w.Profile()), &right)
 	require.NoError(t, err)
 	for _, key := range []string{"delivery_id", "status", "occurred_at", "region", "store_id", "promised_by"} {
-		require.Contains(t, p.Assumed, key+": "+right[key].Value, p.YAML)
+		require.Contains(t, p.Assumed, key+": "+right.Event[key].Value, p.YAML)
 	}
 	live, terminal := statusesOf(p)
 	require.Equal(t, w.Live, live, p.YAML)

@@ -1,6 +1,9 @@
 // Package proposal infers a profile from sample events. A profile tells the decoder which fields of a record hold the
 // delivery ID, the status and the times, and which statuses end a delivery.
 //
+// Where the evidence is weak, the proposal counts the event and asks: a wrong count is visible, but an ignored event is
+// not. A further rule needs an input in the tests that goes wrong without it.
+//
 // The package uses these terms:
 //
 //   - A field is a path in the records. A row is one event of the sample, with the values of its fields.
@@ -22,16 +25,19 @@
 //   - topics.go unites the fields of a lifecycle that is spread over several topics.
 //   - misfits.go keeps a few faulty records from shaping the profile.
 //   - parts.go finds IDs and statuses that consist of two fields.
-//   - filters.go finds the records that are not status changes, and statuses.go the statuses that end a delivery.
-//     rank.go orders the statuses.
+//   - filters.go and kinds.go find the records that are not status changes, and statuses.go the statuses that end a
+//     delivery. rank.go orders the statuses.
 //   - changes.go finds the kind of table behind a change stream, and removals.go the records that remove a delivery.
-//   - attributes.go finds the attributes.
+//   - attributes.go finds the dimensions and the order ID, and namedattributes.go offers the other attributes.
 //   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the
 //     closing time, the promise and the start. promises.go counts the sample with each candidate for the promise.
 //
 // The field names and status names in words.go only suggest a decision. write.go, writetimes.go and writestatuses.go
 // write each decision with its evidence or with a question, and replay.go counts the sample with the resulting profile.
-// doubts.go asks about paths, and given.go keeps the paths of the given profile.
+// doubts.go asks about paths.
+//
+// given.go and section.go read the given profile, and givenfields.go finds its paths in the sample. keep.go,
+// keepfilters.go and keepstatuses.go keep its answers.
 //
 // # Evidence
 //
@@ -43,7 +49,7 @@
 //   - A terminal status is named like an end, and deliveries stay in it.
 //   - The zone is a constant offset from the record timestamps or commit times.
 //   - The order of day and month follows from a day above 12, or from the record timestamps.
-//   - A filter ignores a kind of record that never changes the status.
+//   - A filter ignores only records that have no ID, have no status, or are named like noise.
 //   - The closing time comes with a terminal status, and precedes the event time.
 //   - The start is named like one, and work rarely begins earlier.
 //   - Successful statuses and attributes go by their names. An attribute also needs several values.

@@ -20,6 +20,28 @@ func (r *roles) keepPlausible(s *Sample) {
 	r.time.others = slices.DeleteFunc(r.time.others, func(f *field) bool { return !r.mayBeOtherTime(s, f) })
 }
 
+// addSecondIDs adds the IDs that correspond one to one to the chosen ID to its alternatives. They give the same counts,
+// but the user's database may know a delivery by any of them.
+func (r *roles) addSecondIDs(s *Sample) {
+	if repeated, _ := s.repeats(r.delivery.field, r.status.field); r.delivery.given || repeated == 0 {
+		return // with one event for each delivery, every unique field corresponds
+	}
+	all := s.deliveries(r.status.field)
+	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
+	var offered []*field
+	for _, f := range append([]*field{r.delivery.field}, r.delivery.others...) {
+		offered = append(offered, s.copiesOf(f)...)
+	}
+	for _, c := range all {
+		if len(r.delivery.others) >= maxAlternatives || c.isOneOf(offered...) || len(c.values) < minPairs {
+			continue
+		}
+		if looksLikeID(c.field) && s.standsFor(r.delivery.field, c.field) {
+			r.delivery.others, offered = append(r.delivery.others, c.field), append(offered, s.copiesOf(c.field)...)
+		}
+	}
+}
+
 func (r *roles) mayBeID(s *Sample, f *field) bool {
 	hints := vocabulary().delivery
 	chosenRepeats, _ := s.repeats(r.delivery.field, r.status.field)
@@ -86,6 +108,9 @@ func (w *writer) stopIf(reason bool) { w.inDoubt = w.inDoubt || reason }
 // may be the right one.
 func (w *writer) askAlternatives(key string, c choice) {
 	s, r := w.sample, w.roles
+	if c.given && key == keyID {
+		w.repeatOtherIDs()
+	}
 	if c.unsure {
 		w.stopIf(key == keyID && !r.behavesLikeID(s))
 		w.stopIf(key == keyStatus && !r.behavesLikeStatus(s))
@@ -101,6 +126,9 @@ func (w *writer) askAlternatives(key string, c choice) {
 			}
 			w.stopIf(hint == "")
 		case keyStatus:
+			if len(r.suspectKinds(s, other)) > 0 {
+				continue // see doubtKinds
+			}
 			w.stopIf(!r.endsAlike(s, other))
 		}
 		w.askPath(key, "Or is it %s, such as %s? If so, set that path as %s.%s", path, examples(other), key, hint)

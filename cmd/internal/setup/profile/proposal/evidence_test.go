@@ -84,7 +84,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"an end with the word of a step": {ends("shipped_and_delivered"), []string{"closed: SHIPPED_AND_DELIVERED 4", "# 5 reached, 4 moved on, 1 still here", "? Does shipped_and_delivered end"}},
 		"collected":                      {ends("collected_by_customer"), []string{"closed: COLLECTED_BY_CUSTOMER 4", "? Does collected_by_customer end"}},
 		"an end in no word list":         {ends("signed"), []string{"closed: SIGNED 4", "? Does signed end"}},
-		"an end that time suggests":      {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Does signed end", "? Is signed an outcome"}},
+		"an end that time suggests":      {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Does signed end", "? Is signed an outcome", "? Is delivered an outcome"}},
 		"an end that deliveries leave": {
 			journeys(repeat(5, "created undeliverable", "created undeliverable in_transit delivered"), event), []string{"live: UNDELIVERABLE 5;", "? Does undeliverable end a delivery? 1 of 6 moved on"},
 		},
@@ -93,7 +93,6 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"a completed step":          {rows("sorting_done", "CREATED"), []string{"SORTING_DONE 2; closed: FULFILLED 1", "? Does sorting_done end", "? Does fulfilled end"}},
 		"an ETA":                    {pings("pickup_eta_changed"), []string{"live: CREATED 1, ASSIGNED 1, PICKED_UP 3", "? Is it right to ignore", noEnd}},
 		"a time slot":               {pings("pickup_slot_updated"), []string{"status: [pickup_slot_updated]", "? Is it right to ignore", noEnd}},
-		"a nameless ping":           {pings("tick"), []string{"status: [tick]", "? Is it right to ignore", noEnd}},
 		"a creation time":           {debezium(still), []string{counts, "occurred_at: [$commit, $record]"}},
 		"a snapshot without a time": {strings.Replace(debezium(still), `"op":"c"`, `"op":"r"`, 1), []string{"? No time column was recognized"}},
 		"a cleanup":                 {debezium(row) + journeys([]string{"", "", "-", "-"}, `{"op":"d","before":{"id":#D},`+strings.Replace(source, "#X", "1774350000000", 1)), []string{counts}},

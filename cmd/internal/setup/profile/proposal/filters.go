@@ -1,8 +1,6 @@
 package proposal
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -15,6 +13,7 @@ type filter struct {
 	listed []string // "" stands for null
 	why    string
 	unsure bool
+	given  string // the entry as the given profile has it; "" for a derived filter
 
 	promise *field // a future time in ignored records without a status; may be a promise that is lost
 }
@@ -59,16 +58,21 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		if !slices.ContainsFunc(s.rows, isKeptEvent) || slices.ContainsFunc(filters, isSameFilter) {
 			return
 		}
-		f.promise = s.statedBy(r, func(one *row) bool {
-			return f.drops(one) && one.text(status) == "" && len(one.values) > 0
-		})
+		f.promise = s.lostPromise(r, f)
 		s.drop(f.drops)
 		if len(s.removals) == 0 { // the rows of removals are dropped too, but the profile needs their paths
 			s.unwiden()
 		}
 		r, filters = s.findRoles(), append(filters, *f)
 	}
-	apply(s.otherTables)
+	s.findFormerStatus(r)
+	filters = s.givenFilters(r)
+	derives := !s.given.isComplete() || s.statusChanged
+	matchesDeletes := func(f filter) bool { return slices.Contains(f.listed, "") } // which lack most fields
+	r = s.dropByGiven(r, slices.DeleteFunc(slices.Clone(filters), matchesDeletes))
+	if !s.given.isComplete() {
+		apply(s.otherTables)
+	}
 	// dropInvented and dropRemovals must run before the remaining filters. Those filters would discard the deletes that
 	// dropRemovals looks for, and the intermediate versions of a row that dropInvented compares.
 	if r.found() {
@@ -79,13 +83,25 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 			r = s.findRoles()
 		}
 	}
-	apply(s.otherKinds)
+	r = s.dropByGiven(r, slices.Concat(filters, s.givenRemovals(r)))
+	if derives {
+		apply(s.otherKinds)
+	}
 	if r.found() && s.dropMisfits(r) {
 		r = s.findRoles()
 	}
-	apply(s.otherStatuses)
+	if derives {
+		apply(s.otherStatuses)
+	}
 	apply(s.withoutID)
 	return r, filters
+}
+
+// lostPromise returns the field for filter.promise, or nil.
+func (s *Sample) lostPromise(r *roles, f *filter) *field {
+	return s.statedBy(r, func(one *row) bool {
+		return f.drops(one) && one.text(r.status.field) == "" && len(one.values) > 0
+	})
 }
 
 // namesSeveral reports whether the delivery ID is in a list, so that one record can name several deliveries. A path
@@ -105,22 +121,6 @@ func (r *roles) repeatsKey(s *Sample) bool {
 }
 
 func (r *roles) found() bool { return r.status.field != nil && r.delivery.field != nil }
-
-// kinds returns the text fields that may tell kinds of records apart, such as event_type: they have few values, and
-// their names match the hints.
-func (s *Sample) kinds(r *roles, hints []hint) []*field {
-	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
-		if best(hints, f.name) == 0 || f == r.status.field || f.inList {
-			return true
-		}
-		if f.texts < f.n || len(f.values) > fewValues {
-			return true
-		}
-		// A field that only mirrors the status says nothing about the kind of a record.
-		sizedLikeStatus := len(f.values) > 1 && len(f.values) == len(r.status.values) && f.n == r.status.n
-		return sizedLikeStatus && s.determines(f, r.status.field)
-	})
-}
 
 // determines reports whether all rows with the same value of a also have the same value of b.
 func (s *Sample) determines(a, b *field) bool {
@@ -147,100 +147,25 @@ func (s *Sample) otherTables(r *roles) *filter {
 	return nil
 }
 
-// otherKinds returns a filter that ignores the kinds of records that do not change a status, such as the event_type
-// location_updated. It returns nil if there is no such kind.
-//
-// If one remaining kind has all status changes, the filter uses only instead of except. A kind that the producer adds
-// later is then ignored too, and cannot bring back an old status. The filter stays with except if a question is open,
-// or if some records remove their delivery.
-func (s *Sample) otherKinds(r *roles) *filter {
-	for _, f := range s.kinds(r, vocabulary().kind) {
-		// For each kind, count the rows that name a delivery, that state a status, that repeat the delivery's previous
-		// status, and that change the status.
-		const named, stated, repeated, changed = 0, 1, 2, 3
-		counts := map[string]*[4]int{"": {}}
-		for _, kind := range f.order {
-			counts[kind] = &[4]int{}
-		}
-		for _, rows := range r.groups {
-			last := ""
-			for _, i := range rows {
-				n, status := cmp.Or(counts[s.rows[i].text(f)], counts[""]), s.rows[i].text(r.status.field)
-				n[named]++
-				if status == "" {
-					continue
-				}
-				n[stated]++
-				if status == last {
-					n[repeated]++
-				} else if last != "" {
-					n[changed]++
-				}
-				last = status
-			}
-		}
-		found := &filter{field: f, except: true}
-		var kept []string
-		for _, kind := range f.order {
-			n := counts[kind]
-			mostlyRepeats := n[stated] > 0 && n[changed] < n[repeated]
-			isOfKind := func(one *row) bool { return one.text(f) == kind }
-			// The first step changes no status either, but only its duplicates repeat one.
-			onlyRepeats := n[repeated] >= 2 && 10*n[changed] < n[repeated] && (4*n[repeated] > n[stated] || isNoise(kind))
-			switch {
-			case n[stated] == 0 && !isNoise(kind) && isStray(f.values[kind], len(s.rows)):
-				continue // see dropMisfits
-			case mostlyRepeats && !isNoise(kind) && s.statedBy(r, isOfKind) != nil:
-				kept = append(kept, kind) // these records state or revise a promised time
-				continue
-			case n[named] == 0, n[stated] == 0 && isNoise(kind), onlyRepeats:
-			case n[stated] == 0:
-				found.unsure, found.why = true, fmt.Sprintf("%s Do the records of the kind %.60q change a status? They name a delivery, but have no status. If so, set status: [%s, %s] and add aliases.",
-					found.why, kind, scalar(r.status.path), scalar(f.path))
-			case isNoise(kind):
-				found.unsure, found.why = true, fmt.Sprintf("%s Is it right to ignore the kind %.60q? %d of its records have a new status. If not, remove it from the list.", found.why, kind, n[changed])
-			default:
-				kept = append(kept, kind)
-				continue
-			}
-			found.listed = append(found.listed, kind)
-		}
-		if len(found.listed) == 0 {
-			continue
-		}
-		found.why = cmp.Or(strings.TrimSpace(found.why), fmt.Sprintf("The kinds %.60q do not change the status of a delivery in the sample.", found.listed))
-		oneKindHasAll := len(kept) == 1 && counts[""][stated] == 0
-		if oneKindHasAll && !found.unsure && len(s.removals) == 0 { // a removal may be of another kind
-			found.except, found.listed = false, kept
-		}
-		return found
-	}
-	return nil
-}
-
 // isNoise reports whether a name suggests a record that is not a step of a delivery, such as a GPS ping or a rating.
 func isNoise(name string) bool {
 	return vocabulary().noise.MatchString(words(name)) && !strings.Contains(words(name), "_arriv")
 }
 
-// otherStatuses returns a filter that ignores the records without a status, and the status values that are not steps of
-// a delivery. A built-in status is never ignored. Another value is ignored if it is named like a ping or a rating. A
-// value with a vague name, such as UPDATED, is also ignored if deliveries enter it repeatedly, or if it has no fixed
-// place in the order of the statuses.
+// isUpdate reports whether a name ends in updated, changed or refreshed.
+func isUpdate(name string) bool { return vocabulary().update.MatchString(words(name)) }
+
+// otherStatuses returns a filter that ignores the records without a status, and the statuses that are named like noise.
+// A name such as SLOT_UPDATED is noise only if the status also behaves like a ping. Behavior alone is not enough, because
+// a parcel also enters AT_HUB repeatedly: see [writer.doubtPing]. A built-in status is never ignored.
 //
 // The filter uses except rather than only, so that a status which the sample lacks is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
 	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery? If not, remove them from the list, and add them to the lifecycle."}
-	all := s.statusesOf(r)
-	named := slices.ContainsFunc(all, func(one *status) bool { return isNoise(one.short) })
-	for _, one := range all {
-		recurs := 2*one.visits >= 3*one.reached && one.visits > one.reached+1
-		vague := !one.stage.known() || vocabulary().update.MatchString(words(one.short))
-		hasNoFixedPlace := one.crossed >= 2 && !named
-		behavesLikePing := vague && (recurs || hasNoFixedPlace)
-		if one.builtin == "" && (isNoise(one.short) || behavesLikePing) {
+	for _, one := range s.statusesOf(r) {
+		if one.isNoise() {
 			found.listed = append(found.listed, one.sent)
-			found.why += fmt.Sprintf(" %.60q occurs %d times in %d deliveries, both before and after %d statuses.", one.sent, one.n, one.reached, one.crossed)
+			found.why += " " + one.occurrences()
 		}
 	}
 	if slices.ContainsFunc(s.rows, func(one row) bool { return one.text(r.status.field) == "" && !one.sparse }) {
@@ -249,10 +174,12 @@ func (s *Sample) otherStatuses(r *roles) *filter {
 	return found
 }
 
+const withoutIDQuestion = "Is it right to ignore the records without a delivery ID? If not, remove this filter, and list their path in delivery_id."
+
 // withoutID returns a filter that ignores the records without a delivery ID, or nil.
 func (s *Sample) withoutID(r *roles) *filter {
 	if r.delivery.n == len(s.rows) || len(r.delivery.also) > 0 {
 		return nil
 	}
-	return &filter{field: r.delivery.field, except: true, unsure: true, listed: []string{""}, why: "Is it right to ignore the records without a delivery ID? If not, remove this filter, and list their path in delivery_id."}
+	return &filter{field: r.delivery.field, except: true, unsure: true, listed: []string{""}, why: withoutIDQuestion}
 }

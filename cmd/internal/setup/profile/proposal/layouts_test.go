@@ -73,7 +73,7 @@ func (l *layout) publish() (records []samples.Record, last []int) {
 	return records, last
 }
 
-func proposeForTopics(t *testing.T, records []samples.Record, given proposal.Given) *proposal.Proposal {
+func proposeForTopics(t *testing.T, records []samples.Record, given *proposal.Given) *proposal.Proposal {
 	t.Helper()
 	source := &proposal.Source{Name: "topics", Repeatable: true, Read: func(add proposal.AddFunc) error {
 		for i := range records {
@@ -132,7 +132,7 @@ func requireRightAtOnce(t *testing.T, layouts map[string]layout) {
 			}
 			given, err := proposal.ParseGiven([]byte(p.YAML))
 			require.NoError(t, err)
-			requireLastSteps(t, proposeForTopics(t, records, given), records, last)
+			require.Equal(t, p.Profile.Describe(), proposeForTopics(t, records, given).Profile.Describe())
 		})
 	}
 }

@@ -27,7 +27,7 @@ func (r *roles) findDivision(s *Sample) division {
 	var all []candidate
 	for _, f := range s.fields {
 		isAvailable := !f.isOneOf(r.delivery.field, r.status.field, r.time.field) && !f.inList && !f.previous
-		if !isAvailable || f.score(hints) < 0 || 10*len(f.values) < len(r.groups) {
+		if !isAvailable || f.score(hints) < 0 && !isItem(f) || 10*len(f.values) < len(r.groups) {
 			continue
 		}
 		pairs, _ := s.pairIDs(r.delivery.field, f)
@@ -39,20 +39,22 @@ func (r *roles) findDivision(s *Sample) division {
 			continue
 		}
 		d := r.divide(s, f)
-		// What always moves together within a delivery is its contents. Only event times can show that.
-		areContents := r.time.field != nil && d.lockstep == d.separate && r.delivery.score(hints) >= 1
-		// Parcels that have only begun show no lifecycle yet, so a quarter is enough.
-		if d.separate == 0 || 4*d.separate < d.split || areContents {
+		areOrderLines := isItem(f) && d.lockstep == d.separate
+		if d.separate == 0 || areOrderLines {
 			continue
 		}
 		score := f.score(hints) + depth(f) + s.share(f)
-		if s.looksLikeID(f) {
+		if looksLikeID(f) {
 			score++
 		}
 		found[f], all = d, append(all, candidate{f, score})
 	}
 	return found[s.guess(all, 0).field]
 }
+
+// isItem reports whether f is named like the ID of an item. For a shop that is a line of an order, and for a postal
+// service a parcel.
+func isItem(f *field) bool { return vocabulary().item.MatchString(f.words()) }
 
 // countsParcels reports whether the dividing field can replace the chosen ID without an answer from the user. Values
 // that move in lockstep may instead be the lines of an order in one parcel.
@@ -62,7 +64,7 @@ func (r *roles) countsParcels(s *Sample) bool {
 		return false
 	}
 	_, lacking := s.pairIDs(d.by, r.delivery.field)
-	return s.looksLikeID(d.by) && isFew(lacking, r.delivery.n) && 2*(d.separate-d.lockstep) > d.split
+	return isFew(lacking, r.delivery.n) && 2*(d.separate-d.lockstep) > d.split
 }
 
 // divide compares the last two values of f within each ID. Two parcels take the same steps, and they travel at the

@@ -47,7 +47,7 @@ func (r *roles) joinID(s *Sample) {
 			split *= 3
 		}
 		separatesDeliveries := split >= 3 && together > 2*apart && len(continued) > 1
-		if separatesDeliveries && split > score {
+		if separatesDeliveries && split > score && len(r.suspectKinds(s, f)) == 0 { // pings repeat the first status too
 			r.idPart, score = f, split
 		}
 	}
@@ -156,6 +156,8 @@ func (r *roles) joinStatus(s *Sample) {
 			continue
 		}
 		changed, _ := r.changes(s, f, nil)
+		// If the user has chosen the field with the steps, the coarse status may be the only one with the outcome.
+		namedLikeOutcome := f.score(n.outcome) > 0 || r.status.given && hasSuccess(f) && !hasSuccess(r.status.field)
 		restarts := r.restarts(s, f)
 		proven, joined := restarts >= 2 && 2*restarts >= changed, map[string]string{}
 		for _, part := range f.order {
@@ -164,7 +166,7 @@ func (r *roles) joinStatus(s *Sample) {
 				switch delivered := one.terminal && (one.stage.succeeds() || !one.stage.terminal); {
 				case delivered && back:
 					joined[one.sent+":"+part] = "RETURNED"
-				case delivered && f.score(n.outcome) > 0 && isFailure(part):
+				case delivered && namedLikeOutcome && isFailure(part):
 					joined[one.sent+":"+part] = "FAILED"
 				case !one.terminal && back:
 					joined[one.sent+":"+part] = "RETURNING"
@@ -172,7 +174,6 @@ func (r *roles) joinStatus(s *Sample) {
 			}
 		}
 		evidence := fmt.Sprintf("%s (%s) changes in %d deliveries, of which %d then repeat a status.", f.path, examples(f), changed, restarts)
-		namedLikeOutcome := f.score(n.outcome) > 0
 		inferred := !r.status.given && (changed > 0 || namedLikeOutcome)
 		hasFailures := namedLikeOutcome && slices.ContainsFunc(f.order, isFailure)
 		switch {

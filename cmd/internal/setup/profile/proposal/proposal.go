@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -30,6 +31,8 @@ type Source struct {
 	Repeatable bool      // Read may be called twice
 	Truncated  bool      // set by Read if it has left out the end of a file
 	Now        time.Time // until when the records are complete; zero for a file, where that is unknown
+
+	Extents []trial.TopicExtent // set by Read if there are several topics
 }
 
 // Settings are the settings of serve that suit the events.
@@ -54,12 +57,15 @@ type Proposal struct {
 	Questions []string        // if InDoubt, only those about the ID and the status
 	InDoubt   bool            // the profile must not be used before the questions are answered
 
+	demoAttributes []string // see EnableAttributes
+
 	idPaths    string // equal in proposals that read the same delivery ID
 	orderPaths string // the idPaths of the order ID that the delivery ID divides, if any
 }
 
 // Propose reads a source, and proposes a profile for a sample of whole deliveries. given may be nil.
-func Propose(source *Source, given Given) (*Proposal, error) {
+func Propose(source *Source, given *Given) (*Proposal, error) {
+	given = cmp.Or(given, &Given{})
 	var sampledBy *Proposal
 	first := newSampler(func(records []*entry) *codecs.Profile {
 		sampledBy = preliminary(records, given)
@@ -100,10 +106,10 @@ func Measure(source *Source, profile *codecs.Profile) (Settings, error) {
 
 // preliminary returns the proposal for the first records of a source, or an empty proposal if there is none. Only the
 // delivery ID is needed, for which a fifth of the records usually suffices.
-func preliminary(records []*entry, given Given) *Proposal {
+func preliminary(records []*entry, given *Given) *Proposal {
 	found := &Proposal{}
 	for _, n := range []int{len(records) / 5, len(records)} {
-		sample := Sample{given: given}
+		sample := Sample{given: *given}
 		for _, e := range records[:n] {
 			sample.Add(&e.Record)
 		}
@@ -126,7 +132,7 @@ func (p *Proposal) summarize() {
 	}
 	var written struct {
 		Extends string
-		Event   Given
+		Event   section
 	}
 	if p.Profile == nil || yaml.Unmarshal([]byte(p.YAML), &written) != nil {
 		return
@@ -165,7 +171,7 @@ func (p *Proposal) summarize() {
 // comments returns the settings as YAML comments.
 func (s *Settings) comments() string {
 	var text string
-	if len(s.Dimensions) > 0 {
+	if s.Deliveries > 0 { // an empty list replaces the dimensions of an example
 		text += "#   dimensions: [" + strings.Join(s.Dimensions, ", ") + "]\n"
 	}
 	if s.StuckAfter != "" {

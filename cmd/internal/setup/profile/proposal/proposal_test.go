@@ -143,7 +143,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"송장번호":"ID","단계":"STATUS","시각":"TIME"}`,
 			[]string{"접수", "집하완료", "간선하차", "배송출발"},
 			[]string{"배송완료", "반송완료"},
-			[]string{"delivery_id: 송장번호", "status: 단계", "occurred_at: 시각", "labels: {ko: 간선하차}"},
+			[]string{"delivery_id: 송장번호", "status: 단계", "occurred_at: 시각", "labels: {en: 간선하차, ko: 간선하차}"},
 			"DELIVERED RETURNED",
 		},
 		"change events of a table": {

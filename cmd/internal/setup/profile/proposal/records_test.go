@@ -8,7 +8,7 @@ import (
 // recordList is a file in memory.
 type recordList struct {
 	records []samples.Record
-	given   proposal.Given
+	given   *proposal.Given
 }
 
 func (l *recordList) Add(record *samples.Record) { l.records = append(l.records, *record) }

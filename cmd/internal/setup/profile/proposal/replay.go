@@ -121,6 +121,7 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *processors.Settings, or
 				"If so, list its paths and statuses in the profile.")
 		}
 	}
+	questions = append(questions, s.origin.lostClosings(closing, settings.AbandonAfter)...)
 	// A file may list its newest records first. Each delivery then ends in the status of its first record. That is
 	// accepted only if some delivery has closed, because a wrong profile can also leave every delivery in its first
 	// status.
@@ -140,6 +141,23 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *processors.Settings, or
 		Thresholds: counted.Thresholds(s.origin.now), Dimensions: counted.Dimensions(2), Filled: counted.Dimensions(1),
 		Deliveries: len(last), Closing: closing, Unchanging: len(s.origin.topics) > 0 && counted.Unchanging(),
 	}}
+}
+
+// lostClosings returns a question for each topic with terminal statuses that begins later than the other topics.
+func (o *origin) lostClosings(closing map[string]bool, abandonAfter time.Duration) (questions []string) {
+	since := o.now
+	for _, t := range o.extents {
+		if !t.Since.IsZero() && t.Since.Before(since) {
+			since = t.Since
+		}
+	}
+	for _, t := range o.extents {
+		if warning := t.LostClosings(since, o.now, abandonAfter); warning != "" && closing[t.Name] {
+			questions = append(questions, warning+". Can the topics get the same retention? "+
+				"In a deployment, reconcile closes those deliveries.")
+		}
+	}
+	return questions
 }
 
 // noteUnread counts a record that gave no row. A record with a key and no value is a tombstone. A record with a value

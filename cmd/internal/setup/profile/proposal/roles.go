@@ -306,8 +306,12 @@ func stages(f *field) (n int) {
 // deliveries scores candidates for the delivery ID. Rows with the same ID have different statuses. That does
 // not hold for an event ID or a store ID.
 func (s *Sample) deliveries(status *field) (all []candidate) {
+	allAreVague := !slices.ContainsFunc(s.fields, func(f *field) bool { return !isVagueID(f) })
 	for _, f := range s.fields {
 		named := f.score(vocabulary().delivery)
+		if allAreVague && isItem(f) { // beside an order, findDivision decides
+			named = 0
+		}
 		isRare := max(2, 2*len(s.topics))*f.n < status.n
 		if f == status || !f.onlyTextsAndNumbers() || isRare {
 			continue

@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/cmd/internal/base/samples"
+	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 )
 
@@ -42,6 +43,11 @@ type Sample struct {
 	given       Given
 	origin      origin
 
+	indexes       map[string][]int // see [Given.listIndexes]
+	statusChanged bool             // the statuses of the given profile are those of another path
+	formerStatus  *field           // at that path; nil if unknown
+	dropped       []string         // a question for each part of the given profile that was not kept
+
 	topics          []string // those over which the lifecycle is spread; nil for a single topic
 	topicsWithoutID []string
 	unitedStatus    *field // see uniteStatuses
@@ -66,6 +72,7 @@ type origin struct {
 	byOtherID bool      // the sample was taken by another field than the proposed ID
 	truncated bool      // see [Source]
 	now       time.Time // see [Source]
+	extents   []trial.TopicExtent
 }
 
 // list shows the order of a list in the records. notFirst counts the records in which the first element was older than
@@ -82,6 +89,7 @@ func (s *Sample) add(record *samples.Record, afterGap bool) {
 	if s.byPath == nil {
 		s.byPath, s.lists, s.decoders = map[string]*field{}, map[string]*list{}, map[string]*codecs.Decoder{}
 		s.seenNull, s.widened = map[string]bool{}, map[*field]*field{}
+		s.indexes = s.given.listIndexes()
 		s.timeDecoder, _ = timeFormat{zone: "Z", dates: "day-first"}.decoder("p") // a valid profile
 	}
 	rows := s.rowsOf(record)

@@ -149,19 +149,22 @@ func (s *sampler) entries() []*entry {
 	return slices.CompactFunc(all, func(a, b *entry) bool { return a.number == b.number })
 }
 
-func (s *sampler) sample(source *Source, given Given) *Sample {
-	sample := &Sample{given: given}
+func (s *sampler) sample(source *Source, given *Given) *Sample {
+	sample := &Sample{given: *given}
 	for _, e := range s.entries() {
 		sample.add(&e.Record, e.partial)
 	}
-	sample.origin = origin{name: source.Name, topics: source.Topics, records: s.read, truncated: source.Truncated, now: source.Now}
+	sample.origin = origin{
+		name: source.Name, topics: source.Topics, records: s.read, truncated: source.Truncated, now: source.Now,
+		extents: source.Extents,
+	}
 	if s.ids != nil && len(sample.examined) == sample.records {
 		sample.origin.share = float64(s.limit) / math.MaxUint64
 	}
 	return sample
 }
 
-func (s *sampler) propose(source *Source, given Given) (*Proposal, error) {
+func (s *sampler) propose(source *Source, given *Given) (*Proposal, error) {
 	if err := source.Read(s.add); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"unicode"
 
+	"golang.org/x/text/unicode/norm"
+
 	"deliverystat/codecs"
 )
 
@@ -31,6 +33,7 @@ type status struct {
 	arrived       int // that had another status before this one
 	passed        int // that went on to a status which never precedes this one in any delivery
 	resumed       int // that went on directly to a status which does not look like an end
+	afterSuccess  int // that entered this status directly from one that is named like a success
 	outlasted     int // that have rested here for longer than 90% of all status changes took
 	cut           int // that first appear with this status, in a record that was kept only for a rare value
 	unexplained   int // that first appear with this status, in an update without the previous row
@@ -38,6 +41,7 @@ type status struct {
 	crossed   int     // statuses that precede this one in some deliveries, and follow it in others
 	positions float64 // the sum of the positions in deliveries, each from 0 (first) to 1 (last)
 	terminal  bool
+	wanders   bool   // deliveries enter the status repeatedly, or it has no fixed place in their order
 	onlyRests bool   // a built-in live status that behaves like an end in the sample
 	doubt     string // the question, if the evidence does not decide
 }
@@ -50,10 +54,7 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 		if !codecs.ValidID(sent) { // no profile can name such a status; Sample.replay reports its records
 			continue
 		}
-		spelling := strings.ReplaceAll(words(sent), "_", "")
-		if !strings.ContainsFunc(sent, unicode.IsLetter) { // -1 is not 1
-			spelling = sent
-		}
+		spelling := spellingOf(sent)
 		if bySpelling[spelling] == nil {
 			one := &status{sent: sent, short: short(sent)}
 			one.builtin = cmp.Or(resolve(vocabulary().builtin, sent), resolve(vocabulary().builtin, one.short))
@@ -74,12 +75,34 @@ func (s *Sample) statusesOf(r *roles) (all []*status) {
 	})
 	succeeds := slices.ContainsFunc(all, func(one *status) bool { return one.stage.succeeds() })
 	brief := isBrief(all)
+	hasNoise := slices.ContainsFunc(all, func(one *status) bool { return isNoise(one.short) }) // which crosses every step
 	for _, one := range all {
+		recurs := 2*one.visits >= 3*one.reached && one.visits > one.reached+1
+		one.wanders = recurs || one.crossed >= 2 && !hasNoise
 		one.judge(gaps, succeeds, brief)
 	}
 	rank(all, precedes, brief)
 	name(all)
 	return all
+}
+
+// spellingOf returns a text that is equal for the spellings of one status, such as picked_up and PickedUp.
+func spellingOf(sent string) string {
+	if !strings.ContainsFunc(sent, unicode.IsLetter) { // -1 is not 1
+		return sent
+	}
+	return strings.ReplaceAll(words(sent), "_", "")
+}
+
+// isNoise reports whether the name of a status says that it is no step of a delivery.
+func (one *status) isNoise() bool {
+	return one.builtin == "" && (isNoise(one.short) || isUpdate(one.short) && one.wanders)
+}
+
+// occurrences returns the evidence for a question about a ping.
+func (one *status) occurrences() string {
+	return fmt.Sprintf("%.60q occurs %d times in %d deliveries, both before and after %d statuses.",
+		one.sent, one.n, one.reached, one.crossed)
 }
 
 // isBrief reports whether the sample is shorter than a usual step: it has many deliveries, and fewer than half as many
@@ -100,7 +123,8 @@ func isBrief(all []*status) bool {
 //     passed it.
 //   - A status that is named like an end is terminal, unless deliveries pass it and too many of them move on.
 //   - Any other status is terminal only if at least three deliveries arrive in it, and fewer than 5% move on. If the
-//     status is named like a live step, deliveries must also have rested there for long.
+//     status is named like a live step, deliveries must also have rested there for long. A ping is the last record of
+//     many deliveries too, but it wanders.
 //
 // A terminal status with an unknown name always gets a question, because the next step may take longer than the sample
 // spans. gaps says that the sample seems too short to show every step. succeeds says that some status is named like a
@@ -114,7 +138,7 @@ func (one *status) judge(gaps, succeeds, brief bool) {
 	case one.stage.terminal:
 		one.terminal = one.passed == 0 || moved < one.rest && 20*one.resumed < one.reached
 	default:
-		behavesLikeEnd := stops && (!one.stage.known() || stays)
+		behavesLikeEnd := stops && !one.wanders && (!one.stage.known() || stays)
 		one.terminal = behavesLikeEnd && one.builtin == "" && (!brief || !succeeds)
 	}
 	var proven bool
@@ -136,9 +160,21 @@ func (one *status) judge(gaps, succeeds, brief bool) {
 	// One delivery with its steps in the wrong order is enough to leave passed at 0.
 	mostMoveOn := !one.terminal && !one.stage.terminal && moved >= 20 && moved > 4*one.rest
 	if !proven && !mostMoveOn {
-		advice := map[bool]string{false: "If so, add terminal: true, and successful: true for a wanted outcome.", true: "If not, remove terminal and successful from it."}[one.terminal]
-		one.doubt = fmt.Sprintf("Does %s end a delivery? %d of %d moved on from it. %s", one.sent, moved, one.reached, advice)
+		one.doubt = one.endDoubt()
 	}
+}
+
+func (one *status) endDoubt() string {
+	return fmt.Sprintf("%s %d of %d moved on from it. %s", endQuestion(one.sent), one.reached-one.rest, one.reached, endAdvice(one.terminal))
+}
+
+func endQuestion(sent string) string { return "Does " + sent + " end a delivery?" }
+
+func endAdvice(terminal bool) string {
+	if terminal {
+		return "If not, remove terminal and successful from it."
+	}
+	return "If so, add terminal: true, and successful: true for a wanted outcome."
 }
 
 // stageOf returns the stage that the words of a status suggest. An unknown status ranks among the middle live steps.
@@ -251,6 +287,9 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) map[[2]*status]int 
 		if next := pair[1]; !next.stage.terminal && (next.stage.known() || next.rest < next.reached) {
 			pair[0].resumed += n
 		}
+		if pair[0].stage.succeeds() {
+			pair[1].afterSuccess += n
+		}
 	}
 	for pair, n := range precedes {
 		if 10*min(n, precedes[[2]*status{pair[1], pair[0]}]) >= pair[0].reached {
@@ -268,16 +307,24 @@ func (s *Sample) follow(r *roles, bySent map[string]*status) map[[2]*status]int 
 	return precedes
 }
 
-var notInNames = regexp.MustCompile(`[^A-Z0-9]+`)
+var accents = regexp.MustCompile(`\p{Mn}`)
+
+func isASCII(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII })
+}
 
 // name sets the name under which each status is counted: the shortened value in upper case, such as PICKED_UP for
-// pickedUp. A value with characters outside ASCII gets the name of its built-in status or of its stage instead. A name
-// that is already in use gets a suffix such as _2.
+// pickedUp, or LIVRE for livré. A value in another script gets the name of its built-in status or of its stage instead.
+// A name that is already in use gets a suffix such as _2.
 func name(all []*status) {
 	inUse := map[string]bool{codecs.UnknownName: true, codecs.AbandonedName: true, codecs.ReopenedName: true}
-	for _, one := range all {
-		own := strings.Trim(notInNames.ReplaceAllString(strings.ToUpper(strings.Trim(words(one.short), "_")), "_"), "_")
-		if strings.ContainsFunc(one.short, func(r rune) bool { return r > 0x7f }) || own == "" {
+	// A value in ASCII comes first, because it may equal its name, which then cannot be an alias of another status.
+	plain := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !isASCII(one.sent) })
+	others := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return isASCII(one.sent) })
+	for _, one := range slices.Concat(plain, others) {
+		upper := strings.ToUpper(accents.ReplaceAllString(norm.NFD.String(words(one.short)), ""))
+		own := strings.Trim(upper, "_")
+		if !isASCII(own) || own == "" {
 			own = cmp.Or(one.builtin, one.stage.name, "STATUS")
 		}
 		if own[0] >= '0' && own[0] <= '9' {
@@ -300,6 +347,8 @@ func isWanted(one *status) bool {
 	name := one.name
 	if one.stage.terminal {
 		name = one.stage.name
+	} else if !isASCII(one.sent) {
+		return true // the words for a failure are English, and NO means "in the" in Portuguese
 	}
 	l, err := codecs.NewLifecycle([]codecs.StatusInfo{{Name: name, Terminal: true}})
 	return err == nil && l.Successful(l.First())

@@ -21,6 +21,7 @@ type timeFormat struct {
 	proven    bool // most times are ahead of their record timestamps by offset
 	utc       bool // a numeric column holds the times, and the commit times prove Unix time in UTC
 	local     bool // the event times have several offsets and none is UTC, so they are local times
+	answered  bool // the user has replaced the proposed zone
 	ambiguous bool // the sample fits both orders of day and month
 }
 
@@ -38,7 +39,7 @@ func (t timeFormat) lines() (text string) {
 // with returns t, with each setting that t lacks taken from other.
 func (t timeFormat) with(other timeFormat) timeFormat {
 	if t.zone == "" || t.zone == other.zone && t.local {
-		t.zone, t.local = other.zone, other.local
+		t.zone, t.local, t.answered = other.zone, other.local, other.answered
 	}
 	if t.dates == "" {
 		t.dates, t.ambiguous = other.dates, other.ambiguous
@@ -120,7 +121,7 @@ func (r *roles) findTime(s *Sample) {
 	switch {
 	case r.time.field != nil:
 		r.times = s.formatOf(r.time.field, r.inRows)
-		if s.given["zone"].Value != eventZone {
+		if s.given.value("zone") != eventZone {
 			r.times = s.given.settings(r.times)
 		}
 		r.sortByTime(s)

@@ -16,7 +16,7 @@ func words(name string) string {
 	b.WriteByte('_')
 	before := '_'
 	for _, r := range strings.TrimSpace(name) {
-		if !unicode.IsLetter(r) && !unicode.IsDigit(r) {
+		if !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Digit) {
 			r = '_'
 		}
 		if unicode.IsUpper(r) && (unicode.IsLower(before) || unicode.IsDigit(before)) {
@@ -66,24 +66,30 @@ type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
 	promise, start, softDelete                                                                   []hint
 
-	thing, noise, update, failure, back, generic, clock, province  *regexp.Regexp
-	operation, write, deletion, newRow, oldRow, unset, flag, dated *regexp.Regexp
-	builtin                                                        *codecs.Lifecycle // with the Korean names
-	stages                                                         []stageRule
+	thing, noise, update, failure, back, generic, clock, province, item *regexp.Regexp
+	operation, write, deletion, newRow, oldRow, unset, flag, dated      *regexp.Regexp
+	builtin                                                             *codecs.Lifecycle // with the Korean names
+	stages                                                              []stageRule
+	attributes                                                          []attributeRule
 }
 
 var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled once, never changed
+
+// compoundName is the score of a name that only ends in the word for a dimension, such as deliveryRegion.
+const compoundName = 0.5
 
 func newNames() names {
 	const thing = `(delivery|shipment|parcel|package|tracking|tracker|fulfil+ment|consignment|waybill|배달|배송|운송장|송장)`
 	const before, after = `^_((is|has|been|was|if|soft|logic|logical|logically|marked|as|for|row|record|order|delivery|shipment|parcel|gmt|date|dt|time|f|flag|fivetran|sdc|ab|cdc)_)*`,
 		`(_?(at|on|time|date|ts|timestamp|datetime|dt|utc|unix|ms|flag|flg|yn|ind|indicator|mark|status|state|여부|일시|일자))*_$`
 	const created = `_(created|creation|inserted|placed|ordered|purchased?|ctime)_|_(create|insert|add)_(time|date|at|ts)_|^_gmt_create_$|^_order_(date|day)_$|(생성|등록)_?(일시|시각|시간)`
+	const identifier = `(_(id|no|number|code|name))?_$`
 	korean, _ := codecs.BuiltinProfile("korean") // it is part of the program
 	return names{
 		builtin:  korean.Lifecycle(),
 		generic:  regexp.MustCompile(`^_(id|uuid|no|number|code|name)_$`),
 		province: regexp.MustCompile(`_(address|destination|dest|recipient|consignee|ship_to)_state(_code|_name)?_$`),
+		item:     regexp.MustCompile(`_item_(id|uuid|no)_$`),
 		clock:    regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
 		update:   regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
 		back:     regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
@@ -99,7 +105,7 @@ func newNames() names {
 		operation: regexp.MustCompile(`_(op|operation|action|type|kind|event|event_name)_$`),
 		write:     regexp.MustCompile(`^_(c|i|u|insert|update|upsert|modify)_$`),
 		deletion:  regexp.MustCompile(`^_(d|del|(\w*(order|row|record|` + thing + `)_)?(deleted?|removed?|destroy(ed)?))_$`),
-		newRow:    regexp.MustCompile(`^_(after|new(_(image|row|record|values?|data))?|row|record|data|document|full_document)_$`),
+		newRow:    regexp.MustCompile(`^_(after|new(_(image|row|record|values?|data))?)_$`),
 		oldRow:    regexp.MustCompile(`^_(before|old|prev|previous)(_(image|row|record|values?|data))?_$`),
 
 		delivery: hints(
@@ -121,7 +127,7 @@ func newNames() names {
 			`(status|state|상태)_(code|name|값|명|코드)?_?$`, 1.2,
 			`(status|state|상태)|^_code_$`, 0.3,
 			`^_(stage|phase|step|activity|milestone|단계|진행)_$`, 1.0,
-			`^_(event_type|event_name|event|type|kind|action|tag|이벤트|구분|유형)_$|_(type_id|event_type)_$`, 0.6,
+			`^_(event_type|event_name|event|type|kind|action|tag|이벤트|구분|유형)_$|_(type_id|event_type|case)_$`, 0.6,
 			`(message|detail|description|note|reason|city|country)`, -1.0,
 		),
 		time: hints(
@@ -141,24 +147,28 @@ func newNames() names {
 		order:    hints(`^_(order|주문)_?(id|uuid|no|number|번호|코드)_$`, 1.5, `order_(id|uuid|no|number)_$`, 1.2),
 		store: hints(`^_(store|shop|merchant|restaurant|branch|vendor|가게|매장|점포|업소|지점)_?(id|uuid|no|number|code|번호|코드)_$`, 1.5,
 			`^_(store|shop|merchant|restaurant|가게|매장|점포)(_name|명)?_$`, 1.0,
-			`^_(origin_)?(warehouse|depot|hub|fulfil+ment_cent(er|re)|seller|branch|창고|물류센터)(_?(id|code|name|명|코드))?_$`, 1.0),
+			`^_(origin_)?(warehouse|depot|hub|fulfil+ment_cent(er|re)|seller|branch|창고|물류센터)(_?(id|code|name|명|코드))?_$`, 1.0,
+			`_(store|shop|merchant|restaurant|branch|vendor|warehouse|depot|hub|seller)`+identifier, compoundName),
 		region: hints(`^_(region|지역|권역)(_?(id|code|name|명|코드))?_$`, 1.5, `^_(area|zone|district|시도|시군구|구역)(_?(id|code|name|명|코드))?_$`, 1.2,
-			`^_((destination|dest|to|delivery|shipping)_)?(country|province|market|국가)(_?(id|code|name|명|코드))?_$`, 1.1, `^_(city|도시|시)_$`, 0.9),
+			`^_((destination|dest|to|delivery|shipping)_)?(country|province|market|국가)(_?(id|code|name|명|코드))?_$`, 1.1, `^_(city|도시|시)_$`, 0.9,
+			`_(time|availability|aws|cloud)_`, 0.0, `_(region|area|zone|district|country|province|market|city)`+identifier, compoundName),
 		service: hints(`^_(service|carrier|배달서비스|배송사|택배사|서비스)(_?(id|code|name|명|코드))?_$`, 1.5,
 			`^_(courier_company|delivery_service|delivery_company|provider|slug|partner|대행사|배달대행사)(_?(id|code|name))?_$`, 1.1,
-			`^_(courier|shipper|shipping_method|service_level)_$`, 1.0),
+			`^_(courier|shipper|shipping_method|service_level)_$`, 1.0,
+			`_(source|producer|payment)_`, 0.0, `_(service|carrier|provider|partner)`+identifier, compoundName),
 		promise: hints(created, creationWord, `pick_?up|payment|invoice|billing|return|_(ship|dispatch|ready|min|earliest|starts?|from|eta|edd|est|estimated?|expected)_|픽업|결제|예상|예정`, -1.0,
 			`promis|약속|보장`, promiseWord, `_(deadline|due|sla|no_later_than|deliver_by|delivery_by|latest_delivery|guaranteed|window|slot)_|마감|기한|납기`, 1.0),
 		start: hints(`payment|invoice|billing|return|drop_?off|결제`, -1.0,
 			`_(scheduled(_for|_at|_start|_time|_pickup(_at|_time)?)?|starts?_(at|after)|pickup_ready(_at|_dt)?|release_at|dispatch_after|not_before|no_earlier_than)_$|예약_?(일시|시각|시간)`, 1.0,
 			`_(window|slot)_(start|from)_`, 0.8),
-		kind:    hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type)_$`, 1.0),
-		table:   hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
-		outcome: hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
-		stages:  newStages(),
-		thing:   regexp.MustCompile(`deliveries?|` + thing),
-		noise:   regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
-		failure: regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
+		kind:       hints(`^_(event_name|event|type|kind|description|topic|webhook_type|이벤트|유형|구분)_$|_(type_id|event_type|case)_$`, 1.0),
+		table:      hints(`^_(table|table_name|collection|entity|entity_type|aggregate_?type|topic)_$`, 1.0),
+		outcome:    hints(`_(success|successful|succeeded|ok|result|outcome)_$|성공|결과`, 1.0),
+		attributes: newAttributeRules(),
+		stages:     newStages(),
+		thing:      regexp.MustCompile(`deliveries?|` + thing),
+		noise:      regexp.MustCompile(`_(location|position|gps|ping|heartbeat|eta|rating|rated|review|reviewed|tip|tipped|settlement|settled|invoiced)_|위치|평점|리뷰|정산`),
+		failure:    regexp.MustCompile(`^_(false|0|n|no)_$|fail|unsuccess|실패`),
 	}
 }
 

@@ -43,35 +43,44 @@ func (s *Sample) write() (*writer, error) {
 	}
 	joinsFields := r.idPart != nil || r.statusPart != nil
 	hasOnlyStillTime := r.still != nil && r.time.field == nil && r.kind != deliveryTable
-	needsSettings := len(filters) > 0 || joinsFields || s.shift != 0
+	needsSettings := slices.ContainsFunc(filters, func(f filter) bool { return f.given == "" }) || joinsFields || s.shift != 0
 	needsLifecycle := slices.ContainsFunc(w.all, func(one *status) bool { return one.builtin == "" || one.onlyRests })
 	plain := !needsSettings && !hasOnlyStillTime && !needsLifecycle
 	var name string
 	var vendor bool
 	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
 		name, vendor = s.builtin(!r.found())
+		// The given base stays, even if it lacks some statuses of the sample.
+		readsNative := r.found() && isNative(r.delivery.field, keyID) && isNative(r.status.field, keyStatus) &&
+			r.time.field != nil && isNative(r.time.field, keyTime) && r.times.lines() == ""
+		if base, ok := codecs.BuiltinProfile(s.given.top.value("extends")); ok && (base.Maps() || readsNative) {
+			name, vendor, plain = s.given.top.value("extends"), base.Maps(), !needsSettings
+		}
 	}
 	switch {
 	case name != "" && (vendor || !r.found()):
 		w.base = name
+		w.filters = slices.DeleteFunc(filters, func(f filter) bool { return f.given == "" })
+		w.filter("only", false)
+		w.filter("except", true)
 	case name != "" && plain:
 		w.base, w.native = name, true
-		w.attributes()
-		w.unmapped()
-		w.doubts()
-		w.writeRest(w.dimensionLabels, w.evidence)
-		w.otherTimes()
+		w.writeRest(w.dimensionLabels, w.statuses)
+		w.optionalKeys()
 	case r.status.field == nil:
 		return nil, cmp.Or(s.whyUnread(), fmt.Errorf("%w; the fields are %s%s", ErrNoEvents, s.names(), s.exportHint()))
 	case r.delivery.field == nil:
 		return nil, fmt.Errorf("no field looks like the ID of a delivery; the fields are %s%s", s.names(), s.exportHint())
 	default:
+		r.addSecondIDs(s)
+		w.events()
+		w.writeRest(w.dimensionLabels, w.statuses) // first, because keys such as deleted may name a status
 		w.event()
-		w.writeRest(w.dimensionLabels, w.statuses)
-		w.otherTimes()
+		w.optionalKeys()
 	}
+	w.keepSections()
 	w.keepRest()
-	w.otherSettings()
+	w.writeRest(w.offerAttributes)
 	return w, nil
 }
 
@@ -80,7 +89,7 @@ func (w *writer) finish() *Proposal {
 	s, r := w.sample, w.roles
 	text := w.profile("")
 	profile, err := codecs.ParseProfile([]byte(text))
-	p := &Proposal{Profile: profile, InDoubt: err != nil || w.inDoubt, idPaths: w.base}
+	p := &Proposal{Profile: profile, InDoubt: err != nil || w.inDoubt, idPaths: w.base, demoAttributes: w.demoAttributes}
 	if r.found() {
 		p.idPaths = w.idPaths(r.delivery.field)
 	}
@@ -100,9 +109,15 @@ func (w *writer) finish() *Proposal {
 	if counted.settings.Unchanging {
 		text = "# ? " + UnchangingAdvice + "\n" + text
 	}
+	if len(s.dropped) > 0 {
+		text = "# ? " + strings.Join(s.dropped, "\n# ? ") + "\n" + text
+	}
 	head := s.heading(counted.settings.Deliveries)
-	if w.inDoubt {
-		head += "# The delivery ID or the status is in doubt, and all else depends on them. Answer the comments with \"?\" first, and run\n" +
+	if s.given.stopped {
+		head += "# The given proposal had stopped at a doubt, so its statuses, labels, filters and deletes were derived again.\n"
+	}
+	if w.inDoubt && !s.given.isComplete() { // after this heading, the next proposal would discard the answers
+		head += doubtHeading + ", and all else depends on them. Answer the comments with \"?\" first, and run\n" +
 			"# profile propose again with --profile, even if the paths are right. It keeps the paths, derives the rest again, and asks the other questions.\n"
 	} else if strings.Contains(text, "# ? ") {
 		head += "# A comment with \"?\" marks something that the sample leaves open; please review it.\n"
@@ -119,7 +134,7 @@ func (w *writer) idPaths(id *field) string {
 // heading returns the comments that say which records were read and examined.
 func (s *Sample) heading(deliveries int) string {
 	o := s.origin
-	head := fmt.Sprintf("# Proposed for %s: %d records", oneLine(strings.ToValidUTF8(o.name, "?")), o.records)
+	head := fmt.Sprintf(proposalHeading+"%s: %d records", oneLine(strings.ToValidUTF8(o.name, "?")), o.records)
 	switch {
 	case len(s.examined) >= o.records:
 		head += fmt.Sprintf(", %d deliveries.\n", deliveries)
@@ -169,9 +184,11 @@ type writer struct {
 	list     string // path of the list whose elements are the events, "" if the records are
 	native   bool   // the fields with native names need no path
 
-	written []string // the optional keys that are decided
+	written []string // the keys that are decided, of the section event and of the top level
 	first   []string // the questions about the ID and the status
 	inDoubt bool     // the counts depend on one of those questions
+
+	demoAttributes []string // the entries of attributes that the demo enables
 }
 
 func (f *field) paths() []string { return append([]string{f.path}, f.also...) }
@@ -185,7 +202,7 @@ func (w *writer) field(key string, c choice, why, paths string) {
 	// that the sample does not show. That is not possible if the key events has changed, because paths are relative to
 	// the elements of that list.
 	g := w.sample.given
-	keepsGiven := c.given && key != keyTime && w.list == g["events"].Value
+	keepsGiven := c.given && key != keyTime && w.list == g.value("events")
 	if keepsGiven && len(c.also) < len(g.paths(key)) {
 		paths = g.text(key)
 	}
@@ -196,27 +213,40 @@ func (w *writer) field(key string, c choice, why, paths string) {
 // eventEntry matches a key of the section event, or a question whose answer may be one.
 var eventEntry = regexp.MustCompile(`(?m)^  ([^ #]|# \? )`)
 
+var topLevelKey = regexp.MustCompile(`(?m)^[a-z]`)
+
 // profile returns the whole profile as written so far, with the lines in more appended to the section event.
 func (w *writer) profile(more string) string {
 	event := w.String() + more
-	var head string
+	head := w.identity()
+	const inherits = "# The required fields and the statuses are those of the profile %s, unless they are set below.\n%s"
 	switch {
 	case w.base == "":
-		head = "name: proposed\nevent:\n"
+		head += "event:\n"
 	case eventEntry.MatchString(event):
-		head = fmt.Sprintf("# The required fields and the statuses are those of the profile %s.\nname: proposed\nextends: %[1]s\nevent:\n", w.base)
+		head = fmt.Sprintf(inherits, w.base, head) + "event:\n"
+	case topLevelKey.MatchString(w.rest):
+		head = fmt.Sprintf(inherits, w.base, head)
 	case w.base == codecs.BuiltinProfileName:
-		head = fmt.Sprintf("# The events use the native format and the built-in statuses: no profile is needed.\nname: proposed\nextends: %s\n", w.base)
+		head = "# The events use the native format and the built-in statuses: no profile is needed.\n" + head
 	default:
-		head = fmt.Sprintf("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\nname: proposed\nextends: %[1]s\n", w.base)
+		head = fmt.Sprintf("# The events match the built-in profile %s: use --profile=%[1]s instead of this file.\n", w.base) + head
 	}
 	return head + event + w.rest
 }
 
-// event writes the event section.
+// identity returns the keys name and extends.
+func (w *writer) identity() string {
+	g := &w.sample.given
+	if base := cmp.Or(w.base, g.top.value("extends")); base != "" {
+		return "name: " + g.name() + "\nextends: " + base + "\n"
+	}
+	return "name: " + g.name() + "\n"
+}
+
+// event writes the keys of the section event that native events do not need.
 func (w *writer) event() {
 	s, r := w.sample, w.roles
-	w.events()
 	changed, several := r.changes(s, r.status.field, nil)
 	w.field(keyID, r.delivery, fmt.Sprintf("The delivery ID: %d of %s have several events", several, count(len(r.groups))), w.join(r.idPart, r.delivery.field))
 	w.doubtID(several > 0)
@@ -226,11 +256,16 @@ func (w *writer) event() {
 	w.time()
 	w.keep("event_id", func() { w.field("event_id", r.event, "Unique for each event", "") })
 	w.keep("sequence", func() { w.field("sequence", r.sequence, "Changes with the status", "") })
+}
+
+// optionalKeys writes the other keys of the section event.
+func (w *writer) optionalKeys() {
 	w.attributes()
 	w.unmapped()
 	w.filter("only", false)
 	w.filter("except", true)
 	w.doubts()
+	w.otherTimes()
 }
 
 // events handles records whose status or delivery ID is in a list. If each element is an event, it writes the key
@@ -243,7 +278,7 @@ func (w *writer) events() {
 	case w.roles.delivery.path == path+".-1":
 		w.line("  # A record names a list of deliveries, so its topic has to be read with --sources.")
 		w.roles.delivery.path = path
-	case w.sample.each != "", w.sample.given["events"].Value == path, l.notFirst > 0 && l.notLast > 0:
+	case w.sample.each != "", w.sample.given.value("events") == path, l.notFirst > 0 && l.notLast > 0:
 		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", w.paths(path))
 		w.list = path
 	case l.timed == 0:
@@ -259,28 +294,51 @@ func (w *writer) filter(key string, except bool) {
 		if i == 0 {
 			w.line("  %s:", key)
 		}
-		var listed []string
-		for _, value := range f.listed {
-			listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
-		}
-		path := f.path
-		if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // the status is absent only if its fallback is
-			path = f.fallback.path
-		}
-		w.line("    # %s%s\n    %s: [%s]", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.paths(path), strings.Join(listed, ", "))
+		w.line("    # %s%s\n    %s", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.entry(&f))
 		if f.promise != nil {
 			w.ask("%s may be a promised time, but cannot be read from a record without a status. Send it with the delivery's current status, or in its next event.", w.path(f.promise.path))
 		}
 	}
 }
 
+// entry returns a filter as an entry of only or except.
+func (w *writer) entry(f *filter) string {
+	if f.given != "" {
+		return f.given
+	}
+	var listed []string
+	for _, value := range f.listed {
+		listed = append(listed, map[bool]string{false: scalar(value), true: "null"}[value == ""])
+	}
+	path := f.path
+	if f.fallback != nil && slices.Equal(f.listed, []string{""}) { // the status is absent only if its fallback is
+		path = f.fallback.path
+	}
+	return fmt.Sprintf("%s: [%s]", w.paths(path), strings.Join(listed, ", "))
+}
+
+// exceptWith returns the key except with further values of f. It repeats the other entries, because a profile can have
+// the key only once.
+func (w *writer) exceptWith(f *field, values ...string) string {
+	var entries []string
+	for _, other := range w.filters {
+		if other.except && other.field == f {
+			values = slices.Concat(other.listed, values)
+		} else if other.except {
+			entries = append(entries, w.entry(&other))
+		}
+	}
+	return "except: {" + strings.Join(append(entries, w.entry(&filter{field: f, listed: values})), ", ") + "}"
+}
+
 // doubts writes how deletes are counted, and asks about records that are counted although the sample does not show that
 // they are status changes.
 func (w *writer) doubts() {
 	s, r := w.sample, w.roles
-	w.deletes()
-	w.removed()
+	w.keep("deleted", w.deletes)
+	w.keep("removed", w.removed)
 	w.doubtStream()
+	w.doubtKinds()
 	if question := r.hiddenEnd(s); question != "" {
 		w.ask("%s", question)
 	}

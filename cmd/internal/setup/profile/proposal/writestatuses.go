@@ -1,15 +1,26 @@
 package proposal
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"deliverystat/codecs"
 )
 
+const (
+	builtinHeading   = "# All statuses are built in. Their deliveries:"
+	lifecycleHeading = "# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as " +
+		codecs.UnknownName + ".\nlifecycle:"
+
+	noEndQuestion   = "No status here ends a delivery. Which ones do? Add them with terminal: true."
+	successQuestion = "Is %s an outcome that the customer wanted? If not, set successful: false."
+)
+
 // evidence writes, for a profile without a lifecycle, a comment for each status with the numbers of its deliveries.
 func (w *writer) evidence() {
-	w.line("# All statuses are built in. Their deliveries:")
+	w.line(builtinHeading)
 	for _, one := range w.all {
 		w.status(one, "# "+oneLine(one.sent)+":")
 	}
@@ -20,13 +31,64 @@ func (w *writer) status(one *status, begin string) {
 	if one.doubt != "" {
 		w.ask("%s", one.doubt)
 	}
+	w.doubtPing(one)
 	if one.terminal && one.unexplained > 0 {
 		w.ask("%d deliveries first appear in an update that has %s, and count as closed by it. Can a closed row be updated, as by a rating? Then have the tool send the previous row.", one.unexplained, one.sent)
 	}
 }
 
-// statuses writes a lifecycle unless all statuses are built in, and the aliases that it needs.
+// doubtPing offers a filter for a status with an unknown name that behaves like a ping. A status that is named like
+// noise gets here only if the given profile does not ignore it, which is an answer if that profile lists the status.
+func (w *writer) doubtPing(one *status) {
+	isSuspect := !one.stage.known() && (one.wanders || 2*one.afterSuccess > one.reached)
+	if l := w.sample.given.statuses; l != nil && one.isNoise() {
+		isSuspect = resolve(l, one.sent) == ""
+	}
+	if !isSuspect {
+		return
+	}
+	evidence := one.occurrences()
+	if one.afterSuccess > 0 {
+		evidence += fmt.Sprintf(" It follows %d closings, and replaces them.", one.afterSuccess)
+	}
+	w.ask("%s Is it a step of a delivery? If not, ignore it under event with %s", evidence, w.exceptWith(w.roles.status.field, one.sent))
+}
+
+// statuses writes the lifecycle and the aliases.
 func (w *writer) statuses() {
+	w.written = append(w.written, "lifecycle", "aliases")
+	aliases := map[string]string{}
+	switch kept := w.givenStatuses(); {
+	case len(kept) > 0:
+		aliases = w.keepStatuses(kept)
+	case w.native && !w.sample.given.top.sets("extends"):
+		w.evidence()
+	default:
+		aliases = w.deriveStatuses()
+	}
+	if l := w.writtenLifecycle(); l != nil {
+		w.keepAliases(aliases, l)
+	}
+	if len(aliases) > 0 {
+		w.line("aliases:")
+	}
+	for _, sent := range slices.Sorted(maps.Keys(aliases)) {
+		w.line("  %s: %s", scalar(sent), scalar(aliases[sent]))
+	}
+}
+
+// writtenLifecycle returns the statuses that w has just written. After an error, which writer.finish reports, it
+// returns nil.
+func (w *writer) writtenLifecycle() *codecs.Lifecycle {
+	p, err := codecs.ParseProfile([]byte(w.identity() + "event: {zone: Z}\n" + w.String()))
+	if err != nil {
+		return nil
+	}
+	return p.Lifecycle()
+}
+
+// deriveStatuses writes a lifecycle unless all statuses are built in, and returns the aliases that it needs.
+func (w *writer) deriveStatuses() map[string]string {
 	// The built-in lifecycle is enough if every status is built in and behaves as such, and if no two live statuses of
 	// the sample would be counted as the same built-in status.
 	builtin, live := true, map[string]bool{}
@@ -41,28 +103,22 @@ func (w *writer) statuses() {
 		w.lifecycle()
 	}
 	aliases := map[string]string{}
-	// An error is ignored here, because the replay reports it.
-	if p, err := codecs.ParseProfile([]byte("name: statuses\nevent: {zone: Z}\n" + w.String())); err == nil {
+	if written := w.writtenLifecycle(); written != nil {
 		for _, one := range w.all {
-			if name := map[bool]string{true: one.builtin, false: one.name}[builtin]; resolve(p.Lifecycle(), one.sent) != name {
+			if name := map[bool]string{true: one.builtin, false: one.name}[builtin]; resolve(written, one.sent) != name {
 				aliases[one.sent] = name
 			}
 		}
 		for l, status := codecs.BuiltinLifecycle(), codecs.Status(1); w.mayEndEarly() && status < l.Abandoned(); status++ {
 			for _, alias := range l.Info(status).Aliases {
-				if resolve(p.Lifecycle(), alias) == "" && resolve(p.Lifecycle(), l.Name(status)) != "" {
+				if resolve(written, alias) == "" && resolve(written, l.Name(status)) != "" {
 					aliases[alias] = l.Name(status)
 				}
 			}
 		}
 	}
 	maps.Copy(aliases, w.roles.joined)
-	if len(aliases) > 0 {
-		w.line("aliases:")
-	}
-	for _, sent := range slices.Sorted(maps.Keys(aliases)) {
-		w.line("  %s: %s", scalar(sent), scalar(aliases[sent]))
-	}
+	return aliases
 }
 
 // mayEndEarly reports whether all statuses of the sample are built in, but deliveries seem to end in a live status such
@@ -75,7 +131,7 @@ func (w *writer) mayEndEarly() bool {
 }
 
 func (w *writer) lifecycle() {
-	w.line("# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as %s.\nlifecycle:", codecs.UnknownName)
+	w.line(lifecycleHeading)
 	all := w.all
 	unseen := slices.Sorted(maps.Values(w.roles.joined)) // the sample may lack the meaning of an alias
 	if w.mayEndEarly() {
@@ -93,27 +149,62 @@ func (w *writer) lifecycle() {
 			all = slices.Insert(slices.Clip(all), next, &status{name: name, stage: stage, terminal: endsIn(name)})
 		}
 	}
-	// rivals counts the terminal statuses that may be a success. A single such status must be the success, so the
-	// question below is asked only if there are several.
-	rivals := len(slices.DeleteFunc(slices.Clone(all), func(one *status) bool {
-		return !one.terminal || !isWanted(one)
-	}))
+	unproven := unprovenSuccesses(all)
 	for _, one := range all {
-		more := map[bool]string{true: ", terminal: true"}[one.terminal]
-		wanted := one.terminal && isWanted(one)
-		if wanted {
-			more += ", successful: true"
-		}
-		if hasHangul(one.sent) {
-			more += ", labels: {ko: " + scalar(one.sent) + "}"
-		}
-		w.status(one, "- {name: "+scalar(one.name)+more+"} #")
-		hasUnknownName := !one.stage.terminal && one.builtin == "" && one.sent != ""
-		if wanted && rivals > 1 && hasUnknownName {
-			w.ask("Is %s an outcome that the customer wanted? If not, set successful: false.", one.sent)
+		w.status(one, "- "+describeStatus(new(one.info()), false)+" #")
+		if slices.Contains(unproven, one) {
+			w.ask(successQuestion, one.sent)
 		}
 	}
 	if !slices.ContainsFunc(all, func(one *status) bool { return one.terminal }) {
-		w.ask("No status here ends a delivery. Which ones do? Add them with terminal: true.")
+		w.ask(noEndQuestion)
 	}
+}
+
+// info returns the proposed entry of lifecycle.
+func (one *status) info() codecs.StatusInfo {
+	info := codecs.StatusInfo{Name: one.name, Terminal: one.terminal, Successful: one.terminal && isWanted(one)}
+	if !isASCII(one.sent) { // Grafana shows the English label, and the board falls back to it
+		info.Labels = map[string]string{"en": one.sent}
+	}
+	if hasHangul(one.sent) {
+		info.Labels["ko"] = one.sent
+	}
+	return info
+}
+
+// describeStatus returns an entry of lifecycle as YAML. denied adds successful: false.
+func describeStatus(info *codecs.StatusInfo, denied bool) string {
+	parts := []string{"name: " + scalar(info.Name)}
+	if info.Terminal {
+		parts = append(parts, "terminal: true")
+	}
+	if info.Successful || denied {
+		parts = append(parts, fmt.Sprint("successful: ", info.Successful))
+	}
+	if info.Final {
+		parts = append(parts, "final: true")
+	}
+	var labels []string
+	for _, language := range slices.Sorted(maps.Keys(info.Labels)) {
+		labels = append(labels, scalar(language)+": "+scalar(info.Labels[language]))
+	}
+	if len(labels) > 0 {
+		parts = append(parts, "labels: {"+strings.Join(labels, ", ")+"}")
+	}
+	return "{" + strings.Join(parts, ", ") + "}"
+}
+
+// unprovenSuccesses returns the statuses of the sample that need a question before they count as successful. A single
+// candidate must be the success. Of several, only the most frequent needs no question, and only if its name is a known
+// success. Beside a plain DELIVERED, a longer name such as RTO_DELIVERED is not.
+func unprovenSuccesses(all []*status) []*status {
+	candidates := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })
+	if len(candidates) < 2 {
+		return nil
+	}
+	usual := slices.MaxFunc(candidates, func(a, b *status) int { return a.reached - b.reached })
+	hasPlainName := func(one *status) bool { return one.builtin != "" }
+	isKnown := hasPlainName(usual) || usual.stage.succeeds() && !slices.ContainsFunc(candidates, hasPlainName)
+	return slices.DeleteFunc(candidates, func(one *status) bool { return one.sent == "" || one == usual && isKnown })
 }

@@ -10,9 +10,8 @@ import (
 	"deliverystat/internal/changeevent"
 )
 
-// time writes occurred_at and the settings that its times need. If occurred_at has several paths, the decoder uses the
-// first path that a record has.
-func (w *writer) time() {
+// timePaths writes occurred_at. If occurred_at has several paths, the decoder uses the first path that a record has.
+func (w *writer) timePaths() {
 	s, r := w.sample, w.roles
 	var paths []string
 	switch {
@@ -29,9 +28,19 @@ func (w *writer) time() {
 	} else {
 		w.timeField(paths)
 	}
+}
+
+// time writes occurred_at and the settings that its times need.
+func (w *writer) time() {
+	g, r := &w.sample.given, w.roles
+	if g.sets(keyTime) && g.isComplete() && w.list == g.value("events") { // then $commit and $record are answers too
+		w.keep(keyTime, w.timePaths)
+	} else {
+		w.timePaths()
+	}
 	_, _ = w.WriteString(r.times.lines()) // a strings.Builder does not fail
 	switch t := r.times; {
-	case t.zone == "":
+	case t.zone == "", t.answered:
 	case !t.proven:
 		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
 	case t.offset == 0 || t.offset > 3*time.Hour && t.offset <= 9*time.Hour: // no daylight saving time there
@@ -67,7 +76,7 @@ func (w *writer) noTime(first []string) {
 func (w *writer) timeField(first []string) {
 	s, r := w.sample, w.roles
 	paths := slices.Clone(first)
-	if s.given.has(keyTime) && w.list == s.given["events"].Value {
+	if s.given.has(keyTime) && w.list == s.given.value("events") {
 		paths = append(paths, s.given.paths(keyTime)...)
 	} else {
 		for _, f := range append(r.steps, r.time.field) {
@@ -127,10 +136,11 @@ func (w *writer) otherTimes() {
 func (w *writer) otherSettings() {
 	all := w.format
 	if w.roles.times.zone == "" {
-		all.zone = cmp.Or(all.zone, w.sample.given["zone"].Value)
+		all.zone = cmp.Or(all.zone, w.sample.given.value("zone"))
 	}
 	w.settings(all)
 	switch t := w.format; {
+	case t.answered:
 	case t.zone == eventZone && !t.local:
 		w.ask("Promised, start or closing times have no time zone. Are they in that of the event times? If not, set zone to a name such as Asia/Seoul.")
 	case t.zone == eventZone:
@@ -152,6 +162,7 @@ func (w *writer) settings(t timeFormat) {
 	f := w.roles.time.field
 	hasNumericTimes := f != nil && f.numbers > 0
 	switch {
+	case w.sample.given.sets("unix_times") && w.sample.given.value("unix_times") != "utc": // see keepRest
 	case w.roles.times.utc:
 		w.line("  unix_times: utc # the commit times prove it")
 	case t.zone != "" && w.sample.tool != "" && hasNumericTimes:

@@ -80,9 +80,7 @@ func (w *writer) replace(text string) {
 
 // scalarsIn returns the scalars in a value, without the keys of mappings.
 func scalarsIn(n *yaml.Node) (all []string) {
-	if n.Alias != nil && n.Alias.Kind == yaml.ScalarNode {
-		n = n.Alias
-	}
+	n = resolved(n)
 	if n.Kind == yaml.ScalarNode && n.Value != "" {
 		return []string{n.Value}
 	}
@@ -97,7 +95,7 @@ func scalarsIn(n *yaml.Node) (all []string) {
 // flow returns a value on one line, without comments.
 func flow(n *yaml.Node) string {
 	var items []string
-	switch n.Kind {
+	switch n = resolved(n); n.Kind {
 	case yaml.SequenceNode:
 		for _, item := range n.Content {
 			items = append(items, flow(item))
@@ -109,7 +107,10 @@ func flow(n *yaml.Node) string {
 		}
 		return "{" + strings.Join(items, ", ") + "}"
 	default:
-		return scalar(cmp.Or(scalarsIn(n)...))
+		if slices.Contains([]string{"!!null", "!!bool", "!!int"}, n.Tag) && n.Style == 0 {
+			return cmp.Or(n.Value, "null")
+		}
+		return scalar(n.Value)
 	}
 }
 

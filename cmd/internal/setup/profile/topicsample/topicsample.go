@@ -14,6 +14,7 @@ import (
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/profile/proposal"
+	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
@@ -41,10 +42,46 @@ type Topics struct {
 
 // Source returns the records as the input of a proposal. ctx must last until the proposal is complete.
 func (t *Topics) Source(ctx context.Context) *proposal.Source {
-	return &proposal.Source{
-		Name: Describe(t.Names), Topics: t.Names, Repeatable: true, Now: time.Now(),
-		Read: func(add proposal.AddFunc) error { return t.read(ctx, add) },
+	source := &proposal.Source{Name: Describe(t.Names), Topics: t.Names, Repeatable: true, Now: time.Now()}
+	source.Read = func(add proposal.AddFunc) error {
+		if err := t.read(ctx, add); err != nil || len(t.Names) == 1 {
+			return err
+		}
+		source.Extents = nil
+		for _, name := range t.Names {
+			extent, err := t.extent(ctx, name)
+			if err != nil {
+				return fmt.Errorf("reading the beginning of %s: %w", name, err)
+			}
+			source.Extents = append(source.Extents, extent)
+		}
+		return nil
 	}
+	return source
+}
+
+// extent reads the first record of each partition, which the newest records need not include.
+func (t *Topics) extent(ctx context.Context, topic string) (trial.TopicExtent, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	spans, err := t.wholeSpans(ctx, topic)
+	if err != nil {
+		return trial.TopicExtent{}, err
+	}
+	extent := trial.TopicExtent{Name: topic, Records: offsets(spans)}
+	for _, span := range spans {
+		extent.Expired = extent.Expired || span.From > 0
+		for r, err := range kafka.Records(ctx, t.Client, topic, span.Partition, span.From, span.To) {
+			if err != nil {
+				return extent, err
+			}
+			if extent.Since.IsZero() || r.Timestamp.Before(extent.Since) {
+				extent.Since = r.Timestamp
+			}
+			break
+		}
+	}
+	return extent, nil
 }
 
 // spans returns the offsets to read. Each partition contributes the same fraction of its records, so that partitions
