@@ -6,9 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tidwall/gjson"
-
-	"deliverystat/codecs"
 	"deliverystat/internal/changeevent"
 )
 
@@ -23,7 +20,6 @@ type removal struct {
 	evidence string
 	unsure   bool // the entry is written with a question
 	offered  bool // the entry is not written, and a question offers it
-	unusable bool // no entry tells the marked records from the others
 
 	marks func(*row) bool
 }
@@ -44,9 +40,7 @@ func (s *Sample) dropRemovals(r *roles) bool {
 	dropped := func(one *row) bool {
 		return slices.ContainsFunc(s.removals, func(found *removal) bool { return !found.offered && found.marks(one) })
 	}
-	if !slices.ContainsFunc(s.rows, func(one row) bool {
-		return !dropped(&one) && one.text(r.status.field) != "" && one.text(r.delivery.field) != ""
-	}) {
+	if !slices.ContainsFunc(s.rows, func(one row) bool { return !dropped(&one) && one.text(r.delivery.field) != "" }) {
 		s.removals = nil
 	}
 	size := len(s.rows)
@@ -93,7 +87,7 @@ func (s *Sample) missingRow(r *roles) *removal {
 	for object != "" && !vocabulary().newRow.MatchString(words(object[strings.LastIndexByte(object, '.')+1:])) {
 		object = parentOf(object)
 	}
-	if r.inRows || object == "" || len(r.status.also) > 0 {
+	if object == "" {
 		return nil
 	}
 	copies := s.copiesOf(r.delivery.field)
@@ -104,9 +98,8 @@ func (s *Sample) missingRow(r *roles) *removal {
 	found.marks = func(one *row) bool { // a heartbeat has no row either, but names no delivery
 		return !slices.ContainsFunc(one.values, inRow) && one.firstText(copies) != ""
 	}
-	found.unsure = !strings.Contains(words(object), "_after_") && !strings.Contains(words(object), "_new_")
-	marked, last := s.countRemovals(r, found.marks)
-	if marked == 0 || found.unsure && 10*last < 8*marked { // a deleted row may be inserted again
+	marked, _ := s.countRemovals(r, found.marks)
+	if marked == 0 {
 		return nil
 	}
 	found.evidence = fmt.Sprintf("%d records name a delivery, and have no %s.", marked, object)
@@ -164,39 +157,30 @@ func (s *Sample) alwaysNull() []*field {
 // softDelete returns the entry for f if f is a column that marks its row as deleted, and otherwise nil.
 //
 // A name such as is_deleted or deleted_at is enough, even if no row of the sample is marked. A name such as archived or
-// active needs evidence: a delivery that gets the mark while its status is not terminal. With either name, there is no
-// entry if the sample shows the mark only together with closings, because the entry would remove those closed
+// active needs evidence: a delivery that gets the mark while its status is not terminal. With either name, the entry is at
+// most offered if the sample shows the mark together with closings, because the entry would remove those closed
 // deliveries from the counts.
 func (s *Sample) softDelete(r *roles, f *field) *removal {
 	n := vocabulary()
 	named := best(n.softDelete, f.name)
-	isOfTool := s.tool == changeevent.Flattened && f.path == "__deleted"
-	if named == 0 || isOfTool {
-		return nil
-	}
-	if !isBeside(f, r.status.field) || f.isOneOf(r.status.field, r.delivery.field) {
+	isOfTool := f.path == "__deleted" // the decoder reads Debezium's mark as a delete
+	if named == 0 || isOfTool || !isBeside(f, r.status.field) {
 		return nil
 	}
 	isMark := func(text string) bool { return text != "" && n.unset.MatchString(text) == (named < 0) }
 	found := &removal{path: f.path, marks: func(one *row) bool { return isMark(one.text(f)) }}
 	alone, withEnd := r.countMarks(s, found.marks)
-	certain := named >= 1
-	lacksEvidence := alone == 0 && (!certain || withEnd > 0)
-	if lacksEvidence || !certain && r.kind == historyTable {
+	found.listed = marksOf(f, isMark)
+	if named < 0 && found.listed[0] == anySet { // that would match the rows that are not deleted
 		return nil
 	}
-	found.listed = marksOf(f, isMark)
-	found.unusable = found.listed[0] == anySet && slices.ContainsFunc(f.order, func(text string) bool {
-		return !isMark(text) && isSet(f, text)
-	})
-	found.unsure = !certain || withEnd > 0
-	mayHideClosings := withEnd > 0 && (!certain || withEnd > alone)
-	found.offered = found.unusable || r.kind == historyTable || mayHideClosings
+	found.unsure = named < 1
+	found.offered = r.kind == historyTable || withEnd > 0
 	found.evidence = fmt.Sprintf("%s looks like the mark of a deleted row. %d unfinished deliveries get it.", f.path, alone)
 	if withEnd > 0 {
 		found.evidence += fmt.Sprintf(" %d get it with their last status, and would not count as closed.", withEnd)
 	}
-	if found.offered && alone == 0 {
+	if alone == 0 && (found.unsure || found.offered) {
 		return nil
 	}
 	return found
@@ -209,7 +193,7 @@ func isBeside(f, other *field) bool {
 	if isTypeTag(f.path) {
 		object = parentOf(object)
 	}
-	return !f.outer && (object == "" || strings.HasPrefix(other.path, object+"."))
+	return object == "" || strings.HasPrefix(other.path, object+".")
 }
 
 // countMarks counts the deliveries whose last rows are marked. alone counts the deliveries that get the mark while
@@ -263,22 +247,6 @@ func marksOf(f *field, isMark func(string) bool) (listed []string) {
 	return listed
 }
 
-// isSet reports whether the entry $set matches a value of f.
-func isSet(f *field, text string) bool {
-	p, err := codecs.ParseProfile([]byte("name: marks\nevent: {delivery_id: i, status: s, occurred_at: t, removed: {m: [" + anySet + "]}}"))
-	if err != nil {
-		return true
-	}
-	d, _ := p.NewDecoder(codecs.FormatNative) // the format is valid
-	if f.texts > 0 || !gjson.Valid(text) {
-		text = string(quoted(text))
-	}
-	const at = 1_800_000_000_000_000_000
-	var out codecs.Decoded
-	d.Decode(&codecs.Record{Key: "i", Value: fmt.Appendf(nil, `{"i":"i","s":"CREATED","t":%d,"m":%s}`, int64(at), text), Timestamp: at}, &out)
-	return out.Event.Correction.FromStream()
-}
-
 // deleteWithoutCommit returns an entry of removed that matches the deletes of the sample's change stream, or nil if the
 // tool has no such entry. The entry replaces the key deleted when the commit times are wrong, because that key would
 // use the commit times.
@@ -296,7 +264,7 @@ func (s *Sample) deleteWithoutCommit() *removal {
 		return nil
 	}
 	path := entry[0]
-	if s.tool != changeevent.Flattened && s.byPath[path] != nil { // a column has the same name
+	if s.byPath[path] != nil { // a column has the same name
 		path = "$value." + path
 	}
 	return &removal{path: path, listed: entry[1:], evidence: "A deleted row leaves the counts. The key deleted would use the commit times."}
@@ -315,9 +283,6 @@ func (w *writer) removed() {
 	for _, found := range all {
 		entry := fmt.Sprintf("%s: [%s]", w.paths(found.path), strings.Join(found.listed, ", "))
 		switch {
-		case found.unusable:
-			questions = append(questions, found.evidence+" Do such rows leave the counts? The other rows have a value there too, so no entry of removed fits: send null in those rows.")
-			continue
 		case found.offered:
 			questions = append(questions, fmt.Sprintf("%s Does such a record take its delivery out of the counts? If so, add removed: {%s}", found.evidence, entry))
 			continue

@@ -25,7 +25,7 @@ func (s *Sample) findTopics() {
 		return
 	}
 	named := slices.DeleteFunc(slices.Clone(f.order), func(name string) bool { return !vocabulary().thing.MatchString(words(name)) })
-	if len(s.origin.topics) > 0 || len(named) != 1 || 2*stages(f) > f.n {
+	if len(s.origin.topics) > 0 || len(named) != 1 {
 		s.topics = slices.Sorted(slices.Values(f.order))
 	}
 }
@@ -119,7 +119,7 @@ func (s *Sample) uniteStatuses() *field {
 	fieldsTellSteps := !slices.Contains(fields, topic) && len(meanings) == len(chosen)
 	switch {
 	case varies || fieldsTellSteps:
-	case len(chosen) > 1 && (moving > 0 || 2*stages(topic) > topic.n):
+	case moving > 0:
 		return topic
 	default:
 		return nil
@@ -178,7 +178,7 @@ func (r *roles) statusInTopic(s *Sample, excluded []*field) *field {
 
 // uniteIDs adds to id, for each topic that lacks it, the field that has the same values under another name.
 func (s *Sample) uniteIDs(id *field) {
-	if len(s.topics) == 0 || s.tool != "" || id.n == len(s.rows) {
+	if len(s.topics) == 0 || id.n == len(s.rows) {
 		return
 	}
 	known := &field{values: id.values}
@@ -206,9 +206,7 @@ func (s *Sample) uniteIDs(id *field) {
 // mayMatchByChance reports whether f can share values with a serial ID without being that ID, as a weight or the
 // number of a customer can.
 func mayMatchByChance(f *field) bool {
-	const longNumber = 7 // digits
-	isLong := len(f.order[len(f.order)/2]) >= longNumber && f.score(vocabulary().delivery) == 0
-	return !isNamedLikeID(f) && !holdsCodes(f) && !isLong
+	return !isNamedLikeID(f) && !holdsCodes(f)
 }
 
 // uniteTimes returns one field with the event time of each topic, such as assignedAt and deliveredAt, or nil. Of
@@ -241,7 +239,7 @@ func (w *writer) doubtTopics() {
 }
 
 // doubtTopicNames asks about each topic whose name serves as the status, although one of its fields may be the status.
-// The counts are in doubt if that field resembles a status, and changes within deliveries or names an end.
+// The counts are in doubt if that field is named like a status, and changes within deliveries.
 func (w *writer) doubtTopicNames() {
 	s, r := w.sample, w.roles
 	if r.status.given {
@@ -252,11 +250,9 @@ func (w *writer) doubtTopicNames() {
 		if records == 0 {
 			continue
 		}
-		for _, c := range s.statusesOnlyIn(topic, records) {
+		for _, c := range s.statusesOnlyIn(topic) {
 			changed, _ := r.changes(s, c, nil)
-			resemblesStatus := c.score(vocabulary().status) > 0 || stages(c) > 0
-			hasSteps := !isFew(changed, records) || ends(c) > 0 && !isStage(topic)
-			changesCounts := resemblesStatus && hasSteps
+			changesCounts := c.score(vocabulary().status) > 0 && !isFew(changed, records)
 			if changesCounts || !isStage(topic) {
 				w.stopIf(changesCounts)
 				w.askPath(keyStatus, "All records of topic %s count as one status. Or is the status of that topic in %s, such as %s? "+
@@ -266,14 +262,12 @@ func (w *writer) doubtTopicNames() {
 	}
 }
 
-// statusesOnlyIn returns the fields with few values that most records of a topic have, and no other topic.
-func (s *Sample) statusesOnlyIn(topic string, records int) []*field {
+// statusesOnlyIn returns the fields with few values that only the records of one topic have.
+func (s *Sample) statusesOnlyIn(topic string) []*field {
 	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
-		named := f.score(vocabulary().status)
 		hasFewValues := len(f.values) > 1 && len(f.values) <= min(fewValues, f.n/3)
-		mayBeCode := named > 0 || named == 0 && f.texts > 0
 		isElsewhere := func(one row) bool { return one.topic != topic && one.text(f) != "" }
-		return !hasFewValues || !mayBeCode || 2*f.n <= records || slices.ContainsFunc(s.rows, isElsewhere)
+		return !hasFewValues || slices.ContainsFunc(s.rows, isElsewhere)
 	})
 }
 
