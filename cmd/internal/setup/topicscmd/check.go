@@ -36,7 +36,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	}
 	r := cluster.Check(ctx)
 	labels := map[topics.Weight]string{topics.Warning: "warning", topics.Unsafe: "unsafe", topics.Broken: "wrong"}
-	for _, f := range deployment.ByCause(r.Findings) {
+	for _, f := range mergeUnreplicated(r.Findings) {
 		p.Printf("%s: %s\n", labels[f.Weight], f.Text)
 	}
 	for _, name := range r.MissingSources {
@@ -45,7 +45,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	for _, note := range slices.Concat(r.Notes, r.Change) {
 		p.Printf("note: %s\n", note)
 	}
-	failures := len(deployment.ByCause(r.Failures)) + len(r.MissingSources)
+	failures := len(r.Failures) + len(r.MissingSources)
 	missing := slices.ContainsFunc(r.Findings, func(f topics.Finding) bool { return f.Missing })
 	wrongSettings := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Setting != "" })
 	unsafe := slices.ContainsFunc(r.Failures, func(f topics.Finding) bool { return f.Weight == topics.Unsafe })
@@ -70,4 +70,18 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	default:
 		return fmt.Errorf("topic check failed with %s", plural.Count(failures, "error"))
 	}
+}
+
+// mergeUnreplicated says once that topics have a single replica. The other findings stay apart, because each is
+// repaired in its own topic.
+func mergeUnreplicated(findings []topics.Finding) []topics.Finding {
+	var unreplicated, others []topics.Finding
+	for _, f := range findings {
+		if f.Weight == topics.Unsafe && f.Setting == "" {
+			unreplicated = append(unreplicated, f)
+		} else {
+			others = append(others, f)
+		}
+	}
+	return append(deployment.ByCause(unreplicated), others...)
 }
