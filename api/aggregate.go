@@ -32,7 +32,7 @@ type aggregate struct {
 	tag      string   // covers the query, the position and head
 	empty    bool     // it was read from the index, and no delivery matches its filters
 
-	warning *codecs.Warning // about the dimension of the groups, or nil
+	warning *codecs.Warning // about the dimension of the groups or the value of a named attribute, or nil
 }
 
 // reading says what a result was computed from.
@@ -104,8 +104,8 @@ func (a *API) currentInIndex() func(*reading) bool {
 
 func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) (result *aggregate, err error) {
 	current := a.currentInIndex()
-	// The turn comes before any read, so that waiting requests hold no groups.
-	if counts := a.completeCounts(); q.by != "" && counts != nil && counts.Values(q.by) > manyGroups {
+	// The turn comes before any read, so that waiting requests hold no groups. Only the read shows how many values a named attribute has.
+	if counts := a.completeCounts(); q.byNamed() != "" || q.by != "" && counts != nil && counts.Values(q.by) > manyGroups {
 		queue := a.encodingTurns
 		if q.needsIndex() {
 			queue = a.indexTurns
@@ -127,6 +127,9 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 		if counts := cmp.Or(result.snapshot, a.completeCounts()); counts != nil && q.by != "" {
 			result.warning = warnings.OfDimension(counts, q.by, a.options.Dimensions)
 		}
+		if result.empty {
+			result.warning = cmp.Or(a.unknownNamed(ctx, q), result.warning)
+		}
 		result.position = result.at.String()
 		result.tag = etagOfHead(result.head.bytes, result.at.TopicID, result.position, key.path, key.query)
 	}
@@ -145,11 +148,11 @@ func (a *API) aggregateCounts(q *query) (*aggregate, error) {
 	return &aggregate{reading: reading{at: at, snapshot: snapshot, now: now}, head: &content{bytes: head}}, nil
 }
 
-// aggregateCombined counts by several dimensions. The counts table has single dimensions only, so these
+// aggregateCombined counts by several dimensions or by named attributes. The counts table has single dimensions only, so these
 // counts come from the index, and cover only live deliveries.
 func (a *API) aggregateCombined(ctx context.Context, q *query) (*aggregate, error) {
 	now := time.Now()
-	page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Status: q.status, Where: q.where})
+	page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Status: q.status, Where: q.where, Named: q.named})
 	if !ready {
 		return nil, problemRecovering.with(detailNoLists)
 	}
@@ -187,7 +190,7 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 	for i := range groups {
 		b.groups[i] = indexedGroup(&groups[i])
 	}
-	if q.durations {
+	if q.durations && !q.usesNamed() { // the history has no named attributes
 		b.lastWeek = a.weekBefore(found.now)
 	}
 	empty := codecs.SumStays(found.All).Live == 0 && codecs.SumPromises(found.Promises).Closed == 0
@@ -196,11 +199,12 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 
 // readIndex returns the groups of q. They are shared, and must not be changed.
 func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits, current func(*reading) bool) (*indexedGroups, error) {
-	key := indexKey{q.by, fmt.Sprintf("%q", q.where), q.durations, q.promises, q.closedSince, thresholds}
+	key := indexKey{q.by, fmt.Sprintf("%q %q", q.where, q.named), q.durations, q.promises, q.closedSince, thresholds}
 	return a.indexReads.get(ctx, key, func(got *indexedGroups) bool { return current(&got.reading) }, func() (*indexedGroups, error) {
 		now := time.Now()
 		groupQuery := codecs.GroupQuery{
 			Where: q.where, Limits: thresholds, Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
+			Named: q.named, ByNamed: q.byNamed(),
 		}
 		if dimension, ok := codecs.ParseAttribute(q.by); ok {
 			groupQuery.By = [][]codecs.Attribute{{dimension}}

@@ -86,7 +86,7 @@ func (a *API) deliveryState(id string) desk.Standing {
 	if !ready {
 		return desk.Standing{Unknown: true}
 	}
-	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale}
+	out := desk.Standing{At: at.Position, Stale: a.inputFreshnessOf(at.Position).stale, Closed: found && d.Closed}
 	if found && !d.Closed {
 		out.Live, out.Status, out.Since = true, a.options.Lifecycle.Name(d.Status), time.Unix(0, d.Since)
 	}

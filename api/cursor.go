@@ -43,7 +43,7 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 			canonical = fmt.Appendf(canonical, format, args...)
 		}
 	}
-	if q.combined() {
+	if len(q.where) > 1 {
 		canonical = fmt.Appendf(canonical, " where %q", q.where[1:])
 	}
 	add(q.search != "", " search %q", q.search)
@@ -51,6 +51,8 @@ func (q *query) checksum(sortKey []byte) [checksumSize]byte {
 		canonical = fmt.Appendf(canonical, " taken by %q", *q.claimedBy)
 	}
 	add(q.owner != "", " owner %q", q.owner)
+	add(q.named != nil, " named %q", q.named)
+	add(q.late, " late")
 	add(q.stuck, " stuck")
 	add(q.overdue || q.atRisk, " %s", q.promise())
 	add(q.attention, " attention")

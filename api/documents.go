@@ -73,6 +73,7 @@ type statuses struct {
 
 	of         *desk.InForce
 	dimensions []string
+	attributes []string
 	promises   bool
 }
 
@@ -85,14 +86,19 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) *problemError 
 		dimensions = slices.DeleteFunc(dimensions, func(d string) bool { return !snapshot.CountsBy(d) })
 	}
 	promises := a.options.HasPromises != nil && a.options.HasPromises()
-	if known == nil || known.of != now || !slices.Equal(known.dimensions, dimensions) || known.promises != promises {
-		known = &statuses{statusesDocument(&a.options, dimensions, promises, now), now, dimensions, promises}
+	var attributes []string
+	if a.options.AttributeNames != nil {
+		attributes = a.options.AttributeNames()
+	}
+	sameNames := known != nil && slices.Equal(known.dimensions, dimensions) && slices.Equal(known.attributes, attributes)
+	if !sameNames || known.of != now || known.promises != promises {
+		known = &statuses{statusesDocument(&a.options, dimensions, attributes, promises, now), now, dimensions, attributes, promises}
 		a.statuses.Store(known)
 	}
 	return known.serve(w, r)
 }
 
-func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.InForce) *document {
+func statusesDocument(o *Options, dimensions, attributes []string, promises bool, now *desk.InForce) *document {
 	lifecycle := o.Lifecycle
 	type status struct {
 		Name       string            `json:"name"`
@@ -112,12 +118,14 @@ func statusesDocument(o *Options, dimensions []string, promises bool, now *desk.
 		CountsOnly      bool                         `json:"counts_only,omitempty"`
 		HasPromises     bool                         `json:"has_promises,omitempty"`
 		DimensionLabels map[string]map[string]string `json:"dimension_labels,omitempty"`
+		Attributes      []string                     `json:"attributes,omitempty"`
+		AttributeLabels map[string]map[string]string `json:"attribute_labels,omitempty"`
 		DeliveryURL     string                       `json:"delivery_url,omitempty"`
 		TimeZone        string                       `json:"time_zone,omitempty"`
 	}{
 		Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version(),
 		CountsOnly: o.CountsOnly, HasPromises: promises, DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
-		TimeZone: o.TimeZone,
+		TimeZone: o.TimeZone, Attributes: attributes, AttributeLabels: o.AttributeLabels,
 	}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))

@@ -42,7 +42,7 @@ func (a *API) listDeliveries(w http.ResponseWriter, r *http.Request) *problemErr
 	}
 	warnings := a.rowWarnings()
 	if list.empty {
-		warnings = a.withUnknownValues(warnings, &q)
+		warnings = withWarning(a.withUnknownValues(warnings, &q), list.warning)
 	}
 	f := a.freshnessOf(list.at.Position)
 	if problem := staleProblem(w, q, f); problem != nil {
@@ -82,20 +82,24 @@ func (a *API) computeList(ctx context.Context, key listKey, q *query) (*aggregat
 	}
 	head := slices.Concat([]byte{'{'}, members(a.showPage(q, view, &page, now.UnixNano())))
 	position := page.At.String()
-	return &aggregate{
+	list := &aggregate{
 		reading: reading{at: page.At, now: now}, head: &content{bytes: head}, position: position,
 		tag:   etagOfHead(head, page.At.TopicID, position, key.query),
 		empty: page.Total == 0 && len(page.Deliveries)+len(page.Closed) == 0,
-	}, nil
+	}
+	if list.empty {
+		list.warning = a.unknownNamed(ctx, q)
+	}
+	return list, nil
 }
 
 // listsWholeOrder reports whether q asks for the first page of an order's live deliveries, without a filter by
-// status, handler or time. The response then has the closed deliveries of the order too.
+// status, named attribute, handler or time. The response then has the closed deliveries of the order too.
 func (q *query) listsWholeOrder() bool {
 	isFirstLivePage := !q.closed && q.cursor == ""
 	filtersByHandler := q.claimedBy != nil || q.owner != ""
 	filtersByTime := q.stuck || q.olderThan >= 0 || q.promise() != codecs.NotJudged
-	filtered := q.status != nil || filtersByHandler || filtersByTime
+	filtered := q.status != nil || q.named != nil || filtersByHandler || filtersByTime
 	return q.orderID != "" && isFirstLivePage && !filtered
 }
 
@@ -104,10 +108,10 @@ func (q *query) listsWholeOrder() bool {
 // a member of their own, so that total keeps its meaning.
 func (a *API) liveQuery(q *query, view deskView) *codecs.LiveQuery {
 	out := &codecs.LiveQuery{
-		Status: q.status, Where: q.where, OrderID: q.orderID, Search: q.search,
+		Status: q.status, Where: q.where, Named: q.named, OrderID: q.orderID, Search: q.search,
 		TakenBy: q.claimedBy, Taken: view.claims,
 		Order: q.order, After: q.after, Limit: q.limit, SnoozedLast: q.snoozedLast,
-		Closed: q.closed, ClosedSince: q.closedSince,
+		Closed: q.closed, ClosedSince: q.closedSince, Late: q.late,
 		WithClosed: q.listsWholeOrder(),
 		Promise:    q.promise(),
 	}

@@ -128,6 +128,8 @@ func (a *API) requireAPIRole(next http.Handler) http.Handler {
 func (a *API) rowsProblem(q *query) *problemError {
 	switch {
 	case !a.options.CountsOnly || !q.at.IsZero():
+	case q.usesNamed():
+		return needsAPIRole("counts by named attributes")
 	case q.needsIndex():
 		return needsAPIRole("current stuck counts, durations and promises")
 	case q.combined():

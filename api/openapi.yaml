@@ -119,6 +119,9 @@ paths:
         `promises` adds a field in the same way. The response then counts closed deliveries too, at the same position, also with
         several dimensions, `stuck`, `durations` and `closed_since`.
 
+        `attr.NAME=VALUE` filters by a named attribute, as several dimensions do: only live deliveries are counted. `by=attr.NAME` groups
+        them, and implies `stuck=true`. Both can be combined with any filters, but not with `at`, `closed_since` or `promises`.
+
         `search`, `order`, `limit` and `cursor` select a page of the groups; the totals stay those of all groups. Pages need not
         share a position, so a group whose numbers change may be on two pages or on none, unless the order is `value` or `natural`.
 
@@ -127,7 +130,12 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
-        - $ref: "#/components/parameters/GroupBy"
+        - $ref: "#/components/parameters/Attribute"
+        - name: by
+          in: query
+          description: A counted dimension, or `attr.NAME`. The response has `groups`, one for each of its values.
+          schema: {type: string, pattern: '^(attr\.)?[a-z][a-z0-9_]*$'}
+          example: region
         - $ref: "#/components/parameters/ClosedSinceTime"
         - name: stuck
           in: query
@@ -368,6 +376,7 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
+        - $ref: "#/components/parameters/Attribute"
         - $ref: "#/components/parameters/MinPosition"
         - $ref: "#/components/parameters/Wait"
         - $ref: "#/components/parameters/MaxStaleness"
@@ -397,7 +406,7 @@ paths:
       description: |
         The rows of a page, and `total`, are exact at its `as_of.position`. Monotonic per replica, but not across replicas.
 
-        The list has live deliveries, unless `closed` is true or `status` is terminal. It then has the closed deliveries that are
+        The list has live deliveries, unless `closed` or `late` is true, or `status` is terminal. It then has the closed deliveries that are
         not evicted yet, which may reach further back than the window of the counts. `attention`, `stuck`, `overdue`, `at_risk`,
         `older_than`, `taken_by`, `owner` and `snoozed` apply only to live deliveries.
 
@@ -427,6 +436,11 @@ paths:
         - $ref: "#/components/parameters/Region"
         - $ref: "#/components/parameters/Service"
         - $ref: "#/components/parameters/Store"
+        - $ref: "#/components/parameters/Attribute"
+        - name: late
+          in: query
+          description: Only the closed deliveries that `promises.late` counts. It implies `closed`.
+          schema: {type: boolean}
         - name: order_id
           in: query
           description: Only deliveries of this order. A list of live deliveries has its closed ones in `closed_deliveries`.
@@ -1088,6 +1102,14 @@ components:
       description: Only deliveries with this value of the dimension `store_id`, if it is counted. An empty value selects those without one.
       schema: {type: string}
       allowEmptyValue: true
+    Attribute:
+      name: attr.courier
+      in: query
+      description: |
+        Only live deliveries with this value of the named attribute `courier`. Every other name works in the same way, for up to
+        eight filters. An empty value selects the deliveries without the attribute.
+      schema: {type: string}
+      allowEmptyValue: true
     WithDurations:
       name: durations
       in: query
@@ -1502,6 +1524,8 @@ components:
       type: object
       description: The counts of one value of a dimension. The field named after the dimension has the value.
       required: [counts, live, closed]
+      patternProperties:
+        '^attr\.': {type: string, description: With `by=attr.NAME`.}
       properties:
         counts: {$ref: "#/components/schemas/StatusCounts"}
         live: {type: integer}
@@ -1733,6 +1757,10 @@ components:
           properties:
             calendars: {type: array, description: In the order in which they were set., items: {$ref: "#/components/schemas/Calendar"}}
             changes: {type: array, description: "The last 200 changes, newest first.", items: {$ref: "#/components/schemas/Calendar"}}
+        owners:
+          type: array
+          description: The names for the filter `owner` of `/v1/deliveries`. A name may remain after its deliveries have closed. Absent if there are none.
+          items: {type: string}
         you:
           type: object
           required: [name, may_change]
@@ -1833,6 +1861,10 @@ components:
           description: |
             The claims that have ended, the latest first: the last claim, unless it still holds or was released without a note, and up to five
             earlier ones that have a note. Absent if there are none, or if the delivery is closed.
+          items: {$ref: "#/components/schemas/PastClaim"}
+        notes:
+          type: array
+          description: The notes of a closed delivery, the latest first. Absent if there are none, or if the delivery is live.
           items: {$ref: "#/components/schemas/PastClaim"}
         last_event_at: {type: string, format: date-time, description: "The greatest event time, from which silence is measured. A correction that only keeps the delivery live does not move it."}
         silent_after_seconds: {type: number, exclusiveMinimum: 0, description: Its silence threshold; absent if it has none or is closed.}
@@ -1950,6 +1982,16 @@ components:
               patternProperties:
                 "^[a-z]{2,8}(-[A-Za-z0-9]{1,8})*$": {type: string}
               additionalProperties: {type: string}
+          additionalProperties: *labels
+        attributes:
+          type: array
+          description: The named attributes that live deliveries have, or the 32 most frequent. Absent if there are none, or while the replica has no index.
+          items: {type: string}
+        attribute_labels:
+          type: object
+          description: Display names by named attribute and language. Absent if no profile has any.
+          patternProperties:
+            "^[a-z][a-z0-9_]*$": *labels
           additionalProperties: *labels
         time_zone:
           type: string

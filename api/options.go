@@ -49,6 +49,8 @@ type Options struct {
 	RowsPosition func() (position codecs.Position, known bool)
 	// HasPromises reports whether a delivery has had a promise; nil: never.
 	HasPromises func() bool
+	// AttributeNames returns the named attributes that live deliveries have; nil: none.
+	AttributeNames func() []string
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*codecs.Counts) []codecs.Warning
 	// Interrupted returns the topics that were busy and have stopped, without having a warning; nil: none.
@@ -64,6 +66,7 @@ type Options struct {
 	Replica      string        // the name of this process in as_of
 
 	DimensionLabels map[string]map[string]string // see [codecs.Profile.DimensionLabels]
+	AttributeLabels map[string]map[string]string // see [codecs.Profile.AttributeLabels]
 	DeliveryURL     string                       // see [codecs.Profile.DeliveryURL]
 	TimeZone        string                       // whose midnight begins the day on the board; "": that of the browser
 

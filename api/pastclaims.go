@@ -1,6 +1,8 @@
 package api
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"deliverystat/codecs"
@@ -14,6 +16,7 @@ type shownDelivery struct {
 
 	Owner      string      `json:"owner,omitempty"`
 	PastClaims []pastClaim `json:"past_claims,omitempty"` // the latest first
+	Notes      []pastClaim `json:"notes,omitempty"`       // of a closed delivery, likewise
 }
 
 // pastClaim is a claim that has ended.
@@ -39,7 +42,11 @@ func (a *API) viewDesk() deskView {
 func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDelivery {
 	out := shownDelivery{DeliveryObject: deliveryjson.Of(a.options.Lifecycle, d, view.claims, view.thresholds, now)}
 	latest, recorded := view.records[d.ID]
-	if !recorded || d.Closed || precedes(&latest, d) {
+	if !recorded || precedes(&latest, d) {
+		return out
+	}
+	if d.Closed {
+		out.Notes = notesOf(&latest, d)
 		return out
 	}
 	if !latest.Released {
@@ -50,19 +57,48 @@ func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDe
 		past = latest.Previous
 	}
 	for ; past != nil && !precedes(past, d); past = past.Previous {
-		out.PastClaims = append(out.PastClaims, pastClaim{By: past.By, Note: past.Note, At: deliveryjson.Time(past.At.UnixNano())})
+		out.PastClaims = append(out.PastClaims, showPastClaim(past))
 	}
 	return out
 }
 
-// precedes reports whether a claim was about an earlier delivery with the ID of d. Its record stays until the
-// next change of the desk, which may come after the ID is used again.
+func showPastClaim(t *desk.Taken) pastClaim {
+	return pastClaim{By: t.By, Note: t.Note, At: deliveryjson.Time(t.At.UnixNano())}
+}
+
+// notesOf returns the notes about d. A note that takeovers have kept appears once, with its author.
+func notesOf(latest *desk.Taken, d *codecs.Delivery) (notes []pastClaim) {
+	for t := latest; t != nil && !precedes(t, d); t = t.Previous {
+		if n := len(notes); n > 0 && notes[n-1].Note == t.Note {
+			notes = notes[:n-1]
+		}
+		if t.Note != "" {
+			notes = append(notes, showPastClaim(t))
+		}
+	}
+	return notes
+}
+
+// precedes reports whether a claim was about an earlier delivery with the ID of d. Its record may stay until
+// after the ID is used again.
 func precedes(t *desk.Taken, d *codecs.Delivery) bool {
 	began := d.Since
 	for _, status := range d.Timeline {
 		began = min(began, status.First)
 	}
 	return began > max(t.At.UnixNano(), t.Since.UnixNano())
+}
+
+// owners returns the names in the claims that were not released, in order. Their deliveries may have closed:
+// finding that out would cost a read of each.
+func owners(state *desk.State) []string {
+	names := map[string]bool{}
+	for _, t := range state.Taken {
+		if !t.Released {
+			names[t.By] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
 }
 
 // ownedBy returns the IDs of the deliveries whose owner has this name, in any letter case. Some may be closed.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
 )
@@ -66,7 +67,27 @@ func TestEndedClaimsStayInTheDelivery(t *testing.T) {
 		row.Closed, row.ClosedAt = true, row.Since
 		w.deliveries.set(at(-1, -1, 21), row)
 		require.Equal(t, "<nil>, <nil>, <nil>", shown(), "closed")
+		require.Equal(t, "["+callBack+" "+refund+"]", fmt.Sprint(get(t, a, "/v1/deliveries/D").object(t)["notes"]))
 	})
+}
+
+func TestAClosedDeliveryShowsEachNoteOnceWithItsAuthor(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t)
+	row := rowOf("D")
+	w.deliveries.set(at(-1, -1, 17), row, rowOf("other"))
+	a := w.api(t)
+	for _, body := range []string{
+		`{"by":"early","note":"refund promised"}`, `{"by":"late","from":"early"}`, `{"by":"night","from":"late","note":"paid"}`,
+	} {
+		require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", body).StatusCode)
+	}
+	require.Equal(t, []any{"night"}, get(t, a, "/v1/rules").object(t)["owners"])
+	row.Closed, row.ClosedAt = true, row.Since
+	w.deliveries.set(at(-1, -1, 18), row)
+	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/other/taken", `{"by":"night"}`).StatusCode)
+
+	require.JSONEq(t, `[["night","paid"],["early","refund promised"]]`, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "notes.#.[by,note]").Raw)
 }
 
 func TestOwnerNeedsANameAndLiveDeliveries(t *testing.T) {

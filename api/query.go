@@ -37,6 +37,7 @@ const (
 	paramOverdue   = "overdue"
 	paramAtRisk    = "at_risk"
 	paramAttention = "attention"
+	paramLate      = "late"
 
 	// Of /v1/counts, which also accepts paramStuck and pagingParams.
 	paramDurations   = "durations"
@@ -65,7 +66,8 @@ type query struct {
 	values url.Values // the parameters as they were sent
 
 	where []codecs.DimensionValue // filters, sorted by dimension name
-	by    string                  // groups by this dimension, if not ""
+	by    string                  // groups by this dimension or named attribute, if not ""
+	named map[string]string       // filters by named attributes; nil without any
 
 	closedSince int64 // Unix nanoseconds; 0: the start of the window
 
@@ -84,6 +86,7 @@ type query struct {
 	after           *codecs.LiveKey // the sort key in cursor
 	judgedAt        int64           // with attention, the time of the first page in Unix nanoseconds
 	closed          bool            // closed deliveries instead of live ones
+	late            bool            // of the closed ones, those that missed their first promise
 	snoozedLast     bool
 
 	durations   bool
@@ -125,11 +128,13 @@ func (q *query) countedIn(snapshot *codecs.Counts) bool {
 		!slices.ContainsFunc(q.where, func(w codecs.DimensionValue) bool { return !snapshot.CountsBy(w.Dimension.String()) })
 }
 
-// combined reports whether q filters by several dimensions, which only the index can count.
-func (q *query) combined() bool { return len(q.where) > 1 }
+// combined reports whether q filters by several dimensions or by a named attribute, which only the index can count.
+func (q *query) combined() bool { return len(q.where) > 1 || q.named != nil }
 
 // needsIndex reports whether q asks for numbers that only the index of live deliveries has.
-func (q *query) needsIndex() bool { return q.stuck || q.durations || q.promises }
+func (q *query) needsIndex() bool {
+	return q.stuck || q.durations || q.promises || q.by != "" && q.usesNamed()
+}
 
 // aggregate reports whether the cost of q, a query for current counts, grows with the state.
 func (q *query) aggregate() bool { return q.by != "" || q.combined() || q.needsIndex() }
@@ -155,7 +160,7 @@ func (q *query) countsKey() bodyKey {
 type querySpec struct {
 	dimensions     []string
 	filters        bool // a filter by an uncounted dimension gets the advice of notCounted
-	multiDimension bool // filters can be combined
+	multiDimension bool // filters can be combined, and can name attributes
 	groups         bool // paramOrder and paramLimit are about groups
 	params         []string
 	lifecycle      *codecs.Lifecycle // for paramStatus
@@ -177,7 +182,7 @@ func (s *querySpec) notCounted(name string) error {
 func listParams() []string {
 	return []string{
 		paramStatus, paramOrderID, paramSearch, paramTakenBy, paramStuck, paramOlderThan, paramOrder, paramLimit, paramCursor,
-		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk, paramAttention, paramOwner,
+		paramClosed, paramClosedSince, paramSnoozed, paramOverdue, paramAtRisk, paramAttention, paramOwner, paramLate,
 	}
 }
 

@@ -45,6 +45,7 @@ var paramParsers = map[string]func(p *queryParser, value string) error{
 	paramLimit:        func(p *queryParser, v string) error { return parseCount(&p.limit, v, maxLimit) },
 	paramCursor:       func(p *queryParser, v string) error { return parseNonEmpty(&p.cursor, v, detailCursor) },
 	paramClosed:       func(p *queryParser, v string) error { return parseBool(&p.closed, v) },
+	paramLate:         func(p *queryParser, v string) error { return parseBool(&p.late, v) },
 	paramSnoozed:      (*queryParser).parseSnoozed,
 	paramDurations:    func(p *queryParser, v string) error { return parseBool(&p.durations, v) },
 	paramPromises:     func(p *queryParser, v string) error { return parseBool(&p.promises, v) },
@@ -102,6 +103,8 @@ func (p *queryParser) parse(name string, values []string) error {
 		return p.parseFilter(name, values[0])
 	case slices.Contains(p.params, name):
 		return paramParsers[name](p, values[0])
+	case strings.HasPrefix(name, namedPrefix):
+		return p.parseNamedFilter(name[len(namedPrefix):], values[0])
 	case p.filters && countable(name):
 		return p.notCounted(name)
 	}
@@ -121,6 +124,8 @@ func (p *queryParser) parseBy(value string) error {
 	switch p.by = value; {
 	case slices.Contains(p.dimensions, value):
 		return nil
+	case strings.HasPrefix(value, namedPrefix):
+		return p.checkAttributeName(p.byNamed())
 	case countable(value):
 		return p.notCounted(value)
 	}
@@ -234,6 +239,9 @@ func parseTime(dst *time.Time, value string) error {
 // checkCombinations applies the rules that involve several parameters, after all are parsed.
 func (p *queryParser) checkCombinations() {
 	past, list := p.values.Has(paramAt), slices.Contains(p.params, paramStatus)
+	if p.usesNamed() && !list {
+		p.checkNamedCounts()
+	}
 	if len(p.where) > 0 && p.by != "" && (!p.needsIndex() || past) {
 		p.reject(paramBy, "cannot be combined with %s, except for current counts with %s=true, %s=true or %s=true", p.where[0].Dimension, paramStuck, paramDurations, paramPromises)
 	}
@@ -245,10 +253,10 @@ func (p *queryParser) checkCombinations() {
 	if err := p.readCursor(); err != nil { // its checksum covers the order, which is now set
 		p.reject(paramCursor, "%s", err)
 	}
-	if past && (p.hasPosition || p.maxStaleness >= 0 || p.combined()) {
+	if past && (p.hasPosition || p.maxStaleness >= 0 || len(p.where) > 1) {
 		p.reject(paramAt, "cannot be combined with %s or with several dimensions", listOf(consistencyParams()))
 	}
-	if p.closedSince != 0 && !list && (past || p.combined() && !p.promises) {
+	if p.closedSince != 0 && !list && (past || len(p.where) > 1 && !p.promises) {
 		p.reject(paramClosedSince, "cannot be combined with %s or with several dimensions", paramAt)
 	}
 	if p.values.Has(paramWait) && !p.hasPosition {
@@ -293,7 +301,7 @@ func (p *queryParser) checkGroups() {
 	if p.values.Has(paramMinLive) && p.groupOrder != orderStuckShare {
 		p.reject(paramMinLive, "requires %s=%s", paramOrder, orderStuckShare)
 	}
-	if p.closedSince != 0 && p.needsIndex() && !p.promises {
+	if p.closedSince != 0 && p.needsIndex() && !p.promises && !p.usesNamed() {
 		p.reject(paramClosedSince, "cannot be combined with %s or %s, which describe live deliveries", paramStuck, paramDurations)
 	}
 }
@@ -306,6 +314,14 @@ func (p *queryParser) checkList() {
 			p.reject(paramClosed, "contradicts %s=%s", paramStatus, p.lifecycle.Name(*p.status))
 		}
 		p.closed = terminal
+	}
+	if p.late && !p.closed && (p.status != nil || p.values.Has(paramClosed)) {
+		p.reject(paramLate, "applies only to closed deliveries: for live ones, use %s=true", paramOverdue)
+	}
+	if p.closed = p.closed || p.late; p.closed {
+		for name := range p.named {
+			p.reject(namedPrefix+name, "%s", errNamedNeedsLive)
+		}
 	}
 	for name, given := range map[string]bool{
 		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,

@@ -40,7 +40,7 @@ func TestTheRoleCountsNamesTheRoleThatHasRows(t *testing.T) {
 	a := countsOnlyWorld(t).api(t)
 	for _, request := range []string{
 		"GET /v1/counts?stuck=true", "GET /v1/counts?by=region&durations=true", "GET /v1/counts?promises=true&min_position=0:1",
-		"GET /v1/counts?region=a&service=b", "GET /v1/counts/CREATED?region=a&service=b",
+		"GET /v1/counts?region=a&service=b", "GET /v1/counts/CREATED?region=a&service=b", "GET /v1/counts?attr.courier=x", "GET /v1/counts?by=attr.courier",
 		"GET /v1/deliveries", "GET /v1/deliveries/D-1", "GET /v1/rules",
 		"PUT /v1/deliveries/D-1/taken", "DELETE /v1/deliveries/D-1/taken", "PUT /v1/deliveries/D-1/closed",
 		"PUT /v1/rules/stuck-after/CREATED", "DELETE /v1/rules/silent-after/CREATED", "PUT /v1/rules/working-days",

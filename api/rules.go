@@ -26,7 +26,8 @@ type rules struct {
 	AtRiskWithin thresholdRule `json:"at_risk_within"`
 	WorkingDays  workingDays   `json:"working_days"`
 
-	You callerInfo `json:"you"`
+	Owners []string   `json:"owners,omitempty"`
+	You    callerInfo `json:"you"`
 }
 
 // thresholdRule has the thresholds of one rule.
@@ -66,6 +67,7 @@ func (a *API) showRules(sender caller) *rules {
 		WorkingDays:  workingDays{append([]desk.Calendar{}, state.WorkingDays.Calendars...), append([]desk.Calendar{}, state.WorkingDays.Changes...)},
 		You:          callerInfo{Name: sender.Name, SignedIn: sender.credential == byJWT, WhyNot: cmp.Or(sender.writeDenied(), a.deskDisabled())},
 	}
+	out.Owners = owners(state)
 	out.You.MayChange, out.You.MayClose = out.You.WhyNot == "", a.closeDenied(sender) == ""
 	return out
 }
@@ -188,6 +190,8 @@ func (a *API) saveRule(w http.ResponseWriter, r *http.Request, sender caller, by
 func (a *API) where(values url.Values) (dimension, value string, errs []paramError) {
 	for name, given := range values {
 		switch {
+		case strings.HasPrefix(name, namedPrefix):
+			errs = append(errs, paramError{clip(name), errNamedNeedsLive.Error()})
 		case !countable(name):
 			errs = append(errs, paramError{clip(name), "unknown parameter; valid parameters: " + listOf(a.options.Dimensions)})
 		case len(given) > 1:

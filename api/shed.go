@@ -75,6 +75,11 @@ func (a *API) classOf(r *http.Request) requestClass {
 
 // aggregating is query.aggregate for parameters that are not parsed yet.
 func (a *API) aggregating(values url.Values) bool {
+	for name := range values {
+		if strings.HasPrefix(name, namedPrefix) {
+			return true
+		}
+	}
 	filters := 0
 	for _, d := range a.options.Dimensions {
 		if values.Has(d) {

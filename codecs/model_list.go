@@ -77,7 +77,7 @@ type LivePage struct {
 	At     Reflected
 	Closed []Delivery // for WithClosed: the most recently closed first, at most Limit
 
-	IgnoresPromises bool // for Promise: a partition has a semantics version below 4, so the page is incomplete
+	IgnoresPromises bool // for Promise and Late: a partition has a semantics version below 4, so the page is incomplete
 }
 
 // GroupQuery asks for statistics of the live deliveries.

@@ -17,7 +17,7 @@ const (
 // may have counted.
 const maxClaimAge = 35 * 24 * time.Hour
 
-// Taken is the record of the latest claim on a delivery. It outlasts the claim until the delivery closes,
+// Taken is the record of the latest claim on a delivery. It outlasts the claim until the delivery is evicted,
 // so that the next person finds the note.
 type Taken struct {
 	By    string     `json:"by"`
@@ -46,6 +46,7 @@ type Standing struct {
 	Status  string
 	Since   time.Time
 	Live    bool
+	Closed  bool            // the delivery has closed, and is not evicted yet
 	At      codecs.Position // the input position of this state
 	Unknown bool            // the replica is still recovering
 	Stale   bool            // the replica is behind, or does not know whether it is

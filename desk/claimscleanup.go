@@ -18,10 +18,13 @@ type claimBounds struct{ records, bytes int }
 // cleanupBatch is how many records one change checks, and how many it deletes at most.
 const cleanupBatch = 200
 
-// obsolete reports whether the record has expired, or its delivery has closed. In doubt, the record stays.
+// over reports whether the delivery has closed, or was evicted. In doubt, it reports false.
+func (t *Taken) over(d Standing) bool { return !d.Unknown && !d.Live && t.reachedBy(d) }
+
+// obsolete reports whether the record has expired, or nothing of it is shown any more. A closed delivery shows its notes.
 func (t *Taken) obsolete(now time.Time, d Standing) bool {
-	closed := !d.Unknown && !d.Live && t.reachedBy(d)
-	return closed || now.Sub(t.At) > maxClaimAge
+	showsNotes := d.Closed && (t.Note != "" || t.Previous != nil)
+	return t.over(d) && !showsNotes || now.Sub(t.At) > maxClaimAge
 }
 
 // makeRoom returns the deliveries whose records to delete along with writing record, which is that of delivery id.
@@ -73,19 +76,24 @@ func (s *State) sampleObsolete(except string, now time.Time, lookup Standings) [
 }
 
 // removable returns the deliveries, other than except, whose claims have ended: a batch with obsolete records,
-// and all whose notes are still shown, the oldest first.
+// and all whose notes are still shown. Of those, the closed deliveries come first, and then the oldest.
 func (s *State) removable(except string, now time.Time, lookup Standings) (obsolete, ended []string) {
+	var closed []string
 	for id, t := range s.Taken {
 		switch d := lookup(id); {
 		case id == except:
 		case t.obsolete(now, d):
 			obsolete = append(obsolete, id)
+		case t.over(d):
+			closed = append(closed, id)
 		case t.ended(now, d):
 			ended = append(ended, id)
 		}
 	}
-	slices.SortFunc(ended, func(a, b string) int { return s.Taken[a].At.Compare(s.Taken[b].At) })
-	return obsolete[:min(len(obsolete), cleanupBatch)], ended
+	byAge := func(a, b string) int { return s.Taken[a].At.Compare(s.Taken[b].At) }
+	slices.SortFunc(closed, byAge)
+	slices.SortFunc(ended, byAge)
+	return obsolete[:min(len(obsolete), cleanupBatch)], append(closed, ended...)
 }
 
 func tombstones(ids []string) []Record {

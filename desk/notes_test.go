@@ -2,6 +2,8 @@ package desk_test
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +30,7 @@ func release(t *testing.T, s *desk.State, m market, id, by string) *desk.State {
 	return applied(t, s, records)
 }
 
-func TestANoteStaysUntilTheDeliveryCloses(t *testing.T) {
+func TestANoteStaysUntilTheDeliveryIsEvicted(t *testing.T) {
 	t.Parallel()
 	m, s := market{}, &desk.State{}
 	for id, until := range map[string]time.Time{"moved": {}, "snoozed": now, "released": {}} {
@@ -45,9 +47,30 @@ func TestANoteStaysUntilTheDeliveryCloses(t *testing.T) {
 		require.Equal(t, id == "released", s.Taken[id].Released, id)
 		s = claim(t, s, m, desk.Taking{ID: id, By: "late shift"})
 		require.Equal(t, []string{"late shift: ", "early shift: refund promised"}, notesOf(s, id), id)
-		m[id] = desk.Standing{At: at(21)} // closed
+		m[id] = desk.Standing{At: at(21)} // evicted
 	}
 	require.Empty(t, release(t, s, m, "other", "late shift").Taken)
+}
+
+func TestTheNotesOfClosedDeliveriesGoFirstAtTheLimit(t *testing.T) {
+	t.Parallel()
+	m, s := market{}, desk.WithClaimBounds(3, 1<<20)
+	for i, id := range []string{"moved", "closed", "closed without a note", "fourth", "fifth"} {
+		m[id] = live("PICKED_UP", -time.Hour, 17)
+		note := map[string]string{"moved": "the oldest", "closed": "refund promised"}[id]
+		records, err := s.Take(&desk.Taking{ID: id, By: "kim", Note: note}, now.Add(time.Duration(i)*time.Minute), m.lookup)
+		require.NoError(t, err)
+		s = applied(t, s, records)
+		switch id {
+		case "moved":
+			m[id] = live("DELIVERING", 0, 20)
+		case "closed", "closed without a note":
+			m[id] = desk.Standing{Closed: true, At: at(20)}
+		case "fourth":
+			require.Equal(t, []string{"closed", "fourth", "moved"}, slices.Sorted(maps.Keys(s.Taken)))
+		}
+	}
+	require.Equal(t, []string{"fifth", "fourth", "moved"}, slices.Sorted(maps.Keys(s.Taken)))
 }
 
 func TestARecordKeepsTheLastFiveEarlierNotes(t *testing.T) {

@@ -218,6 +218,7 @@ func (d *Deliveries) listClosed(ctx context.Context, q *codecs.LiveQuery, keepLo
 		return codecs.LivePage{}, false, err
 	}
 	page = listed.LivePage(locked.at)
+	page.IgnoresPromises = q.Late && d.ignoresPromises(locked)
 	for i, e := range listed.Entries {
 		row, _, err := d.read(e.Partition, string(e.ID))
 		if err != nil {
@@ -284,6 +285,16 @@ func (d *Deliveries) HasPromises() bool {
 	}
 	defer locked.Unlock()
 	return locked.HasPromises()
+}
+
+// AttributeNames returns the names of the named attributes that live deliveries have, or none while the index is being built.
+func (d *Deliveries) AttributeNames() []string {
+	locked := d.index.Lock(d.table.Partitions())
+	if locked == nil {
+		return nil
+	}
+	defer locked.Unlock()
+	return locked.AttributeNames()
 }
 
 // Attention calls yield for each live delivery that is stuck, at risk or overdue at the time now, in Unix nanoseconds. It reads

@@ -107,6 +107,9 @@ func (s *ClosedScan) matches(r *closedRecord) bool {
 			return false
 		}
 	}
+	if s.q.Late && r.punctuality != codecs.Late {
+		return false
+	}
 	order := r.attributes[codecs.OrderID]
 	return r.closedAt >= s.since && (s.q.OrderID == "" || string(order) == s.q.OrderID) &&
 		(s.search == nil || s.search.in(r.id) || s.search.in(order))

@@ -20,6 +20,7 @@ type liveFilter struct {
 
 	q          *codecs.LiveQuery
 	groups     *groupSet       // of q.Where; nil if namesRows
+	named      *namedFilter    // of q.Named
 	cutoffs    []statusCutoffs // by status
 	judge      *judge          // nil without a filter by threshold or promise
 	judgesRows bool            // the cutoffs do not say everything
@@ -35,6 +36,7 @@ type liveFilter struct {
 
 func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) *liveFilter {
 	f := &liveFilter{partitionIndex: p, q: q, cutoffs: make([]statusCutoffs, len(p.rows.spans)), search: search}
+	f.named = p.rows.named.filter(q.Named)
 	if search != nil {
 		f.searched = search.searched(&p.rows.texts)
 	}
@@ -59,7 +61,7 @@ func newLiveFilter(q *codecs.LiveQuery, p *partitionIndex, search *textMatches) 
 func (f *liveFilter) ignoresTime() bool { return f.q.Before == 0 && f.q.Stuck == nil }
 
 // needsLookup reports whether matching rows must be visited one by one instead of counted in bulk.
-func (f *liveFilter) needsLookup() bool { return f.judgesRows || f.hasCandidates() }
+func (f *liveFilter) needsLookup() bool { return f.judgesRows || f.named != nil || f.hasCandidates() }
 
 // hasCandidates reports whether the query names rows that can be found without a scan.
 func (f *liveFilter) hasCandidates() bool { return f.namesRows() || f.search != nil }
@@ -78,7 +80,7 @@ func (f *liveFilter) inScope(r *liveRow) bool {
 
 func (f *liveFilter) matches(n uint32) bool {
 	r := &f.rows.rows[n]
-	return f.inScope(r) &&
+	return f.inScope(r) && f.named.matches(n) &&
 		(!f.namesRows() || matchesAll(f.q.Where, new(f.rows.values(r.group)))) &&
 		(!f.judgesRows || f.judged(n)) &&
 		(f.search == nil || f.found(r.text)) &&

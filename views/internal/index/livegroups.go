@@ -17,7 +17,7 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 	defer l.Unlock()
 	samples := make([]liveSample, len(l.partitions))
 	for i, p := range l.partitions {
-		if samples[i] = sampleOf(q, p); !q.Promises {
+		if samples[i] = sampleOf(q, p); !q.Promises || len(q.Named) > 0 || q.ByNamed != "" {
 			continue
 		}
 		tally := p.rows.closed.counted(layout)
@@ -35,18 +35,25 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 	} else if q.Promises {
 		out.Promises = make([]codecs.PromiseCounts, statuses)
 	}
-	for _, by := range q.By {
+	groupings := q.By
+	if q.ByNamed != "" {
+		groupings = [][]codecs.Attribute{{namedDimension}}
+	}
+	for _, by := range groupings {
 		out.By = append(out.By, aggregate(samples, by, statuses, q))
 	}
 	return out, nil
 }
 
+// namedDimension stands for GroupQuery.ByNamed among the dimensions of a sample.
+const namedDimension = codecs.NumAttributes
+
 // liveSample is a copy of what aggregations need from one partition.
 type liveSample struct {
 	rows   []sampledRow
 	closed []sampledClosings
-	groups int                            // without a breakdown, all deliveries are in group 0
-	values [codecs.NumAttributes][]string // by group; only of the dimensions that are grouped by
+	groups int                          // without a breakdown, all deliveries are in group 0
+	values [namedDimension + 1][]string // by group; only of the dimensions that are grouped by
 }
 
 type sampledRow struct {
@@ -84,22 +91,35 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 	if len(q.By) == 0 {
 		s.groups = 1
 	}
-	if len(q.Where) == 0 {
+	filter := p.rows.named.filter(q.Named)
+	var byNamed *namedGroups
+	if q.ByNamed != "" {
+		byNamed = p.rows.named.groups(q.ByNamed)
+	}
+	if len(q.Where) == 0 && filter == nil {
 		s.rows = make([]sampledRow, 0, p.rows.byID.Len())
 	}
 	judge := newJudge(p.rows, q.Limits, q.Limits.AtRisk, q.Now)
 	p.rows.eachRow(wanted, func(n uint32) {
+		if !filter.matches(n) {
+			return
+		}
 		r := &p.rows.rows[n]
 		plan, seconds := p.rows.plan(n), min(max(0, (q.Now-p.rows.waitingSince(n))/int64(time.Second)), math.MaxInt32)
 		if plan.start > q.Now {
 			seconds = notStarted
 		}
 		group := r.group
-		if len(q.By) == 0 {
+		if byNamed != nil {
+			group = byNamed.of(n)
+		} else if len(q.By) == 0 {
 			group = 0
 		}
 		s.rows = append(s.rows, sampledRow{int32(seconds), group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
 	})
+	if byNamed != nil {
+		s.groups, s.values[namedDimension] = len(byNamed.texts), byNamed.texts
+	}
 	return s
 }
 

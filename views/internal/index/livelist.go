@@ -62,6 +62,7 @@ func (l *Locked) List(q *codecs.LiveQuery, found Matches) Page {
 		f := newLiveFilter(q, p, search)
 		f.addSnoozed(&first)
 		switch {
+		case f.named.matchesNone():
 		case q.Promise == attention.Any && attention.Ranks(q.Order) && !f.hasCandidates():
 			f.scanUrgent(&first, out.counts)
 		case f.needsLookup():

@@ -37,6 +37,8 @@ type liveRows struct {
 	key    []byte               // buffer for the key of a group
 	counts [][]int32            // of rows, by status and group; group 0 has the totals. Terminal statuses need none.
 
+	named liveNamed
+
 	codes                       valueCodes
 	stuckClasses, marginClasses classCache
 
@@ -91,6 +93,7 @@ func newLiveRows(settings *processors.Settings) *liveRows {
 		counts:   make([][]int32, settings.Lifecycle.Len()),
 		spans:    make([]btree.Map[int64, *span], settings.Lifecycle.Len()),
 		due:      math.MaxInt64,
+		named:    newLiveNamed(),
 		closed:   newClosedRows(),
 	}
 	t.byID = btree.NewBTreeGOptions(func(a, b uint32) bool { return bytes.Compare(t.id(a), t.id(b)) < 0 }, btree.Options{NoLocks: true})
@@ -115,6 +118,7 @@ func (t *liveRows) set(id string, row *codecs.Row, state processors.RowState) {
 	}
 	next := liveRow{since: processors.Since(row), active: processors.ActiveAt(row), status: state.Status, group: t.group(row, t.rows[n].group)}
 	t.setPlan(n, planOf(row, &next))
+	t.named.set(n, row.CurrentNamed())
 	r := &t.rows[n]
 	if known && r.since == next.since && r.status == next.status && r.group == next.group && r.active <= next.active {
 		r.active = next.active
@@ -135,6 +139,7 @@ func (t *liveRows) load(id string, row *codecs.Row, state processors.RowState) {
 	r := &t.rows[n]
 	r.since, r.active, r.status, r.group = processors.Since(row), processors.ActiveAt(row), state.Status, t.group(row, 0)
 	t.setPlan(n, planOf(row, r))
+	t.named.set(n, row.CurrentNamed())
 	t.addToSpan(n)
 }
 
@@ -163,6 +168,7 @@ func (t *liveRows) removeRow(n uint32) {
 	t.unlinkID(n)
 	t.eraseTexts(n)
 	t.setPlan(n, plan{})
+	t.named.set(n, "")
 	t.rows[n] = liveRow{nextOfID: t.unused}
 	t.unused = n
 }

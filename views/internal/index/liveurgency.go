@@ -32,7 +32,7 @@ func (f *liveFilter) scanUrgent(first *firstRows, counts []int64) {
 	}
 	visit := func(n uint32) {
 		r := &f.rows.rows[n]
-		if r.text == 0 || !f.inScope(r) {
+		if r.text == 0 || !f.inScope(r) || !f.named.matches(n) {
 			return
 		}
 		onlyIfStuck := f.judge.punctuality(n) == codecs.NotJudged

@@ -151,7 +151,7 @@ func (s *Service) readers() (err error) {
 	s.history = &history.History{}
 	dimensionLabels, deliveryURL := s.o.Display()
 	options := api.Options{
-		DimensionLabels: dimensionLabels, DeliveryURL: deliveryURL, TimeZone: s.o.TimeZone,
+		DimensionLabels: dimensionLabels, AttributeLabels: attributeLabels(&s.o.Serve), DeliveryURL: deliveryURL, TimeZone: s.o.TimeZone,
 		Counts: s.views.Counts, Freshness: s.views.Freshness, History: s.history,
 		Sources: s.views.Sources, Refresh: s.views.Refresh, Warnings: s.warningsOf, Interrupted: s.interruptedOf, CountsOnly: !s.o.Has(config.RoleAPI),
 		Lifecycle: s.settings.Lifecycle, Dimensions: s.o.Dimensions, ClosedWindow: s.settings.Lateness,
@@ -162,7 +162,7 @@ func (s *Service) readers() (err error) {
 	_, options.SmallCommitInterval = s.o.CommitIntervals()
 	if d := s.views.Deliveries; d != nil {
 		options.Deliveries, options.Groups, options.HasPromises, options.Incidents = d, d.Groups, d.HasPromises, d.Incidents
-		options.RowsPosition, options.Closer = d.Position, closer{s}
+		options.RowsPosition, options.Closer, options.AttributeNames = d.Position, closer{s}, d.AttributeNames
 		s.deskMetrics()
 	}
 	if s.api, err = api.New(options); err != nil {

@@ -1,0 +1,85 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/health/warnings"
+	"deliverystat/internal/named"
+)
+
+// namedPrefix marks a named attribute in a request, so that no name can collide with a parameter.
+const namedPrefix = "attr."
+
+var errNamedNeedsLive = errors.New("named attributes select only the current live deliveries, in /v1/deliveries and /v1/counts: " +
+	"closed deliveries, the history, the stream and thresholds have only the dimensions region, service and store_id")
+
+// byNamed returns the named attribute by which q groups, or "".
+func (q *query) byNamed() string {
+	if name, ok := strings.CutPrefix(q.by, namedPrefix); ok {
+		return name
+	}
+	return ""
+}
+
+// usesNamed reports whether q filters or groups by a named attribute.
+func (q *query) usesNamed() bool { return q.named != nil || q.byNamed() != "" }
+
+func (p *queryParser) checkAttributeName(name string) error {
+	switch {
+	case !p.multiDimension: // only such routes read the index
+		return errNamedNeedsLive
+	case !named.ValidName(name):
+		return fmt.Errorf("%q is not the name of an attribute, which has %s: see /v1/statuses", clip(name), named.NameRule)
+	}
+	return nil
+}
+
+func (p *queryParser) parseNamedFilter(name, value string) error {
+	if err := p.checkAttributeName(name); err != nil {
+		return err
+	}
+	if len(p.named) == named.Max {
+		return fmt.Errorf("a request can filter by at most %d attributes", named.Max)
+	}
+	if p.named == nil {
+		p.named = map[string]string{}
+	}
+	p.named[name] = value
+	return nil
+}
+
+// checkNamedCounts rejects the parameters that ask for more than the current live deliveries.
+func (p *queryParser) checkNamedCounts() {
+	for name, given := range map[string]bool{paramAt: p.values.Has(paramAt), paramClosedSince: p.closedSince != 0} {
+		if given {
+			p.reject(name, "%s", errNamedNeedsLive)
+		}
+	}
+	if p.promises {
+		p.reject(paramPromises, "also counts closed deliveries, but %s", errNamedNeedsLive)
+	}
+	if p.byNamed() != "" && !p.values.Has(paramStuck) {
+		p.stuck = true
+	}
+}
+
+// unknownNamed returns a warning about the first filter of q whose value no live delivery has, or nil. Without the
+// warning, a misspelled name or value would look like a courier who has nothing left to deliver.
+func (a *API) unknownNamed(ctx context.Context, q *query) *codecs.Warning {
+	for _, name := range slices.Sorted(maps.Keys(q.named)) {
+		page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Named: map[string]string{name: q.named[name]}})
+		if ready && page.Total == 0 {
+			w := warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: namedPrefix + name}, nil)
+			w.Detail = fmt.Sprintf("no live delivery has this value of %[1]s: a filter matches one value exactly, including its case, "+
+				"and /v1/counts?by=%[1]s lists the values", w.Reason)
+			return &w
+		}
+	}
+	return nil
+}

@@ -1,0 +1,100 @@
+package api_test
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"github.com/tidwall/gjson"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/named"
+)
+
+func TestOnlyAValueOfAnEarlierEventHasATime(t *testing.T) {
+	t.Parallel()
+	w, row := newWorld(t), rowOf("D")
+	row.Named = named.Of(
+		named.Value{Name: "courier", Text: "007", Stamp: named.Stamp{At: row.OccurredAt}},
+		named.Value{Name: "reason", Text: "rain", Stamp: named.Stamp{At: int64(time.Hour)}})
+	w.deliveries.set(at(-1, -1, 17), row)
+
+	d := get(t, w.api(t), "/v1/deliveries/D").object(t)
+	require.Equal(t, map[string]any{"courier": "007", "reason": "rain"}, d["attributes"])
+	require.Equal(t, map[string]any{"reason": "1970-01-01T01:00:00Z"}, d["attribute_times"])
+}
+
+func TestAFilterByAnUnknownAttributeWarns(t *testing.T) {
+	t.Parallel()
+	w := listWorld(t, 0)
+	a := w.api(t)
+	for _, path := range []string{"/v1/deliveries", "/v1/counts", "/v1/counts/CREATED"} {
+		body := get(t, a, path+"?attr.courier=Kim").body
+		require.Equal(t, map[string]string{"courier": "Kim"}, w.deliveries.asked.Named)
+		require.Equal(t, "attr.courier", gjson.GetBytes(body, `warnings.#(type=="unknown_value").reason`).Str, path)
+	}
+}
+
+func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.options.AttributeNames = func() []string { return []string{"courier"} }
+	w.options.AttributeLabels = map[string]map[string]string{"courier": {"en": "Rider"}}
+	w.options.Groups = func(_ context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
+		stays := make([]codecs.Stays, w.options.Lifecycle.Len())
+		stays[1] = codecs.Stays{Live: 3, Stuck: 2}
+		group := codecs.LiveGroup{Values: [2]string{q.ByNamed + " of " + q.Named["hub"]}, Stays: stays}
+		return codecs.LiveGroups{All: stays, By: [][]codecs.LiveGroup{{group}}, At: codecs.Reflected{Position: at(1, 2, 3)}}, true
+	}
+	a := w.api(t)
+	for _, hub := range []string{"east", "west"} {
+		group := gjson.GetBytes(get(t, a, "/v1/counts?by=attr.courier&order=stuck&region=seoul&attr.hub="+hub).body, "groups.0").Map()
+		require.Equal(t, "courier of "+hub, group["attr.courier"].Str)
+		require.Equal(t, []int64{3, 2}, []int64{group["live"].Int(), group["stuck_total"].Int()})
+	}
+	require.JSONEq(t, `[["courier"],{"courier":{"en":"Rider"}}]`, gjson.GetBytes(get(t, a, "/v1/statuses").body, "[attributes,attribute_labels]").Raw)
+}
+
+func TestAttributesSelectOnlyLiveDeliveries(t *testing.T) {
+	t.Parallel()
+	a := newWorld(t).api(t)
+	for target, parameter := range map[string]string{
+		"/v1/deliveries?attr.courier=x&closed=true":                    "attr.courier",
+		"/v1/deliveries?attr.courier=x&late=true":                      "attr.courier",
+		"/v1/counts/DELIVERED?attr.courier=x":                          "attr.courier",
+		"/v1/counts/history?attr.courier=x":                            "attr.courier",
+		"/v1/counts/stream?attr.courier=x":                             "attr.courier",
+		"/v1/counts/stream?by=attr.courier":                            "by",
+		"/v1/counts?by=attr.courier&promises=true":                     "promises",
+		"/v1/counts?attr.courier=x&at=2026-11-30T01:00:00Z":            "at",
+		"/v1/counts?by=attr.courier&closed_since=2026-11-30T01:00:00Z": "closed_since",
+	} {
+		got := get(t, a, target)
+		require.Equal(t, []string{parameter}, errorsOf(t, got), target)
+		require.Contains(t, string(got.body), "only the dimensions region, service and store_id", target)
+	}
+	require.Equal(t, []string{"attr.Courier", "by"}, errorsOf(t, get(t, a, "/v1/counts?attr.Courier=x&by=attr.")))
+}
+
+func TestACursorBelongsToItsAttributesAndToLate(t *testing.T) {
+	t.Parallel()
+	a := listWorld(t, 3).api(t)
+	for query, other := range map[string]string{"attr.courier=x": "attr.courier=y", "late=true": "closed=true"} {
+		cursor := get(t, a, "/v1/deliveries?limit=1&"+query).object(t)["next_cursor"].(string)
+		require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?cursor="+cursor+"&"+query).StatusCode)
+		requireCursorError(t, get(t, a, "/v1/deliveries?cursor="+cursor+"&"+other))
+	}
+}
+
+func TestLateListsClosedDeliveries(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	a := w.api(t)
+	require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?late=true").StatusCode)
+	require.Equal(t, []bool{true, true}, []bool{w.deliveries.asked.Closed, w.deliveries.asked.Late})
+	for _, live := range []string{"closed=false", "status=CREATED"} {
+		require.Equal(t, []string{"late"}, errorsOf(t, get(t, a, "/v1/deliveries?late=true&"+live)))
+	}
+}

@@ -1,0 +1,185 @@
+package index
+
+import (
+	"cmp"
+	"encoding/binary"
+	"maps"
+	"slices"
+	"strings"
+
+	"deliverystat/internal/intern"
+	"deliverystat/internal/named"
+)
+
+// liveNamed indexes the named attributes of the live rows. They are no part of a row's group, because their
+// combinations are nearly as many as the rows.
+//
+// A row has a slot for each of its own attributes. A column for each name would let producers that invent names
+// multiply the memory of all rows.
+type liveNamed struct {
+	names  *intern.Table[int32] // with their numbers of rows
+	values *intern.Table[int32] // likewise; a key is the ID of the name as a varint, and then the text
+	slots  [][]intern.ID        // of values, by position and row; each may end before the rows that have none
+	key    []byte               // buffer for set
+}
+
+func newLiveNamed() liveNamed {
+	return liveNamed{names: intern.New[int32](), values: intern.New[int32]()}
+}
+
+func appendValueKey(b []byte, name intern.ID, text string) []byte {
+	return append(binary.AppendUvarint(b, uint64(name)), text...)
+}
+
+// split returns the name and the text of a value.
+func (t *liveNamed) split(value intern.ID) (name intern.ID, text string) {
+	key := t.values.Key(value)
+	id, size := binary.Uvarint([]byte(key[:min(len(key), binary.MaxVarintLen32)]))
+	return intern.ID(id), key[size:]
+}
+
+func (t *liveNamed) at(slot int, row uint32) intern.ID {
+	if int(row) < len(t.slots[slot]) {
+		return t.slots[slot][row]
+	}
+	return 0
+}
+
+// set replaces the attributes of a row.
+func (t *liveNamed) set(row uint32, values named.Values) {
+	slot := 0
+	for v := range values.All() {
+		if slot == len(t.slots) {
+			t.slots = append(t.slots, nil)
+		}
+		if name, text := t.split(t.at(slot, row)); text != v.Text || t.names.Key(name) != v.Name {
+			t.clear(slot, row)
+			t.slots[slot] = setAt(t.slots[slot], row, t.add(&v))
+		}
+		slot++
+	}
+	for ; slot < len(t.slots); slot++ {
+		t.clear(slot, row)
+	}
+}
+
+func (t *liveNamed) add(v *named.Value) intern.ID {
+	name := t.names.Add(v.Name)
+	t.key = appendValueKey(t.key[:0], name, v.Text)
+	value := t.values.AddBytes(t.key)
+	*t.names.Value(name)++
+	*t.values.Value(value)++
+	return value
+}
+
+func (t *liveNamed) clear(slot int, row uint32) {
+	value := t.at(slot, row)
+	if value == 0 {
+		return
+	}
+	name, _ := t.split(value)
+	release(t.names, name)
+	release(t.values, value)
+	t.slots[slot][row] = 0
+}
+
+func release(table *intern.Table[int32], id intern.ID) {
+	if *table.Value(id)--; *table.Value(id) == 0 {
+		table.Remove(id)
+	}
+}
+
+// valueOf returns the value of one attribute of a row, or 0.
+func (t *liveNamed) valueOf(row uint32, name intern.ID) intern.ID {
+	for slot := range t.slots {
+		value := t.at(slot, row)
+		if its, _ := t.split(value); its == name {
+			return value
+		}
+	}
+	return 0
+}
+
+func (t *liveNamed) has(row uint32, value intern.ID) bool {
+	for slot := range t.slots {
+		if t.at(slot, row) == value {
+			return true
+		}
+	}
+	return false
+}
+
+// namedFilter selects rows by their named attributes. The nil filter selects all. A filter is valid while the partition stays locked.
+type namedFilter struct {
+	index   *liveNamed
+	with    []intern.ID // values
+	without []intern.ID // names
+	unknown bool        // no row has one of the values
+}
+
+// filter returns the filter for the rows that have all these texts, where "" stands for no value.
+func (t *liveNamed) filter(texts map[string]string) *namedFilter {
+	if len(texts) == 0 {
+		return nil
+	}
+	f := &namedFilter{index: t}
+	for name, text := range texts {
+		if text == "" {
+			f.without = append(f.without, t.names.Find(name))
+			continue
+		}
+		value := t.values.Find(string(appendValueKey(nil, t.names.Find(name), text)))
+		f.with, f.unknown = append(f.with, value), f.unknown || value == 0
+	}
+	return f
+}
+
+// matchesNone reports whether a scan is known to be useless, as it is for a tracking number in all partitions but one.
+func (f *namedFilter) matchesNone() bool { return f != nil && f.unknown }
+
+func (f *namedFilter) matches(row uint32) bool { return f == nil || f.matchesAll(row) }
+
+func (f *namedFilter) matchesAll(row uint32) bool {
+	lacksValue := func(value intern.ID) bool { return !f.index.has(row, value) }
+	hasName := func(name intern.ID) bool { return f.index.valueOf(row, name) != 0 }
+	return !f.unknown && !slices.ContainsFunc(f.with, lacksValue) && !slices.ContainsFunc(f.without, hasName)
+}
+
+// namedGroups numbers the values of one attribute, in the order in which rows ask for them.
+type namedGroups struct {
+	index   *liveNamed
+	name    intern.ID
+	numbers []uint32 // by value
+	texts   []string // by number; 0 is for the rows without a value
+}
+
+func (t *liveNamed) groups(name string) *namedGroups {
+	return &namedGroups{index: t, name: t.names.Find(name), numbers: make([]uint32, t.values.End()), texts: []string{""}}
+}
+
+func (g *namedGroups) of(row uint32) uint32 {
+	value := g.index.valueOf(row, g.name)
+	if value != 0 && g.numbers[value] == 0 {
+		_, text := g.index.split(value)
+		g.numbers[value], g.texts = uint32(len(g.texts)), append(g.texts, text)
+	}
+	return g.numbers[value]
+}
+
+// maxNames leaves room for several sources, and for renamed attributes.
+const maxNames = 4 * named.Max
+
+// AttributeNames returns the named attributes of the live deliveries in alphabetical order, or the most frequent maxNames.
+func (l *Locked) AttributeNames() []string {
+	rows := map[string]int32{}
+	for _, p := range l.partitions {
+		names := p.rows.named.names
+		for id := range names.All() {
+			rows[names.Key(id)] += *names.Value(id)
+		}
+	}
+	all := slices.SortedFunc(maps.Keys(rows), func(a, b string) int { return cmp.Or(cmp.Compare(rows[b], rows[a]), strings.Compare(a, b)) })
+	all = all[:min(len(all), maxNames)]
+	slices.Sort(all)
+	return all
+}

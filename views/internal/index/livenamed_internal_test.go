@@ -1,0 +1,117 @@
+package index
+
+import (
+	"fmt"
+	"maps"
+	"runtime"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/attention"
+	"deliverystat/internal/testtier"
+	"deliverystat/processors"
+)
+
+func setNamed(t require.TestingT, rows *liveRows, id string, texts map[string]string) {
+	values, err := codecs.NewNamedAttributes(texts)
+	require.NoError(t, err)
+	row := &codecs.Row{Timeline: []codecs.StatusTimes{{}}, Named: values}
+	rows.set(id, row, rows.settings.RowState(row, processors.NewStreamTime()))
+}
+
+func TestPropertyNamedFiltersAndGroupsAgreeWithTheRows(t *testing.T) {
+	name := rapid.SampledFrom([]string{"courier", "hub", "reason"})
+	texts := rapid.MapOf(name, rapid.SampledFrom([]string{"", "x", "y"}))
+	allStuck, now := &codecs.Limits{Status: map[codecs.Status]time.Duration{0: time.Minute}}, int64(time.Hour)
+	testtier.Check(t, func(t *rapid.T) {
+		settings, live := processors.DefaultSettings(), map[string]map[string]string{}
+		x := New(settings, "", nil)
+		x.Build(0).End(true)
+		x.Build(1).End(true)
+		for range 50 {
+			n := rapid.IntRange(0, 11).Draw(t, "delivery")
+			id, rows := fmt.Sprint("D-", n), x.partition(int32(n/9)).rows
+			if rapid.IntRange(0, 4).Draw(t, "change") == 4 {
+				rows.remove(id)
+				delete(live, id)
+			} else {
+				live[id] = texts.Draw(t, "attributes")
+				setNamed(t, rows, id, live[id])
+			}
+
+			filter, by := texts.Draw(t, "filter"), name.Draw(t, "by")
+			matching, wantGroups, gotGroups := maps.Clone(live), map[string]int32{}, map[string]int32{}
+			for name, text := range filter {
+				maps.DeleteFunc(matching, func(_ string, has map[string]string) bool { return has[name] != text })
+			}
+			for _, has := range matching {
+				wantGroups[has[by]]++
+			}
+			locked := x.Lock(2)
+			for _, q := range []codecs.LiveQuery{{}, {Promise: attention.Any, Order: attention.ByPriority, Stuck: allStuck, Now: now}} {
+				q.Named, q.Limit = filter, 20
+				var listed []string
+				page := locked.List(&q, nil)
+				for _, e := range page.Entries {
+					listed = append(listed, string(e.ID))
+				}
+				require.Equal(t, slices.Sorted(maps.Keys(matching)), listed)
+				require.EqualValues(t, len(matching), page.total)
+			}
+			groups, err := locked.Groups(&codecs.GroupQuery{Named: filter, ByNamed: by, Limits: allStuck, Now: now}, nil)
+			require.NoError(t, err)
+			for _, g := range groups.By[0] {
+				gotGroups[g.Values[0]] = codecs.SumStays(g.Stays).Stuck
+			}
+			require.Equal(t, wantGroups, gotGroups)
+		}
+	})
+}
+
+func TestInventedNamesLeaveNothingBehind(t *testing.T) {
+	p := &partitionIndex{rows: newLiveRows(processors.DefaultSettings())}
+	for i := range 300 {
+		setNamed(t, p.rows, fmt.Sprint(i), map[string]string{fmt.Sprint("n", i): "x", "van": "7"})
+	}
+	names := (&Locked{partitions: []*partitionIndex{p}}).AttributeNames()
+	require.Len(t, names, 32)
+	require.Contains(t, names, "van")
+	require.Len(t, p.rows.named.slots, 2)
+
+	for i := range 300 {
+		p.rows.remove(fmt.Sprint(i))
+	}
+	require.Zero(t, p.rows.named.names.Len())
+	require.Zero(t, p.rows.named.values.Len())
+}
+
+// BenchmarkNamedAttributes measures the memory that three attributes add to a live row, and a filter by one of them.
+func BenchmarkNamedAttributes(b *testing.B) {
+	const rows = 200_000
+	heap := func() float64 {
+		runtime.GC()
+		var m runtime.MemStats
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc)
+	}
+	p := &partitionIndex{rows: newLiveRows(processors.DefaultSettings())}
+	for i := range rows {
+		setNamed(b, p.rows, fmt.Sprint("D-", i), nil)
+	}
+	without := heap()
+	for i := range rows {
+		setNamed(b, p.rows, fmt.Sprint("D-", i), map[string]string{
+			"courier": fmt.Sprint("C-", i%3000), "reason": fmt.Sprint("reason ", i%12), "tracking_number": fmt.Sprintf("1Z%016d", i),
+		})
+	}
+	added, locked := heap()-without, &Locked{settings: p.rows.settings, partitions: []*partitionIndex{p}}
+	for b.Loop() {
+		locked.List(&codecs.LiveQuery{Named: map[string]string{"courier": "C-7"}, Limit: 50}, nil)
+	}
+	b.ReportMetric(added/rows, "B/row")
+}
