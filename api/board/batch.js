@@ -1,4 +1,4 @@
-// The bar below the list: it claims, snoozes or releases the selected deliveries, and reports which were not saved.
+// The bar below the list: it claims, snoozes, takes over or releases the selected deliveries, and reports which were not saved.
 // Each is a request of its own, so the service decides for each who was first.
 
 import { until } from "./desk.js";
@@ -92,6 +92,15 @@ export class Batch {
     return this.send(end.trim() ? "snoozedSome" : "claimedSome", (path, from) => [["PUT", path, { from, ...note && { note }, ...until(end) }]]);
   }
 
+  /**
+   * Claims deliveries from their owners. That has no Undo, because nobody can claim in another person's name.
+   * @param {Map<string, string | undefined>} owners by delivery ID
+   */
+  takeOver(owners) {
+    const note = field("batch-note").value.trim(), terms = { ...note && { note }, ...until(field("batch-until").value) };
+    return this.send("tookOverSome", (path, me, id) => [["PUT", path, { from: owners.get(id) ?? me, ...terms }]], [...owners.keys()]);
+  }
+
   release() { return this.send("releasedSome", (path, from) => [releasing(path, from)]); }
 
   /** Gives the deliveries of the last batch the claims that they had before, with their notes and snoozes. */
@@ -142,7 +151,7 @@ export class Batch {
         await this.attempt(changes(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
       if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
       else progress.saved++;
-      const undoable = action === "releasedSome" ? Boolean(claims.get(id)) : action !== "undoneSome";
+      const undoable = action === "releasedSome" ? Boolean(claims.get(id)) : !["undoneSome", "tookOverSome"].includes(action);
       if (!why && undoable) this.replaced.set(id, claims.get(id));
       if (!why || status === 404 || status === 409) selection.ids.delete(id);
       else stopped = true; // it stays selected, for another attempt
@@ -165,6 +174,7 @@ export class Batch {
     put(element("batch-count"), w.text(partly ? "selectedOf" : "selected", { n: w.number(selection.ids.size), total: w.number(total) }));
     const end = progress?.action === "snoozedSome" && queue.lineup.find(first)?.delivery.taken?.until;
     put(element("batch-end"), end ? w.text("snoozeEnds", { time: w.minute(end, this.board.serverNow()) }) : "");
+    element("batch-take-over").hidden = this.board.handover.others.length === 0;
     element("batch-undo").hidden = sending || this.replaced.size === 0;
     for (const button of element("batch").querySelectorAll("button")) button.disabled = sending;
     put(element("batch-done"), !progress ? "" : w.text(sending ? "savingSome" : progress.action, { n: w.number(progress.saved), total: w.number(progress.of) }));

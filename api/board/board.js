@@ -2,6 +2,7 @@
 
 import { Address } from "./address.js";
 import { Alarm } from "./alarm.js";
+import { Attributes } from "./attributes.js";
 import { Batch } from "./batch.js";
 import { Calendars } from "./calendars.js";
 import { Closing } from "./closing.js";
@@ -11,6 +12,7 @@ import { Desk } from "./desk.js";
 import { at, put } from "./dom.js";
 import { Download } from "./download.js";
 import { Filters } from "./filters.js";
+import { Handover } from "./handover.js";
 import { Head } from "./head.js";
 import { Keys } from "./keys.js";
 import { Limits } from "./limits.js";
@@ -68,10 +70,12 @@ export class Board {
     this.signIn = new SignIn(this);
     this.alarm = new Alarm(this);
     this.wall = new Wall(this);
+    this.attributes = new Attributes(this);
     this.list = new List(this);
     this.queue = new Queue(this);
     this.selection = new Selection(this);
     this.batch = new Batch(this);
+    this.handover = new Handover(this);
     this.search = new Search(this);
     this.delivery = new Delivery(this);
     this.taking = new Taking(this);
@@ -83,7 +87,8 @@ export class Board {
     this.connection = new Connection(this);
     // A part may listen to the reader, take in what was chosen, look at the service
     // every so many milliseconds, and show itself.
-    this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.list, this.queue, this.selection, this.batch,
+    this.parts = [this.address, this.filters, this.numbers, this.desk, this.alarm, this.wall, this.attributes,
+      this.list, this.queue, this.selection, this.batch, this.handover,
       this.search, this.delivery, this.taking, this.closing, this.limits, this.calendars, this.download, this.keys, this.past, this.valueSearch,
       this.today, this.yesterday, this.promises, this.overview, this.signIn, this.warnings, this.connection];
     this.speak();
@@ -170,6 +175,7 @@ export class Board {
     this.statuses = statuses;
     this.dimensions = dimensions;
     this.dimensionLabels = labels ?? {};
+    this.attributes.learn(described);
     this.deliveryURL = url ?? "";
     this.countsOnly = countsOnly === true;
     this.speak();

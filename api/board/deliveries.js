@@ -7,9 +7,9 @@ export const most = 500;
 /** question asks for live deliveries: those of a filter by dimension, with a status, a part
  * of an ID (find) and an owner (whose, "" for the unclaimed ones) unless they are null. attention asks for
  * those that need it, and promise is "overdue" or "at_risk" for only those. With closed, it asks for closed ones
- * instead, since a time if there is one. */
-export function question({ filter, status, find, whose, attention, stuck, promise, order, closed, since }, limit) {
-  const query = new URLSearchParams(filter);
+ * instead, since a time if there is one, and with late only for those. attributes are further parameters. */
+export function question({ filter, attributes, status, find, whose, attention, stuck, promise, order, closed, late, since }, limit) {
+  const query = new URLSearchParams({ ...filter, ...attributes });
   if (status !== null) query.set("status", status);
   if (find !== null) query.set("search", find);
   if (whose !== null) query.set(whose ? "owner" : "taken_by", whose);
@@ -17,6 +17,7 @@ export function question({ filter, status, find, whose, attention, stuck, promis
   if (stuck) query.set("stuck", "true");
   if (promise) query.set(promise, "true");
   if (closed) query.set("closed", "true");
+  if (late) query.set("late", "true");
   if (since) query.set("closed_since", since);
   query.set("order", order);
   query.set("limit", String(limit));

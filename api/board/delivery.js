@@ -3,6 +3,7 @@
 import { correctionLine } from "./closing.js";
 import { legs, link, row } from "./deliveries.js";
 import { at, make, put } from "./dom.js";
+import { pastClaimText } from "./notes.js";
 import { onlyAtRisk, reasons } from "./reasons.js";
 
 export class Delivery {
@@ -78,6 +79,8 @@ export class Delivery {
     if (!id) return;
     put(at("delivery-title"), id);
     put(at("standing"), ...(found ? this.standing(found, now) : [make("p", {}, why)]));
+    put(at("attributes"), ...(found ? this.board.attributes.facts(found) : []));
+    put(at("notes"), ...(found?.notes ?? []).map((note) => make("li", {}, pastClaimText(note, this.board.words, now))));
     put(at("facts"), ...(found ? this.facts(found, now) : []));
     put(at("timeline"), ...(found ? this.timeline(found, now) : []));
     at("timeline-partial").hidden = !found?.stays_partial;

@@ -51,8 +51,8 @@ export class Download {
     if (desk.shared) heads.push("takenByColumn", "note");
     const stores = dimensions.includes("store_id") ? [] : ["store_id"], zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     heads.push(...stores, "snoozedUntil", "timeZone"); // last, because spreadsheets refer to the other columns by position
-    const more = this.moreColumns(deliveries, now);
-    return [[...heads, ...more.map(([name]) => name)].map((name) => w.text(name)), ...deliveries.map((d) => {
+    const more = [...this.moreColumns(deliveries, now).map(([name, value]) => [w.text(name), value]), ...this.board.attributes.exported(deliveries)];
+    return [[...heads.map((name) => w.text(name)), ...more.map(([heading]) => heading)], ...deliveries.map((d) => {
       const { seconds, limit } = row(d, now);
       const status = this.board.givenLabel(d.status) ?? d.status; // no derived label, because spreadsheets filter by this value
       return [d.delivery_id, d.order_id, status, new Date(d.since), d.closed ? "" : minutes(seconds), limit === null ? "" : minutes(limit),
@@ -80,6 +80,7 @@ export class Download {
       ...(deliveries.some((d) => d.silent_after_seconds) ? [["silent", (d) => yes(row(d, now).silence !== null)]] : []),
       ...(this.board.list.attention ? [["reason", (d) => reasons(d, w, now).join(", ")]] : []),
       ...(deliveries.some((d) => d.past_claims) ? [["pastClaims", (d) => d.past_claims?.map((claim) => pastClaimText(claim, w, now)).join("; ")]] : []),
+      ...(deliveries.some((d) => d.notes) ? [["notes", (d) => d.notes?.map((note) => pastClaimText(note, w, now)).join("; ")]] : []),
     ];
   }
 

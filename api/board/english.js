@@ -36,12 +36,25 @@ export const english = {
   tooManyValues: "This dimension has so many values that it probably holds an ID. The numbers are exact; tell the platform team.",
   others: { other: "{n} others" }, asOfTime: "at {time}", someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
 
-  attention: "Needs attention", attentionList: "Needs attention", urgentFirst: "most urgent first", none_attention: "No delivery is stuck, overdue or at risk.",
+  attention: "Needs attention", attentionList: "Needs attention", none_attention: "No delivery is stuck, overdue or at risk.",
   reason: "Reason", timeLeft: "due in {age}", timeLate: "overdue {age}", stuckFor: "stuck {age}", resolved: "resolved", noLongerKnown: "no longer known",
   newRows: "{n} new", refresh: "Refresh list",
   selectRow: "Select {id}", selectAll: "Select all rows", selected: "{n} selected", selectedOf: "{n} of {total} selected", undo: "Undo", undoneSome: "Restored {n} of {total}.", snoozeEnds: "Until {time}.", selection: "Selected deliveries", dismiss: "Clear the selection and the result",
   savingSome: "Saving: {n} of {total}", claimedSome: "Claimed {n} of {total}.", snoozedSome: "Snoozed {n} of {total}.", releasedSome: "Released {n} of {total}.",
   notLive: "Not saved: no longer live.", notSent: "Not sent after that failure, and still selected.",
+
+  byPriority: "stuck while at risk, then newly overdue", byID: "by ID",
+  byPriorityWhy: "1. Both stuck and at risk, due soonest first. 2. Overdue, newest first. 3. Stuck, newest first. 4. Only at risk. 5. Snoozed.",
+  lateList: "Late deliveries", showLate: "List the late deliveries",
+
+  attribute_courier: "Courier", attribute_reason: "Reported reason", attribute_tracking_number: "Tracking number",
+  sentAt: "as of {time}", sentColumn: "{label} as of", listColumns: "Columns of the list", listWith: "List the live deliveries with {label}: {value}",
+  onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter", alsoFound: "Also found: {filter}",
+  noValueFound: "No live delivery has it as a whole value either ({labels}).",
+
+  colleagues: "Colleagues", colleaguesTitle: "List a colleague's deliveries", noColleagues: "Nobody else has claimed a delivery.", everybody: "Everybody",
+  takeOverSelected: "Take over", takeOverSome: { one: "Take over {n} delivery?", other: "Take over {n} deliveries?" }, cancel: "Cancel",
+  takeOverWhy: "Your colleagues' notes are kept. You cannot undo a takeover.", tookOverSome: "Took over {n} of {total}.", notes: "Notes",
 
   stuckList: "Stuck deliveries", liveList: "Live deliveries", foundIDs: "Found “{find}”",
   worstFirst: "furthest over the threshold first", newlyStuckFirst: "newly stuck first", newlyOverdueFirst: "newly overdue first",

@@ -36,12 +36,25 @@ export const korean = {
   tooManyValues: "값의 종류가 너무 많아 이 항목에 ID가 들어 있는 것으로 보입니다. 수치는 정확합니다. 플랫폼 팀에 알려 주세요.",
   others: { other: "그 외 {n}개" }, asOfTime: "{time} 기준", someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
 
-  attention: "조치 필요", attentionList: "조치 필요", urgentFirst: "긴급한 순", none_attention: "정체, 지연 또는 지연 위험인 배달이 없습니다.",
+  attention: "조치 필요", attentionList: "조치 필요", none_attention: "정체, 지연 또는 지연 위험인 배달이 없습니다.",
   reason: "사유", timeLeft: "{age} 남음", timeLate: "{age} 지연", stuckFor: "{age} 정체", resolved: "해소됨", noLongerKnown: "조회되지 않음",
   newRows: "새 항목 {n}건", refresh: "목록 새로 고침",
   selectRow: "{id} 선택", selectAll: "모든 행 선택", selected: "{n}건 선택됨", selectedOf: "{total}건 중 {n}건 선택됨", undo: "실행 취소", undoneSome: "{total}건 중 {n}건을 되돌렸습니다.", snoozeEnds: "{time}까지.", selection: "선택한 배달", dismiss: "선택과 결과 지우기",
   savingSome: "저장 중: {total}건 중 {n}건", claimedSome: "{total}건 중 {n}건을 맡았습니다.", snoozedSome: "{total}건 중 {n}건을 보류했습니다.", releasedSome: "{total}건 중 {n}건의 담당을 해제했습니다.",
   notLive: "저장되지 않았습니다. 이미 종료된 배달입니다.", notSent: "앞선 실패로 전송하지 않았으며, 선택은 유지됩니다.",
+
+  byPriority: "정체된 지연 위험, 최근 지연 순", byID: "ID 순",
+  byPriorityWhy: "1. 정체이면서 지연 위험(약속 시각이 이른 순) 2. 지연(최근 순) 3. 정체(최근 순) 4. 지연 위험 5. 보류",
+  lateList: "지연 완료된 배달", showLate: "지연 완료된 배달 보기",
+
+  attribute_courier: "배달원", attribute_reason: "보고된 사유", attribute_tracking_number: "운송장 번호",
+  sentAt: "{time} 기준", sentColumn: "{label} 기준 시각", listColumns: "목록의 열", listWith: "진행 중인 배달 보기({label}: {value})",
+  onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제", alsoFound: "다른 결과: {filter}",
+  noValueFound: "값 전체가 일치하는 진행 중인 배달도 없습니다({labels}).",
+
+  colleagues: "동료", colleaguesTitle: "동료의 배달 보기", noColleagues: "배달을 맡은 다른 담당자가 없습니다.", everybody: "모든 담당자",
+  takeOverSelected: "넘겨받기", takeOverSome: { other: "배달 {n}건을 넘겨받을까요?" }, cancel: "취소",
+  takeOverWhy: "동료의 메모는 유지됩니다. 넘겨받기는 실행 취소할 수 없습니다.", tookOverSome: "{total}건 중 {n}건을 넘겨받았습니다.", notes: "메모 이력",
 
   stuckList: "정체된 배달", liveList: "진행 중인 배달", foundIDs: "“{find}” 검색 결과",
   worstFirst: "기준을 많이 넘긴 순", newlyStuckFirst: "최근 정체된 순", newlyOverdueFirst: "최근 지연된 순",

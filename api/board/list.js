@@ -40,7 +40,7 @@ export class List {
     });
     at("list").tBodies[0].addEventListener("click", (e) => {
       const line = e.target.closest("tr");
-      if (!line || e.target.closest(".pick")) return;
+      if (!line || e.target.closest(".pick, [data-attribute]")) return;
       if (e.shiftKey && this.board.selection.possible) this.board.selection.toggle(line.dataset.id, true);
       else if (getSelection().isCollapsed) this.board.delivery.open(line.dataset.id);
     });
@@ -67,20 +67,30 @@ export class List {
 
   get find() { return this.board.address.get("find")?.trim() || null; }
 
-  /** closed says whether the chosen status is an outcome. */
-  get closed() { return this.board.statuses.some((s) => s.name === this.status && s.terminal); }
+  /** late says whether the deliveries that have lowered the on-time rate are listed. */
+  get late() { return this.board.address.get("show") === "late" && !this.status; }
 
-  /** mine is "mine" or "nobody" if only those are listed. */
+  /** closed says whether those are listed, or the chosen status is an outcome. */
+  get closed() { return this.late || this.board.statuses.some((s) => s.name === this.status && s.terminal); }
+
+  /** toLive are the choices that leave a list of closed deliveries. */
+  get toLive() { return this.late ? { show: null } : this.closed ? { status: null } : {}; }
+
+  /** colleague is the name of the other person whose deliveries are listed, or null. */
+  get colleague() { return this.mine?.startsWith("@") && this.mine.slice(1) || null; }
+
+  /** mine is "mine", "nobody", or "@" and a colleague's name if only those are listed. */
   get mine() {
     const whose = this.board.address.get("whose");
     return this.closed || whose === "mine" && !this.board.desk.name ? null : whose;
   }
 
   /** kind is which live deliveries are listed: "attention", "stuck", "overdue", "at_risk" or "all". Who asks for a status, a
-   * part of an ID or the own ones wants all of them. Links of older releases name the stuck ones only by their order. */
+   * part of an ID, a value or somebody's deliveries wants all of them. Links of older releases name the stuck ones only by their order. */
   get kind() {
     const { address } = this.board, usual = ["recent", "excess"].includes(address.get("order")) ? "stuck" : "attention";
-    const kind = this.closed ? "all" : address.get("show") || (this.status || this.find || this.mine === "mine" ? "all" : usual);
+    const narrowed = this.status || this.find || this.mine === "mine" || this.colleague || this.board.attributes.filtering;
+    const kind = this.closed ? "all" : address.get("show") || (narrowed ? "all" : usual);
     if (kind === "attention") return this.rejectedAt === null ? kind : "stuck";
     return ["stuck", "overdue", "at_risk"].includes(kind) ? kind : "all";
   }
@@ -104,9 +114,10 @@ export class List {
   /** question is what the list answers; with other choices, what it would. */
   question(limit, other = {}) {
     const { board, status, find, mine, attention, onlyStuck: stuck, promise, order } = this;
-    const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : null;
-    const closed = this.closed && !("status" in other) && { closed: true, since: board.today.since };
-    return question({ filter: board.filters.value, status, find, whose, attention, stuck, promise, order, ...closed, ...other }, limit);
+    const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : this.colleague;
+    const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: board.today.since };
+    const filters = { filter: board.filters.value, attributes: board.attributes.filter };
+    return question({ ...filters, status, find, whose, attention, stuck, promise, order, ...closed, ...other }, limit);
   }
 
   /** answered is false while the rows are still those of the previous question. */
@@ -114,7 +125,7 @@ export class List {
 
   /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
   questions(limit) {
-    const all = this.find && !this.status && !this.mine && this.kind === "all";
+    const all = this.find && !this.status && !this.mine && !this.late && !this.board.attributes.filtering && this.kind === "all";
     return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 
@@ -143,13 +154,13 @@ export class List {
   }
 
   /** plain is the question for all stuck ones, which the numbers above are about. */
-  plain(limit) { return this.question(limit, { status: null, find: null, whose: null, attention: false, stuck: true, promise: null, order: "excess" }); }
+  plain(limit) { return this.question(limit, { attributes: {}, status: null, find: null, whose: null, attention: false, stuck: true, promise: null, order: "excess" }); }
 
   everything(more) { this.go({ status: null, find: null, whose: null, order: null, ...more }); }
 
-  /** go lists what was chosen elsewhere on the page, which may be far above. */
+  /** go lists what was chosen elsewhere on the page, which may be far above. No figure there is filtered by attributes. */
   go(choices) {
-    this.board.address.choose(choices);
+    this.board.address.choose({ ...this.board.attributes.cleared, ...choices });
     reveal(at("list-card"));
   }
 
@@ -161,7 +172,7 @@ export class List {
   /** of lists those of somebody: mine, nobody's; once more, everybody's. */
   async of(whose) {
     if (whose === "mine" && !await this.board.desk.me()) return;
-    this.board.address.choose({ whose: whose === this.mine ? null : whose, ...this.closed && { status: null } });
+    this.board.address.choose({ whose: whose === this.mine ? null : whose, ...this.toLive });
   }
 
   chosen() {
@@ -213,6 +224,7 @@ export class List {
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
       board.queue.take(listed, asked === this.asked);
       Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });
+      board.attributes.notice(listed.deliveries);
       board.numbers.takeProblems("stuck", all.total);
       this.hasLastEvents ||= listed.deliveries.some((d) => !d.closed && (d.silent_after_seconds || Date.parse(d.last_event_at) > Date.parse(d.since)));
       this.hasLongIDs ||= listed.deliveries.some((d) => d.delivery_id.length > longID);

@@ -7,7 +7,7 @@
  * @param {import("./reasons.js").Delivery} delivery
  * @returns {PastClaim | undefined}
  */
-export function pastClaimOfRow({ taken, past_claims: past = [] }) {
+export function pastClaimOfRow({ taken, notes = [], past_claims: past = notes }) {
   if (taken?.note) return undefined;
   return past.find((claim) => claim.note) ?? (taken ? undefined : past[0]);
 }

@@ -43,7 +43,7 @@ export class Promises {
   }
 
   listen() {
-    for (const show of ["overdue", "at_risk"]) element("show-" + show).addEventListener("click", () => this.board.list.everything({ show }));
+    for (const show of ["overdue", "at_risk", "late"]) element("show-" + show).addEventListener("click", () => this.board.list.everything({ show }));
   }
 
   get path() {
@@ -94,7 +94,9 @@ export class Promises {
       element(name).classList.toggle("any", Boolean(counts?.[name]));
     }
     const shares = this.answer && onTime(this.answer, statuses);
-    put(element("on-time"), !shares ? "" : w.text(today.wanted ? "onTimeToday" : "onTimeSince", {
+    element("show-late").hidden = !shares;
+    element("show-late").title = w.text("showLate");
+    put(element("show-late"), !shares ? "" : w.text(today.wanted ? "onTimeToday" : "onTimeSince", {
       rate: percent(shares.rate), coverage: percent(shares.coverage), time: today.since && w.minute(today.since, this.board.serverNow()),
       zone: today.zoneNote,
     }));

@@ -39,7 +39,7 @@ export class Queue {
     });
     document.addEventListener("scroll", () => this.check(), { passive: true });
     const observer = new ResizeObserver(() => this.anchor());
-    for (const above of document.querySelectorAll("header, #summary, #list-card :is(.tools, .outdated)")) observer.observe(above);
+    for (const above of document.querySelectorAll("header, #summary, #list-card :is(.tools, .outdated), #list-filter")) observer.observe(above);
   }
 
   /** Whether the pointer or the focus is on the work, or the list fills the screen, as under a finger. */

@@ -8,12 +8,17 @@ import { row } from "./deliveries.js";
  * @typedef {object} Delivery As the API sends it.
  * @property {string} delivery_id
  * @property {string} since
+ * @property {string} occurred_at
+ * @property {Record<string, string>} [attributes]
+ * @property {Record<string, string>} [attribute_times]
  * @property {boolean} [closed]
  * @property {string} [promise]
  * @property {string} [promised_by]
  * @property {string} [silent_at]
  * @property {Claim} [taken]
  * @property {PastClaim[]} [past_claims]
+ * @property {PastClaim[]} [notes]
+ * @property {string} [owner]
  */
 
 /** The page knows the server's clock only to about a second. A delivery that the server lists as stuck must have a reason. */

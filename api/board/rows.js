@@ -18,8 +18,8 @@ export class Rows {
 
   show() {
     const { words: w } = this.board, { list } = this, total = list.listed?.total;
-    const title = list.find ? w.text("foundIDs", list) : w.text((list.closed ? "closed" : list.kind === "all" ? "live" : list.kind) + "List");
-    const whose = this.board.wall.on && list.mine ? " · " + w.text(list.mine === "mine" ? "mine" : "nobodys") : ""; // a wall hides the buttons
+    const title = list.find ? w.text("foundIDs", list) : w.text((list.late ? "late" : list.closed ? "closed" : list.kind === "all" ? "live" : list.kind) + "List");
+    const whose = list.colleague || this.board.wall.on && list.mine ? " · " + this.whose() : ""; // a wall hides the buttons
     put(at("list-title"), title + (list.status ? ": " + this.board.label(list.status) : "") + whose, " ",
       make("b", {}, total === undefined ? "" : w.number(total)));
     put(at("list-why"), this.order());
@@ -34,13 +34,19 @@ export class Rows {
     this.board.wall.fit();
   }
 
+  /** whose names the person whose deliveries are listed. */
+  whose() { return this.list.colleague ?? this.board.words.text(this.list.mine === "mine" ? "mine" : "nobodys"); }
+
   /** order names the order. Where the most recent ones come first by default, it is a button for the reverse. */
   order() {
     const { words: w } = this.board, { order, orders: [usual, reverse], onlyStuck } = this.list;
-    const name = { priority: "urgentFirst", since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst" }[order];
-    if (usual === "priority" && order !== usual) return make("button", { type: "button", value: usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
-    if (usual !== "recent") return make("span", {}, name ? w.text(name) : "");
-    return make("button", { type: "button", value: order === usual ? reverse : usual, title: w.text("otherOrder") }, w.text(name ?? "otherOrder"));
+    const name = {
+      priority: this.board.promises.used ? "byPriority" : "newlyStuckFirst", recent: onlyStuck ? "newlyStuckFirst" : "newlyOverdueFirst",
+      since: "longestFirst", excess: "worstFirst", closed_at: "newestFirst", promise: "earliestFirst", id: "byID",
+    }[order];
+    if (usual === "priority" && order !== usual) return make("button", { type: "button", value: usual, title: w.text("otherOrder") }, w.text(name));
+    if (usual !== "recent") return make("span", { title: name === "byPriority" && w.text("byPriorityWhy") }, w.text(name));
+    return make("button", { type: "button", value: order === usual ? reverse : usual, title: w.text("otherOrder") }, w.text(name));
   }
 
   /** end is what stands below the list, or instead of it. */
@@ -50,16 +56,18 @@ export class Rows {
     if (!listed) return "";
     if (listed.total > listed.deliveries.length && many >= most) return w.text("firstOf", { n: w.number(most), total: w.number(listed.total) });
     if (listed.total > 0 || !at("list").hidden) return "";
+    if (this.board.attributes.filtering) return w.text("nobodyHere");
     return w.text(mine === "mine" ? "nothingMine" : kind === "all" || mine ? "nobodyHere" : "none_" + kind);
   }
 
   /** notListed says why a search lists nothing. */
   notListed() {
-    const { words: w, numbers, search, filters } = this.board, { status, mine, kind } = this.list;
+    const { words: w, numbers, search, filters, attributes } = this.board, { status, mine, kind } = this.list;
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
     const on = [...Object.entries(filters.value).map(([dimension, value]) => value || w.text("without_" + dimension)),
-      status && this.board.label(status), kind !== "all" && w.text(kind), mine && w.text(mine === "mine" ? "mine" : "nobodys")].filter(Boolean);
-    if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) })];
+      status && this.board.label(status), kind !== "all" && w.text(kind), mine && this.whose(), ...Object.values(attributes.filter)].filter(Boolean);
+    const noValue = attributes.names.length > 0 ? [" ", w.text("noValueFound", { labels: attributes.names.map((name) => attributes.label(name)).join(", ") })] : [];
+    if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) }), ...noValue];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }
 
@@ -89,7 +97,7 @@ export class Rows {
       closed ? head("closedAt", "number age", "closed_at") : head("inStatus", "number age", "since"),
       head("limit", "number side limit", onlyStuck ? "excess" : ""), ...(this.list.hasLastEvents ? [head("lastEventAt", "number side")] : []),
       ...(promises.used ? [head("promised", "number side promise", promise ? "promise" : "")] : []), ...dimensions.map((d, i) => head(d, side(i))), head("order", "side more"),
-      ...(desk.shared ? [head("takenBy", "taken")] : []));
+      ...this.board.attributes.heads(), ...(desk.shared ? [head(closed ? "note" : "takenBy", "taken")] : []));
   }
 
   lines() {
@@ -115,7 +123,7 @@ export class Rows {
       ...(selection.possible ? [make("td", { class: "pick" }, ...(gone || d.closed ? [] : [selection.checkbox(id)]))] : []),
       make("td", { class: "id" }, make("button", { type: "button", "aria-pressed": String(id === delivery.id) }, id),
         make("small", {}, ...(d.taken ? [make("b", {}, this.person(d.taken)), " · "] : []), [this.board.label(d.status), d.dimensions[dimensions[0]]].filter(Boolean).join(" · ")),
-        make("small", {}, this.note(d))),
+        ...this.board.attributes.line(d), make("small", {}, this.note(d))),
       ...(this.list.closed ? [] : [make("td", { class: "why" }, ...(resolved ? [this.outcome(d, gone)] : why.flatMap((text, i) => [i ? " " : "", make("span", {}, text)])))]),
       make("td", { class: "status" }, this.board.label(d.status), ...start),
       cell(d.closed ? this.closing(d) : w.age(seconds), "number age"),
@@ -123,7 +131,7 @@ export class Rows {
       ...(this.list.hasLastEvents ? [cell(time(d.last_event_at), "number side")] : []),
       ...(promises.used ? [cell([d.closed && d.promise && w.text("promise_" + d.promise), time(d.promised_by)].filter(Boolean).join(" "), "number side promise")] : []),
       ...dimensions.map((name, i) => cell(d.dimensions[name] ?? "", side(i))),
-      cell(d.order_id, "side more"),
+      cell(d.order_id, "side more"), ...this.board.attributes.cells(d),
       ...(desk.shared ? [this.takenBy(d)] : []));
   }
 

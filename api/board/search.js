@@ -1,4 +1,4 @@
-// The search for deliveries by a part of their ID, or of that of their order.
+// The search for deliveries by a part of their ID, or of that of their order, or else by the whole value of an attribute.
 
 import { at } from "./dom.js";
 
@@ -6,6 +6,7 @@ export class Search {
   constructor(board) {
     this.board = board;
     this.whole = null; // the last search for a whole ID: {typed, found}
+    this.entered = false; // the reader has ended the search with Enter
   }
 
   listen() {
@@ -23,13 +24,14 @@ export class Search {
 
   choose(text, step) {
     clearTimeout(this.typing);
-    this.board.address.choose({ find: text || null, delivery: null, show: null, status: null, whose: null }, step);
+    this.entered = false;
+    this.board.address.choose({ ...this.board.attributes.cleared, find: text || null, delivery: null, show: null, status: null, whose: null }, step);
   }
 
   /** everywhere takes all filters off the search. */
   everywhere() {
-    const { address, dimensions } = this.board;
-    address.choose(Object.fromEntries([...dimensions, "status", "show", "whose"].map((name) => [name, null])));
+    const { address, dimensions, attributes } = this.board;
+    address.choose(Object.fromEntries([...dimensions, ...Object.keys(attributes.filter), "status", "show", "whose"].map((name) => [name, null])));
     at("find").focus(); // the button goes
   }
 
@@ -63,10 +65,12 @@ export class Search {
     return null;
   }
 
-  /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. */
+  /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. Any other text may be a value. */
   async ended(id) {
     const found = await this.byID(id);
     if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
+    const only = !found && this.board.list.find === id && await this.board.attributes.search(id);
+    if (only && this.entered) this.board.delivery.open(only.delivery_id, false);
   }
 
   /** enter opens the delivery with this ID or order ID, which may be closed, or the only one found. */
@@ -74,6 +78,7 @@ export class Search {
     const { board } = this, open = (found) => board.delivery.open(found.delivery_id, false);
     this.choose(id, true);
     if (!id) return;
+    this.entered = true;
     const exact = await this.byID(id) ?? await this.byOrder(id);
     await board.list.looking;
     if (board.list.find !== id) return; // another search by now

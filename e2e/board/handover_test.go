@@ -80,9 +80,9 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 		waitText(t, early, "whose", "Mine 0")
 		waitValue(t, early, earlier, "early shift, TIME: call back")
 	})
-	t.Run("the notes end with the delivery", func(t *testing.T) {
+	t.Run("the notes outlast the closing", func(t *testing.T) {
 		d.Produce(d.RecordWith("moved", "DELIVERED", 0))
-		waitValue(t, late, texts("#list [data-id=moved] :is(.why, .taken)"), "Delivered|")
+		waitValue(t, late, withoutTimes("#list [data-id=moved] :is(.why, .taken)"), "Delivered|you, TIME: second courier sent")
 		claimAs(t, r, "late", "released")
 		log, err := d.Client.ReadAll(t.Context(), d.Topic("delivery-desk"))
 		require.NoError(t, err)
@@ -90,7 +90,7 @@ func TestAHandoverOnTheBoard(t *testing.T) {
 		for _, record := range log[0] {
 			stored[string(record.Key)] = record.Value != nil
 		}
-		require.Equal(t, map[string]bool{"taken/moved": false, "taken/snoozed": true, "taken/released": true}, stored)
+		require.Equal(t, map[string]bool{"taken/moved": true, "taken/snoozed": true, "taken/released": true}, stored)
 	})
 	for _, page := range []*browser.Page{early, late} {
 		require.Empty(t, page.Problems())

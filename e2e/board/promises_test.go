@@ -17,7 +17,7 @@ import (
 	"deliverystat/e2e/harness"
 )
 
-const listedIDs = `Array.from(document.querySelectorAll("#list td button"), (b) => b.textContent)`
+const listedIDs = `Array.from(document.querySelectorAll("#list td.id button"), (b) => b.textContent)`
 
 // texts is a script for the texts of all elements that match a selector, separated by |.
 func texts(selector string) string {

@@ -1,0 +1,210 @@
+// The named attributes, such as the courier: their labels, their columns, and the filter of the list by their values.
+
+import { at, make, put, reveal } from "./dom.js";
+import { readable } from "./words.js";
+
+/** @typedef {import("./reasons.js").Delivery} Delivery */
+
+/** The prefix of a filter, in the address as in the API. */
+const prefix = "attr.";
+
+/** The attributes that a dispatcher needs most. They come first. */
+const leading = ["courier", "reason"];
+
+/** How many columns the list has until the reader chooses, and how many its grid has room for. */
+const usualColumns = 2, mostColumns = 8;
+
+/** @param {string} id */
+const element = (id) => /** @type {HTMLElement} */ (at(id));
+
+/**
+ * Returns a member of an object. An attribute may be named like an inherited member, such as constructor.
+ * @template T
+ * @param {Record<string, T> | undefined} object
+ * @param {string} name
+ */
+const own = (object, name) => object && Object.hasOwn(object, name) ? object[name] : undefined;
+
+/** @param {string[]} names */
+const inOrder = (names) => [...new Set([...leading.filter((name) => names.includes(name)), ...[...names].sort()])];
+
+/** @param {Delivery[]} deliveries */
+const namesIn = (deliveries) => inOrder(deliveries.flatMap((d) => Object.keys(d.attributes ?? {})));
+
+export class Attributes {
+  /** @param {import("./board.js").Board} board */
+  constructor(board) {
+    this.board = board;
+    /** @type {string[]} It never shrinks, because columns that come and go would move what the pointer is on. */
+    this.names = [];
+    /** @type {Record<string, Record<string, string>>} By name and language. */
+    this.labels = {};
+    /** @type {{name: string, value: string, total: number}[]} What the last search for a value has found. */
+    this.matches = [];
+  }
+
+  listen() {
+    for (const id of ["list", "attributes", "list-filter"]) element(id).addEventListener("click", (event) => {
+      const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove } = button?.dataset ?? {};
+      if (remove) this.board.address.choose({ [remove]: null });
+      if (button && attribute) this.choose({ ...id === "list-filter" && this.cleared, [prefix + attribute]: button.value });
+      if (remove || attribute) element("counts").focus({ preventScroll: true }); // the button may be gone
+    });
+    element("columns").addEventListener("change", () => {
+      const checked = Array.from(element("columns").querySelectorAll("input")).filter((box) => box.checked);
+      this.board.address.choose({ columns: checked.map((box) => box.value).join() }, false);
+    });
+  }
+
+  /** @param {{attributes?: string[], attribute_labels?: Record<string, Record<string, string>>}} statuses the response of /v1/statuses */
+  learn({ attributes = [], attribute_labels: labels = {} }) {
+    this.names = inOrder([...this.names, ...attributes]);
+    this.labels = labels;
+  }
+
+  /** @param {Delivery[]} deliveries */
+  notice(deliveries) { this.names = inOrder([...this.names, ...namesIn(deliveries)]); }
+
+  /**
+   * @param {string} name
+   * @returns {string}
+   */
+  label(name) {
+    const { words: w } = this.board, labels = own(this.labels, name);
+    return labels?.[w?.language] ?? labels?.en ?? (w?.has("attribute_" + name) ? w.text("attribute_" + name) : readable(name));
+  }
+
+  /** The names of the columns that the list shows. */
+  get columns() {
+    const chosen = this.board.address.get("columns")?.split(",");
+    return chosen ? this.names.filter((name) => chosen.includes(name)).slice(0, mostColumns) : this.names.slice(0, usualColumns);
+  }
+
+  /** The filters in the address, as parameters and their values. */
+  get parameters() { return [...this.board.address.choices ?? []].filter(([name]) => name.startsWith(prefix)); }
+
+  /** The parameters that filter the list. Closed deliveries cannot be filtered. */
+  get filter() { return Object.fromEntries(this.board.list.closed ? [] : this.parameters); }
+
+  get filtering() { return Object.keys(this.filter).length > 0; }
+
+  /** The choices that remove all filters. */
+  get cleared() { return Object.fromEntries(this.parameters.map(([name]) => [name, null])); }
+
+  /**
+   * Lists the live deliveries that match further filters. The filters replace a search, also one that has found a value.
+   * @param {Record<string, string | null>} filters
+   */
+  choose(filters) {
+    const { address, list, delivery } = this.board;
+    address.choose({ ...this.searched && this.cleared, ...filters, find: null, ...list.toLive, ...delivery.covers && { delivery: null } });
+    reveal(element("list-card"));
+  }
+
+  /** Whether the list shows the result of a search for a value. */
+  get searched() { return this.matches.some(({ name, value }) => this.filter[prefix + name] === value); }
+
+  /**
+   * Replaces a search that has found no ID by a filter, if live deliveries have the text as a whole value.
+   * @param {string} typed
+   * @returns {Promise<Delivery | undefined>} the delivery, if only one was found
+   */
+  async search(typed) {
+    const { board } = this, { list } = board;
+    if (list.closed) return undefined;
+    const statuses = await board.get("v1/statuses").catch(() => null); // the first value may have arrived after the page was opened
+    if (statuses) this.learn(statuses);
+    const spellings = [...new Set([typed, typed.toUpperCase(), typed.toLowerCase()])];
+    const answers = await Promise.all(spellings.flatMap((value) => this.names.map(async (name) => {
+      const path = list.question(1, { find: null, attributes: { ...this.filter, [prefix + name]: value } });
+      return { name, value, ...await board.get(path).catch(() => null) };
+    })));
+    const matches = answers.filter(({ total }) => total > 0), [first] = matches;
+    if (!first || list.find !== typed) return undefined;
+    this.matches = matches;
+    board.address.choose({ find: null, [prefix + first.name]: first.value }, false);
+    return matches.length === 1 && first.total === 1 ? first.deliveries[0] : undefined;
+  }
+
+  /**
+   * Returns when a value was sent, if an earlier event has sent it, and otherwise "".
+   * @param {Delivery} delivery
+   * @param {string} name
+   * @returns {string}
+   */
+  sent(delivery, name) {
+    const when = own(delivery.attribute_times, name);
+    return when && this.board.words?.minute(when, this.board.serverNow()) || "";
+  }
+
+  /**
+   * Returns a value as the button that filters by it, followed by its time.
+   * @param {Delivery} delivery
+   * @param {string} name
+   * @param {boolean} inRow A row has little room, and one stop for the Tab key.
+   */
+  value(delivery, name, inRow) {
+    const { words: w } = this.board, value = own(delivery.attributes, name), time = this.sent(delivery, name);
+    if (value === undefined || !w) return [];
+    const title = w.text("listWith", { label: this.label(name), value }), asOf = w.text("sentAt", { time });
+    return [
+      make("button", { type: "button", "data-attribute": name, value, title, tabindex: inRow && "-1" }, value),
+      ...time ? [" ", make("time", { title: inRow && asOf }, inRow ? time : asOf)] : [],
+    ];
+  }
+
+  heads() { return this.columns.map((name) => make("th", { scope: "col", class: "attribute" }, this.label(name))); }
+
+  /** @param {Delivery} delivery */
+  cells(delivery) { return this.columns.map((name) => make("td", { class: "attribute" }, ...this.value(delivery, name, true))); }
+
+  /**
+   * Returns the line that replaces the columns on a phone. A time comes first, because the end of the line may be cut.
+   * @param {Delivery} delivery
+   */
+  line(delivery) {
+    const texts = this.columns.map((name) => [this.sent(delivery, name), own(delivery.attributes, name)].filter(Boolean).join(" "));
+    return texts.length > 0 ? [make("small", { class: "attributes" }, texts.filter(Boolean).join(" · "))] : [];
+  }
+
+  /**
+   * Returns the entries of the panel.
+   * @param {Delivery} delivery
+   */
+  facts(delivery) {
+    return namesIn([delivery]).flatMap((name) => [make("dt", {}, this.label(name)), make("dd", {}, ...this.value(delivery, name, false))]);
+  }
+
+  /**
+   * Returns two columns of a CSV file for each attribute, with their headings: the value, and the time of its event.
+   * @param {Delivery[]} deliveries
+   * @returns {[string, (delivery: Delivery) => string | Date | undefined][]}
+   */
+  exported(deliveries) {
+    return namesIn(deliveries).flatMap((name) => [
+      [this.label(name), (d) => own(d.attributes, name)],
+      [
+        this.board.words?.text("sentColumn", { label: this.label(name) }),
+        (d) => own(d.attributes, name) && new Date(own(d.attribute_times, name) ?? d.occurred_at),
+      ],
+    ]);
+  }
+
+  show() {
+    const { words: w } = this.board, { columns, filter } = this;
+    if (!w) return;
+    const text = (/** @type {string} */ name, /** @type {string} */ value) => `${this.label(name)}: ${value || w.text("none")}`;
+    const active = Object.entries(filter).map(([parameter, value]) =>
+      make("button", { type: "button", "data-remove": parameter, title: w.text("removeFilter") }, text(parameter.slice(prefix.length), value)));
+    const others = this.matches.filter(({ name, value }) => this.searched && filter[prefix + name] !== value).map(({ name, value }) =>
+      make("button", { type: "button", "data-attribute": name, value }, w.text("alsoFound", { filter: text(name, value) })));
+    element("list-filter").hidden = active.length === 0;
+    put(element("list-filter"), ...active, make("span", { class: "quiet" }, w.text("onlyTheList")), ...others);
+
+    element("list").classList.toggle("with-attributes", columns.length > 0);
+    element("columns").hidden = this.names.length === 0;
+    put(element("columns"), make("legend", {}, w.text("listColumns")),
+      ...this.names.map((name) => make("label", {}, make("input", { type: "checkbox", value: name }), this.label(name))));
+    for (const box of element("columns").querySelectorAll("input")) box.checked = columns.includes(box.value);
+  }
+}
