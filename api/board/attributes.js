@@ -46,9 +46,9 @@ export class Attributes {
   listen() {
     for (const id of ["list", "attributes", "list-filter"]) element(id).addEventListener("click", (event) => {
       const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove } = button?.dataset ?? {};
+      if (remove || attribute) element("counts").focus({ preventScroll: true }); // the button may disappear
       if (remove) this.board.address.choose({ [remove]: null });
       if (button && attribute) this.choose({ ...id === "list-filter" && this.cleared, [prefix + attribute]: button.value });
-      if (remove || attribute) element("counts").focus({ preventScroll: true }); // the button may be gone
     });
     element("columns").addEventListener("change", () => {
       const checked = Array.from(element("columns").querySelectorAll("input")).filter((box) => box.checked);
@@ -164,7 +164,7 @@ export class Attributes {
    */
   line(delivery) {
     const texts = this.columns.map((name) => [this.sent(delivery, name), own(delivery.attributes, name)].filter(Boolean).join(" "));
-    return texts.length > 0 ? [make("small", { class: "attributes" }, texts.filter(Boolean).join(" · "))] : [];
+    return texts.length > 0 ? [make("small", {}, texts.filter(Boolean).join(" · "))] : [];
   }
 
   /**
@@ -201,6 +201,7 @@ export class Attributes {
     element("list-filter").hidden = active.length === 0;
     put(element("list-filter"), ...active, make("span", { class: "quiet" }, w.text("onlyTheList")), ...others);
 
+    if (this.names.includes("tracking_number")) element("find").setAttribute("placeholder", w.text("findHintTracking"));
     element("list").classList.toggle("with-attributes", columns.length > 0);
     element("columns").hidden = this.names.length === 0;
     put(element("columns"), make("legend", {}, w.text("listColumns")),

@@ -50,7 +50,7 @@ export const english = {
   attribute_courier: "Courier", attribute_reason: "Reported reason", attribute_tracking_number: "Tracking number",
   sentAt: "as of {time}", sentColumn: "{label} as of", listColumns: "Columns of the list", listWith: "List the live deliveries with {label}: {value}",
   onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter", alsoFound: "Also found: {filter}",
-  noValueFound: "No live delivery has it as a whole value either ({labels}).",
+  findHintTracking: "ID or tracking number", noValueFound: "No live delivery has it as a whole value either ({labels}).",
 
   colleagues: "Colleagues", colleaguesTitle: "List a colleague's deliveries", noColleagues: "Nobody else has claimed a delivery.", everybody: "Everybody",
   takeOverSelected: "Take over", takeOverSome: { one: "Take over {n} delivery?", other: "Take over {n} deliveries?" }, cancel: "Cancel",

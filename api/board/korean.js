@@ -50,7 +50,7 @@ export const korean = {
   attribute_courier: "배달원", attribute_reason: "보고된 사유", attribute_tracking_number: "운송장 번호",
   sentAt: "{time} 기준", sentColumn: "{label} 기준 시각", listColumns: "목록의 열", listWith: "진행 중인 배달 보기({label}: {value})",
   onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제", alsoFound: "다른 결과: {filter}",
-  noValueFound: "값 전체가 일치하는 진행 중인 배달도 없습니다({labels}).",
+  findHintTracking: "ID 또는 운송장 번호", noValueFound: "값 전체가 일치하는 진행 중인 배달도 없습니다({labels}).",
 
   colleagues: "동료", colleaguesTitle: "동료의 배달 보기", noColleagues: "배달을 맡은 다른 담당자가 없습니다.", everybody: "모든 담당자",
   takeOverSelected: "넘겨받기", takeOverSome: { other: "배달 {n}건을 넘겨받을까요?" }, cancel: "취소",

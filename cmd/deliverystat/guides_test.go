@@ -228,10 +228,10 @@ func TestGuideRebuild(t *testing.T) {
 	a.finish("rebuild") // TestTheGuideHolds
 }
 
-func TestGuideWorkTheDesk(t *testing.T) {
+func TestGuideSetUpTheDesk(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	a := newAcme(t, "how-to/work-the-desk.md")
+	a := newAcme(t, "how-to/set-up-the-desk.md")
 	a.write("tokens", "c77a01be93 Kim write\n")
 	a.do("export DELIVERYSTAT_API_TOKEN_FILE=tokens TOKEN=c77a01be93")
 	a.token = "c77a01be93"

@@ -31,7 +31,9 @@ const (
 	companyProfile = "name: company\nevent: {delivery_id: shipment.id, status: shipment.state.code, occurred_at: shipment.state.changedAt, " +
 		"sequence: meta.version, event_id: meta.id, order_id: order.number, store_id: order.merchant.id, region: shipment.route.zone, " +
 		"service: shipment.product, promised_by: shipment.promisedBy}\n"
-	rowProfile = "name: row\nevent: {delivery_id: id, status: state, occurred_at: changed_at, sequence: version, " +
+	// Every event has all three, and the customer is as unique as a tracking number.
+	attributesProfile = companyProfile + "attributes: {courier: shipment.courier.id, reason: shipment.courier.tier, tracking_number: order.customer.id}\n"
+	rowProfile        = "name: row\nevent: {delivery_id: id, status: state, occurred_at: changed_at, sequence: version, " +
 		"order_id: order_no, store_id: merchant_id, region: zone, service: product}\n"
 )
 
@@ -42,6 +44,8 @@ var (
 	changeShape  = &shape{key: "debezium", value: changeValue, profile: rowProfile}
 	companyShape = &shape{key: "company", value: companyValue, profile: companyProfile, promises: true, uuids: true}
 	avroShape    = &shape{key: "avro", value: avroValue, profile: companyProfile, promises: true, uuids: true}
+
+	attributesShape = &shape{key: "attributes", value: companyValue, profile: attributesProfile, promises: true, uuids: true}
 
 	// ordinaryShape is companyShape over so many days that most closed deliveries are evicted.
 	ordinaryShape = &shape{key: "ordinary", value: companyValue, profile: companyProfile, promises: true, uuids: true, days: 6}

@@ -37,7 +37,7 @@ func (s *stage) installSourced(ctx context.Context, topic string, of *shape, fla
 	}
 	source := "--sources=" + topic + "=" + profile
 	flags = append(slices.Clone(flags), source)
-	if of.profile == companyProfile {
+	if of.profile == companyProfile || of == attributesShape {
 		flags = append(flags, "--dimensions=region")
 	}
 	create := []string{

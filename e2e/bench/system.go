@@ -56,6 +56,7 @@ var contestants = []contestant{
 	throughSource("source", "native events with a profile", flatShape),
 	throughSource("ordinary", "company JSON, six days", ordinaryShape),
 	throughSource("company", "company JSON", companyShape),
+	throughSource("attributes", "company JSON, three named attributes", attributesShape),
 	throughSource("debezium", "Debezium change events", changeShape),
 	throughSource("avro", "company events as Avro", avroShape),
 	throughSource("notifying", "`--notify`", companyShape, "--notify"),

@@ -52,6 +52,7 @@ func serveRiders(t *testing.T) riders {
 	return c
 }
 
+// The steps are those of "how-to/work-the-desk.md".
 func TestADispatcherFollowsACourier(t *testing.T) {
 	t.Parallel()
 	for screen, size := range map[string][2]int64{"desk": {1440, 900}, "phone": {390, 844}} {
@@ -117,6 +118,7 @@ func TestADispatcherFollowsACourier(t *testing.T) {
 			look(late, "5-closed")
 
 			require.NoError(t, late.Go("http://"+c.replica.HTTP+"/?lang=ko&theme=dark&attr.courier=R-4"))
+			waitValue(t, late, listedIDs, "P-0,P-4")
 			click(t, late, "#menu-button")
 			click(t, late, "#columns [value=tracking_number]")
 			waitValue(t, late, texts("#list th.attribute"), "라이더|보고된 사유|운송장 번호")
