@@ -104,6 +104,14 @@ func TestASourceMapsNamedAttributes(t *testing.T) {
 	}
 }
 
+// Without supplemental logging, Debezium fills the unchanged columns of an Oracle update with invented values.
+func TestAnInventedColumnIsNoNamedAttribute(t *testing.T) {
+	update := `{"op":"u","source":{"connector":"oracle"},"before":{"delivery_id":"D-1","status":"CREATED","rider":0,"why":""},` +
+		`"after":` + namedStart + `,"rider":0,"why":"rain"}}`
+	got := decodeNamed(namedSource(t, "attributes: {courier: rider, reason: why}"), update)
+	require.Equal(t, map[string]string{"reason": "rain"}, got[0].Event.Named.Map())
+}
+
 // Named attributes change nothing else in a decoded record, are the same on the fast path, and survive republishing.
 func FuzzNamedAttributes(f *testing.F) {
 	for value := range namedRecords() {

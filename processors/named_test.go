@@ -28,12 +28,17 @@ func TestTheCourierOfADelivery(t *testing.T) {
 	closedByHand := fakeRecord{key: "a", value: fmt.Appendf(nil,
 		`{"deliverystat_correction":{"kind":"close","by":"desk","reason":"lost","as_of":%[1]q},"delivery_id":"a","status":"FAILED","occurred_at":%[1]q}`,
 		counting.FormatTime(sec(12)))}.arriving(12)
+	var attempts []fakeRecord // more events than a history keeps
+	for i := range 200 {
+		attempts = append(attempts, wire("a", []string{"ASSIGNED", "PICKED_UP"}[i%2], 11+float64(i)/10))
+	}
 	for name, c := range map[string]struct {
 		after      []fakeRecord // ASSIGNED to Kim at second 10
 		want       string
 		summarized []string
 	}{
 		"stays without a new value": {after: []fakeRecord{wire("a", "PICKED_UP", 11), carriedBy("", "DELIVERING", 12)}, want: "Kim"},
+		"outlasts a full history":   {after: attempts, want: "Kim"},
 		"ignores an older event":    {after: []fakeRecord{carriedBy("Lee", "CREATED", 9)}, want: "Kim"},
 		"follows the later status":  {after: []fakeRecord{carriedBy("Ahn", "PICKED_UP", 10)}, want: "Ahn"},
 		"survives a correction":     {after: []fakeRecord{closedByHand}, want: "Kim", summarized: []string{"Kim"}},

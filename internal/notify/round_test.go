@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/named"
 	"deliverystat/internal/notify"
 )
 
@@ -33,6 +34,14 @@ func TestANotificationWaitsForTheDelay(t *testing.T) {
 	require.Equal(t, noon.Add(30*time.Minute+time.Second), raised.JudgedAt)
 	require.Equal(t, "CREATED", raised.Delivery.Status)
 	w.expect(10 * time.Hour)
+}
+
+func TestANotificationNamesTheCourier(t *testing.T) {
+	w := enabled(t)
+	w.event("D-1", "CREATED", 0)
+	w.rows["D-1"].Named = named.Of(named.Value{Name: "courier", Text: "Kim"})
+	raised := w.expect(time.Hour, "D-1 stuck raised time_in_status")[0]
+	require.Equal(t, map[string]string{"courier": "Kim"}, raised.Delivery.Attributes)
 }
 
 func TestAClearedNotificationHasItsReason(t *testing.T) {
