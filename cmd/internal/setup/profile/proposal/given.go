@@ -54,6 +54,10 @@ func ParseGiven(profile []byte) (*Given, error) {
 	if len(strings.TrimSpace(string(profile))) == 0 {
 		return nil, errors.New("the profile is empty; write the new proposal to another file")
 	}
+	if err := yaml.Unmarshal(profile, new(yaml.Node)); err != nil {
+		_, explained := codecs.ParseProfile(profile) // names an invisible cause, such as a tab
+		return nil, cmp.Or(explained, err)
+	}
 	g := &Given{lines: strings.Split(string(profile), "\n")}
 	var sections struct{ Event section }
 	for _, to := range []any{new(any), &g.top, &sections} { // the first rejects an anchor that contains itself

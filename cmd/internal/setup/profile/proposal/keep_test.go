@@ -138,6 +138,12 @@ func TestAnswersForNativeEventsAreKept(t *testing.T) {
 
 	require.Equal(t, parsed(t, given).Describe(), parsed(t, again).Describe())
 	require.Contains(t, again, "live: none; closed: DELIVERED 4\n")
+
+	again = proposeAgain(t, strings.ReplaceAll(file, "CREATED", "BOOKED"), "extends: built-in\nfinal: [DELIVERED]")
+	require.Contains(t, again, "live: BOOKED 1; closed: DELIVERED 4\n")
+
+	again = proposeAgain(t, strings.NewReplacer("CREATED", "NEU", "DELIVERING", "FERTIG").Replace(file), "extends: built-in")
+	require.Contains(t, again, "live: NEU 1; closed: FERTIG 4\n")
 }
 
 func TestAGivenPathMayNameAnyElementOfAList(t *testing.T) {
@@ -152,6 +158,9 @@ func TestAGivenPathMayNameAnyElementOfAList(t *testing.T) {
 func TestAnInvalidAnswerIsAnError(t *testing.T) {
 	_, err := proposal.ParseGiven([]byte("lifecycle: [{name: DONE, terminal: sure}]"))
 	require.EqualError(t, err, "terminal is not true or false")
+
+	_, err = proposal.ParseGiven([]byte("event:\n\tstatus: state"))
+	require.EqualError(t, err, "line 2: invalid YAML: the line is indented with a tab; use spaces")
 }
 
 // Any given profile leads to an error, a valid profile, or a question.

@@ -79,7 +79,7 @@ func (w *writer) givenStatuses() (kept []*keptStatus) {
 	}
 	if !g.top.sets("lifecycle") {
 		known, unknown := g.coverage(w.roles.status.field)
-		usesBuiltin := g.top.sets("aliases") || g.top.sets("successful") || g.proposed
+		usesBuiltin := g.proposed || slices.ContainsFunc([]string{"extends", "aliases", "final", "successful"}, g.top.sets)
 		if !usesBuiltin || known < unknown || s.statusChanged {
 			return nil
 		}

@@ -214,6 +214,7 @@ func TestCapturedRecords(t *testing.T) {
 			text, err := sample.Profile("a capture")
 			require.NoError(t, err)
 			require.Contains(t, text, "extends: built-in")
+			require.Equal(t, parsed(t, text).Describe(), parsed(t, proposeForRecords(t, sample.records, text)).Describe())
 		})
 	}
 }

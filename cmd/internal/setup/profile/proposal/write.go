@@ -64,7 +64,7 @@ func (s *Sample) write() (*writer, error) {
 		w.filter("only", false)
 		w.filter("except", true)
 	case name != "" && plain:
-		w.base, w.native = name, true
+		w.base, w.native, w.lacksStatuses = name, true, needsLifecycle
 		w.writeRest(w.dimensionLabels, w.statuses)
 		w.optionalKeys()
 	case r.status.field == nil:
@@ -188,6 +188,7 @@ type writer struct {
 	first   []string // the questions about the ID and the status
 	inDoubt bool     // the counts depend on one of those questions
 
+	lacksStatuses  bool     // the base of a profile for native events lacks statuses of the sample
 	demoAttributes []string // the entries of attributes that the demo enables
 }
 

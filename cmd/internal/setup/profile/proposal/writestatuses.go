@@ -61,7 +61,7 @@ func (w *writer) statuses() {
 	switch kept := w.givenStatuses(); {
 	case len(kept) > 0:
 		aliases = w.keepStatuses(kept)
-	case w.native && !w.sample.given.top.sets("extends"):
+	case w.native && !w.lacksStatuses:
 		w.evidence()
 	default:
 		aliases = w.deriveStatuses()
