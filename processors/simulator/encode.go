@@ -102,6 +102,10 @@ func appendEvent(b []byte, e *codecs.Event, l *codecs.Lifecycle, how spelling, u
 	field("region", "region", e.Attributes[codecs.Region])
 	field("service", "service", e.Attributes[codecs.Service])
 	field("store_id", "storeId", e.Attributes[codecs.StoreID])
+	for v := range e.Named.All() {
+		member := "deliverystat_attr_" + v.Name // it has one spelling
+		field(member, member, v.Text)
+	}
 	if e.PromisedBy != 0 {
 		b = appendTime(appendName(b, "promised_by", "promisedBy", how), e.PromisedBy, how, unix)
 	}

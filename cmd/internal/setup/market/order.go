@@ -24,6 +24,8 @@ type step struct {
 	rawStatus  string // if the status is unknown
 	at         time.Time
 	promisedBy time.Time
+	courier    uint64   // see courierAfter
+	reasons    []string // the event has one of them
 }
 
 // stay is a status, and the usual range of minutes that a delivery spends in it.
@@ -90,6 +92,7 @@ func drawOrder(r *rand.Rand, l *codecs.Lifecycle, created time.Time) *order {
 	for i, stay := range route {
 		s := step{at: at, promisedBy: promise}
 		s.status, _ = l.Lookup(stay.status)
+		s.courier, s.reasons = courierAfter(route[:i+1]), reasonsFor(stay.status, i == delayed && delay > 0)
 		if stay.status == "DELIVERING" && r.Float64() < 0.005 { // a partner's own name
 			s.status, s.rawStatus = codecs.Unknown, "COURIER_NEARBY"
 		}
@@ -135,6 +138,7 @@ func (o *order) event(i int) codecs.Event {
 	e := codecs.Event{
 		DeliveryID: o.id, EventID: o.id + "-" + strconv.Itoa(i+1), Sequence: int64(i + 1), Sequenced: true,
 		Status: s.status, RawStatus: s.rawStatus, OccurredAt: s.at.UnixNano(), PromisedBy: s.promisedBy.UnixNano(), Attributes: o.attributesAt(i),
+		Named: o.namedAt(i),
 	}
 	if i == 0 && !o.startsAt.IsZero() {
 		e.StartsAt = o.startsAt.UnixNano()

@@ -1,0 +1,57 @@
+package market
+
+import (
+	"fmt"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/codecs"
+	"deliverystat/internal/named"
+)
+
+// fleet is the number of couriers of one service in one region. In the largest region, each has about four deliveries.
+const fleet = 16
+
+// namedAt returns the courier and the reason that the event of a step carries. Both follow from the order's ID.
+func (o *order) namedAt(i int) codecs.NamedAttributes {
+	s, draw := &o.steps[i], xxhash.Sum64String(o.id)
+	var values []named.Value
+	if s.courier > 0 {
+		team := xxhash.Sum64String(o.attributes[codecs.Region]+o.attributes[codecs.Service]) % 1000
+		values = append(values, named.Value{Name: "courier", Text: fmt.Sprintf("C-%03d%02d", team, (draw+s.courier)%fleet)})
+	}
+	if n := uint64(len(s.reasons)); n > 0 {
+		values = append(values, named.Value{Name: "reason", Text: s.reasons[draw/fleet%n]})
+	}
+	return named.Of(values...)
+}
+
+// courierAfter returns which of an order's couriers has the order after these stays, counting from 1, or 0 for none.
+func courierAfter(route []stay) (n uint64) {
+	if route[len(route)-1].status == "CREATED" {
+		return 0
+	}
+	for _, s := range route {
+		if s.status == "ASSIGNED" {
+			n++
+		}
+	}
+	return n
+}
+
+// reasonsFor returns the reasons that an event can report. Most statuses have one only if the delivery is held up there.
+func reasonsFor(status string, delayed bool) []string {
+	switch {
+	case status == "CANCELLED":
+		return []string{"customer cancelled", "sold out"}
+	case status == "FAILED" || status == "RETURNING":
+		return []string{"nobody at home", "wrong address"}
+	case !delayed:
+		return nil
+	case status == "CREATED":
+		return []string{"no courier nearby"}
+	case status == "PICKUP_REQUESTED":
+		return []string{"food not ready", "queue at the store"}
+	}
+	return []string{"heavy traffic", "road closed", "flat tyre"}
+}
