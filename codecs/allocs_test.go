@@ -33,3 +33,10 @@ func TestTheHotPathAllocatesNothing(t *testing.T) { //nolint:paralleltest // All
 	}
 	require.Equal(t, codecs.IsEvent, event.Outcome)
 }
+
+func TestNamedAttributesTakeOneAllocation(t *testing.T) { //nolint:paralleltest // as above
+	d := namedSource(t, "")
+	record := &codecs.Record{Value: []byte(namedStart + `,"deliverystat_attr_courier":"Kim","deliverystat_attr_hub":"east"}`)}
+	var event codecs.Decoded
+	require.Equal(t, 1, int(testing.AllocsPerRun(100, func() { d.Decode(record, &event) })))
+}

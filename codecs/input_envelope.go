@@ -232,10 +232,7 @@ func (f *fields) override(inner *fields) {
 	for a := range inner.attributes {
 		add(&f.attributes[a], inner.attributes[a])
 	}
-	f.namedFields.dropped = f.namedFields.dropped || inner.namedFields.dropped
-	if inner.namedFields.all != nil {
-		f.namedFields.override(inner.namedFields.all)
-	}
+	f.namedFields.override(&inner.namedFields)
 }
 
 // bySchema applies an embedded Kafka Connect schema. It converts binary decimals to digits and, if

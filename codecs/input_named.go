@@ -1,8 +1,6 @@
 package codecs
 
 import (
-	"slices"
-
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
@@ -17,10 +15,11 @@ import (
 // keeps the fast path. Older releases skip them.
 const namedPrefix = "deliverystat_attr_"
 
-// namedFields holds the unvalidated named attributes of an event.
+// namedFields holds the unvalidated named attributes of an event. A slice would cost an allocation for each event.
 type namedFields struct {
-	all     []namedField // the first named.Max by name, in that order
-	dropped bool         // a name was invalid, or beyond the limit
+	all     [named.Max]namedField // the first ones by name, in that order
+	count   int
+	dropped bool // a name was invalid, or beyond the limit
 }
 
 type namedField struct {
@@ -30,55 +29,57 @@ type namedField struct {
 
 // field returns the value of an attribute, which it adds if needed, or nil. The pointer is valid until the next call.
 func (n *namedFields) field(name string) *jsonvalue.Value {
-	i := len(n.all)
+	i := n.count
 	for i > 0 && n.all[i-1].name >= name { // sources write the names in order
 		i--
 	}
 	switch {
-	case i < len(n.all) && n.all[i].name == name:
+	case i < n.count && n.all[i].name == name:
 		return &n.all[i].value
 	case i == named.Max || !named.ValidName(name):
 		n.dropped = true
 		return nil
-	case len(n.all) == named.Max:
-		n.all, n.dropped = n.all[:named.Max-1], true
-	case n.all == nil:
-		n.all = make([]namedField, 0, named.Max/2)
+	case n.count == named.Max:
+		n.dropped = true
+	default:
+		n.count++
 	}
-	n.all = slices.Insert(n.all, i, namedField{name: name})
+	copy(n.all[i+1:n.count], n.all[i:])
+	n.all[i] = namedField{name: name}
 	return &n.all[i].value
 }
 
-// override replaces the attributes of n by those of inner that have a value.
-func (n *namedFields) override(inner []namedField) {
-	n.all = slices.Clone(n.all) // the events of a list share the fields around it
-	for i := range inner {
-		if inner[i].value.Absent() {
-			continue
-		}
-		if to := n.field(inner[i].name); to != nil {
-			*to = inner[i].value
-		}
+// set adds or replaces an attribute, unless v is absent.
+func (n *namedFields) set(name string, v jsonvalue.Value) {
+	if v.Absent() {
+		return
+	}
+	if to := n.field(name); to != nil {
+		*to = v
+	}
+}
+
+// override replaces the attributes of n by those that inner has.
+func (n *namedFields) override(inner *namedFields) {
+	n.dropped = n.dropped || inner.dropped
+	for _, field := range inner.all[:inner.count] {
+		n.set(field.name, field.value)
 	}
 }
 
 // checkNamed gives an accepted event its named attributes. Invalid values are trimmed or dropped.
 func (d *Decoder) checkNamed(r *Record, f *fields, out *Decoded) {
-	all := f.namedFields.all
 	if d.attributes != nil {
-		all = (&scope{d: d, f: f, r: r}).appendNamed(make([]namedField, 0, named.Max))
-		if f.namedFields.all != nil {
-			f.namedFields.override(all)
-			all = f.namedFields.all
-		}
+		(&scope{d: d, f: f, r: r}).resolveNamed()
 	}
 	if f.namedFields.dropped {
 		out.Repairs |= namedDropped
 	}
 	valid := make([]named.Value, 0, named.Max)
-	for i := range all {
-		if text := f.namedText(all[i].value.AsText(), out); text != "" {
-			valid = append(valid, named.Value{Name: all[i].name, Text: text})
+	for i := range f.namedFields.count {
+		field := &f.namedFields.all[i]
+		if text := f.namedText(field.value.AsText(), out); text != "" {
+			valid = append(valid, named.Value{Name: field.name, Text: text})
 		}
 	}
 	out.Event.Named = named.Of(valid...)
@@ -104,9 +105,9 @@ func (f *fields) isUnset(v jsonvalue.Value) bool {
 	return v.Absent() || v.Kind == gjson.String && v.Text == "" || isUnavailable(v) || f.isDefault(v)
 }
 
-// appendNamed appends the attributes that the profile names, without the values that an update may have invented;
+// resolveNamed sets the attributes that the profile names, without the values that an update may have invented;
 // see [scope.dropFilledColumns].
-func (s *scope) appendNamed(all []namedField) []namedField {
+func (s *scope) resolveNamed() {
 	var previous *scope
 	if c := s.f.change; c != nil && c.Op == changeevent.Update && c.FillsUpdate() {
 		previous = &scope{d: s.d, f: s.versionAlone(c.Before), r: &Record{}}
@@ -114,10 +115,9 @@ func (s *scope) appendNamed(all []namedField) []namedField {
 	for i := range s.d.attributes {
 		rule := &s.d.attributes[i]
 		if v := s.namedValue(rule); previous == nil || previous.namedValue(rule).Text != v.Text {
-			all = append(all, namedField{rule.field, v})
+			s.f.namedFields.set(rule.field, v)
 		}
 	}
-	return all
 }
 
 func (s *scope) namedValue(rule *mappingRule) jsonvalue.Value {

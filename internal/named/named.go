@@ -45,7 +45,10 @@ type Stamp struct {
 }
 
 func (s Stamp) compare(other Stamp) int {
-	return cmp.Or(cmp.Compare(s.At, other.At), cmp.Compare(s.Sequence, other.Sequence), cmp.Compare(s.Rank, other.Rank))
+	if s.At != other.At {
+		return cmp.Compare(s.At, other.At)
+	}
+	return cmp.Or(cmp.Compare(s.Sequence, other.Sequence), cmp.Compare(s.Rank, other.Rank))
 }
 
 // Value is one attribute. In a row, Stamp is that of the latest event with the attribute. In an event, Stamp is zero.
