@@ -41,6 +41,7 @@ export class Attributes {
     this.labels = {};
     /** @type {{name: string, value: string, total: number}[]} What the last search for a value has found. */
     this.matches = [];
+    this.missing = ""; // the text that this search is known not to have found
   }
 
   listen() {
@@ -120,8 +121,11 @@ export class Attributes {
       return { name, value, ...await board.get(path).catch(() => null) };
     })));
     const matches = answers.filter(({ total }) => total > 0), [first] = matches;
-    if (!first || list.find !== typed) return undefined;
+    if (list.find !== typed) return undefined;
     this.matches = matches;
+    this.missing = answers.length > 0 && answers.every(({ total }) => total === 0) ? typed : "";
+    list.show();
+    if (!first) return undefined;
     board.address.choose({ find: null, [prefix + first.name]: first.value }, false);
     return matches.length === 1 && first.total === 1 ? first.deliveries[0] : undefined;
   }

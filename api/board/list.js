@@ -222,6 +222,7 @@ export class List {
       if (asked !== this.question(0)) return; // another question by now
       const seen = { at: board.now(), asOf: listed.as_of };
       if (this.find && listed.total === 0 && asked !== this.asked) board.search.ended(this.find);
+      if (this.find && listed.total === 0) board.search.byValue(this.find); // each time, because a request may have failed
       board.queue.take(listed, asked === this.asked);
       Object.assign(this, { asked, listed, stuck: all, whose: { nobody, mine }, why: "", seen });
       board.attributes.notice(listed.deliveries);

@@ -65,11 +65,15 @@ export class Search {
     return null;
   }
 
-  /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. Any other text may be a value. */
+  /** ended opens the delivery with this whole ID: it may have ended, and is in no list then. */
   async ended(id) {
     const found = await this.byID(id);
     if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
-    const only = !found && this.board.list.find === id && await this.board.attributes.search(id);
+  }
+
+  /** byValue lists the live deliveries with this value of an attribute. After Enter, it opens the only one. */
+  async byValue(typed) {
+    const only = await this.board.attributes.search(typed);
     if (only && this.entered) this.board.delivery.open(only.delivery_id, false);
   }
 
@@ -81,6 +85,7 @@ export class Search {
     this.entered = true;
     const exact = await this.byID(id) ?? await this.byOrder(id);
     await board.list.looking;
+    if (!exact && board.list.listed?.total === 0) await this.byValue(id);
     if (board.list.find !== id) return; // another search by now
     const found = board.list.listed?.deliveries ?? [];
     if (exact) open(exact);
