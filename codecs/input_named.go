@@ -91,12 +91,12 @@ func (f *fields) namedText(v jsonvalue.Value, out *Decoded) string {
 	if f.isUnset(v) {
 		return ""
 	}
-	if !isClean(&v) {
-		if action := repairText(&v); action == trimmed {
-			out.Repairs |= namedTrimmed
-		} else if action == dropped {
-			out.Repairs |= namedDropped
-		}
+	switch {
+	case isClean(&v) || repairText(&v) == 0:
+	case v.Text == "":
+		out.Repairs |= namedDropped
+	default:
+		out.Repairs |= namedTrimmed
 	}
 	return v.Text
 }
