@@ -197,8 +197,8 @@ linters:
             - deliverystat/codecs
             - deliverystat/e2e
             - deliverystat/internal/health/warnings$ # the board must have a text for each warning
-            - deliverystat/internal/replacement$ # a capture must hold one
-            - deliverystat/internal/signin/signintest
+            - deliverystat/internal/formats/replacement$ # a capture must hold one
+            - deliverystat/internal/access/signin/signintest
             - deliverystat/internal/testtier
             - deliverystat/processors$ # to decode the settings of a checkpoint row
             - deliverystat/processors/processorstest

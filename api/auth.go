@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/apiaccess"
-	"deliverystat/internal/reload"
+	"deliverystat/internal/access/apiaccess"
+	"deliverystat/internal/access/reload"
 )
 
 // Token is a line of a token file.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strings"
 
-	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/access/apiaccess"
 )
 
 // Identity is a person who signed in, with their permissions.

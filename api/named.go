@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/named"
 )
 
 // namedPrefix marks a named attribute in a request, so that no name can collide with a parameter.

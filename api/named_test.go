@@ -10,7 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/named"
+	"deliverystat/internal/formats/named"
 )
 
 func TestOnlyAValueOfAnEarlierEventHasATime(t *testing.T) {

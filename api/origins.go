@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"deliverystat/internal/apiaccess"
+	"deliverystat/internal/access/apiaccess"
 )
 
 // CheckOrigin returns an error unless origin is a web origin: a scheme, a host, and the port if

@@ -12,7 +12,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
-	"deliverystat/internal/duration"
+	"deliverystat/internal/text/duration"
 )
 
 // queryParser builds a query from the parameters of one request, and collects all errors.

@@ -17,8 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/signin"
-	"deliverystat/internal/signin/signintest"
+	"deliverystat/internal/access/signin"
+	"deliverystat/internal/access/signin/signintest"
 )
 
 // signInWorld is a desk with a live delivery D-1, at which the groups staff, desk and leads sign in.

@@ -7,8 +7,8 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/changeevent"
-	"deliverystat/internal/keyadvice"
+	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/text/keyadvice"
 )
 
 // check validates the fields of record r, and sets out to an event or a rejection.

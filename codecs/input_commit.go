@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/codecs/internal/timeparse"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // A table holds what was committed last, whatever its time columns say: PostgreSQL's now() is the

@@ -15,7 +15,7 @@ import (
 const (
 	correctionMember = "deliverystat_correction"
 	correctionPrefix = `{"` + correctionMember + `":`
-	// A replacement is no single event. Only latest-delivery applies it; see internal/replacement.
+	// A replacement is no single event. Only latest-delivery applies it; see internal/formats/replacement.
 	replacementPrefix = correctionPrefix + `{"kind":"replace"},`
 )
 

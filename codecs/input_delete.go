@@ -11,7 +11,7 @@ import (
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/codecs/internal/timeparse"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // This file reads a delete that has a value. If its key is the delivery ID, the table judges it. With any other key,

@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/codecs/internal/connectschema"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // maxWraps limits nested envelopes: a CloudEvent, a schema, a change event, and one to spare.

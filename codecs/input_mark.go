@@ -9,8 +9,8 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/changeevent"
-	"deliverystat/internal/novalue"
+	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/formats/novalue"
 )
 
 // The setting removed says which records remove their delivery: those with a flag, a time that is set, or no new row.

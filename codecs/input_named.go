@@ -4,8 +4,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/changeevent"
-	"deliverystat/internal/named"
+	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/formats/named"
 )
 
 // Named attributes are read after a record has been accepted, and their rules are no part of the mapping. So they

@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // Projection is the tree of the members that a [Projector] reads. A deserializer sets the values of its leaves.

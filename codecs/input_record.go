@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/internal/changeevent"
+import "deliverystat/internal/formats/changeevent"
 
 // Header is one record header.
 type Header struct {

@@ -7,7 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // A record of a file is keyed by its delivery ID before the demo puts it into the input. These

@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonpath"
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // Plain paths are evaluated while a value is unwrapped. Paths with a root, joined fields and

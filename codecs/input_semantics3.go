@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs/internal/jsonvalue"
 	"deliverystat/codecs/internal/timeparse"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // This file preserves how semantics versions 1 to 3 read change events: previous rows only from

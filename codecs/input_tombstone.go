@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs/internal/jsonpath"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // A tombstone is a record without a value, or with null in the envelope of a converter. Most follow a delete that has said

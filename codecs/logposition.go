@@ -1,6 +1,6 @@
 package codecs
 
-import "deliverystat/internal/logposition"
+import "deliverystat/internal/formats/logposition"
 
 // firstPosition precedes every log position. A snapshot reads all outbox rows at one late position,
 // which does not order them and must not rank them above events from the log.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"deliverystat/internal/named"
+	"deliverystat/internal/formats/named"
 )
 
 // NamedAttributes holds the attributes that a user names, such as a courier. No count depends on them. The method

@@ -3,7 +3,7 @@ package codecs
 import (
 	"fmt"
 
-	"deliverystat/internal/keyadvice"
+	"deliverystat/internal/text/keyadvice"
 )
 
 // Rejected is the number of rejected events of a topic that have not been counted since.

@@ -7,7 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"deliverystat/internal/named"
+	"deliverystat/internal/formats/named"
 )
 
 // namedSections holds the sections attributes and attribute_labels. They are in no hash and no checkpoint row.

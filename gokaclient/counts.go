@@ -11,7 +11,7 @@ import (
 	"github.com/lovoo/goka/storage"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"

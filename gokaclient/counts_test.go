@@ -11,7 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/gokaclient"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/health/warnings"
 )
 

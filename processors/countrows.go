@@ -5,8 +5,8 @@ import (
 	"iter"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/intern"
-	"deliverystat/internal/packed"
+	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/compact/packed"
 )
 
 // totalRow takes the place of the partition in the row of a total.

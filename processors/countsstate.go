@@ -13,7 +13,7 @@ import (
 	"github.com/lovoo/goka"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/exactlyonce"

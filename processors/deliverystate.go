@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/internal/records"

@@ -9,10 +9,10 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

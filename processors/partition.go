@@ -10,8 +10,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/feed"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/monitor"
 	"deliverystat/processors/kafka"

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/intern"
-	"deliverystat/internal/packed"
+	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/compact/packed"
 )
 
 // AllScope is the scope of all deliveries.

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
-	"deliverystat/internal/intern"
-	"deliverystat/internal/packed"
+	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/compact/packed"
 )
 
 // scopeTable holds the counts of a partition by the name of the scope. A store_id has few deliveries in one

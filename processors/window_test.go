@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/views"

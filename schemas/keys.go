@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/processors/kafka"
 )
 

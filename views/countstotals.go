@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
-	"deliverystat/internal/packed"
+	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/compact/packed"
 	"deliverystat/processors"
 )
 

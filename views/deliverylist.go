@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/counting"
 	"deliverystat/views/internal/index"
 )

@@ -26,7 +26,7 @@ import (
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/process"
 	"deliverystat/e2e/replica"
-	"deliverystat/internal/signin/signintest"
+	"deliverystat/internal/access/signin/signintest"
 )
 
 // provider is an OpenID Connect provider without passwords: /login sets the account of a browser. An

@@ -19,7 +19,7 @@ import (
 	"deliverystat/e2e/notifications"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 )
 
 // misreadingProfile takes the order for the delivery, and the planned status for the real one, where an event has them.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/named"
+	"deliverystat/internal/formats/named"
 )
 
 // Named attributes are merged beside the counting: [Settings.MergeInto], histories and endings never see them. So no

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/named"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/notify"
 )
 

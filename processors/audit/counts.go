@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 )
 
 // Count is a number of deliveries in one status.

@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -10,9 +10,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/plural"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

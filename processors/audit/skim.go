@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors"
 )
 

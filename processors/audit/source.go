@@ -10,7 +10,7 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/counting"
 	"deliverystat/internal/kafkaio/readtrace"
 	"deliverystat/internal/table"

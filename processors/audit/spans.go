@@ -6,8 +6,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/keyadvice"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/keyadvice"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors/kafka"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 )
 
 // Finding is a count that differs from the recount.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
-	"deliverystat/internal/novalue"
+	"deliverystat/internal/formats/novalue"
 )
 
 // IsZero reports whether v is how a producer writes a time that is not set: null, an empty string, 0,

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 )
 
 // PastKey returns the key of the row of count-per-status that also holds the baselines. Its counts change only with the

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/health/feed"
 )
 

@@ -10,7 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/feed"
-	"deliverystat/internal/keyadvice"
+	"deliverystat/internal/text/keyadvice"
 )
 
 // Cause describes one cause of a warning. Code that detects it only has to name its row of [causes].

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/keyadvice"
+	"deliverystat/internal/text/keyadvice"
 )
 
 // A record with the wrong key or partition is recorded twice: as an incident of events_misplaced, and among the

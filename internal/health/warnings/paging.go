@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // recentDoubt is how long most deliveries stay live without an event.

@@ -7,7 +7,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Watched reports whether a topic is compared with its past.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"
 )

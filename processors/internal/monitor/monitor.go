@@ -10,9 +10,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/feed"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"

@@ -3,8 +3,8 @@ package monitor
 import (
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors/kafka"
 )
 

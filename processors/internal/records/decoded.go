@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/kafka"
 )

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/processors/kafka"
 )
 

@@ -5,8 +5,8 @@ import (
 	"unsafe"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/processors/internal/records"
 	"deliverystat/processors/kafka"

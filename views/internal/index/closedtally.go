@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
-	"deliverystat/internal/intern"
+	"deliverystat/internal/compact/closings"
+	"deliverystat/internal/compact/intern"
 )
 
 // closedTally counts the records of [closedRows] by dimension values, time bucket, status and punctuality.

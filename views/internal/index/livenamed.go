@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/intern"
-	"deliverystat/internal/named"
+	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/formats/named"
 )
 
 // liveNamed indexes the named attributes of the live rows. They are no part of a row's group, because their

@@ -8,8 +8,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/intern"
-	"deliverystat/internal/packed"
+	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/compact/packed"
 	"deliverystat/processors"
 )
 

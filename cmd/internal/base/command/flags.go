@@ -7,7 +7,7 @@ import (
 
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/desk"
-	"deliverystat/internal/duration"
+	"deliverystat/internal/text/duration"
 )
 
 // ParseSince returns the time that --since names; zero without the flag.

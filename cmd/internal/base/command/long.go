@@ -11,7 +11,7 @@ import (
 	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/internal/kafkaio/readtrace"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // RunLong runs the work of a command that may read whole topics. It shows the progress of those reads, and ends the

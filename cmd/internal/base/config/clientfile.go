@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"deliverystat/cmd/internal/base/config/clientprops"
-	"deliverystat/internal/reload"
+	"deliverystat/internal/access/reload"
 )
 
 // ClientFile is the flag that names a client.properties file. [Parse] fills the flags that were

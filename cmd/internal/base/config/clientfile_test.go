@@ -61,7 +61,7 @@ sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule require
 `
 	keystoreFile = `bootstrap.servers=a:1
 security.protocol=SSL
-ssl.keystore.location=../../../../internal/tlsconfig/testdata/client.jks
+ssl.keystore.location=../../../../internal/access/tlsconfig/testdata/client.jks
 ssl.keystore.password=store-secret
 ssl.key.password=key-secret
 `

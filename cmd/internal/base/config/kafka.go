@@ -11,8 +11,8 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/cmd/internal/base/config/clientprops"
+	"deliverystat/internal/access/tlsconfig"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/tlsconfig"
 	"deliverystat/processors/kafka"
 )
 

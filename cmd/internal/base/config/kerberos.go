@@ -17,8 +17,8 @@ import (
 	krb5credentials "github.com/jcmturner/gokrb5/v8/credentials"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
+	"deliverystat/internal/access/reload"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/reload"
 )
 
 // kerberos is Sarama's settings for GSSAPI, without the password. Sarama reads the files for each

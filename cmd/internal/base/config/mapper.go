@@ -10,7 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"deliverystat/internal/duration"
+	"deliverystat/internal/text/duration"
 )
 
 // collecting is a kong mapper that records a bad value and continues, where kong would stop at the

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"deliverystat/cmd/internal/base/config/clientprops"
-	"deliverystat/internal/tlsconfig"
+	"deliverystat/internal/access/tlsconfig"
 )
 
 // SchemaRegistry says how to reach the registry that has the schemas of sources.

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"strings"
 
-	"deliverystat/internal/reload"
+	"deliverystat/internal/access/reload"
 )
 
 const redacted = "[redacted]"

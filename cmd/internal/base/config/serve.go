@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/apiaccess"
-	"deliverystat/internal/duration"
+	"deliverystat/internal/access/apiaccess"
+	"deliverystat/internal/text/duration"
 	"deliverystat/processors/access"
 )
 

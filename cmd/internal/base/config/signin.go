@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"strings"
 
-	"deliverystat/internal/signin"
-	"deliverystat/internal/tlsconfig"
+	"deliverystat/internal/access/signin"
+	"deliverystat/internal/access/tlsconfig"
 )
 
 // SignIn has the flags that verify the JWT of an authenticating proxy.

@@ -9,7 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/keyadvice"
+	"deliverystat/internal/text/keyadvice"
 	"deliverystat/processors"
 )
 

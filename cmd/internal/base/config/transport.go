@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"net/http"
 
-	"deliverystat/internal/tlsconfig"
+	"deliverystat/internal/access/tlsconfig"
 )
 
 // tlsFlags are the TLS flags of one connection. Their names begin with prefix.

@@ -7,7 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // AsWritten returns r as input for a decoder. A missing timestamp becomes the current time.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Summary reports the outcomes of a file's records, with one line per reason. The zero value is

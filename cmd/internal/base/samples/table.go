@@ -12,7 +12,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/novalue"
+	"deliverystat/internal/formats/novalue"
 )
 
 // row is one row of a table, in any form.

@@ -17,7 +17,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"deliverystat/cmd/internal/base/exit"
-	"deliverystat/internal/tlsconfig"
+	"deliverystat/internal/access/tlsconfig"
 )
 
 // maxSinglePutBytes is S3's limit for a single upload, which cannot leave parts behind. Larger objects use

@@ -8,7 +8,7 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/terminal"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Command is deliverystat archive.

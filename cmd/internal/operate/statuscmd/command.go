@@ -13,7 +13,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/deployment"
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Command has all flags of serve, so that the same arguments, variables and configuration file fit both.

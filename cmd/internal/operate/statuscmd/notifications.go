@@ -11,7 +11,7 @@ import (
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/internal/notify"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 func (in *inspection) checkNotifications(ctx context.Context, facts *warnings.Facts) error {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"deliverystat/cmd/internal/base/command"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 func printReport(p *command.Process, r *report, now time.Time) {

@@ -10,7 +10,7 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/sourceprogress"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // catchUpTime is far longer than healthy processors need for a record, apart from their commit intervals.

@@ -15,7 +15,7 @@ import (
 	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors/audit"
 )
 

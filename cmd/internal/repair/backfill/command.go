@@ -10,7 +10,7 @@ import (
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Command is deliverystat import.

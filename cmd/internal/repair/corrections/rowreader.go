@@ -14,8 +14,8 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/novalue"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/formats/novalue"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // timelessRows counts the rows of an export that have an ID and a known status, but no usable time. For example,

@@ -11,9 +11,9 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/kafkaio/syncproducer"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors/kafka"
 )
 

@@ -18,7 +18,7 @@ import (
 	"deliverystat/desk"
 	"deliverystat/desk/store"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -14,7 +14,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/duration"
+	"deliverystat/internal/text/duration"
 	"deliverystat/processors"
 )
 

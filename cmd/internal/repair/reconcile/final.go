@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // This file handles a final status that a correction has set, and that the database contradicts. The counting rules

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/internal/health/comparison"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // checkAge rejects an outdated export, such as the last file of a job that has stopped. Nearly all deliveries would

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // This file names the counted deliveries whose exported row has a status that the profile ignores. They are compared

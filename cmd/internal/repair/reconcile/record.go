@@ -17,11 +17,11 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/desk"
 	"deliverystat/desk/store"
-	"deliverystat/internal/duration"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/duration"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 )
 

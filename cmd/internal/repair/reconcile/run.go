@@ -11,8 +11,8 @@ import (
 	"deliverystat/cmd/internal/base/terminal"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/duration"
 	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/text/duration"
 	"deliverystat/processors/kafka"
 )
 

@@ -10,7 +10,7 @@ import (
 	"text/tabwriter"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // maxListed is how many differences the text report lists.

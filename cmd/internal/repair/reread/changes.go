@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors/kafka"
 )
 

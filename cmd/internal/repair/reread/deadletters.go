@@ -9,7 +9,7 @@ import (
 	"deliverystat/cmd/internal/base/brokers"
 	"deliverystat/cmd/internal/repair/deadletters"
 	"deliverystat/codecs"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"

@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 )
 
 // These tests run the examples in the comments of decide.go. Change an example and its test together.

@@ -6,7 +6,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 )
 
 func isUndated(e tracedEvent) bool { return e.Correction != nil && e.Correction.Undated }

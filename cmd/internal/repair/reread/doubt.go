@@ -7,9 +7,9 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/ledger"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors/kafka"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"

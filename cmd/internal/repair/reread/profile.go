@@ -9,7 +9,7 @@ import (
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/processors/audit"
 	"deliverystat/processors/kafka"
 )

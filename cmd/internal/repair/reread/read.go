@@ -10,10 +10,10 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/changeevent"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/health/ledger"
-	"deliverystat/internal/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"

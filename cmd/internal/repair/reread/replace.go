@@ -15,7 +15,7 @@ import (
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
-	"deliverystat/internal/replacement"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors/kafka"
 )

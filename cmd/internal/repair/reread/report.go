@@ -9,7 +9,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Report is the outcome of a run, or the expected outcome of a dry run.

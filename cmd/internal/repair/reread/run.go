@@ -16,8 +16,8 @@ import (
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/kafkaio/kafkaapi"
-	"deliverystat/internal/replacement"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

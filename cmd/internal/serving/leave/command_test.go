@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
-	"deliverystat/internal/keyadvice"
 	"deliverystat/internal/testtier"
+	"deliverystat/internal/text/keyadvice"
 )
 
 // members returns how many members a group has.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"deliverystat/api"
-	"deliverystat/internal/signin"
+	"deliverystat/internal/access/signin"
 )
 
 // newSignIn returns the API's verifier of JWTs, or nil without --api-jwt-issuer.

@@ -14,7 +14,7 @@ import (
 	"deliverystat/cmd/internal/serving/service"
 	"deliverystat/cmd/internal/setup/demo/mirror"
 	"deliverystat/internal/health/warnings"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Topic has the topics of a real cluster, which the demo only reads.

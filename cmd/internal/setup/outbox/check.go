@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // State is what is known of a link between the database and the topic.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // defaultMaxRequest is Kafka's max.request.size for producers that set none.

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"deliverystat/internal/logposition"
+	"deliverystat/internal/formats/logposition"
 )
 
 // Position is the position of a change in the database log. It is read from Debezium's source block, which the

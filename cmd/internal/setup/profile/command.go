@@ -13,7 +13,7 @@ import (
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/exit"
 	"deliverystat/cmd/internal/base/samples"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // Command is deliverystat profile.

@@ -12,8 +12,8 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
 	"deliverystat/internal/table"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"
 )

@@ -8,7 +8,7 @@ import (
 	"deliverystat/cmd/internal/base/command"
 	"deliverystat/cmd/internal/base/config"
 	"deliverystat/cmd/internal/base/deployment"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors/topics"
 )
 

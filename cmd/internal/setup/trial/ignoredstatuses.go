@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 )
 
 // maxIgnoredListed bounds the findings, because a filter with only can ignore any number of statuses.

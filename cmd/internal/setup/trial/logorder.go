@@ -7,7 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 	"deliverystat/processors"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/plural"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/duration"
+	"deliverystat/internal/text/duration"
 )
 
 const (

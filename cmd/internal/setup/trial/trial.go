@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/closings"
+	"deliverystat/internal/compact/closings"
 	"deliverystat/internal/counting"
 	"deliverystat/processors"
 	"deliverystat/processors/kafka"

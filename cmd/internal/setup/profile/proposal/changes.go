@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // stream holds what the envelopes of a sample say about its change stream.

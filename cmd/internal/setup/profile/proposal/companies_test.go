@@ -13,8 +13,8 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/profile/proposal"
 	"deliverystat/codecs"
-	"deliverystat/internal/duration"
 	"deliverystat/internal/testtier"
+	"deliverystat/internal/text/duration"
 	"deliverystat/processors/processorstest/companytest"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // unwrap removes the envelopes that the decoder removes before it applies a profile: JSON in a string, Kafka Connect's

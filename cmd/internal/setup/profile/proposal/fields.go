@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // value is the value of a field in one record.

@@ -3,7 +3,7 @@ package proposal
 import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // isStray reports whether n records among all are single cases, such as a test message.

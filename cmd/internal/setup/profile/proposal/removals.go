@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // anySet is the value in an entry of removed that matches any value that is set, such as any time in deleted_at.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // timeFormat holds the profile settings that are needed to parse the times of a field.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"deliverystat/internal/changeevent"
+	"deliverystat/internal/formats/changeevent"
 )
 
 // timePaths writes occurred_at. If occurred_at has several paths, the decoder uses the first path that a record has.
