@@ -96,6 +96,7 @@ type options struct {
 	profiles       string
 	profileSeconds int
 	report         string
+	details        string
 }
 
 func parse(args []string) (o options, err error) {
@@ -149,6 +150,7 @@ func parse(args []string) (o options, err error) {
 	flags.StringVar(&o.profiles, "profile", "", "folder for CPU and heap profiles of the service, which they slow a little; not of latency and takeovers")
 	count(&o.profileSeconds, "profile-seconds", 8, "length of a CPU profile, up to 35; a run that is over sooner waits for it")
 	flags.StringVar(&o.report, "report", "", "Markdown file for the report; what stands in it below the line that ends it stays")
+	flags.StringVar(&o.details, "details", "", "with -report, a separate file for the parts that have no peers")
 	if err := flags.Parse(args); err != nil {
 		return o, fmt.Errorf("reading flags: %w", err)
 	}
@@ -237,7 +239,8 @@ func compare(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	r := &results{options: o, args: args, began: time.Now(), load: load()}
+	fmt.Printf("The load average is %s.\n", load())
+	r := &results{options: o, args: args, began: time.Now()}
 	s, err := newStage(ctx, o.brokers, replica.Binary(o.binary), replica.Released...)
 	if err != nil {
 		return err
@@ -250,7 +253,7 @@ func compare(ctx context.Context, args []string) error {
 	if o.report == "" || ctx.Err() != nil { // an interrupted run keeps the last report
 		return err
 	}
-	return errors.Join(err, writeReport(o.report, text))
+	return errors.Join(err, r.save())
 }
 
 // available builds the peers among cs, and leaves out those that cannot run on this machine.

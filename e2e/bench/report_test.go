@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -114,6 +115,23 @@ func TestHandWrittenTextIsPreserved(t *testing.T) {
 	b, err = os.ReadFile(path)
 	require.NoError(t, err)
 	require.Equal(t, "second\n"+endOfReport+"by hand\n", string(b))
+}
+
+func TestDetailsGoToTheirOwnFile(t *testing.T) {
+	dir := t.TempDir()
+	r := results{
+		options:   options{report: filepath.Join(dir, "report.md"), details: filepath.Join(dir, "details.txt")},
+		latencies: []latency{{series: series[[]time.Duration]{name: "peer", runs: [][]time.Duration{{time.Second}}}}},
+		takeovers: []series[readiness]{{name: "both roles", runs: []readiness{{}}}},
+	}
+
+	require.NoError(t, r.save())
+
+	for path, want := range map[string]string{r.options.report: "## Latency from event to count", r.options.details: "## Failover"} {
+		text, err := os.ReadFile(path)
+		require.NoError(t, err)
+		require.Equal(t, []string{want}, regexp.MustCompile(`(?m)^## .*`).FindAllString(string(text), -1))
+	}
 }
 
 func TestQuantileOfManyValues(t *testing.T) {

@@ -1,5 +1,5 @@
 // Command api measures how fast a replica responds while its processors work, on a real Kafka on this machine,
-// and prints the tables of BENCHMARKS.md.
+// and prints the results as tables.
 //
 // One replica of both roles counts a steady load. wrk (Debian: wrk) requests one path after another; then this
 // process reads many streams at once. Broker, producer, service and clients share the machine.
