@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/e2e/guide"
 )
 
 const (
@@ -27,7 +28,6 @@ const (
 type acme struct {
 	*reader
 
-	prefix  string // of its topics
 	now     time.Time
 	table   map[int]*acmeRow // its database, by the number of the delivery
 	pending []*kgo.Record
@@ -49,9 +49,20 @@ func newAcme(t *testing.T, page string) *acme {
 	// In place of PostgreSQL, on which the e2e tests run the query.
 	a.write("psql", "#!/bin/sh\ncat table.csv\n")
 	require.NoError(t, os.Chmod(filepath.Join(a.dir, "psql"), 0o700)) //nolint:gosec // It is a program.
-	a.do("export DELIVERYSTAT_SOURCES=my-events DELIVERYSTAT_PROFILE=acme.yaml DELIVERYSTAT_DIMENSIONS=region " +
-		"DELIVERYSTAT_BY=Kim DELIVERYSTAT_IN_FLIGHT=0s")
+	a.token = "c77a01be93"
+	a.write("tokens", a.token+" Kim write,close\n")
+	a.write("deliverystat.yaml", a.firstDay("settings"))
+	a.do(a.firstDay("environment") + a.firstDay("variables"))
+	a.do("export DELIVERYSTAT_BY=Kim DELIVERYSTAT_IN_FLIGHT=0s")
 	return a
+}
+
+// firstDay returns an example of that page, with the test's brokers.
+func (a *acme) firstDay(name string) string {
+	a.t.Helper()
+	blocks, err := guide.Examples("../../docs/start/first-day.md", name)
+	require.NoError(a.t, err)
+	return strings.ReplaceAll(blocks[0], "my-kafka:9092", a.broker)
 }
 
 // open sends the history, and starts the replica. Of 1,000 deliveries, 300 were delivered three days
@@ -80,7 +91,7 @@ func (a *acme) open() {
 	// Eviction begins a day after the first record of an input partition, which these date back. The header tells them from tombstones.
 	for partition := range int32(2) {
 		a.pending = append(a.pending, &kgo.Record{
-			Topic: a.prefix + "delivery-events", Partition: partition, Key: []byte("start"), Timestamp: a.now.Add(-74 * time.Hour),
+			Topic: "acme-delivery-events", Partition: partition, Key: []byte("start"), Timestamp: a.now.Add(-74 * time.Hour),
 			Headers: []kgo.RecordHeader{{Key: "deliverystat.start"}},
 		})
 	}

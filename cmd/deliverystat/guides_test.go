@@ -195,8 +195,6 @@ func TestGuideRebuild(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/rebuild.md")
-	a.prefix = "acme-"
-	a.do("export DELIVERYSTAT_TOPIC_PREFIX=" + a.prefix)
 	a.edit = func(number int, event string) string {
 		if number == 990 { // as if it were older than the topic
 			return ""
@@ -232,9 +230,6 @@ func TestGuideSetUpTheDesk(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
 	a := newAcme(t, "how-to/set-up-the-desk.md")
-	a.write("tokens", "c77a01be93 Kim write\n")
-	a.do("export DELIVERYSTAT_API_TOKEN_FILE=tokens TOKEN=c77a01be93")
-	a.token = "c77a01be93"
 	a.open()
 	a.follow("threshold", "list", "claim", "override", "close", "check")
 	a.table[802] = &acmeRow{"CANCELLED", a.now}
@@ -251,23 +246,17 @@ func TestGuideCountsDiffer(t *testing.T) {
 	a.finish()
 }
 
-func TestGuideEverythingIsStuck(t *testing.T) {
+func TestGuideBeginWithStatus(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	a := newAcme(t, "troubleshooting/everything-is-stuck.md")
+	a := newAcme(t, "troubleshooting/begin-with-status.md")
 	a.now = a.now.Add(-6 * time.Hour) // when the producer stopped
 	a.do("export DELIVERYSTAT_STUCK_AFTER=1h")
 	a.open()
-	a.follow("diagnose", "thresholds")
-	a.finish()
-}
-
-func TestGuideCountsStandStill(t *testing.T) {
-	testtier.Slow(t)
-	t.Parallel()
-	a := newAcme(t, "troubleshooting/counts-stand-still.md")
-	a.open()
 	a.follow("diagnose")
+	require.EqualValues(t, 200, a.current("8080", "stuck=true").Get("stuck_total").Int())
+	a.renameStatusField()
+	a.follow("dead-letters", "acknowledge")
 	a.finish()
 }
 
@@ -304,7 +293,7 @@ func TestRunbookNotificationsBehind(t *testing.T) {
 	a := newAcme(t, "../deploy/runbooks/DeliverystatNotificationsBehind.md")
 	a.stopFeed()
 	a.do(acmeServe + " --notify --notify-delay=1s")
-	a.do("export BROKERS=$DELIVERYSTAT_KAFKA_BROKERS SOURCE=my-events")
+	a.do("export SOURCE=my-events")
 	requireDiagnosis := func(want string) {
 		clitest.Eventually(t, "the check says "+want, func() (string, bool) {
 			check := a.do(strings.ReplaceAll(a.example("diagnose"), "$REPLICA", "127.0.0.1"))
@@ -324,14 +313,23 @@ func TestRunbookNotificationsBehind(t *testing.T) {
 	a.finish()
 }
 
-func TestGuideResponseHasAWarning(t *testing.T) {
+// The replica gives each request of a runbook a successful response.
+func TestRunbookRequestsSucceed(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
-	a := newAcme(t, "troubleshooting/response-has-a-warning.md")
+	a := newAcme(t, "../deploy/runbooks/README.md")
+	a.do("export DELIVERYSTAT_DIMENSIONS=region,service,store_id REGION=seoul")
 	a.open()
-	a.renameStatusField()
-	a.follow("dead-letters", "acknowledge")
-	a.finish()
+	requests := 0
+	for _, book := range deployed(t, "runbooks/*.md") {
+		for line := range strings.Lines(book) {
+			if strings.Contains(line, "http://$REPLICA") {
+				requests++
+				a.do(strings.ReplaceAll(line, "$REPLICA", "127.0.0.1"))
+			}
+		}
+	}
+	require.Positive(t, requests)
 }
 
 func TestGuideServeExits(t *testing.T) {

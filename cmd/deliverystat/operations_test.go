@@ -143,7 +143,7 @@ func TestRunbooksBeginWithStatus(t *testing.T) {
 func TestRunbookVariablesAreInTheLegend(t *testing.T) {
 	legend := deployed(t, "runbooks/README.md")["README.md"]
 	for name, book := range deployed(t, "runbooks/Deliverystat*.md") {
-		for _, variable := range regexp.MustCompile(`\$[A-Z][A-Z_]+`).FindAllString(book, -1) {
+		for _, variable := range regexp.MustCompile(`\$[A-Z][A-Z_]+`).FindAllString(strings.ReplaceAll(book, "${", "$"), -1) {
 			if !strings.Contains(legend, "`"+variable+"`") {
 				t.Errorf("%s uses %s, which runbooks/README.md does not explain", name, variable)
 			}

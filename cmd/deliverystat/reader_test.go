@@ -32,7 +32,7 @@ type reader struct {
 	addresses map[string]string // by the port that the pages name
 	replicas  map[string]func() // stops a replica, by its instance ID
 	followed  map[string]bool   // names of examples
-	token     string            // of the API, if it requires one
+	token     string            // of the API
 	exitCode  int               // of the previous command
 }
 
@@ -55,8 +55,8 @@ func newReader(t *testing.T, page string) *reader {
 	self, err := os.Executable()
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(self, filepath.Join(r.dir, "deliverystat")))
-	r.write("variables", fmt.Sprintf("export PATH=%q %s=1 DELIVERYSTAT_KAFKA_BROKERS=%s DELIVERYSTAT_HTTP_ADDRESS=%s DELIVERYSTAT_ADMIN_ADDRESS=%s\n",
-		r.dir+":"+os.Getenv("PATH"), asProgram, r.broker, r.addresses["8080"], r.addresses["8081"]))
+	r.write("variables", fmt.Sprintf("export PATH=%q %s=1 DELIVERYSTAT_HTTP_ADDRESS=%s DELIVERYSTAT_ADMIN_ADDRESS=%s\n",
+		r.dir+":"+os.Getenv("PATH"), asProgram, r.addresses["8080"], r.addresses["8081"]))
 	t.Cleanup(func() {
 		for _, stop := range r.replicas {
 			stop()
@@ -120,7 +120,7 @@ func (r *reader) typeSession(name, block string, session []guide.Step) {
 			return got, want.MatchString(collapseSpaces(maskVolatile(got)))
 		}
 		// A replica learns of a command's effects a moment later, so a query is repeated.
-		if !*clitest.Update && strings.HasPrefix(step.Command, "curl ") && !strings.Contains(step.Command, " -X ") {
+		if !*clitest.Update && isQuery(step.Command) {
 			clitest.Eventually(r.t, step.Command+" prints\n"+step.Output, attempt)
 		} else if _, ok := attempt(); !ok {
 			require.True(r.t, *clitest.Update, "%s\nprints\n%s\nbut the page has\n%s", step.Command, got, step.Output)
@@ -135,6 +135,10 @@ func (r *reader) typeSession(name, block string, session []guide.Step) {
 		marker := "<!-- example: " + name + " -->\n```console\n"
 		clitest.WriteFile(r.t, r.page, strings.Replace(string(page), marker+block, marker+pasted.String(), 1))
 	}
+}
+
+func isQuery(command string) bool {
+	return command == "deliverystat status" || strings.HasPrefix(command, "curl ") && !strings.Contains(command, " -X ")
 }
 
 // volatile matches what differs between runs: times, positions in topics, and measured sizes.
@@ -158,7 +162,7 @@ func (r *reader) run(command string, exits bool) string {
 		r.serve(command)
 		return ""
 	}
-	shell := r.shell(fmt.Sprintf("trap 'export -p > variables' EXIT\nset -o pipefail\n(exit %d)\n%s", r.exitCode, command))
+	shell := r.shell(fmt.Sprintf("trap 'export -p > variables' EXIT\nset -u -o pipefail\n(exit %d)\n%s", r.exitCode, command))
 	output, err := shell.CombinedOutput()
 	if !errors.As(err, new(*exec.ExitError)) {
 		require.NoError(r.t, err)
@@ -223,9 +227,7 @@ func (r *reader) get(port, path string) (code int, body string) {
 	r.t.Helper()
 	request, err := http.NewRequestWithContext(r.t.Context(), http.MethodGet, "http://"+r.addresses[port]+path, nil)
 	require.NoError(r.t, err)
-	if r.token != "" {
-		request.Header.Set("Authorization", "Bearer "+r.token)
-	}
+	request.Header.Set("Authorization", "Bearer "+r.token)
 	return clitest.Respond(r.t, request)
 }
 

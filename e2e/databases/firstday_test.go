@@ -90,7 +90,7 @@ func TestTheShortReconcileOfFirstDay(t *testing.T) {
 	command, err := guide.Examples("../../docs/start/first-day.md", "reconcile")
 	require.NoError(t, err)
 
-	result := o.shell(t, command[0], "PGHOST=127.0.0.1", fmt.Sprint("PGPORT=", o.database.Port), "PGUSER=postgres", "PGDATABASE=shop")
+	result := o.shell(t, command[0])
 
 	require.Zero(t, result.ExitCode, result.Stdout+result.Stderr)
 	o.requireCounted(t, r)

@@ -36,7 +36,7 @@ func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
 	output, err := maven.CombinedOutput()
 	require.NoError(t, err, "%s", output)
 
-	const topic = "delivery-notifications" // other tests have a prefix
+	const prefix, topic = "camel-", "camel-delivery-notifications"
 	client := harness.Connect(t, harness.SharedBroker(t))
 	require.NoError(t, client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 1}))
 	t.Cleanup(func() { require.NoError(t, client.DeleteTopic(context.WithoutCancel(t.Context()), topic)) })
@@ -75,7 +75,7 @@ func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
 		}
 	})
 	start := func() *process.Process {
-		env := []string{"DELIVERYSTAT_KAFKA_BROKERS=" + harness.SharedBroker(t).Addresses(), "NOTIFY_URL=" + service.url}
+		env := []string{"BROKERS=" + harness.SharedBroker(t).Addresses(), "PREFIX=" + prefix, "NOTIFY_URL=" + service.url}
 		camel, err := process.Start(log, env, "sh", "-c", `cd "$0" && exec `+command, dir)
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, camel.Kill()) })

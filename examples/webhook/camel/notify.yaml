@@ -8,7 +8,7 @@
     steps:
       - delay: {constant: 2000, asyncDelayed: false}
 - from:
-    uri: kafka:delivery-notifications
+    uri: "kafka:{{env:DELIVERYSTAT_TOPIC_PREFIX:}}delivery-notifications"
     parameters:
       brokers: "{{env:DELIVERYSTAT_KAFKA_BROKERS}}"
       groupId: notify-camel

@@ -276,7 +276,7 @@ func quantile(all []time.Duration, q float64) time.Duration {
 	return all[int(q*float64(len(all)-1))]
 }
 
-// The times in docs/reference/warnings.md are rounded from those of -v -seeds=200.
+// The times in docs/troubleshooting/a-feed-has-stopped.md are rounded from those of -v -seeds=200.
 func TestADeadFeedIsNoticedInTimeAndAHealthyOneRaisesNothing(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()

@@ -1,0 +1,109 @@
+package docs_test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/guide"
+	"deliverystat/internal/testtier"
+)
+
+var (
+	// continuesFirstDay matches the pages whose readers have the token and the prefix of First day.
+	continuesFirstDay = regexp.MustCompile(`^(docs/start/first-day|docs/how-to/|docs/troubleshooting/|deploy/runbooks/|deploy/README|deploy/disasters)`)
+	shellBlock        = regexp.MustCompile("(?ms)^ *```(?:sh|console)\n(.*?)^ *```")
+	replicaURL        = regexp.MustCompile(`http://[^/]+:80[89][01]`)
+)
+
+// guideCommands returns the commands that match a pattern, each with one of the pages that print it.
+func guideCommands(t *testing.T, pattern string) map[string]string {
+	t.Helper()
+	found, matches := map[string]string{}, regexp.MustCompile(pattern).MatchString
+	for path, page := range files(t, ".md") {
+		if !continuesFirstDay.MatchString(path) {
+			continue
+		}
+		for _, block := range shellBlock.FindAllStringSubmatch(page, -1) {
+			for _, command := range commandsOf(block[1]) {
+				if matches(command) {
+					found[command] = path
+				}
+			}
+		}
+	}
+	require.NotEmpty(t, found, pattern)
+	return found
+}
+
+// commandsOf returns the commands of a script or a session, each in one line.
+func commandsOf(block string) (commands []string) {
+	block = strings.ReplaceAll(block, "\\\n", "")
+	for _, step := range guide.Session(block) {
+		commands = append(commands, step.Command)
+	}
+	if commands == nil {
+		return strings.Split(block, "\n")
+	}
+	return commands
+}
+
+func TestRequestsToTheAPISendTheToken(t *testing.T) {
+	for command, page := range guideCommands(t, `\bcurl .*/v1/`) {
+		require.Contains(t, command, `-H "Authorization: Bearer $TOKEN"`, page)
+	}
+}
+
+// jq prints null for a member that an error response lacks, and a reader's shell returns only the exit code of jq.
+func TestFailedRequestsFailVisibly(t *testing.T) {
+	testtier.Slow(t)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+		_, _ = io.WriteString(w, `{"type":"recovering","status":503}`) // Without a body, the command fails too.
+	}))
+	defer server.Close()
+	for command, page := range guideCommands(t, `\bcurl `) {
+		if page == "docs/how-to/size-a-deployment.md" {
+			continue // Its request for a metric prints nothing after a failure.
+		}
+		require.Contains(t, command, "curl -sS --fail-with-body ", page)
+		require.Regexp(t, replicaURL, command, page)
+		run := exec.CommandContext(t.Context(), "sh", "-c", replicaURL.ReplaceAllString(command, server.URL))
+		run.Env = []string{"PATH=" + os.Getenv("PATH")}
+		output, err := run.CombinedOutput()
+		require.ErrorAs(t, err, new(*exec.ExitError), "%s: %s\n%s", page, command, output)
+		require.Contains(t, string(output), "error: 503", "%s: %s", page, command)
+	}
+}
+
+// A topic without the prefix may belong to another team. ${PREFIX?} stops the command if the variable is not set.
+func TestCommandsNameTopicsWithTheirPrefix(t *testing.T) {
+	var topics []string
+	for _, row := range regexp.MustCompile("(?m)^\\| `([a-z]+-[a-z-]+)`").FindAllStringSubmatch(files(t, "topics.md")["docs/reference/topics.md"], -1) {
+		topics = append(topics, row[1])
+	}
+	require.Contains(t, topics, "delivery-events")
+	anyTopic := strings.Join(topics, "|")
+	prefixed := regexp.MustCompile(`(\$\{PREFIX\?\}|acme-|v2-)(` + anyTopic + `|\(.*\))`)
+	for command, page := range guideCommands(t, anyTopic) {
+		require.NotRegexp(t, anyTopic, prefixed.ReplaceAllString(command, ""), "%s: %s", page, command)
+	}
+}
+
+// A command uses only variables that First day sets, or that the legend of the runbooks explains.
+func TestCommandsUseKnownVariables(t *testing.T) {
+	pages, firstDay := files(t, ".md"), example(t, "start/first-day.md", "variables")
+	for command, page := range guideCommands(t, `\$\{?[A-Z]`) {
+		for _, variable := range regexp.MustCompile(`\$\{?([A-Z][A-Z_]+)`).FindAllStringSubmatch(command, -1) {
+			inLegend := strings.HasPrefix(page, "deploy/runbooks/") && strings.Contains(pages["deploy/runbooks/README.md"], "`$"+variable[1]+"`")
+			require.True(t, inLegend || strings.Contains(firstDay, " "+variable[1]+"="), "%s: %s is not set in %s", page, variable[1], command)
+		}
+	}
+}
