@@ -237,7 +237,7 @@ func (c *changeLog) closeGuessed(name string) {
 // retains all changes, so its first command must leave only the guessed closings to the export.
 func (c *changeLog) repair(guessed int64) {
 	c.T.Helper()
-	commands := slices.Collect(strings.Lines(scenario.ReferenceExample(c.T, "old-releases.md", "repair-deletes")))
+	commands := slices.Collect(strings.Lines(scenario.ReferenceExample(c.T, "upgrade-notes.md", "repair-changes")))
 	c.T.Logf("before the repair: %+v for %+v", c.totals(), c.right)
 	verified := c.Run([]string{"verify", "--from=events"})
 	if output := verified.Stdout + verified.Stderr; verified.ExitCode != 0 {

@@ -243,13 +243,15 @@ func flagItem(f *kong.Flag) string {
 	return fmt.Sprintf("- `%s`: %s\n", name, f.Help)
 }
 
-// reference renders docs/reference/commands.md. Flags that commands share are described once.
+// reference renders docs/reference/commands.md. Flags that commands share are described once, and a
+// command links only to those that serve lacks.
 func reference(t *testing.T) string {
 	t.Helper()
 	app := model(t)
 	groups := &flagGroups{items: map[string][]string{}, byName: map[string]string{}}
 	groups.add(app.Flags)
 	groups.add(commandNamed(t, "serve").Flags) // first, because demo has other default addresses
+	groupsOfServe := slices.Clone(groups.titles)
 	for _, node := range app.Leaves(true) {
 		groups.add(node.Flags)
 	}
@@ -257,7 +259,7 @@ func reference(t *testing.T) string {
 	var b strings.Builder
 	b.WriteString("<!-- Generated from the help texts by `make generate`. -->\n# Commands and flags\n\n" +
 		"A flag is shown with its default or, in capitals, a placeholder. Every command takes the [common flags](#common-flags).\n" +
-		"`deliverystat COMMAND --help` describes the command's own flags, and `--help-all` describes all of its flags.\n" +
+		"`deliverystat COMMAND --help` describes the command's own flags, and `--help-all` adds the [shared flags](#shared-flags) that it takes.\n" +
 		"[Configuration](configuration.md) covers environment variables, files and exit codes.\n\n## Commands\n")
 	for _, node := range app.Leaves(true) {
 		fmt.Fprintf(&b, "\n### `%s`\n\n%s\n\n```sh\n%s\n```\n", node.Path(), strings.TrimSpace(node.Help+" "+node.Detail), strings.Join(cli.Examples(node), "\n"))
@@ -265,30 +267,20 @@ func reference(t *testing.T) string {
 		for _, arg := range node.Positional {
 			own = append(own, fmt.Sprintf("- `%s`: %s\n", arg.Summary(), arg.Help))
 		}
-		shared := map[string][]string{}
 		for _, f := range node.Flags {
-			switch {
-			case f.Group == nil:
+			if f.Group == nil || groups.byName[f.Group.Title+f.Name] != flagItem(f) {
 				own = append(own, flagItem(f))
-			case groups.byName[f.Group.Title+f.Name] != flagItem(f):
-				own = append(own, flagItem(f))
-				fallthrough
-			default:
-				shared[f.Group.Title] = append(shared[f.Group.Title], "`--"+f.Name+"`")
 			}
-		}
-		for _, title := range groups.titles {
-			link := fmt.Sprintf("[%s](#%s)", title, strings.ReplaceAll(strings.ToLower(title), " ", "-"))
-			if n := len(shared[title]); n == len(groups.items[title]) {
-				links = append(links, link)
-			} else if n > 0 {
-				links = append(links, link+" (only "+strings.Join(shared[title], ", ")+")")
+			if f.Group != nil && !slices.Contains(groupsOfServe, f.Group.Title) {
+				links = append(links, fmt.Sprintf("[%s](#%s)", f.Group.Title, strings.ReplaceAll(strings.ToLower(f.Group.Title), " ", "-")))
 			}
 		}
 		if links != nil {
-			own = append(own, "- "+strings.Join(links, ", ")+"\n")
+			own = append(own, "- "+strings.Join(slices.Compact(links), ", ")+"\n")
 		}
-		b.WriteString("\n" + strings.Join(own, ""))
+		if own != nil {
+			b.WriteString("\n" + strings.Join(own, ""))
+		}
 	}
 	b.WriteString("\n## Shared flags\n")
 	for _, title := range groups.titles {

@@ -22,12 +22,23 @@
 //  8. Any other older row has the cause newer_event. The row wins unless whyEventWins finds one of three reasons.
 //     The row moves backwards: ASSIGNED at 11:00 against DELIVERED at 12:00. The event is not well before the newest
 //     row: both are from 12:00. Or no person attends, and the events have left the row's status (rowMayTrail): FAILED
-//     at 11:00 against a second attempt at 12:00.
+//     at 11:00 against a second attempt at 12:00. --apply counts as attended only with --override=age or
+//     backwards, and a sequence can show that the event was only resent.
 //  9. With --repair, would an outdated export explain the difference (mayBeOutdated)? Then a later export decides.
 //     Example: the newest row is this one, touched at 13:00, and a phone's event of 12:00 has arrived at 14:00.
 //
 // whyLeft also keeps --repair from undoing what a person has done, and the job from moving a delivery backwards.
 // Finally, the job's limit (job.go) and the guards (guards.go) judge all corrections together.
+//
+// # Times and promises
+//
+// A phone may report late. If an event has closed a delivery at 14:00, a closed_at until 14:55 is no difference, except
+// with --apply. With --repair, or with --record alone, the start of a live status has the same tolerance.
+//
+// If only the first event had a promise, for 12:00, an exported 11:00 replaces that promise. 13:00 counts as a revision,
+// because the export may have a postponement.
+//
+// # Files
 //
 // ledger.go holds both sides, and compare.go finds the differences. precedence.go and repair.go decide which of them
 // are corrected, and correct.go with which events. Only run.go, deadletters.go and record.go use Kafka.
