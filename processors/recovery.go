@@ -138,6 +138,9 @@ func (d *deliveryState) restoreRows(settings *counting.Settings, checkpointRow *
 		d.stream = settings.Inherit(former, d.stream)
 	}
 	n, rows, failed := a.Rows()
+	if checkpointRow != nil && checkpointRow.Rows > 0 { // n is estimated from the size on disk, and the rows of parcels are large
+		n = int(checkpointRow.Rows + checkpointRow.Rows/8) // without spare room, the next new delivery would double the map
+	}
 	d.index = newIndex(n)
 	if checkpointRow == nil {
 		for range rows {

@@ -118,7 +118,7 @@ func (d *Deliveries) scanPartition(ctx context.Context, partition int32) error {
 	n, rows, failed := d.table.Rows(partition, func() { scan.builder = d.index.Build(partition) })
 	wanted := scan.builder != nil
 	if wanted {
-		scan.builder.Expected = n
+		scan.builder.Expected = d.expectedRows(partition, n)
 	}
 	for id, value := range rows { // even if they are not wanted: the iteration releases them
 		if wanted = wanted && ctx.Err() == nil && scan.Row(id, value); !wanted {
@@ -141,10 +141,22 @@ func (s deliveriesSink) Scan(partition int32, n int) tablestore.Scan {
 		return nil
 	}
 	if builder := s.d.index.Build(partition); builder != nil {
-		builder.Expected = n
+		builder.Expected = s.d.expectedRows(partition, n)
 		return &indexScan{d: s.d, partition: partition, builder: builder}
 	}
 	return nil
+}
+
+// expectedRows returns the number of rows in the checkpoint row of a partition. Without that number, it returns
+// the estimate from the size on disk, which is several times too high for the large rows of parcels.
+func (d *Deliveries) expectedRows(partition int32, estimate int) int {
+	var count rowCount
+	_ = d.table.View(partition, func(get func(string) ([]byte, error)) error { // the scan reports a read error
+		value, err := get(codecs.ProgressKey)
+		count.add(codecs.ProgressKey, value)
+		return err
+	})
+	return cmp.Or(int(count.committed), estimate)
 }
 
 // indexScan is the tablestore.Scan that indexes and counts the rows of a partition.
