@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/internal/backoff"
 	"deliverystat/processors/kafka"
 )
@@ -28,9 +26,6 @@ type FollowerConfig struct {
 	StallAfter time.Duration
 	Logger     *slog.Logger
 }
-
-// followerWait is the maximum wait of a follower's fetch.
-const followerWait = 100 * time.Millisecond
 
 // Follower updates the state stores of a table's partitions that no session of this process owns, for
 // readers and for a fast failover. A session acquires a partition immediately; after its release, the
@@ -95,8 +90,7 @@ const checksPerTimeout = 6
 func (f *Follower) follow(parent context.Context) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
-	client := f.cfg.Client.Until(ctx)
-	cluster, err := kafka.NewCluster(client, f.cfg.Table)
+	cluster, err := kafka.NewCluster(f.cfg.Client.Until(ctx), f.cfg.Table)
 	if err != nil {
 		return err
 	}
@@ -105,13 +99,10 @@ func (f *Follower) follow(parent context.Context) error {
 	if err != nil {
 		return err
 	}
-	consumer := &sharedConsumer{connect: func() (sarama.Client, error) {
-		s := client.Sarama()
-		s.Consumer.MaxWaitTime = followerWait
-		s.Consumer.Retry.Backoff = 200 * time.Millisecond
-		kafka.CloseAfter(ctx, s)
-		return kafka.Connect(client.Brokers, s, f.cfg.Table)
-	}}
+	consumer := &sharedConsumer{ctx: ctx, client: f.cfg.Client, lookups: cluster, table: f.cfg.Table, wait: longWait}
+	if len(copies) > 1 && f.cfg.Stores.HasReaders(f.cfg.Table) {
+		consumer.wait = waitOfSeveralPartitions
+	}
 	var partitions sync.WaitGroup
 	defer partitions.Wait()
 	defer cancel()
@@ -273,16 +264,11 @@ func (k *partitionFollower) consume(ctx context.Context) error {
 			return err
 		}
 	}
-	consumer, err := k.consumer.acquire()
+	records, stop, err := k.consumer.consume(k.partition, pos)
 	if err != nil {
-		return fmt.Errorf("opening the consumer of a follower: %w", err)
+		return err
 	}
-	defer k.consumer.release()
-	records, err := consumer.ConsumePartition(table, k.partition, pos)
-	if err != nil {
-		return fmt.Errorf("following partition %d: %w", k.partition, err)
-	}
-	defer func() { _ = records.Close() }() // it only reads
+	defer stop()
 	ticker := time.NewTicker(k.f.cfg.StallAfter / checksPerTimeout)
 	defer ticker.Stop()
 	var rows []Change // of an epoch that has not ended

@@ -268,7 +268,7 @@ func TestAFollowerDisconnectedForTooLongStartsEmpty(t *testing.T) {
 	var dropped atomic.Int64
 	l.ControlKey(int16(kmsg.Fetch), func(request kmsg.Request) (kmsg.Response, error, bool) {
 		l.KeepControl()
-		if !disconnected.Load() || request.(*kmsg.FetchRequest).MaxWaitMillis != int32(followerWait/time.Millisecond) {
+		if !disconnected.Load() || request.(*kmsg.FetchRequest).MaxWaitMillis != int32(waitOfSeveralPartitions/time.Millisecond) {
 			return nil, nil, false
 		}
 		dropped.Add(1)
@@ -308,7 +308,7 @@ func TestASilentFollowerStartsAgain(t *testing.T) {
 			l.ControlKey(int16(kmsg.Fetch), func(request kmsg.Request) (kmsg.Response, error, bool) {
 				l.KeepControl()
 				fetch := request.(*kmsg.FetchRequest)
-				if !silent.Load() || fetch.MaxWaitMillis != int32(followerWait/time.Millisecond) || log.contains(message) {
+				if !silent.Load() || fetch.MaxWaitMillis != int32(waitOfSeveralPartitions/time.Millisecond) || log.contains(message) {
 					return nil, nil, false
 				}
 				kept.Add(1)
