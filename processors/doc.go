@@ -30,6 +30,43 @@
 //	count-per-status ─▶ count-per-status-table        counts per input partition, totals per
 //	                                                  scope, and the checkpoint row, written last
 //
+// # Files
+//
+// latest-delivery, in the order in which an event meets the files:
+//
+//	deliveryconfig.go, deliverystate.go   the stage, and the state of a partition in the runtime
+//	prefetch.go                           loads the rows of the next records of a backlog
+//	partition.go, gokacontext.go          run the steps below, and the callbacks
+//	latestdelivery.go                     the callbacks; delivery.go and replacement.go have their messages
+//	index.go, entrymap.go                 what stays in memory of each row, by ID and by due time
+//	rows.go, rowcache.go                  the bytes of the rows
+//	endings.go, recentendings.go          what remains of evicted rows; endingslog.go writes and deletes it
+//	tally.go, scopes.go, scopetable.go    the counts of a partition
+//	epoch.go, deferred.go, summary.go     what a commit writes; tallyschedule.go decides on its tally
+//	placement.go, sampler.go              two entries of checkpoint rows and tallies
+//	selfaudit.go                          recounts the rows
+//	metrics.go, durations.go              metrics
+//
+// Its start and its settings:
+//
+//	recovery.go, startoffset.go           rebuild the state, and choose where reading begins
+//	recoverypartitions.go                 refuses an input with added partitions
+//	recoverysettings.go, rollout.go       choose and change the settings of a partition
+//
+// count-per-status:
+//
+//	countsstate.go                        the stage, and its state in the runtime
+//	contributions.go                      runs the callbacks, and is their table
+//	countperstatus.go                     the callbacks
+//	countsum.go, countrows.go             adding counts, and the keys of the rows
+//
+// For other packages:
+//
+//	topology.go, headers.go               the names of topics, groups and headers
+//	normalize.go                          the stage that republishes a source
+//	replay.go                             latest-delivery in memory, for verify and explain
+//	settings.go, rules.go                 the released names of package counting
+//
 // # Steps for each record
 //
 // latest-delivery applies these steps to each input record, in order. Nothing else affects the
