@@ -193,10 +193,10 @@ func (r *rig) stop(one *replica.Replica) {
 }
 
 // visit brings a rebalance into the recovery of a replica, and later takes the
-// visitor out of the group without waiting for the end of its session.
+// visitors out of the group without waiting for the end of their sessions. The visitors
+// keep no standbys, so they restore their partitions as members of the group.
 func visit(r *rig, s chaos.Step) {
 	target, group := r.replicas[s.Target], prefix+"latest-delivery"
-	visitor := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: "visitor"})
 	has := func(one *replica.Replica, what string, count func(context.Context, string) (int, error)) {
 		often := harness.Wait{Interval: 50 * time.Millisecond} // a recovery may be short
 		often.Until(r.T, "replica "+one.Name+" has partitions "+what, func() (string, bool) {
@@ -207,13 +207,21 @@ func visit(r *rig, s chaos.Step) {
 	r.wipe(target)
 	r.slowAll(30 * time.Millisecond)
 	require.NoError(r.T, target.Start())
-	has(target, "to recover", target.Recovering)
-	require.NoError(r.T, visitor.Start())
-	has(visitor, "to recover", visitor.Recovering)
+	var visitors []*replica.Replica
+	for _, name := range []string{"guest", "visitor"} {
+		visitor := r.prepare(replica.Options{Dir: r.T.TempDir(), Name: name, Flags: []string{"--roles=processors"}})
+		require.NoError(r.T, visitor.Start())
+		has(visitor, "to recover", visitor.Recovering)
+		visitors = append(visitors, visitor)
+	}
 	r.slowAll(0)
-	has(visitor, "that it has recovered", visitor.Owned)
-	r.kill(visitor)
-	r.MustRun([]string{"leave"}, "--instance-id="+visitor.Name)
+	for _, visitor := range visitors {
+		has(visitor, "that it has recovered", visitor.Owned)
+	}
+	for _, visitor := range visitors {
+		r.kill(visitor)
+		r.MustRun([]string{"leave"}, "--instance-id="+visitor.Name)
+	}
 	r.awaitOwned(group, partitions, r.replicas...)
 }
 

@@ -132,7 +132,10 @@ func (r *rig) prepare(o replica.Options) *replica.Replica {
 		"--session-timeout=6s", "--audit-interval=2s", "--stale-after=5s", "--max-staleness=30s", "--allow-unsafe",
 		"--allowed-lateness="+lateness.String(), "--abandon-after="+abandonAfter.String(), "--remember-endings="+remembered.String(),
 	)
-	o.Flags = slices.Concat(o.Flags, sourceFlags(), notifyFlags)
+	o.Flags = append(o.Flags, sourceFlags()...)
+	if !slices.Contains(o.Flags, "--roles=processors") { // notifications need the role api
+		o.Flags = append(o.Flags, notifyFlags...)
+	}
 	return r.NewReplicaWith(o)
 }
 

@@ -166,6 +166,25 @@ func (c *Client) CreateTopics(ctx context.Context, topics ...Topic) error {
 	return nil
 }
 
+// Replicas returns the leader of a partition, which is -1 if there is none, and the other nodes that store the partition.
+func (c *Client) Replicas(ctx context.Context, topic string, partition int32) (leader int32, followers []int32, err error) {
+	topics, err := kadm.NewClient(c.kgo).ListTopics(ctx, topic)
+	if err != nil {
+		return -1, nil, fmt.Errorf("describing topic %s: %w", topic, err)
+	}
+	p := topics[topic].Partitions[partition]
+	return p.Leader, slices.DeleteFunc(p.Replicas, func(node int32) bool { return node == p.Leader }), nil
+}
+
+// Coordinator returns the node that coordinates a consumer group.
+func (c *Client) Coordinator(ctx context.Context, group string) (node int32, err error) {
+	found := kadm.NewClient(c.kgo).FindGroupCoordinators(ctx, group)
+	if err := found.Error(); err != nil {
+		return -1, fmt.Errorf("finding the coordinator of group %s: %w", group, err)
+	}
+	return found[group].NodeID, nil
+}
+
 // awaitTopics waits until a broker reports topics, or is unreachable.
 func awaitTopics(ctx context.Context, b *kgo.Broker, topics []Topic) error {
 	req := kmsg.NewPtrMetadataRequest()

@@ -46,6 +46,7 @@ type Config struct {
 	// Standby also updates the state stores of other members' partitions, so that a failover restores only the
 	// newest records. It doubles what one of two replicas reads and stores. A table that has readers in
 	// Stores is left to their Follower. Goka's hot standby would make every assignment wait for all standbys.
+	// While another member is processing, the process restores all followed tables of Stores before it joins.
 	Standby bool
 
 	SessionTimeout   time.Duration // default 30s

@@ -18,6 +18,7 @@
 //
 // The lifecycle of a [Runtime]:
 //
+//	start:    a standby restores its state stores (warmup.go) ─▶ attempt
 //	attempt:  InitProducerID ─▶ JoinGroup ─▶ session* ─▶ (error) ─▶ next attempt
 //	session:  OffsetFetch (stable) ─▶ recovery to the visible end ─▶ State.Recover
 //	          ─▶ epochs ─▶ last epoch ─▶ release the partitions
@@ -36,7 +37,8 @@
 //     outcome is discarded, and a new attempt starts. [Runtime.Run] ends only if
 //     another process has the same instance ID, or a State marks an error [Permanent].
 //   - With [Config.Standby] a process also keeps state stores for the partitions
-//     that others own, for a fast failover.
+//     that others own, for a fast failover. It restores them before it joins the group,
+//     unless no other member is processing.
 //
 // Not guaranteed: exactly-once effects outside Kafka; progress while an upstream
 // transaction is open (it hides the input after it); two processes with one
@@ -81,6 +83,8 @@
 //   - Committed offsets carry the topic ID and the last record's checksum. An offset without them is an
 //     operator's reset, and is honored. After recreation or truncation, a valid offset can refer to another
 //     record. See TestStartOfReading.
+//   - The last consumed record is compared with the log again when the leader epoch changes. Sarama would
+//     continue at its offset in a log that was truncated and filled again. See TestATruncatedSourceIsNoticed.
 //   - A dead replica's blocking transaction is aborted: immediately if the replica has left the group,
 //     otherwise after 2 seconds. Counts would stall until the transaction timeout. See
 //     TestADeadReplicasTransactionHoldsNoCountsBack.

@@ -52,6 +52,7 @@ func newProcessor(a *Attempt) (*goka.Processor, error) {
 		}),
 		goka.WithConsumerGroupBuilder(func(brokers []string, name, _ string) (sarama.ConsumerGroup, error) {
 			member := a.cfg.member()
+			member.Consumer.Group.Member.UserData = a.memberData()
 			kafka.CloseAfter(a.ctx, member)
 			client, err := kafka.Connect(brokers, member, a.cfg.Graph.InputStreams().Topics()[0])
 			if err != nil {
@@ -120,7 +121,7 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 	var pendingSince time.Time // of the group's offsets, or the time of the last warning; zero if they are stable
 	for {
 		start := time.Now()
-		err := g.ConsumerGroup.Consume(ctx, topics, &handler{ConsumerGroupHandler: h, a: g.a})
+		err := g.ConsumerGroup.Consume(ctx, topics, &handler{ConsumerGroupHandler: h, a: g.a, consumer: g.client})
 		switch {
 		case ctx.Err() != nil || g.a.failure() != nil:
 			return err
@@ -150,8 +151,9 @@ func (g *group) Consume(ctx context.Context, topics []string, h sarama.ConsumerG
 // group.
 type handler struct {
 	sarama.ConsumerGroupHandler
-	a *Attempt
-	s *session
+	a        *Attempt
+	consumer sarama.Client
+	s        *session
 }
 
 // Setup implements sarama.ConsumerGroupHandler: sarama has joined the group and
@@ -159,7 +161,7 @@ type handler struct {
 // the recovery.
 func (h *handler) Setup(cs sarama.ConsumerGroupSession) error {
 	h.a.cluster.ForgetTopics()
-	h.s = newSession(h.a, cs)
+	h.s = newSession(h.a, cs, h.consumer)
 	return h.s.begin(func() error { return h.ConsumerGroupHandler.Setup(cs) })
 }
 

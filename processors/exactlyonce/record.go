@@ -32,6 +32,7 @@ const maxBatchRecords = 64
 // consumeClaim consumes the records of a claim until the session ends.
 func (s *session) consumeClaim(claim sarama.ConsumerGroupClaim) {
 	op, f := s.byID[claim.Partition()], s.a.cfg.Callbacks[claim.Topic()]
+	truncation := truncationCheck{s: s, op: op, topic: claim.Topic(), epoch: unknownLeaderEpoch}
 	for s.a.failure() == nil {
 		select {
 		case m, ok := <-claim.Messages():
@@ -39,6 +40,9 @@ func (s *session) consumeClaim(claim sarama.ConsumerGroupClaim) {
 				return
 			}
 			for m != nil && s.waitFor(op, m) {
+				if !truncation.passes() {
+					return
+				}
 				m = s.consume(op, f, m, claim)
 			}
 		case <-s.Context().Done():

@@ -65,6 +65,7 @@ func (r *Runtime) Run(ctx context.Context) error {
 	for _, follower := range r.standbys {
 		standby.Go(func() { _ = follower.Run(following) }) // it never returns an error
 	}
+	r.warmUp(ctx)
 	err := r.run(ctx)
 	end()
 	standby.Wait()

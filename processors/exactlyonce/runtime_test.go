@@ -48,6 +48,10 @@ var behaviour = []struct {
 	{"an assignment has the log start of the side table", sideLogStartIsReported},
 	{"a standby takes over", standbyTakesOver},
 	{"a standby that is too old starts empty", oldStandbyStartsEmpty},
+	{"an added standby restores before it joins", standbyRestoresFirst},
+	{"a standby with a new disk gives up its partitions", newDiskGivesUpPartitions},
+	{"a standby that restarts with its disk joins at once", restartJoinsAtOnce},
+	{"a restoring standby takes over from a dead member", restoringStandbyTakesOver},
 }
 
 // The other behaviours take minutes, and run in TestOnFakeBroker with the tag slow.

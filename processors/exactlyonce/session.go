@@ -16,8 +16,9 @@ import (
 // session is the ownership of some partitions during one generation.
 type session struct {
 	sarama.ConsumerGroupSession
-	a    *Attempt
-	byID []*ownedPartition // indexed by partition; nil if it is not assigned
+	a        *Attempt
+	consumer sarama.Client     // of the group member
+	byID     []*ownedPartition // indexed by partition; nil if it is not assigned
 
 	running   bool        // states are recovered, and the commit loop was started
 	limits    epochLimits // used only by the commit loop, once that runs
@@ -27,8 +28,11 @@ type session struct {
 	loop      sync.WaitGroup
 }
 
-func newSession(a *Attempt, cs sarama.ConsumerGroupSession) *session {
-	s := &session{ConsumerGroupSession: cs, a: a, stop: make(chan struct{}), pending: make(chan struct{}, 1), epochFull: make(chan struct{}, 1)}
+func newSession(a *Attempt, cs sarama.ConsumerGroupSession, consumer sarama.Client) *session {
+	s := &session{
+		ConsumerGroupSession: cs, a: a, consumer: consumer,
+		stop: make(chan struct{}), pending: make(chan struct{}, 1), epochFull: make(chan struct{}, 1),
+	}
 	for _, parts := range cs.Claims() {
 		for _, p := range parts {
 			for int(p) >= len(s.byID) {

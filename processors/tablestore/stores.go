@@ -43,6 +43,7 @@ type tableUse struct {
 	boundary string // key of the row that ends each epoch, for readers
 	sink     Sink   // nil without readers
 	followed bool   // the partitions of other members are stored too
+	onDisk   bool   // the disk had a state store of the table when following began
 	large    bool   // see SetLarge
 	owned    []int32
 	assigned bool // owned is known
@@ -115,7 +116,8 @@ func (s *Stores) SetOwned(table string, partitions []int32) {
 func (s *Stores) setFollowed(table string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.use(table).followed = true
+	use := s.use(table)
+	use.followed, use.onDisk = true, s.hasStoreOf(table)
 }
 
 // DeleteOthers deletes the state stores of partitions that the process no longer owns, and returns their

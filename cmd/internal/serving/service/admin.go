@@ -43,7 +43,7 @@ func (s *Service) readyChecks() []api.Check {
 	if s.o.Has(config.RoleProcessors) {
 		errs := s.processorErrors()
 		checks = append(checks,
-			api.Check{Name: "processors_recovered", OK: s.processorsRecovered(), Detail: "the first assignment has not been recovered yet"},
+			api.Check{Name: "processors_recovered", OK: s.processorsRecovered(), Detail: "the state stores are being restored, or the first assignment has not been recovered yet"},
 			api.Check{Name: "processors_working", OK: len(errs) == 0, Detail: strings.Join(errs, "; "), Warning: true},
 			s.rolloutCheck(), s.throttlingCheck())
 	}

@@ -158,12 +158,19 @@ func (s *Service) recoveryMetrics() {
 			ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, float64(n), group, strconv.Itoa(partition))
 		}
 		for group, runtime := range s.groups() {
-			for _, p := range runtime.Status() {
+			owned := runtime.Status()
+			for _, p := range owned {
 				gauge(remaining, p.Remaining, group, int(p.Partition))
 			}
+			// A standby that restores before it joins is not ready, so the alert for a slow recovery must cover it.
+			waitsToJoin := len(owned) == 0 && !s.working.Load()
 			for _, p := range runtime.Standby() {
-				if p.Remaining >= 0 { // else it is not known yet
-					gauge(standby, p.Remaining, group, int(p.Partition))
+				if p.Remaining < 0 { // not known yet
+					continue
+				}
+				gauge(standby, p.Remaining, group, int(p.Partition))
+				if waitsToJoin {
+					gauge(remaining, p.Remaining, group, int(p.Partition))
 				}
 			}
 		}

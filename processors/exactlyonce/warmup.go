@@ -1,0 +1,149 @@
+package exactlyonce
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/IBM/sarama"
+
+	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/processors/kafka"
+)
+
+// The partitions of a member stand still while the member restores them, although other members may have complete
+// copies. So a standby restores first, and joins afterwards. It waits for all tables that its process follows, because
+// the owner of one table may have duties that need another.
+
+// warmUpInterval is the time between two looks at the backlog and the group.
+const warmUpInterval = 200 * time.Millisecond
+
+// restoringMark is the user data of a member that has joined with a new disk, before its restore was complete.
+const restoringMark = "restoring"
+
+// warmUp returns when the process should join the group, or when ctx ends. Errors of Kafka only prolong the wait, which
+// the end of the restore limits.
+func (r *Runtime) warmUp(ctx context.Context) {
+	if !r.cfg.Standby || !r.cfg.hasTable {
+		return
+	}
+	w := &warmUp{Runtime: r}
+	defer w.close()
+	for failing := false; !r.stores.Restored(); {
+		join, err := w.step(ctx)
+		if err != nil && !failing && ctx.Err() == nil { // warn once, not at every step
+			r.cfg.Logger.Warn("failed to look up or leave the consumer group during the restore; retrying", "err", err)
+		}
+		failing = err != nil
+		if join || kafka.Pause(ctx, warmUpInterval) != nil {
+			return
+		}
+	}
+}
+
+type warmUp struct {
+	*Runtime
+
+	cluster   *kafka.Cluster // nil until it is connected
+	announced bool
+}
+
+func (w *warmUp) close() {
+	if w.cluster != nil {
+		_ = w.cluster.Close() // it only serves lookups
+	}
+}
+
+// step reports whether the process should join although its restore is incomplete.
+func (w *warmUp) step(ctx context.Context) (join bool, err error) {
+	if w.cluster == nil {
+		if w.cluster, err = kafka.NewCluster(w.cfg.Client.Until(ctx), w.cfg.table); err != nil {
+			return false, err
+		}
+	}
+	isMember, othersProcess, err := w.describeGroup()
+	if err != nil {
+		return false, err
+	}
+	switch {
+	case !othersProcess:
+		return true, nil
+	case isMember && !w.stores.HasNewDisk(): // a restart keeps its partitions, and lacks only the newest records
+		return true, nil
+	case w.stores.Writable() != nil: // the restore cannot end, and the attempt reports why
+		return true, nil //nolint:nilerr // see above
+	case w.announced:
+		return false, nil
+	}
+	if isMember { // the former process would keep its partitions until its session times out
+		if _, err := Expel(ctx, w.cluster, w.cfg.group, w.cfg.Instance); err != nil {
+			return false, err
+		}
+	}
+	w.announced = true
+	w.cfg.Logger.Info("restoring the state stores before joining the group")
+	return false, nil
+}
+
+// describeGroup reports whether the group has this instance, and whether it has another member that is not restoring.
+func (w *warmUp) describeGroup() (isMember, othersProcess bool, err error) {
+	admin, err := w.cluster.Admin()
+	if err != nil {
+		return false, false, err
+	}
+	group, err := kafkaapi.DescribeGroup(admin, w.cfg.group)
+	if err != nil {
+		return false, false, err
+	}
+	var marked []string // transactional IDs
+	for _, member := range group.Members {
+		switch instance := kafkaapi.InstanceOf(member); {
+		case instance == w.cfg.Instance:
+			isMember = true
+		case mayBeRestoring(member):
+			marked = append(marked, transactionalID(w.cfg.group, instance))
+		default:
+			othersProcess = true
+		}
+	}
+	return isMember, othersProcess || anyHasCommitted(admin, marked), nil
+}
+
+// mayBeRestoring reports whether a member has the mark and partitions. A member without partitions never commits, so
+// nothing would show the end of its restore. During a rebalance, Kafka reports neither.
+func mayBeRestoring(member *sarama.GroupMemberDescription) bool {
+	metadata, err := member.GetMemberMetadata()
+	if err != nil || metadata == nil || string(metadata.UserData) != restoringMark {
+		return false
+	}
+	assignment, err := member.GetMemberAssignment()
+	return err == nil && assignment != nil && len(assignment.Topics) > 0
+}
+
+// anyHasCommitted reports whether any of the producers has begun a transaction in its current attempt. A member cannot
+// withdraw its mark, but each session commits as soon as it has recovered. If Kafka cannot tell, the answer is yes.
+func anyHasCommitted(admin sarama.ClusterAdmin, transactionalIDs []string) bool {
+	if len(transactionalIDs) == 0 {
+		return false
+	}
+	transactions, ok := admin.(sarama.TransactionClusterAdmin)
+	if !ok {
+		return true
+	}
+	unused, err := transactions.ListTransactions([]string{"Empty"}, nil, -1)
+	if err != nil {
+		return true
+	}
+	for _, t := range unused {
+		transactionalIDs = slices.DeleteFunc(transactionalIDs, func(id string) bool { return id == t.TransactionalID })
+	}
+	return len(transactionalIDs) > 0
+}
+
+// memberData returns the user data with which an attempt joins the group.
+func (a *Attempt) memberData() []byte {
+	if a.cfg.Standby && a.stores.HasNewDisk() && !a.stores.Restored() {
+		return []byte(restoringMark)
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package exactlyonce
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/IBM/sarama"
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/internal/kafkaio/kafkaapi"
+)
+
+// slowStandby is a standby whose fetches of a topic wait until release, as if the topic were large.
+type slowStandby struct {
+	*Runtime
+
+	log     lines
+	release func()
+	stop    func()
+}
+
+type heldConn struct {
+	net.Conn
+
+	topic    []byte
+	released <-chan struct{}
+}
+
+func (c heldConn) Write(request []byte) (int, error) {
+	if binary.BigEndian.Uint16(request[4:]) == uint16(kmsg.Fetch) && bytes.Contains(request, c.topic) {
+		<-c.released
+	}
+	return c.Conn.Write(request)
+}
+
+// longSession keeps a stopped member in the group for longer than a test waits.
+func longSession(c *Config) { c.SessionTimeout = 5 * time.Minute }
+
+func (r replica) runSlowly(t *testing.T, topic string) *slowStandby {
+	t.Helper()
+	released := make(chan struct{})
+	s := &slowStandby{release: sync.OnceFunc(func() { close(released) })}
+	dial := func(network, address string) (net.Conn, error) {
+		conn, err := net.Dial(network, address)
+		return heldConn{conn, []byte(topic), released}, err
+	}
+	r.Standby = true
+	s.Runtime, s.stop = r.run(t, func(c *Config) {
+		longSession(c)
+		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &s.log), nil))
+		c.Client.Tune = func(s *sarama.Config) { kafkaapi.Dialer{Open: dial}.Install(s) }
+	})
+	t.Cleanup(s.release)
+	return s
+}
+
+// requireWaits requires that the other members process everything while the standby restores.
+func (s *slowStandby) requireWaits(t *testing.T, w *world, members ...string) {
+	t.Helper()
+	wait(t, 60*time.Second, func() bool { return strings.Contains(s.log.String(), "before joining the group") }, s.log.String)
+	w.waitMembers(t, members...)
+	w.produce(t, 500)
+	w.waitConsumed(t)
+	w.waitMembers(t, members...)
+	require.Empty(t, s.Status())
+}
+
+// waitRestoresAsMember waits until the standby has partitions, although its restore cannot end.
+func (s *slowStandby) waitRestoresAsMember(t *testing.T) {
+	t.Helper()
+	wait(t, 60*time.Second, func() bool { return len(s.Status()) > 0 }, s.log.String)
+}
+
+// finish lets the standby restore and work.
+func (s *slowStandby) finish(t *testing.T, w *world, members ...string) {
+	t.Helper()
+	s.release()
+	w.waitMembers(t, members...)
+	w.produce(t, 500)
+	w.waitConsumed(t)
+	w.requireExact(t)
+}
+
+// worldWithRows has a table, and a running member a without a standby.
+func worldWithRows(t *testing.T, brokers []string) (w *world, stopA func()) {
+	t.Helper()
+	w = newWorld(t, brokers)
+	w.produce(t, 2000)
+	_, stopA = w.replica(t, "a").run(t, nil)
+	w.waitConsumed(t)
+	return w, stopA
+}
+
+func standbyRestoresFirst(t *testing.T, brokers []string) {
+	w, _ := worldWithRows(t, brokers)
+	b := w.replica(t, "b").runSlowly(t, w.table())
+	b.requireWaits(t, w, "a")
+	b.finish(t, w, "a", "b")
+
+	c := w.replica(t, "c").runSlowly(t, w.Side)
+	c.requireWaits(t, w, "a", "b")
+	c.finish(t, w, "a", "b", "c")
+}
+
+// stoppedMember returns a standby that has stopped, and still has its partitions.
+func (w *world) stoppedMember(t *testing.T, instance string) replica {
+	t.Helper()
+	r := w.replica(t, instance)
+	r.Standby = true
+	rt, stop := r.run(t, longSession)
+	w.waitWarm(t, rt)
+	stop()
+	w.produce(t, 500)
+	return r
+}
+
+func newDiskGivesUpPartitions(t *testing.T, brokers []string) {
+	w, _ := worldWithRows(t, brokers)
+	w.stoppedMember(t, "b")
+	b := w.replica(t, "b").runSlowly(t, w.table())
+	b.requireWaits(t, w, "a")
+	b.finish(t, w, "a", "b")
+}
+
+func restartJoinsAtOnce(t *testing.T, brokers []string) {
+	w, _ := worldWithRows(t, brokers)
+	b := w.stoppedMember(t, "b").runSlowly(t, w.table())
+	b.waitRestoresAsMember(t)
+	b.finish(t, w, "a", "b")
+}
+
+func emptyStandbysDoNotWait(t *testing.T, brokers []string) {
+	w, stopA := worldWithRows(t, brokers)
+	stopA()
+	w.replica(t, "a").expel(t)
+	b := w.replica(t, "b").runSlowly(t, w.table())
+	b.waitRestoresAsMember(t)
+	c := w.replica(t, "c").runSlowly(t, w.table())
+	// The join makes Kafka wait for b, whose recovery cannot be interrupted while its fetch is held.
+	w.waitJoining(t, "c")
+	b.release()
+	c.finish(t, w, "b", "c")
+
+	d := w.replica(t, "d").runSlowly(t, w.table())
+	d.requireWaits(t, w, "b", "c")
+	d.finish(t, w, "b", "c", "d")
+}
+
+// waitJoining waits until the group lists an instance, also during a rebalance.
+func (w *world) waitJoining(t *testing.T, instance string) {
+	t.Helper()
+	var groups kadm.DescribedGroups
+	wait(t, 60*time.Second, func() bool {
+		groups, _ = kadm.NewClient(w.client).DescribeGroups(t.Context(), w.Group)
+		return slices.ContainsFunc(groups[w.Group].Members, func(m kadm.DescribedGroupMember) bool { return *m.InstanceID == instance })
+	}, func() string { return fmt.Sprint(groups) })
+}
+
+func restoringStandbyTakesOver(t *testing.T, brokers []string) {
+	w, stopA := worldWithRows(t, brokers)
+	b := w.replica(t, "b").runSlowly(t, w.table())
+	b.requireWaits(t, w, "a")
+	stopA()
+	b.waitRestoresAsMember(t)
+	b.finish(t, w, "b")
+}
