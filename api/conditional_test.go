@@ -122,8 +122,10 @@ func TestHeadHasTheHeadersOfGet(t *testing.T) {
 		for _, coding := range []string{"", "gzip"} {
 			get, head := send(http.MethodGet, path, coding), send(http.MethodHead, path, coding)
 			require.Equal(t, get.StatusCode, head.StatusCode, path)
-			get.Header.Del("Date")
-			head.Header.Del("Date")
+			for _, clock := range []string{"Date", "Deliverystat-Time"} {
+				get.Header.Del(clock)
+				head.Header.Del(clock)
+			}
 			require.NotEmpty(t, get.Header.Get("Content-Length"), path)
 			require.Equal(t, get.Header, head.Header, path)
 			require.NotEmpty(t, get.body, path)

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 
 	"github.com/go-chi/chi/v5"
 
@@ -67,6 +68,10 @@ func routeBoard(r chi.Router) {
 	}))
 }
 
+// headerTime carries the replica's clock. The header Date has only whole seconds, and boards whose refreshes are a
+// second apart share no scan.
+const headerTime = "Deliverystat-Time"
+
 // statuses caches the response of GET /v1/statuses for one state of the desk.
 type statuses struct {
 	*document
@@ -79,6 +84,9 @@ type statuses struct {
 
 // getStatuses serves GET /v1/statuses.
 func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) *problemError {
+	if errs := noParameters(r.URL.RawQuery); len(errs) > 0 {
+		return invalid(errs...)
+	}
 	now := a.inForce()
 	known := a.statuses.Load()
 	dimensions := append([]string{}, a.options.Dimensions...)
@@ -95,6 +103,7 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) *problemError 
 		known = &statuses{statusesDocument(&a.options, dimensions, attributes, promises, now), now, dimensions, attributes, promises}
 		a.statuses.Store(known)
 	}
+	w.Header().Set(headerTime, time.Now().UTC().Format("2006-01-02T15:04:05.000Z"))
 	return known.serve(w, r)
 }
 

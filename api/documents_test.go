@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -37,6 +38,15 @@ func TestStatuses(t *testing.T) {
 	}
 	require.Equal(t, "UNKNOWN CREATED ASSIGNED PICKUP_REQUESTED PICKED_UP DELIVERING RETURNING DELIVERED! CANCELLED! RETURNED! FAILED! ABANDONED!",
 		strings.Join(names, " "))
+}
+
+func TestStatusesHaveTheClockToTheMillisecond(t *testing.T) {
+	t.Parallel()
+	a := newWorld(t).api(t)
+	before := time.Now().Truncate(time.Millisecond)
+	sent, err := time.Parse(time.RFC3339, get(t, a, "/v1/statuses").Header.Get("Deliverystat-Time"))
+	require.NoError(t, err)
+	require.WithinRange(t, sent, before, time.Now())
 }
 
 func TestStatusesOfAProfile(t *testing.T) {

@@ -956,20 +956,21 @@ paths:
       tags: [meta]
       summary: The lifecycle in rank order
       description: |
-        Returns the lifecycle and thresholds that this replica uses. Thresholds change when the operations desk sets them;
-        everything else changes only with a restart. Available before recovery.
+        Returns the lifecycle and thresholds that this replica uses. Thresholds change when the operations desk sets them.
+        `attributes` and `has_promises` follow the deliveries. Everything else changes only with a restart. Available before recovery.
       parameters:
         - $ref: "#/components/parameters/IfNoneMatch"
       responses:
         "200":
           description: The lifecycle.
-          headers: &document
+          headers:
             X-Request-ID: {$ref: "#/components/headers/RequestID"}
             Cache-Control: {$ref: "#/components/headers/CacheControl"}
             X-Content-Type-Options: {$ref: "#/components/headers/ContentTypeOptions"}
             Vary: {$ref: "#/components/headers/Vary"}
             ETag: {$ref: "#/components/headers/ETag"}
             Content-Encoding: {$ref: "#/components/headers/ContentEncoding"}
+            Deliverystat-Time: {$ref: "#/components/headers/Time"}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Statuses"}
@@ -999,7 +1000,13 @@ paths:
       responses:
         "200":
           description: The document.
-          headers: *document
+          headers: &document
+            X-Request-ID: {$ref: "#/components/headers/RequestID"}
+            Cache-Control: {$ref: "#/components/headers/CacheControl"}
+            X-Content-Type-Options: {$ref: "#/components/headers/ContentTypeOptions"}
+            Vary: {$ref: "#/components/headers/Vary"}
+            ETag: {$ref: "#/components/headers/ETag"}
+            Content-Encoding: {$ref: "#/components/headers/ContentEncoding"}
           content:
             application/yaml:
               schema: {type: string}
@@ -1185,6 +1192,9 @@ components:
     ContentEncoding:
       description: The compression of the body, if any.
       schema: {type: string, const: gzip}
+    Time:
+      description: The replica's clock, to the millisecond. Only `/v1/statuses` has this header.
+      schema: {type: string, format: date-time}
     Staleness:
       description: "`as_of.staleness_seconds`, also on responses without a body. Absent while the staleness is unknown."
       schema: {type: number, minimum: 0}
@@ -1215,6 +1225,7 @@ components:
         Vary: {$ref: "#/components/headers/Vary"}
         ETag: {$ref: "#/components/headers/ETag"}
         Deliverystat-Staleness-Seconds: {$ref: "#/components/headers/Staleness"}
+        Deliverystat-Time: {$ref: "#/components/headers/Time"}
         Content-Security-Policy:
           description: The policy of the cached page.
           schema: {type: string}
@@ -1852,7 +1863,7 @@ components:
           additionalProperties: {type: string}
         attribute_times:
           type: object
-          description: The event time of each value in `attributes` that is older than `occurred_at`. Absent if there are none.
+          description: The event time of each value in `attributes`, unless that time is `occurred_at`. Absent if there are none.
           patternProperties:
             "^[a-z][a-z0-9_]*$": {type: string, format: date-time}
           additionalProperties: {type: string, format: date-time}

@@ -22,7 +22,7 @@ import { Overview } from "./overview.js";
 import { Past } from "./past.js";
 import { Promises } from "./promises.js";
 import { Queue } from "./queue.js";
-import { untilRefresh } from "./refresh.js";
+import { serverTime, untilRefresh } from "./refresh.js";
 import { change, read } from "./requests.js";
 import { Search } from "./search.js";
 import { Selection } from "./selection.js";
@@ -103,6 +103,8 @@ export class Board {
       if (part.every) this.repeat(part);
     }
     this.repeat({ every: 1_000, look: () => { this.connection.tick(); this.head.show(); } });
+    // A board stays open for weeks, in which a clock without a time server drifts by seconds. After a failure, the last difference stays.
+    this.repeat({ every: 60_000, look: () => this.statuses.length > 0 && this.describe().catch(() => {}) });
   }
 
   /** repeat has a part look as long as somebody does, and never twice at the same time.
@@ -111,7 +113,7 @@ export class Board {
     for (;;) {
       if (this.served(part) && (!this.connection.left || part === this.list && this.alarm.above !== null)) await part.look();
       const scans = [this.list, this.promises, this.overview, this.filters].includes(part);
-      const wait = scans ? untilRefresh(this.now(), part.every, this.connection.wanted) : part.every;
+      const wait = scans ? untilRefresh(this.serverNow(), part.every, this.connection.wanted) : part.every;
       await new Promise((resolve) => setTimeout(resolve, wait));
     }
   }
@@ -165,11 +167,17 @@ export class Board {
   /** change asks for a change. */
   change(method, path, body) { return this.signIn.watch(change(method, path, body, { headers: this.headers() }), false); }
 
+  /** describe returns the response of /v1/statuses, and takes the server's clock from it. */
+  async describe() {
+    const answer = await this.read("v1/statuses");
+    this.ahead = serverTime(answer.headers) - this.now() || 0;
+    return answer.json();
+  }
+
   /** learn asks for what seldom changes. Each connection may be to another server. */
   async learn() {
-    const [answer] = await Promise.all([this.read("v1/statuses"), this.desk.look()]);
-    this.ahead = Date.parse(answer.headers.get("Date")) + 500 - this.now() || 0; // the header has whole seconds
-    const described = await answer.json(), first = this.statuses.length === 0;
+    const [described] = await Promise.all([this.describe(), this.desk.look()]);
+    const first = this.statuses.length === 0;
     const { statuses, dimensions, dimension_labels: labels, delivery_url: url, counts_only: countsOnly } = described;
     this.zone = new Zone(described.time_zone);
     this.statuses = statuses;

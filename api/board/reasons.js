@@ -21,7 +21,7 @@ import { row } from "./deliveries.js";
  * @property {string} [owner]
  */
 
-/** The page knows the server's clock only to about a second. A delivery that the server lists as stuck must have a reason. */
+/** The page may know the server's clock only to about a second. A delivery that the server lists as stuck must have a reason. */
 const skew = 2_000;
 
 /**

@@ -1,5 +1,14 @@
 // When a board refreshes. Equal requests share one scan only if they arrive together. So all boards with one filter refresh
-// at the same times on the clock, and other filters have other times. A wrong clock only loses that saving. Pure.
+// at the same times on the server's clock, and other filters have other times. Pure.
+
+/**
+ * Returns when the server has sent a response of /v1/statuses, in Unix milliseconds, or NaN.
+ * @param {Headers} headers
+ */
+export function serverTime(headers) {
+  // An older release has only Date, which has whole seconds.
+  return Date.parse(headers.get("Deliverystat-Time") ?? "") || Date.parse(headers.get("Date") ?? "") + 500;
+}
 
 /**
  * Returns a fraction from 0 to 1 that differs widely between similar texts.
@@ -14,7 +23,7 @@ function phaseOf(text) {
 
 /**
  * Returns the milliseconds until the next refresh: more than half an interval, and at most one.
- * @param {number} now
+ * @param {number} now by the server's clock
  * @param {number} interval
  * @param {string} filter
  */

@@ -19,13 +19,12 @@ const (
 	boardSlowRefresh = time.Minute
 )
 
-// clockSpread is how far the clocks of the desk's computers are assumed to be apart.
-const clockSpread = 200 * time.Millisecond
-
 // boardRoom is what the simulated boards of one replica share.
 type boardRoom struct {
 	address            string
 	client             *http.Client
+	opened             time.Time // the phases of the timers count from here, so that each run has the same refreshes
+	claimed            []int     // the deliveries that all runs have claimed
 	requests, failures atomic.Int64
 }
 
@@ -34,6 +33,40 @@ type board struct {
 	room   *boardRoom
 	person string // also the token
 	filter string // "" or a parameter that ends with &
+
+	skew  time.Duration // of the clock of the person's computer
+	ahead atomic.Int64  // how far the server's clock is before that clock, as far as the board knows
+}
+
+func (b *board) now() time.Time { return time.Now().Add(b.skew) }
+
+// setClock takes the server's clock from a response. The boards of releases that send no such header refresh by their own clocks.
+func (b *board) setClock(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, boardTimeout)
+	defer cancel()
+	response, err := b.open(ctx, http.MethodGet, "/v1/statuses", "")
+	if err != nil {
+		return err
+	}
+	if sent, err := time.Parse(time.RFC3339, response.Header.Get("Deliverystat-Time")); err == nil {
+		b.ahead.Store(int64(sent.Sub(b.now())))
+	}
+	return discard(response)
+}
+
+// repeat calls look at one phase of each interval, with the waits of api/board/refresh.js. The first wait is that of
+// a board that has been open for a while.
+func (b *board) repeat(ctx context.Context, interval time.Duration, phase float64, look func()) {
+	remaining := func() time.Duration {
+		elapsed := b.now().Sub(b.room.opened) + time.Duration(b.ahead.Load())
+		return interval - (interval+elapsed+time.Duration(phase*float64(interval)))%interval
+	}
+	for wait := remaining(); pause(ctx, wait) == nil; {
+		look()
+		if wait = remaining(); wait <= interval/2 {
+			wait = (wait + interval) / 2
+		}
+	}
 }
 
 // lists returns the requests of a refresh, each for some more rows than the page needs. A claim repeats all but the last.
@@ -54,20 +87,15 @@ func (b *board) lists(moreRows int) []string {
 func (b *board) run(ctx context.Context, ownPhase, filterPhase float64) {
 	var parts sync.WaitGroup
 	defer parts.Wait()
-	opened := time.Now()
 	repeat := func(interval time.Duration, phase float64, paths ...string) {
-		first := opened.Add(time.Duration(phase*float64(interval) + ownPhase*float64(clockSpread)))
-		parts.Go(func() {
-			for next := first; pause(ctx, time.Until(next)) == nil; next = next.Add(interval) {
-				b.get(ctx, paths...)
-			}
-		})
+		parts.Go(func() { b.repeat(ctx, interval, phase, func() { b.get(ctx, paths...) }) })
 	}
 	lists := b.lists(0)
 	repeat(boardRefresh, filterPhase, lists...)
 	repeat(boardRefresh, filterPhase, "/v1/counts?"+b.filter+"promises=true")
 	repeat(boardSlowRefresh, filterPhase, "/v1/counts?by=region&order=live&limit=100", "/v1/counts?by=store_id&order=live&limit=100")
 	repeat(boardSlowRefresh, ownPhase, "/v1/counts/history?"+b.filter+"step=300s")
+	parts.Go(func() { b.repeat(ctx, boardSlowRefresh, ownPhase, func() { b.count(ctx, b.setClock(ctx)) }) })
 
 	claimed := make(chan struct{}, 1)
 	parts.Go(func() {
@@ -125,11 +153,16 @@ func (b *board) send(ctx context.Context, method, path, body string) error {
 	if err != nil {
 		return err
 	}
+	return discard(response)
+}
+
+// discard reads and closes a response, and fails unless the request has succeeded.
+func discard(response *http.Response) error {
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s %s: %s", method, path, response.Status)
+		return fmt.Errorf("%s %s: %s", response.Request.Method, response.Request.URL.RequestURI(), response.Status)
 	}
-	_, err = io.Copy(io.Discard, response.Body)
+	_, err := io.Copy(io.Discard, response.Body)
 	return err
 }
 

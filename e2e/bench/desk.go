@@ -20,13 +20,15 @@ import (
 const (
 	deskStores    = 50_000
 	deskRefreshes = 20 // of the single board
+	// clockSpread is how far the clocks of computers without a time server are assumed to be apart.
+	clockSpread = 5 * time.Second
 )
 
 // deskCost is what the boards of a desk cost one binary.
 type deskCost struct {
 	name               string
 	plain, ruled       time.Duration // CPU time of one refresh of the lists, without and with rules
-	cores              float64       // with all boards
+	equal, apart       []float64     // cores for all boards in each round, with equal clocks and with clockSpread
 	requests, failures int64
 }
 
@@ -83,9 +85,20 @@ func (s *stage) desk(ctx context.Context, o options, in *population, cost *deskC
 	if cost.ruled, err = refreshCost(ctx, one, first); err != nil {
 		return err
 	}
-	cost.cores, err = s.busyDesk(ctx, o, one, in, room)
+	for round := range o.rounds {
+		equal, err := s.busyDesk(ctx, o, one, in, room, 0)
+		if err != nil {
+			return err
+		}
+		apart, err := s.busyDesk(ctx, o, one, in, room, clockSpread)
+		if err != nil {
+			return err
+		}
+		cost.equal, cost.apart = append(cost.equal, equal), append(cost.apart, apart)
+		fmt.Printf("round %d: %.2f cores with equal clocks, %.2f with clocks %s apart\n", round+1, equal, apart, clockSpread)
+	}
 	cost.requests, cost.failures = room.requests.Load(), room.failures.Load()
-	return err
+	return nil
 }
 
 // refreshCost returns the CPU time of one refresh of a board's lists. Each refresh has another limit, so that none is shared.
@@ -125,20 +138,29 @@ func setRegionalRules(ctx context.Context, b *board) error {
 	return nil
 }
 
-// busyDesk returns the cores that a replica needs for all boards, the claims and the traffic.
-func (s *stage) busyDesk(ctx context.Context, o options, r *service, in *population, room *boardRoom) (float64, error) {
+// busyDesk returns the cores that a replica needs for all boards, the claims and the traffic. The clocks of the boards differ by up to apart.
+func (s *stage) busyDesk(ctx context.Context, o options, r *service, in *population, room *boardRoom, apart time.Duration) (float64, error) {
 	// A delivery in the first status does not close during the run.
-	claimable := slices.DeleteFunc(slices.Clone(in.live), func(n int) bool { return in.progress[n] > 0 })
+	claimable := slices.DeleteFunc(slices.Clone(in.live), func(n int) bool { return in.progress[n] > 0 || slices.Contains(room.claimed, n) })
 	if len(claimable) < o.claims {
 		return 0, errors.New("too few deliveries to claim: raise -live")
 	}
+	boards := make([]*board, o.boards)
+	for i := range boards {
+		boards[i] = &board{
+			room: room, person: personOf(i), filter: fmt.Sprintf("region=region-%02d&", i%regions),
+			skew: apart * time.Duration(i) / time.Duration(o.boards),
+		}
+		if err := boards[i].setClock(ctx); err != nil {
+			return 0, err
+		}
+	}
+	room.opened, room.claimed = time.Now(), append(room.claimed, claimable[:o.claims]...)
 	open, closeBoards := context.WithCancel(ctx)
 	var people sync.WaitGroup
 	var traffic errgroup.Group
 	traffic.Go(func() error { return in.flow(ctx, s.client, viewedRate, open.Done()) })
-	boards := make([]*board, o.boards)
 	for i := range boards {
-		boards[i] = &board{room: room, person: personOf(i), filter: fmt.Sprintf("region=region-%02d&", i%regions)}
 		people.Go(func() { boards[i].run(open, float64(i)/float64(o.boards), float64(i%regions)/regions) })
 	}
 	_ = pause(ctx, crowdWarmUp) // the result has the error of ctx
@@ -166,11 +188,12 @@ func (r *results) writeDesks(b *strings.Builder) {
 	o := r.options
 	fmt.Fprintf(b, "\nA desk has %d live deliveries of %d stores. One board refreshes its four lists, without and with regional "+
 		"thresholds and working days. Then %d boards in %d regions are open for %d s, with one claim and %d events per second. "+
-		"The clocks of the boards differ by up to %s:\n\n",
-		o.live, deskStores, o.boards, regions, o.claims, viewedRate, clockSpread)
-	b.WriteString("| | a refresh, CPU ms | with rules | all boards: cores | requests | failures |\n|---|---|---|---|---|---|\n")
+		"In each of %d rounds, the clocks of the boards are first equal, and then differ by up to %s:\n\n",
+		o.live, deskStores, o.boards, regions, o.claims, viewedRate, o.rounds, clockSpread)
+	b.WriteString("| | a refresh, CPU ms | with rules | all boards: cores | with different clocks | ÷ equal clocks | requests | failures |\n|---|---|---|---|---|---|---|---|\n")
 	for _, c := range r.desks {
-		fmt.Fprintf(b, "| %s | %d | %d | %.2f | %d | %d |\n",
-			c.name, c.plain.Milliseconds(), c.ruled.Milliseconds(), c.cores, c.requests, c.failures)
+		ratio := ratios(c.apart, c.equal, func(cores float64) float64 { return cores })
+		fmt.Fprintf(b, "| %s | %d | %d | %s | %s | %s | %d | %d |\n", c.name, c.plain.Milliseconds(), c.ruled.Milliseconds(),
+			spread("%.2f", c.equal), spread("%.2f", c.apart), spread("%.2f", ratio), c.requests, c.failures)
 	}
 }
