@@ -1,6 +1,38 @@
 // Package api serves counts and deliveries over HTTP: the public API under /v1, its OpenAPI
 // description, the board, and the admin endpoints.
 //
+// # Files
+//
+// A request passes through these files, in this order. The handler of its route follows query.go.
+//
+//	server.go      timeouts and TLS
+//	api.go         the routes; options.go and ports.go have what they read through
+//	middleware.go  the request ID, panics and roles; metrics.go measures, and origins.go has CORS
+//	shed.go        the limits of requests in flight
+//	caller.go      who sent the request, by a token of auth.go or by a sign-in
+//	query.go       the parameters, which queryparser.go reads; named.go has those of named attributes
+//	asof.go        the member as_of, with comparison.go; warnings.go has the member warnings
+//	respond.go     ETags and 304; content.go compresses a shared body once, and problem.go has the errors
+//
+// /v1/counts begins in counts.go, and takes one of three ways:
+//
+//	countsbody.go  plain counts, from one snapshot; closedsince.go has the window of the closed ones
+//	aggregate.go   groups, and whatever needs the index; flights.go shares a result, and large.go queues the large ones
+//	history.go     the counts at a past time, and /v1/counts/history
+//
+// breakdown.go builds the groups, grouppage.go selects a page of them, and tallies.go encodes the numbers.
+//
+// The other routes:
+//
+//	stream.go      /v1/counts/stream; feed.go shares its events, and deskevent.go announces changes of the desk
+//	list.go        /v1/deliveries, with cursor.go
+//	deliveries.go  one delivery; pastclaims.go adds its owner and notes, also in lists
+//	claims.go      claims; desk.go has what all changes of the desk share
+//	rules.go       thresholds and working days
+//	close.go       closing a delivery by hand
+//	documents.go   /v1/statuses, openapi.yaml, and the files of package board
+//	admin.go       the admin endpoints, which have their own listener
+//
 // # Guarantees
 //
 // A response reflects exactly the input up to its as_of.position: every accepted event before it
