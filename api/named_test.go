@@ -13,17 +13,19 @@ import (
 	"deliverystat/internal/formats/named"
 )
 
-func TestOnlyAValueOfAnEarlierEventHasATime(t *testing.T) {
+func TestOnlyAValueOfAnotherEventHasATime(t *testing.T) {
 	t.Parallel()
 	w, row := newWorld(t), rowOf("D")
+	skewed := time.Unix(0, row.OccurredAt).Add(time.Minute).UTC() // of an event that the sequence places before the latest one
 	row.Named = named.Of(
 		named.Value{Name: "courier", Text: "007", Stamp: named.Stamp{At: row.OccurredAt}},
+		named.Value{Name: "hub", Text: "east", Stamp: named.Stamp{At: skewed.UnixNano()}},
 		named.Value{Name: "reason", Text: "rain", Stamp: named.Stamp{At: int64(time.Hour)}})
 	w.deliveries.set(at(-1, -1, 17), row)
 
 	d := get(t, w.api(t), "/v1/deliveries/D").object(t)
-	require.Equal(t, map[string]any{"courier": "007", "reason": "rain"}, d["attributes"])
-	require.Equal(t, map[string]any{"reason": "1970-01-01T01:00:00Z"}, d["attribute_times"])
+	require.Equal(t, map[string]any{"courier": "007", "hub": "east", "reason": "rain"}, d["attributes"])
+	require.Equal(t, map[string]any{"hub": skewed.Format(time.RFC3339Nano), "reason": "1970-01-01T01:00:00Z"}, d["attribute_times"])
 }
 
 func TestAFilterByAnUnknownAttributeWarns(t *testing.T) {

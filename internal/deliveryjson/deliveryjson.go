@@ -45,7 +45,7 @@ func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]co
 		Correction: d.Correction,
 
 		Attributes:     d.Named.Map(),
-		AttributeTimes: earlierTimes(d),
+		AttributeTimes: otherTimes(d),
 
 		LastEventAt:     Time(d.LastEventAt),
 		PromisedBy:      optionalTime(d.PromisedBy),
@@ -78,10 +78,11 @@ func Brief(lifecycle *codecs.Lifecycle, d *codecs.Delivery, claims map[string]co
 	return out
 }
 
-// earlierTimes returns the event times of the named attributes that precede the latest event of d, or nil.
-func earlierTimes(d *codecs.Delivery) (times map[string]string) {
+// otherTimes returns the event times of the named attributes that do not come from the latest event of d, or nil. Such
+// a time can be the later one, because a sequence or the time of a report can order the events.
+func otherTimes(d *codecs.Delivery) (times map[string]string) {
 	for v := range d.Named.All() {
-		if v.At >= d.OccurredAt {
+		if v.At == d.OccurredAt {
 			continue
 		}
 		if times == nil {
