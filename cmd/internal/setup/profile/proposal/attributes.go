@@ -50,7 +50,7 @@ func (r *roles) findAttributes(s *Sample, used []*field) {
 		if slices.Contains(used, f) || !canBeAttribute || !f.onlyTextsAndNumbers() {
 			continue
 		}
-		named := dimensionScore(f) > compoundName
+		named := dimensionScore(f) > 0 && !isFractional(f)
 		isCategory := r.groupsDeliveries(s, f) && (len(f.values) <= fewValues || nameSuffix.MatchString(f.name)) && kept(f)
 		if named || isCategory {
 			r.unmapped = append(r.unmapped, f)

@@ -172,7 +172,7 @@ func (w *writer) doubtID(repeats bool) {
 			"vehicle or a person? If not, set the path of the delivery's ID.", path)
 	case !isNamedLikeID(r.delivery.field):
 		w.stopIf(!r.behavesLikeID(s))
-		w.askPath(keyID, "%s is not named like an ID. Does it identify the delivery? If not, set the path of the delivery's ID.", path)
+		w.askPath(keyID, "%s is not named like the ID of a delivery. Does it identify the delivery? If not, set the path of the delivery's ID.", path)
 	case r.delivery.values[""] > 0 && r.attributes[codecs.OrderID].field != nil:
 		w.askPath(keyID, "%d events have an empty %s, so a delivery counts only once it has one. "+
 			"Should orders be counted instead? If so, set delivery_id: %s.",

@@ -143,7 +143,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 			journeys(usual[1:3], `{"manifest_id":"m#D","parcels":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"live: PICKED_UP 2; closed: DELIVERED 2", "delivery_id: parcels\n"},
 		},
 		"a nameless list": {journeys(usual[1:3], `{"manifest_id":"m#D","colli":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"? Or is it colli, such as"}},
-		"a time is no ID": {journeys(usual, `{"sendung":"s#D","status":"#S","zeit":"#B","at":"#T"}`), []string{counts, "delivery_id: sendung\n", "? sendung is not named like an ID"}},
+		"a time is no ID": {journeys(usual, `{"sendung":"s#D","status":"#S","zeit":"#B","at":"#T"}`), []string{counts, "delivery_id: sendung\n", "? sendung is not named like the ID of a delivery"}},
 		"a numeric code": {
 			journeys(repeat(9, "10 30", "10 20 21 22 23 30", "10 20"), `{"parcel_id":#D,"code":#S,"at":"#T"}`), []string{"live: STATUS_20 1; closed: STATUS_30 10", "? Does 30 end"},
 		},

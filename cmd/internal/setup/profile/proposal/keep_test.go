@@ -66,6 +66,26 @@ func TestProposingAgainRepeatsOpenQuestions(t *testing.T) {
 	}
 }
 
+func TestAnOpenQuestionOutlastsItsEvidence(t *testing.T) {
+	fileWith := func(ends ...string) (file string) {
+		var paths []string
+		for _, end := range ends {
+			paths = repeat(5, "created shipped "+end, paths...)
+		}
+		return journeys(paths, parcelEvent)
+	}
+	const ends, succeeds = "# ? Does signed end a delivery?", "# ? Is signed an outcome"
+	first := usable(t, fileWith("delivered", "delivered", "signed")).YAML
+	answered := edited(t, first, `\{name: SIGNED.*\}`, "{name: SIGNED}")
+
+	for _, file := range []string{fileWith("delivered"), fileWith("signed")} {
+		again := proposeAgain(t, file, first)
+		require.Equal(t, 1, strings.Count(again, ends), again)
+		require.Equal(t, 1, strings.Count(again, succeeds), again)
+	}
+	require.NotContains(t, proposeAgain(t, fileWith("delivered"), answered), "signed")
+}
+
 func TestProposingAgainAddsNewStatuses(t *testing.T) {
 	again := proposeAgain(t, lockerParcels(repeat(3, "created/new shipped/away douané/away signed/delivered")...), answeredLockerProfile(t))
 	require.Regexp(t, `\{name: SHIPPED\}.*\n  - \{name: DOUANE, labels: \{en: douané\}\} # new`, again)
@@ -111,12 +131,18 @@ func TestAnAnsweredQuestionOutdatesItsFilter(t *testing.T) {
 	require.Contains(t, again, "live: CREATED 1; closed: DELIVERED 5\n")
 }
 
-func TestAKindThatLackedTheFormerIDIsAskedAbout(t *testing.T) {
+func TestASilentFilterOfAnOlderProposalIsAskedAbout(t *testing.T) {
 	file := journeys(repeat(5, "CREATED PICKED_UP DELIVERED", "CREATED"),
 		`{"x":#D,"type":"booked","status":"#S","at":"#T"}`, `{"x":#D,"parcel_id":"P#D","type":"moved","status":"#S","at":"#T"}`)
-	first := proposeAgain(t, file, "event: {delivery_id: parcel_id}")
+	const silent = `name: proposed
+event:
+  delivery_id: x
+  only:
+    # The kinds ["booked"] do not change the status of a delivery in the sample.
+    type: [moved]
+`
 
-	again := proposeAgain(t, file, edited(t, first, "^  delivery_id: .*", "  delivery_id: x"))
+	again := proposeAgain(t, file, silent)
 
 	require.Contains(t, again, `? The kinds ["booked"] have an ID and a status.`)
 }

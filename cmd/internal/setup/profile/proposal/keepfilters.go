@@ -99,7 +99,7 @@ func (s *Sample) unlistAnsweredKinds(r *roles, f *filter) {
 }
 
 // doubtIgnoredKinds asks about a filter that an earlier proposal has written without a question, if the filter now
-// ignores events that are not named like noise. Such records may have lacked the former ID.
+// ignores events that are not named like noise. Release 0.8.0 wrote such filters, and a later sample may have new kinds.
 func (s *Sample) doubtIgnoredKinds(r *roles, f *filter) {
 	if !strings.HasSuffix(f.why, idleKindsEvidence) {
 		return

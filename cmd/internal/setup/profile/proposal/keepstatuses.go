@@ -3,6 +3,7 @@ package proposal
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -107,17 +108,19 @@ func (w *writer) keepStatuses(kept []*keptStatus) (aliases map[string]string) {
 		w.line(builtinHeading)
 		for _, one := range kept {
 			w.keptValues(one, one.values)
+			w.repeatOpenQuestions(one)
 		}
 		return aliases
 	}
 	w.line(lifecycleHeading)
 	for _, one := range kept {
 		if len(one.values) == 0 {
-			w.line("  - %s # not in the sample", one.String())
+			w.line("  - %s # no counted event in the sample", one.String())
 		} else {
 			w.keptValue(one, one.values[0], "- "+one.String()+" #")
 			w.keptValues(one, one.values[1:])
 		}
+		w.repeatOpenQuestions(one)
 		for _, alias := range one.Aliases {
 			// Without extends, a lifecycle replaces the built-in aliases. After a changed path, keepAliases adds none.
 			if !g.top.sets("extends") || w.sample.statusChanged {
@@ -175,8 +178,8 @@ func (w *writer) keptValues(one *keptStatus, values []*status) {
 	}
 }
 
-// keptValue writes the evidence for a value of a status, and the questions that are still open. A meaning that differs
-// from the derived one is an answer, unless the given profile still asks whether to change that meaning.
+// keptValue writes the evidence for a value of a status, and the questions that the sample raises. A meaning that
+// differs from the derived one is an answer, unless the given profile still asks whether to change that meaning.
 func (w *writer) keptValue(one *keptStatus, derived *status, begin string) {
 	g, v := &w.sample.given, *derived
 	if one.isNew {
@@ -192,6 +195,30 @@ func (w *writer) keptValue(one *keptStatus, derived *status, begin string) {
 	w.status(&v, begin)
 	if one.Successful && (one.isNew || slices.Contains(unprovenSuccesses(w.all), derived)) {
 		w.ask(successQuestion, v.sent)
+	}
+}
+
+// meaningQuestion matches a question about the meaning of a status. Its groups are the first sentence, and the sent
+// status of either question.
+var meaningQuestion = regexp.MustCompile(`# \? ((?:Is (.+) an outcome that the customer wanted|Does (.+) end a delivery)\?).*`)
+
+// repeatOpenQuestions repeats the unanswered questions of the given profile about a status, unless the sample has just
+// raised them again. A later sample may lack the status, or the rival that made its success uncertain.
+func (w *writer) repeatOpenQuestions(one *keptStatus) {
+	g := &w.sample.given
+	for _, line := range g.lines {
+		match := meaningQuestion.FindStringSubmatch(strings.TrimSpace(line))
+		if match == nil || strings.Contains(w.String(), match[1]) {
+			continue
+		}
+		sent := match[2] + match[3]
+		if resolve(g.statuses, sent) != one.Name || slices.Contains(g.paths("except"), sent) {
+			continue
+		}
+		isAboutSuccess := match[2] != ""
+		if isAboutSuccess && one.Successful || strings.HasSuffix(match[0], endAdvice(one.Terminal)) {
+			w.line("  %s", oneLine(match[0]))
+		}
 	}
 }
 

@@ -71,26 +71,27 @@ const (
 // otherKinds returns a filter that ignores the kinds of records that have no ID, have no status, or are named like
 // noise, such as the event_type location_updated. It returns nil if there is no such kind.
 //
-// If one remaining kind has all status changes, the filter uses only instead of except. A kind that the producer adds
-// later is then ignored too, and cannot bring back an old status. The filter stays with except if a question is open,
-// or if some records remove their delivery.
+// The filter uses except rather than only, so that a kind which the sample lacks is not ignored silently.
 func (s *Sample) otherKinds(r *roles) *filter {
 	for _, f := range s.kinds(r, vocabulary().kind) {
 		counts, found := r.countKinds(s, f), &filter{field: f, except: true}
-		var kept, questions []string
+		var questions []string
 		for _, kind := range f.order {
 			n := counts[kind]
 			isIdleUpdate := isUpdate(kind) && n.changed == 0 && n.behaveLikePings() && !s.revisesPromise(r, f, kind)
 			switch {
 			case n.stated == 0 && !isNoise(kind) && isStray(f.values[kind], len(s.rows)):
 				continue // see dropMisfits
+			case n.named == 0 && r.mayBeStep(s, f, kind):
+				questions = append(questions, fmt.Sprintf("Is it right to ignore the kind %.60q? Its records have no %s. "+
+					"If not, remove the kind from the list, and list the path of their ID in delivery_id. %s",
+					kind, r.delivery.path, rerun))
 			case n.named == 0, isIdleUpdate:
 			case n.stated == 0 && (!isNoise(kind) || namesStep(kind)):
 				questions = append(questions, fmt.Sprintf(kindQuestion+" They name a delivery, "+
 					"but have no status. If so, remove the kind from the list, and set status: [%s, %s]. %s",
 					kind, scalar(r.status.path), scalar(f.path), rerun))
 			case !isNoise(kind):
-				kept = append(kept, kind)
 				continue
 			case n.stated > 0 && !n.mostlyRepeat():
 				questions = append(questions, fmt.Sprintf("Is it right to ignore the kind %.60q? %d of its records have a new status. "+
@@ -107,13 +108,15 @@ func (s *Sample) otherKinds(r *roles) *filter {
 		found.unsure = len(questions) > 0
 		found.why = cmp.Or(strings.Join(questions, " "),
 			fmt.Sprintf("The kinds %.60q %s", found.listed, idleKindsEvidence))
-		oneKindHasAll := len(kept) == 1 && counts[""].stated == 0
-		if oneKindHasAll && !found.unsure && len(s.removals) == 0 { // a removal may be of another kind
-			found.except, found.listed = false, kept
-		}
 		return found
 	}
 	return nil
+}
+
+// mayBeStep reports whether a kind that is not named like noise is named after a step, or has records with a status.
+func (r *roles) mayBeStep(s *Sample, f *field, kind string) bool {
+	hasStatus := func(one row) bool { return one.text(f) == kind && one.text(r.status.field) != "" }
+	return !isNoise(kind) && (namesStep(kind) || slices.ContainsFunc(s.rows, hasStatus))
 }
 
 // revisesPromise reports whether the records of a kind state or revise a promised time.

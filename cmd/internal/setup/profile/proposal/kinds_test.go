@@ -92,7 +92,7 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		"an end without status": {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.cancelled"}`), []string{`? Do the records of the kind "delivery.cancelled" change`}},
 		"a ping as a status":    {plain(event + "\n" + later + `"status":"location_updated"}`), []string{counts, "status: [location_updated]"}},
 		"a single rating":       {plain(event + "\n#2" + later + `"status":"RATING_RECEIVED"}`), []string{counts, "status: [RATING_RECEIVED]"}},
-		"a settlement":          {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.settled","status":"DELIVERED"}`), []string{counts, "  only:\n", "type: [changed]"}},
+		"a settlement":          {plain(`{"type":"changed",` + event[1:] + "\n#2" + later + `"type":"delivery.settled","status":"DELIVERED"}`), []string{counts, "  except:\n", "type: [delivery.settled]"}},
 		"newest first":          {plain(history(now, now+","+first, now+","+second+","+first)), []string{counts, "status: log.0.state"}},
 		"newest last":           {plain(history(now, first+","+now, first+","+second+","+now)), []string{counts, "status: log.-1.state"}},
 		"newest anywhere":       {plain(history(now, first+","+now, first+","+now+","+second)), []string{counts, "events: log"}},

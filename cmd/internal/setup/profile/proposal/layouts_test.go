@@ -197,7 +197,7 @@ func TestAQuestionThatChangesNoCountDoesNotStop(t *testing.T) {
 		"a null tracking number": {assumes: "delivery_id: orderId", records: []string{untracked("null"), tracked}},
 		"several parcels":        {records: []string{`t {"orderId":#O,"trackingNumber":"TR#D","status":"#S","at":"#T"}`}},
 		"the key":                {key: "k#D", asks: "Is the record key", records: []string{`t {"status":"#S","at":"#T"}`}},
-		"an unknown name":        {asks: "not named like an ID", records: []string{`t {"sendung":"S#D","status":"#S","at":"#T"}`}},
+		"an unknown name":        {asks: "not named like the ID of a delivery", records: []string{`t {"sendung":"S#D","status":"#S","at":"#T"}`}},
 	})
 }
 

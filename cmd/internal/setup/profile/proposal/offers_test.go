@@ -49,6 +49,7 @@ func TestDimensionsUnderCompoundNamesAreMapped(t *testing.T) {
 
 	require.Contains(t, usable(t, parcelsWith(`"sortingDepotNo":#O`)).Assumed, "store_id: sortingDepotNo")
 	require.Contains(t, usable(t, parcelsWith(`"homeRegion":"h#O","city":"c#O"`)).Assumed, "region: city")
+	require.Contains(t, usable(t, parcelsWith(`"pickupStoreId":9#D`)).YAML, "Not mapped: pickupStoreId (12 values)")
 	none := usable(t, parcelsWith(`"timeZone":"z#O","sourceService":"s#O","kmFromStore":#O.5,"currentHub":"h#E"`))
 	require.Contains(t, none.YAML, "#   dimensions: []\n")
 }

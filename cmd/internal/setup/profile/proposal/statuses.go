@@ -101,8 +101,11 @@ func (one *status) isNoise() bool {
 
 // occurrences returns the evidence for a question about a ping.
 func (one *status) occurrences() string {
-	return fmt.Sprintf("%.60q occurs %d times in %d deliveries, both before and after %d statuses.",
-		one.sent, one.n, one.reached, one.crossed)
+	text := fmt.Sprintf("%.60q occurs %d times in %d deliveries", one.sent, one.n, one.reached)
+	if one.crossed > 0 {
+		text += ", in varying order with other statuses"
+	}
+	return text + "."
 }
 
 // isBrief reports whether the sample is shorter than a usual step: it has many deliveries, and fewer than half as many

@@ -57,7 +57,8 @@ func TestAStepThatRecursIsCounted(t *testing.T) {
 	require.Contains(t, p.YAML, "529 events, 0 ignored")
 	require.Contains(t, p.YAML, "live: CREATED 3, DEPARTED 14, AT_HUB 7, OUT_FOR_DELIVERY 5;")
 	require.Len(t, p.Questions, 1)
-	require.Contains(t, p.Questions[0], "except: {status: [at_hub]}")
+	require.Equal(t, `"at_hub" occurs 149 times in 80 deliveries. Is it a step of a delivery? `+
+		"If not, ignore it under event with except: {status: [at_hub]}", p.Questions[0])
 }
 
 func TestAPingWithAnUnknownNameIsCountedUntilItsQuestionIsAnswered(t *testing.T) {
@@ -105,6 +106,31 @@ func TestOnlyItsNameHidesAKindThatRepeatsTheStatus(t *testing.T) {
 	require.Contains(t, proposeAgain(t, fileWith("tick"), withOfferedFilter(t, first)), "16 events, 10 ignored")
 }
 
+func TestAKindThatTheSampleLacksIsCounted(t *testing.T) {
+	const event = `{"parcel_id":#D,"status":"#S","type":"#P","at":"#T"}`
+	usual := repeat(5, "CREATED/moved CREATED/gps PICKED_UP/moved PICKED_UP/gps DELIVERED/moved")
+	first := usable(t, journeys(usual, event)).YAML
+
+	later := proposeAgain(t, journeys(append(usual, "CREATED/moved CANCELLED/voided"), event), first)
+
+	require.Contains(t, later, "live: none; closed: DELIVERED 5, CANCELLED 1\n")
+}
+
+func TestAKindWithoutAnIDIsAskedAboutIfItMayBeAStep(t *testing.T) {
+	const event = `{"parcel_id":#D,"status":"#S","type":"#P","at":"#T"}`
+	fileWith := func(members string) string {
+		return journeys(repeat(9, "CREATED/made PICKED_UP/moved DELIVERED/moved"), event) +
+			journeys(repeat(5, "-"), `{"at":"#T",`+members+"}")
+	}
+	for _, members := range []string{`"type":"cancelled"`, `"type":"stopped","status":"CANCELLED"`} {
+		p := usable(t, fileWith(members))
+		require.Len(t, p.Questions, 1, p.YAML)
+		require.Contains(t, p.Questions[0], "Its records have no parcel_id.")
+	}
+	require.Empty(t, usable(t, fileWith(`"type":"heartbeat","status":"up"`)).Questions)
+	require.Empty(t, usable(t, fileWith(`"type":"coupon"`)).Questions)
+}
+
 func TestTheKindIsOfferedInPlaceOfACoarseStatus(t *testing.T) {
 	file := fixture(t, "coarse-status")
 
@@ -126,11 +152,14 @@ func TestEachDoubtfulSuccessIsAskedAbout(t *testing.T) {
 		return journeys(repeat(9, "created "+usual, repeat(4, "created "+rare)...), parcelEvent)
 	}
 	for want, file := range map[string]string{
-		"RTO_DELIVERED":              fixture(t, "return-delivered"),
-		"delivered_sender":           ends("dropped_off", "delivered_sender"),
-		"delivered delivered_sender": ends("delivered_sender", "delivered"),
-		"annulé livré":               ends("livré", "annulé"),
-		"":                           ends("dropped_off", "lost"),
+		"RTO_DELIVERED":                fixture(t, "return-delivered"),
+		"rto_delivered signed":         ends("rto_delivered", "signed"),
+		"delivered_to_sender":          ends("cancelled", "delivered_to_sender"),
+		"delivered_neighbor delivered": ends("delivered_neighbor", "delivered"),
+		"delivered_sender":             ends("dropped_off", "delivered_sender"),
+		"delivered delivered_sender":   ends("delivered_sender", "delivered"),
+		"annulé livré":                 ends("livré", "annulé"),
+		"":                             ends("dropped_off", "lost"),
 	} {
 		var asked []string
 		for _, match := range regexp.MustCompile(`\? Is (\S+) an outcome`).FindAllStringSubmatch(usable(t, file).YAML, -1) {

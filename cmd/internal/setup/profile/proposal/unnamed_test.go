@@ -120,11 +120,11 @@ func TestValuesThatLeaveTheCountsOpenStopTheProposal(t *testing.T) {
 	const shortID = `scans {"colli":#D,"at":"#T"}`
 	const loop = `scans {"parcelNo":#D,"code":"IN","at":"#T"}` + "\n" + `scans {"parcelNo":#D,"code":"OUT","at":"#T"}`
 	for question, records := range map[string][]string{
-		"set delivery_id: barcode":               {`t {"shipment_id":#O,"barcode":"C#D","status":"#S","at":"#T"}`},
-		"Or is it tracking_number":               lateTracking(`"B#O"`),
-		"booking is not named like an ID":        lateTracking("#D"),
-		"topic scans have no parcelNo":           {created, shortID, shortID, ended},
-		"Or is the status of that topic in code": {created, loop, loop, ended},
+		"set delivery_id: barcode":                       {`t {"shipment_id":#O,"barcode":"C#D","status":"#S","at":"#T"}`},
+		"Or is it tracking_number":                       lateTracking(`"B#O"`),
+		"booking is not named like the ID of a delivery": lateTracking("#D"),
+		"topic scans have no parcelNo":                   {created, shortID, shortID, ended},
+		"Or is the status of that topic in code":         {created, loop, loop, ended},
 	} {
 		t.Run(question, func(t *testing.T) {
 			published, _ := (&layout{records: records}).publish()

@@ -66,11 +66,11 @@ type names struct {
 	delivery, status, time, event, sequence, order, store, region, service, kind, table, outcome []hint
 	promise, start, softDelete                                                                   []hint
 
-	thing, noise, update, failure, back, generic, clock, province, item *regexp.Regexp
-	operation, write, deletion, newRow, oldRow, unset, flag, dated      *regexp.Regexp
-	builtin                                                             *codecs.Lifecycle // with the Korean names
-	stages                                                              []stageRule
-	attributes                                                          []attributeRule
+	thing, noise, update, failure, back, toSender, generic, clock, province, item *regexp.Regexp
+	operation, write, deletion, newRow, oldRow, unset, flag, dated                *regexp.Regexp
+	builtin                                                                       *codecs.Lifecycle // with the Korean names
+	stages                                                                        []stageRule
+	attributes                                                                    []attributeRule
 }
 
 var vocabulary = sync.OnceValue(newNames) //nolint:gochecknoglobals // compiled once, never changed
@@ -93,6 +93,7 @@ func newNames() names {
 		clock:    regexp.MustCompile(`_(time|hours?|slot|window|period)_|시간|시각`),
 		update:   regexp.MustCompile(`_(changed|updated?|refreshed)_$`),
 		back:     regexp.MustCompile(`^_(is_)?(return|rto|reverse|반송|반품|회수)(ed|ing|_leg|_to_\w+)?_$`),
+		toSender: regexp.MustCompile(`_(rto|rts|sender|shipper|seller|merchant|origin|back|reverse)_`),
 
 		softDelete: hints( // negative for a flag that is set until the row is deleted
 			before+`((is)?deleted?|deletion|del|removed?|discarded|destroyed|trashed|purged|erased|tombstoned?|삭제)`+after, 1.0,

@@ -114,7 +114,7 @@ func (w *writer) finish() *Proposal {
 	}
 	head := s.heading(counted.settings.Deliveries)
 	if s.given.stopped {
-		head += "# The given proposal had stopped at a doubt, so its statuses, labels, filters and deletes were derived again.\n"
+		head += "# The given proposal asked only about paths, so its statuses, labels, filters and deletes were derived again.\n"
 	}
 	if w.inDoubt && !s.given.isComplete() { // after this heading, the next proposal would discard the answers
 		head += doubtHeading + ", and all else depends on them. Answer the comments with \"?\" first, and run\n" +

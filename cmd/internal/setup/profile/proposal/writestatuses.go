@@ -195,16 +195,17 @@ func describeStatus(info *codecs.StatusInfo, denied bool) string {
 	return "{" + strings.Join(parts, ", ") + "}"
 }
 
-// unprovenSuccesses returns the statuses of the sample that need a question before they count as successful. A single
-// candidate must be the success. Of several, only the most frequent needs no question, and only if its name is a known
-// success. Beside a plain DELIVERED, a longer name such as RTO_DELIVERED is not.
+// unprovenSuccesses returns the statuses of the sample that need a question before they count as successful. Only the
+// most frequent candidate can do without one: if it is the only candidate, or if its name is a known success. Beside a
+// plain DELIVERED, a longer name is not known. A name such as RTO_DELIVERED always needs a question.
 func unprovenSuccesses(all []*status) []*status {
 	candidates := slices.DeleteFunc(slices.Clone(all), func(one *status) bool { return !one.terminal || !isWanted(one) })
-	if len(candidates) < 2 {
+	if len(candidates) == 0 {
 		return nil
 	}
 	usual := slices.MaxFunc(candidates, func(a, b *status) int { return a.reached - b.reached })
 	hasPlainName := func(one *status) bool { return one.builtin != "" }
 	isKnown := hasPlainName(usual) || usual.stage.succeeds() && !slices.ContainsFunc(candidates, hasPlainName)
-	return slices.DeleteFunc(candidates, func(one *status) bool { return one.sent == "" || one == usual && isKnown })
+	isProven := (isKnown || len(candidates) == 1) && !vocabulary().toSender.MatchString(words(usual.short))
+	return slices.DeleteFunc(candidates, func(one *status) bool { return one.sent == "" || one == usual && isProven })
 }
