@@ -54,6 +54,30 @@ func TestProfileCheckNoticesAWrongZone(t *testing.T) {
 	require.Regexp(t, `20 events, 10 ignored, 0 rejected\nNote: the latest record of 10 of 10 deliveries .*\n$`, got.Stdout)
 }
 
+func TestProfileCheckTakesNoLateBatchForAWrongZone(t *testing.T) {
+	brokers := clitest.StartBroker(t)
+	clitest.MakeTopic(t, brokers, "scans", 1, nil)
+	client, err := kgo.NewClient(kgo.SeedBrokers(brokers), kgo.DefaultProduceTopic("scans"))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	var records []*kgo.Record
+	for i := range 100 {
+		sent := time.Date(2026, 7, 1, 9, i, 0, 0, time.UTC)
+		at := sent
+		if i < 30 {
+			at = sent.Add(-time.Hour)
+		}
+		value := fmt.Appendf(nil, `{"no":%d,"state":"CREATED","at":%q}`, i, at.Format(time.DateTime))
+		records = append(records, &kgo.Record{Value: value, Timestamp: sent})
+	}
+	require.NoError(t, client.ProduceSync(t.Context(), records...).FirstErr())
+	profile := clitest.ProfileWithEvent(t, "delivery_id: no, status: state, occurred_at: at, zone: UTC")
+
+	got := clitest.Invoke(t, "profile", "check", profile, "--topic=scans", "--kafka-brokers="+brokers)
+
+	require.Regexp(t, `100 events, 0 ignored, 0 rejected\n$`, got.Stdout)
+}
+
 func TestTheAdviceForLocalTimesWithAZWorks(t *testing.T) {
 	check := scanTopic(t, time.RFC3339)
 
@@ -99,7 +123,11 @@ func TestProfileCheckSaysThatOnlySourcesMapAttributes(t *testing.T) {
 	require.Contains(t, got.Stdout, "attributes has no effect on a direct input")
 }
 
-func TestAProposalSaysThatTheClosingsBeginLater(t *testing.T) {
+// proposeAfterExpiry proposes a profile for the topics created and delivered, of which one has lost its older records.
+// It also returns the time at which that topic now begins.
+func proposeAfterExpiry(t *testing.T, shortened string) (proposed string, begins time.Time) {
+	t.Helper()
+	const orders, lost = 200, 120
 	brokers := clitest.StartBroker(t)
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers))
 	require.NoError(t, err)
@@ -108,20 +136,31 @@ func TestAProposalSaysThatTheClosingsBeginLater(t *testing.T) {
 	var records []*kgo.Record
 	for step, topic := range []string{"created", "delivered"} {
 		clitest.MakeTopic(t, brokers, topic, 1, nil)
-		for order := range 200 {
+		for order := range orders {
 			at := start.Add(time.Duration(5*order+30*step) * time.Minute)
 			value := fmt.Appendf(nil, `{"order_id":%d,"at":%q}`, order, at.Format(time.RFC3339))
 			records = append(records, &kgo.Record{Topic: topic, Value: value, Timestamp: at})
+			if topic == shortened && order == lost {
+				begins = at
+			}
 		}
 	}
 	require.NoError(t, client.ProduceSync(t.Context(), records...).FirstErr())
 	expired := kadm.Offsets{}
-	expired.AddOffset("delivered", 0, 120, -1)
+	expired.AddOffset(shortened, 0, lost, -1)
 	_, err = kadm.NewClient(client).DeleteRecords(t.Context(), expired)
 	require.NoError(t, err)
 
 	got := clitest.Invoke(t, "profile", "propose", "--topic=created,delivered", "--kafka-brokers="+brokers, "--last=200")
 
-	require.Contains(t, got.Stdout,
-		"# ? Kafka has deleted the records of source delivered before "+records[200+120].Timestamp.Format(time.RFC3339))
+	require.Zero(t, got.Code, got.Stderr)
+	return got.Stdout, begins
+}
+
+func TestAProposalSaysThatTheClosingsBeginLater(t *testing.T) {
+	proposed, begins := proposeAfterExpiry(t, "delivered")
+	require.Contains(t, proposed, "# ? Kafka has deleted the records of source delivered before "+begins.Format(time.RFC3339))
+
+	proposed, _ = proposeAfterExpiry(t, "created")
+	require.NotContains(t, proposed, "Kafka has deleted", "no closing is lost with the first step")
 }

@@ -118,6 +118,43 @@ func TestAChangedPathDropsOnlyWhatItOutdates(t *testing.T) {
 	}
 }
 
+// Without any successful status, the names would decide.
+func TestTheOnlySuccessStaysDenied(t *testing.T) {
+	file := journeys(repeat(5, "created delivered_back", "created cancelled"), parcelEvent)
+
+	again := proposeAgain(t, file, edited(t, usable(t, file).YAML, "successful: true}", "successful: false}"))
+
+	l := parsed(t, again).Lifecycle()
+	require.False(t, l.Successful(l.Resolve("delivered_back", codecs.LatestRules)), again)
+}
+
+func TestANumberLosesItsMeaningWithItsField(t *testing.T) {
+	file := journeys(repeat(9, "1/1 1/2 2/3", "1/1 1/2"), `{"parcel_id":#D,"state":#S,"status":#P,"at":"#T"}`)
+	const given = `event: {delivery_id: parcel_id, status: status}
+lifecycle: [{name: OPEN}, {name: SHUT, terminal: true}]
+aliases: {1: OPEN, 2: SHUT}
+`
+
+	require.Contains(t, proposeAgain(t, file, given), "live: STATUS_2 1; closed: STATUS_3 9\n")
+}
+
+func TestAnOrderOfDatesThatTheSampleDisprovesIsNamed(t *testing.T) {
+	file := journeys(repeat(5, "CREATED DELIVERED"), `{"parcel_id":#D,"status":"#S","at":"#L"}`) // 24/03/2026
+
+	again := proposeAgain(t, file, "event: {zone: UTC, dates: month-first}")
+
+	require.Contains(t, again, "? The given dates: month-first was not kept, because the sample shows dates: day-first.")
+}
+
+func TestAGivenFilterMatchesEverySpellingOfAStatus(t *testing.T) {
+	file := journeys(repeat(5, "created at_hub delivered", "created at_hub"), parcelEvent)
+
+	again := proposeAgain(t, file, "name: proposed\nevent: {except: {status: [AT_HUB]}}")
+
+	require.Contains(t, again, "live: CREATED 1; closed: DELIVERED 5\n")
+	require.NotContains(t, again, "lifecycle:", "the other statuses are built in")
+}
+
 func TestAnAnsweredQuestionOutdatesItsFilter(t *testing.T) {
 	const start = `{"parcel_id":#D,"status":"#S","type":"moved","at":"#T"}`
 	file := journeys(repeat(5, "CREATED PICKED_UP -/gps -/cancelled", "CREATED"), start, start, `{"parcel_id":#D,"type":"#P","at":"#T"}`)

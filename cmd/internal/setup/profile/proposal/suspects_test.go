@@ -188,3 +188,19 @@ func TestStatusesKeepTheirTextInAnyLanguage(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUpdateThatIsAStepIsCounted(t *testing.T) {
+	once := journeys(repeat(5, "CREATED address_changed PICKED_UP DELIVERED", "CREATED address_changed"), parcelEvent)
+	require.Contains(t, usable(t, once).YAML, "live: ADDRESS_CHANGED 1; closed: DELIVERED 5\n")
+
+	// Of many updates that repeat the status, one cancels its parcel.
+	paths := repeat(12, "CREATED/moved CREATED/updated PICKED_UP/moved PICKED_UP/updated DELIVERED/moved", "CREATED/moved CANCELLED/updated")
+	rarely := journeys(paths, `{"parcel_id":#D,"status":"#S","type":"#P","at":"#T"}`)
+	require.Contains(t, usable(t, rarely).YAML, "live: none; closed: DELIVERED 12, CANCELLED 1\n")
+}
+
+func TestTwoParcelsOfAnOrderMayTravelAtTheSameTime(t *testing.T) {
+	file := journeys(repeat(120, "CREATED/a CREATED/b PICKED_UP/a PICKED_UP/b"), `{"order_id":#D,"barcode":"X#D#P","status":"#S","at":"#T"}`)
+
+	require.Contains(t, usable(t, file).YAML, "live: PICKED_UP 240;")
+}
