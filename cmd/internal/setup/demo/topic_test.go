@@ -136,7 +136,8 @@ func TestTheDemoCountsAndFollowsATopicThatItOnlyReads(t *testing.T) {
 	require.Equal(t, truth.Counts(), c.live())
 	require.Contains(t, out.String(), fmt.Sprintf("after %d records: %d live deliveries.", len(backlog), len(truth)))
 	require.Contains(t, out.String(), "delivery_id: parcel.tracking_number")
-	require.Contains(t, out.String(), "starts at "+backlog[0].Timestamp.UTC().Format(time.RFC3339))
+	// Whether six days suffice for whole deliveries depends on the weekday, so either a line or a warning has the start.
+	require.Regexp(t, "(starts at|records since) "+backlog[0].Timestamp.UTC().Format(time.RFC3339), out.String())
 	require.ElementsMatch(t, []string{"ApiVersions", "Metadata", "ListOffsets", "Fetch"}, requests())
 	c.await("counts?stuck=true", "live", fmt.Sprint(len(truth)))
 	require.Less(t, int(c.get("counts?stuck=true").Get("stuck_total").Int()), len(truth)/10)
