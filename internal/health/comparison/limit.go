@@ -72,13 +72,24 @@ func (l *Limit) Apply(changes []Change) {
 	// A refused batch shrinks as real events overwrite its rows, and must not pass as a small share then.
 	needsPace := areMany || l.RefusedBefore
 	switch {
-	case isLargeShare(l.Uncorrectable, l.business()), needsPace && l.hasBatch(changes):
+	case isLargeShare(l.Uncorrectable+countUnlikeLosses(changes), l.business()), needsPace && l.hasBatch(changes):
 		for i := range changes {
 			changes[i].Refused = true
 		}
 	case areMany:
 		l.allowOnlyLosses(changes)
 	}
+}
+
+// countUnlikeLosses counts the changes that no job makes in large numbers, because their rows show no lost event. With
+// --remove-missing, the deliveries that another database lacks are such changes.
+func countUnlikeLosses(changes []Change) (n int64) {
+	for i := range changes {
+		if changes[i].StepAt.IsZero() && !changes[i].LacksStart {
+			n++
+		}
+	}
+	return n
 }
 
 func (l *Limit) business() int64 { return l.Live + l.ClosedPerDay }

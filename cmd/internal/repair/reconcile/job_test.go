@@ -33,6 +33,7 @@ func TestBeyondASmallShareAJobCorrectsOnlyWhatLooksLikeALoss(t *testing.T) {
 		"an import of orders":   {"", "30*a CREATED 19:30", 0},
 		"a filled column":       {"30*a ASSIGNED 19:00", "30*a ASSIGNED updated_at=19:30 region=seoul", 0},
 		"another database":      {"40*gone CREATED 10:00", "6*test CREATED 19:30", 0},
+		"and other regions":     {"40*a CREATED 10:00", "40*a CREATED 10:00 region=seoul; 6*test CREATED 19:30", 0},
 		"too large a burst":     {"110*a PICKED_UP 19:10", "110*a DELIVERED 19:30", 0},
 		"too many have stopped": {"20*a PICKED_UP 11:00; 20*b PICKED_UP 14:00", "20*a FAILED 12:00; 20*b FAILED 15:00", 0},
 		"a renamed field":       {"30*a CREATED 19:30", "30*a CREATED 19:30 region=seoul", 0},
@@ -44,19 +45,43 @@ func TestBeyondASmallShareAJobCorrectsOnlyWhatLooksLikeALoss(t *testing.T) {
 		"swapped statuses":      {"8*a ASSIGNED 19:10; 8*b PICKED_UP 19:10", "8*a PICKED_UP 19:10; 8*b ASSIGNED 19:10", 0},
 	} {
 		table := example{events: c.events + business, rows: c.rows + business, flags: "--repair --record"}.count(t)
-		report := table.report()
-		first := report.verdict()
-		first.ComparedAt = table.asOf.Add(-15 * time.Minute)
-		o := table.options()
-		o.Previous = comparison.Next(nil, first)
 
-		require.NoError(t, table.comparer().admit(report, o), name)
+		report, previous := table.secondRun()
 
 		require.Equal(t, c.corrected, report.having(func(d *Difference) bool { return d.left == "" }), name)
 		if c.corrected == 0 {
-			require.NotNil(t, comparison.Next(o.Previous, report.verdict()).Warning, name)
+			require.NotNil(t, comparison.Next(previous, report.verdict()).Warning, name)
 		}
 	}
+}
+
+// With such a flag, the deliveries that the export lacks are no longer left from the start.
+func TestAJobThatEndsMissingDeliveriesTakesNothingFromAnotherDatabase(t *testing.T) {
+	const business = "; 500*live CREATED 12:00" + current
+	for _, flag := range []string{"--remove-missing", "--close-missing"} {
+		for lacking, corrected := range map[int]int{26: 6, 27: 0} {
+			table := example{
+				events: fmt.Sprint(lacking, "*gone CREATED 10:00", business), rows: "6*test CREATED 19:30" + business,
+				flags: "--repair --record " + flag,
+			}.count(t)
+
+			report, _ := table.secondRun()
+
+			require.Equal(t, corrected, report.having(func(d *Difference) bool { return d.left == "" }), "%s, %d", flag, lacking)
+		}
+	}
+}
+
+// secondRun returns the report of a job whose previous run has found the same differences, and the record of that run.
+func (x *exampleTable) secondRun() (*Report, *comparison.Record) {
+	x.t.Helper()
+	report := x.report()
+	first := report.verdict()
+	first.ComparedAt = x.asOf.Add(-15 * time.Minute)
+	o := x.options()
+	o.Previous = comparison.Next(nil, first)
+	require.NoError(x.t, x.comparer().admit(report, o))
+	return report, o.Previous
 }
 
 // spread returns the steps of 30 deliveries within 20 minutes, from a minute after 19:00.
