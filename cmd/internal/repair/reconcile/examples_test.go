@@ -158,7 +158,8 @@ func (x *exampleTable) readExport() *corrections.File {
 	for _, fields := range exampleRecords(x.t, x.rows) {
 		require.NoError(x.t, json.NewEncoder(&lines).Encode(fields))
 	}
-	profile, _ := codecs.BuiltinProfile(codecs.BuiltinProfileName)
+	profile, err := codecs.ParseProfile([]byte("name: p\nextends: built-in\n" + x.profile))
+	require.NoError(x.t, err)
 	reader := samples.NewReader(strings.NewReader(x.csv + lines.String()))
 	format := corrections.Format{Profile: profile, Zone: x.zone}
 	file, err := corrections.ReadFile(x.t.Context(), reader, format, x.settings, nil, nil)

@@ -135,11 +135,16 @@ func (c *comparer) checkGroups(r *Report) *corrections.Refusal {
 		return nil
 	}
 	ignored := r.ignoredAmong(func(d *Difference) bool { return c.others[d.ID].groups.Value()[g.attribute] == g })
-	if len(ignored) > 0 {
-		return corrections.GuardMissingRegion.Refuse("all %d deliveries whose %s is %q would end: %s",
-			absent[g], g.attribute, g.value, c.describeIgnored(ignored))
+	members := fmt.Sprintf("%d deliveries whose %s is %q", absent[g], g.attribute, g.value)
+	refuse := corrections.GuardMissingRegion.Refuse
+	switch lacking := absent[g] - len(ignored); {
+	case len(ignored) == 0:
+		return refuse("the export lacks all %s: export every %s", members, g.attribute)
+	case lacking >= minGroup:
+		return refuse("the export lacks %d of the %s: export every %s; besides, %s", lacking, members, g.attribute, c.describeIgnored(ignored))
+	default:
+		return refuse("all %s would end: %s", members, c.describeIgnored(ignored))
 	}
-	return corrections.GuardMissingRegion.Refuse("the export lacks all %d deliveries whose %s is %q: export every %[2]s", absent[g], g.attribute, g.value)
 }
 
 // checkRenamedGroups rejects an export that has a region only under a name that no event has, as after a wrong
