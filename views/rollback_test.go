@@ -48,7 +48,11 @@ func TestALowerOffsetOfANewLeaderOnlyDelaysTheNextProof(t *testing.T) {
 		s := &movingPosition{}
 		p := s.at(10)
 		log := &fakeLog{topicID: topicA, stable: []int64{10}}
-		f := watch(t, log, s)
+		f := views.NewFreshness(views.FreshnessConfig{
+			Log: views.ElectingLog{Log: log}, Positions: s.positions, Interval: interval, Logger: quiet(),
+		})
+		start(t, f.Run)
+		synctest.Wait()
 
 		log.set(func(l *fakeLog) { l.stable = []int64{8} })
 		pass(2 * interval)

@@ -118,6 +118,13 @@ func TestADeleteUnderOrderBySequence(t *testing.T) {
 			},
 			outline{},
 		},
+		"the last delete is a cleanup although the clock of the first events was ahead": {
+			[]*codecs.Event{
+				event("CREATED", 12, sequence(1)), event("PICKED_UP", 30, sequence(2)),
+				event("DELIVERED", 10, sequence(3)), event("CREATED", 11, sequence(4), deleteOfKey),
+			},
+			outline{"DELIVERED", sec(10), sec(10)},
+		},
 		"a soft delete removes a delivery that was reopened with an earlier time": {
 			[]*codecs.Event{
 				event("DELIVERED", 20, sequence(1)), event("PICKED_UP", 19, sequence(2)),

@@ -10,6 +10,37 @@ import (
 	"deliverystat/internal/health/warnings"
 )
 
+// This file asks three questions about a doubt and a condition of a delivery:
+//
+//   - concerns: can the doubt have made the condition false? A new condition is then unsafe, unless the doubt is
+//     acknowledged.
+//   - isHeldBy: does a doubt that concerns an unsafe condition keep that condition from being raised again as safe?
+//     An unacknowledged doubt always does, so the table has the answer after the acknowledgment.
+//   - hasEvidence: may the condition be raised again? That needs the evidence in the table, for each doubt.
+//
+//	Doubt               | concerns                   | isHeldBy, if acknowledged   | hasEvidence
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Has an end (To),    | Deliveries without an      | Until an export from To on  | An event from To on, or an
+//	such as a gap       | event or export since To   | agrees with the delivery    | export that agrees
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Has no end, such as | All deliveries             | Only a condition that had   | The end of the doubt, or the
+//	a removed source    |                            | this doubt, or no event     | acknowledgment and an export
+//	                    |                            | since From; until an export | from DueAt and From on that
+//	                    |                            | agrees                      | agrees
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	A missing field     | Deliveries with an event   | As above: a dimension has   | As above, or the delivery gets
+//	                    | since From, if the kind of | no end, and a time has one  | the missing dimension or start
+//	                    | condition needs the field  |                             |
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	Unknown statuses    | Deliveries in UNKNOWN      | Cannot be acknowledged      | A known status, also if the
+//	                    |                            |                             | warning has ended
+//	--------------------+----------------------------+-----------------------------+-------------------------------
+//	The comparison      | The listed deliveries that | Cannot be acknowledged      | Another status, a correction,
+//	lists deliveries    | have not changed since     |                             | or a list without the delivery
+//
+// No evidence counts during a pause, while a source is unread, or for a row that nothing has confirmed within
+// maxUnconfirmed.
+
 // doubtEnded is the reason of a cleared record whose condition is raised again as safe.
 const doubtEnded = "doubt_ended"
 

@@ -291,6 +291,19 @@ func TestAMissingFieldConcernsOnlyTheConditionsThatDependOnIt(t *testing.T) {
 	}
 }
 
+// The delivery may be in Seoul, where it may be silent for longer.
+func TestAMissingDimensionConcernsASilenceRuleForThatDimension(t *testing.T) {
+	for region, want := range map[string]string{"": "D-1 stuck raised silence unsafe", "busan": "D-1 stuck raised silence"} {
+		w := newWorld(t)
+		w.rules = rules{silence: 15 * time.Minute, silenceInSeoul: 5 * time.Hour}
+		w.expect(0)
+		w.event("D-1", "CREATED", 0).Attributes[codecs.Region] = region
+		w.follow(withIncident(codecs.Incident{Cause: "absent", Field: "region", At: minute(0).UnixNano(), Clock: minute(60).UnixNano()}))
+
+		w.expect(3*time.Hour, want)
+	}
+}
+
 func TestWhatANewSourceHasPutInDoubtIsRaisedAgainOnceItIsRead(t *testing.T) {
 	w := enabled(t)
 	w.event("D-1", "CREATED", 0)

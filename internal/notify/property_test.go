@@ -146,7 +146,10 @@ func TestPropertyNotificationsAlternateAndAgreeWithTheModel(t *testing.T) {
 				w.rowsMissing = rapid.Bool().Draw(t, "with a warning")
 			},
 			"rules change": func(t *rapid.T) {
-				w.rules = rules{minutes(t, "stuck", 0, 5, 30, 120), minutes(t, "seoul", 0, 10, 90), minutes(t, "silence", 0, 15), minutes(t, "margin", 0, 10, 30)}
+				w.rules = rules{
+					stuck: minutes(t, "stuck", 0, 5, 30, 120), stuckInSeoul: minutes(t, "seoul", 0, 10, 90),
+					silence: minutes(t, "silence", 0, 15), margin: minutes(t, "margin", 0, 10, 30),
+				}
 			},
 			"source stops or resumes": func(t *rapid.T) {
 				if w.awaitedSince = (time.Time{}); rapid.Bool().Draw(t, "stops") {

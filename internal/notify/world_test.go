@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -32,7 +33,7 @@ func statusOf(name string) codecs.Status {
 }
 
 // rules are those of the manual, without the types of the code. A zero duration means none.
-type rules struct{ stuck, stuckInSeoul, silence, margin time.Duration }
+type rules struct{ stuck, stuckInSeoul, silence, silenceInSeoul, margin time.Duration }
 
 func (r rules) limits() *codecs.Limits {
 	all := func(d time.Duration) *codecs.Limits {
@@ -42,6 +43,9 @@ func (r rules) limits() *codecs.Limits {
 	l.Silence, l.AtRisk = all(r.silence), all(r.margin)
 	if r.stuckInSeoul > 0 {
 		l.Where = []codecs.ValueLimit{{Status: statusOf("CREATED"), Dimension: codecs.Region, Value: "seoul", After: r.stuckInSeoul}}
+	}
+	if r.silenceInSeoul > 0 {
+		l.Silence.Where = []codecs.ValueLimit{{Status: statusOf("CREATED"), Dimension: codecs.Region, Value: "seoul", After: r.silenceInSeoul}}
 	}
 	return l
 }
@@ -54,11 +58,11 @@ func (r rules) kinds(d *codecs.Delivery, at time.Time) (all []string) {
 	exceeds := func(since int64, threshold time.Duration) bool {
 		return threshold > 0 && at.Sub(time.Unix(0, max(since, d.StartsAt))) > threshold
 	}
-	threshold := r.stuck
-	if r.stuckInSeoul > 0 && d.Status == statusOf("CREATED") && d.Attributes[codecs.Region] == "seoul" {
-		threshold = r.stuckInSeoul
+	threshold, silence := r.stuck, r.silence
+	if d.Status == statusOf("CREATED") && d.Attributes[codecs.Region] == "seoul" {
+		threshold, silence = cmp.Or(r.stuckInSeoul, threshold), cmp.Or(r.silenceInSeoul, silence)
 	}
-	if exceeds(d.Since, threshold) || exceeds(d.LastEventAt, r.silence) {
+	if exceeds(d.Since, threshold) || exceeds(d.LastEventAt, silence) {
 		all = append(all, "stuck")
 	}
 	switch left := time.Unix(0, d.PromisedBy).Sub(at); {

@@ -40,6 +40,20 @@ func TestAPauseIsALullUntilItLacks25Events(t *testing.T) {
 	}
 }
 
+// Without a baseline, only the rate before the outage shows that the rest of a backlog is more than a lull.
+func TestTheRestOfABacklogIsMissingOnTheFirstDay(t *testing.T) {
+	counts, outage := newTable(), time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	counts.steady(outage.Add(-5*time.Hour), outage, 0)
+	resumed := outage.Add(3*time.Hour + 30*time.Minute)
+	counts.backlog(outage, outage.Add(3*time.Hour), resumed)
+
+	status := feed.Judge(counts.commit(), resumed, nil)
+
+	require.Equal(t, outage.Add(3*time.Hour), status.Until.UTC())
+	require.True(t, status.Missing)
+	require.Equal(t, feed.Interrupted, status.State)
+}
+
 // The first evening may have been an outage too, so it must not silence the alert of the second.
 func TestABusyFeedThatStopsOnTwoEveningsAlertsOnBoth(t *testing.T) {
 	counts, closing := newTable(), time.Date(2026, 12, 15, 20, 0, 0, 0, time.UTC)
