@@ -43,13 +43,17 @@ func newCarrier(t *testing.T, release, profile string, ago time.Duration) *carri
 		c.Binary = binaryOf(t, release)
 	}
 	c.now = c.Created.Add(-ago)
-	c.Flags = []string{"--profile=" + c.WriteFile("profile.yaml", "name: carrier\nextends: built-in\n"+profile)}
+	c.writeProfile(profile)
 	c.served = c.Serve("one", "--abandon-after=14d")
 	harness.AwaitReady(t, c.served)
 	c.happen(steps{"depot", 750, "PICKED_UP", 20 * time.Hour, 18 * time.Hour})
 	c.happen(steps{"out", 150, "DELIVERING", 6 * time.Hour, 2 * time.Hour})
 	c.happen(steps{"done", 300, "DELIVERED", 8 * time.Hour, 7*time.Hour + 40*time.Minute})
 	return c
+}
+
+func (c *carrier) writeProfile(settings string) {
+	c.Flags = []string{"--profile=" + c.WriteFile("profile.yaml", "name: carrier\nextends: built-in\n"+settings)}
 }
 
 // update changes the database, and returns the events that a producer would send.
@@ -189,4 +193,31 @@ func TestTheJobAndTheGuardsNameAnIgnoredStatus(t *testing.T) {
 	require.Zero(t, c.repair(0, "--remove-missing", "--override=mass-close").ExitCode)
 	c.runJob(0)
 	c.requireLive(700, false)
+}
+
+func TestTheAdviceForAnIgnoredStatusCountsThatStatus(t *testing.T) {
+	t.Parallel()
+	const listed = "CREATED, PICKED_UP, DELIVERING, DELIVERED"
+	c := newCarrier(t, thisRelease, "event: {only: {status: ["+listed+"]}}", 0)
+	c.happen(steps{"depot", 200, "AT_HUB", time.Hour, 30 * time.Minute})
+	output := c.runJob(1)
+	advice := regexp.MustCompile(`change the filter, list the status in the lifecycle, restart with (\S+), and run deliverystat (\w+)`)
+	printed := advice.FindStringSubmatch(output)
+	require.NotNil(t, printed, output)
+
+	_, err := c.served.Stop()
+	require.NoError(t, err)
+	c.writeProfile("event: {only: {status: [" + listed + ", AT_HUB]}}\n" + `lifecycle: [
+  {name: CREATED}, {name: ASSIGNED}, {name: PICKUP_REQUESTED}, {name: PICKED_UP}, {name: AT_HUB}, {name: DELIVERING},
+  {name: RETURNING}, {name: DELIVERED, terminal: true}, {name: CANCELLED, terminal: true},
+  {name: RETURNED, terminal: true}, {name: FAILED, terminal: true}]`)
+	c.served = c.Serve("one", "--abandon-after=14d", printed[1])
+	harness.AwaitReady(t, c.served)
+	c.PrintedReread(c.served, "profile_changed")
+	c.MustRun(printed[2:])
+
+	c.AwaitStatus(c.served, "depot-199", "AT_HUB")
+	c.now = time.Now()
+	require.Contains(t, c.runJob(0), "\n0 corrected, 0 remaining\n")
+	c.requireLive(900, false)
 }

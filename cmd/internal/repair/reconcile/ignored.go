@@ -13,7 +13,8 @@ import (
 // as if the export lacked them, because some users exclude a status on purpose. But the export is not at fault.
 
 const (
-	countIgnoredStatus = "to count that status, change the filter, list the status in the lifecycle, restart, and run deliverystat reread"
+	countIgnoredStatus = "to count that status, change the filter, list the status in the lifecycle, " +
+		"restart with --accept-new-meaning, and run deliverystat reread"
 	maxIgnoredStatuses = 5 // that a message lists
 )
 
