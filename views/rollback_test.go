@@ -26,6 +26,9 @@ func TestAPositionBeyondALogThatHasGoneBackIsNeverFresh(t *testing.T) {
 			log.set(func(l *fakeLog) { l.stable = ends })
 			pass(interval)
 			require.False(t, of(f, frozen).known, ends)
+			if ends[1] < 20 {
+				require.EqualValues(t, -1, f.Ends(frozen)[1].Lag, ends)
+			}
 		}
 		require.Equal(t, seen{0, 0, true}, of(f, s.at(11, 21)))
 	})

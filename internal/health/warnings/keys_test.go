@@ -41,6 +41,17 @@ func TestWrongKeysGiveOneMessageAndTwoTypesThatOneAcknowledgmentEnds(t *testing.
 	require.Empty(t, warnings.Of(f))
 }
 
+func TestWrongKeysGiveNotificationsOneTypeOfDoubt(t *testing.T) {
+	f := withoutKeys()
+
+	doubts := warnings.Doubts(f, new(warnings.CompletenessOf(f)))
+
+	require.NotEmpty(t, doubts)
+	for _, doubt := range doubts {
+		require.Equal(t, "events_misplaced", doubt.Type)
+	}
+}
+
 func TestTheWarningAboutKeysHidesNoOtherRejection(t *testing.T) {
 	f := withoutKeys()
 	f.Counts.Refusals[0].Count = 11

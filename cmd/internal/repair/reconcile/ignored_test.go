@@ -72,6 +72,15 @@ func TestTheGuardsBlameTheExportOnlyForWhatTheFilterDoesNotExplain(t *testing.T)
 	}
 }
 
+func TestRowsInAnIgnoredStatusAreNoSignOfOtherIDs(t *testing.T) {
+	table := example{
+		events: "20*a CREATED 10:00" + current, rows: "20*a at_hub 11:00; 20*lost CREATED 10:00" + current,
+		flags: "--repair", profile: "event: {" + exceptHub + "}",
+	}.count(t)
+
+	require.Empty(t, table.refusals())
+}
+
 func TestRemoveMissingStillRemovesADeliveryInAnIgnoredStatus(t *testing.T) {
 	for flags, removed := range map[string]bool{"--repair": false, "--repair --remove-missing": true} {
 		table := example{

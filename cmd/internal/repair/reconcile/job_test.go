@@ -72,6 +72,41 @@ func TestAJobThatEndsMissingDeliveriesTakesNothingFromAnotherDatabase(t *testing
 	}
 }
 
+// The business closes 60 deliveries a minute, and the export has whole minutes. The last 20 minutes are lost.
+func TestAJobHealsALargeLossAtOnceIfEventsHaveShownThatPace(t *testing.T) {
+	const newest = "; z CREATED 19:59"
+	closings := func(from, to int, fields string) string {
+		var all []string
+		for minute := from; minute < to; minute++ {
+			all = append(all, fmt.Sprintf("60*m%d- DELIVERED %02d:%02d %s", minute, 17+minute/60, minute%60, fields))
+		}
+		return strings.Join(all, "; ")
+	}
+	underWay := strings.ReplaceAll(closings(120, 140, ""), "DELIVERED 19", "PICKED_UP 18")
+	for origin, corrected := range map[string]int{"": 1200, "by=reconcile": 0} {
+		table := example{
+			events: closings(0, 120, origin) + "; " + underWay + newest, rows: closings(0, 140, "") + newest, flags: "--repair --record",
+		}.count(t)
+
+		report, _ := table.secondRun()
+
+		require.Len(t, report.Differences, 1200)
+		require.Equal(t, corrected, report.having(func(d *Difference) bool { return d.left == "" }), origin)
+	}
+}
+
+func TestTheRestOfARefusedStatementIsNoSmallShare(t *testing.T) {
+	const business = "; 500*live CREATED 12:00" + current
+	table := example{events: "12*a PICKED_UP 19:00" + business, rows: "12*a CANCELLED 19:30" + business, flags: "--repair --record"}.count(t)
+	report, previous := table.secondRun()
+	require.Empty(t, report.Differences[0].left)
+
+	previous.Suspect = true
+	table.comparer().limitJob(report, previous)
+
+	require.Equal(t, 12, report.having(func(d *Difference) bool { return d.left == leftLargeShare }))
+}
+
 // secondRun returns the report of a job whose previous run has found the same differences, and the record of that run.
 func (x *exampleTable) secondRun() (*Report, *comparison.Record) {
 	x.t.Helper()
