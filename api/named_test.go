@@ -44,6 +44,7 @@ func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
 	w := newWorld(t)
 	w.options.AttributeNames = func() []string { return []string{"courier"} }
 	w.options.AttributeLabels = map[string]map[string]string{"courier": {"en": "Rider"}}
+	w.options.RowsPosition = func() (codecs.Position, bool) { return at(1, 2, 3), true } // so that requests can share a read
 	w.options.Groups = func(_ context.Context, q *codecs.GroupQuery) (codecs.LiveGroups, bool) {
 		stays := make([]codecs.Stays, w.options.Lifecycle.Len())
 		stays[1] = codecs.Stays{Live: 3, Stuck: 2}

@@ -63,6 +63,7 @@ func TestEndedClaimsStayInTheDelivery(t *testing.T) {
 		change(http.MethodDelete, "?by=late", "")
 		require.Equal(t, "<nil>, <nil>, ["+callBack+" "+refund+"]", shown(), "released")
 		require.False(t, owns("late"))
+		require.NotContains(t, get(t, a, "/v1/rules").object(t), "owners")
 
 		row.Closed, row.ClosedAt = true, row.Since
 		w.deliveries.set(at(-1, -1, 21), row)
@@ -88,6 +89,25 @@ func TestAClosedDeliveryShowsEachNoteOnceWithItsAuthor(t *testing.T) {
 	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/other/taken", `{"by":"night"}`).StatusCode)
 
 	require.JSONEq(t, `[["night","paid"],["early","refund promised"]]`, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "notes.#.[by,note]").Raw)
+}
+
+func TestAClosedDeliveryHasNoNotesOfAnEarlierDeliveryWithItsID(t *testing.T) {
+	loadValidator()
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := deskWorld(t)
+		a, row := w.api(t), rowOf("D")
+		for i, note := range []string{"about the first", "about the second"} {
+			<-time.After(48 * time.Hour)
+			row.Since = time.Now().UnixNano()
+			row.Timeline = []codecs.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
+			w.deliveries.set(at(-1, -1, int64(17+i)), row)
+			require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", `{"by":"early","note":"`+note+`"}`).StatusCode)
+		}
+		row.Closed, row.ClosedAt = true, row.Since
+		w.deliveries.set(at(-1, -1, 19), row)
+
+		require.JSONEq(t, `["about the second"]`, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "notes.#.note").Raw)
+	})
 }
 
 func TestOwnerNeedsANameAndLiveDeliveries(t *testing.T) {

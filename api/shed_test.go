@@ -39,7 +39,7 @@ func TestEachKindOfRequestIsShedAlone(t *testing.T) {
 		{"/v1/counts?min_position=0:1&wait=1s", "/v1/counts/CREATED?min_position=0:1&%77ait=1s"},
 		{
 			overview, "/v1/counts?by=region", "/v1/counts?stuck=true", "/v1/counts?durations=true", "/v1/counts?promises=true",
-			"/v1/counts?region=a&service=b", "/v1/counts/CREATED?region=a&service=b",
+			"/v1/counts?region=a&service=b", "/v1/counts/CREATED?region=a&service=b", "/v1/counts?attr.courier=a",
 		},
 		{"/v1/counts/stream"},
 		{"/v1/deliveries", "/v1/deliveries?stuck=true"},

@@ -112,6 +112,15 @@ func TestAnInventedColumnIsNoNamedAttribute(t *testing.T) {
 	require.Equal(t, map[string]string{"reason": "rain"}, got[0].Event.Named.Map())
 }
 
+// Without REPLICA IDENTITY FULL, Debezium fills the required columns of a deleted row with invented values.
+func TestADeletedRowHasNoNamedAttributes(t *testing.T) {
+	const profile = "event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: remove}\nattributes: {courier: rider}"
+	got := decodeNamed(namedSource(t, profile),
+		`{"op":"d","source":{"connector":"postgresql","ts_ms":1796032800000},"before":{"delivery_id":"D-1","status":"","rider":0},"after":null}`)
+	require.Equal(t, codecs.IsEvent, got[0].Outcome, got[0].Detail)
+	require.Empty(t, got[0].Event.Named.Map())
+}
+
 // Named attributes change nothing else in a decoded record, are the same on the fast path, and survive republishing.
 func FuzzNamedAttributes(f *testing.F) {
 	for value := range namedRecords() {

@@ -43,6 +43,25 @@ func TestClosedDeliveriesWithTheSameHashAreKeptApart(t *testing.T) {
 	require.Empty(t, listed())
 }
 
+func TestLateListsOnlyTheDeliveriesThatMissedAPromise(t *testing.T) {
+	t.Parallel()
+	x := New(processors.DefaultSettings(), "", nil)
+	x.Build(0).End(true)
+	for id, punctuality := range map[string]codecs.Punctuality{"late": codecs.Late, "on time": codecs.OnTime, "no promise": codecs.NotJudged} {
+		x.partition(0).rows.closed.add(id, &attributes{}, processors.RowState{Status: 7, ClosedAt: 1, Due: math.MaxInt64}, punctuality)
+	}
+	locked := x.Lock(1)
+	scan := locked.ScanClosed(&codecs.LiveQuery{Closed: true, Late: true, Limit: 9})
+	locked.Unlock()
+	defer scan.Release()
+
+	page, err := scan.Run(t.Context())
+
+	require.NoError(t, err)
+	require.Len(t, page.Entries, 1)
+	require.Equal(t, "late", string(page.Entries[0].ID))
+}
+
 func TestAnOverestimatedIndexIsTrimmed(t *testing.T) {
 	t.Parallel()
 	settings := processors.DefaultSettings()
