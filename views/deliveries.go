@@ -51,7 +51,7 @@ type Deliveries struct {
 	// backlog reports whether a source is known to have a large lag; nil means never.
 	backlog     func() bool
 	lastRead    sync.Map // partition → decodedCheckpoint, the last one read
-	beforeReset sync.Map // partition → *codecs.Progress, the last one before its state store was reset
+	beforeReset sync.Map // partition → *stateBeforeReset
 	missing     sync.Map // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
@@ -284,17 +284,29 @@ func (d *Deliveries) SettingsDiffer() bool {
 	return false
 }
 
+// stateBeforeReset is what readers had seen when the state store of a partition was cleared.
+type stateBeforeReset struct {
+	checkpoint *codecs.Progress
+	incidents  []codecs.Incident // of all partitions
+}
+
 // monotonic returns checkpoint, or nil if it is behind the partition's position before a reset. If Kafka has gone
-// back in time, the partition would not reach that position for as long as the lost period.
+// back in time, the partition would not reach that position for as long as the lost period. A killed processor may have
+// the evidence of that for only some partitions, so the incident of any partition counts.
 func (d *Deliveries) monotonic(partition int32, checkpoint *codecs.Progress) *codecs.Progress {
-	if v, ok := d.beforeReset.Load(partition); ok && checkpoint != nil {
-		if before := v.(*codecs.Progress); before.TopicID == checkpoint.TopicID && before.Position > checkpoint.Position {
-			if !warnings.RolledBackSince(before.Incidents, checkpoint.Incidents) {
-				return nil
-			}
-			d.beforeReset.CompareAndSwap(partition, v, checkpoint)
-		}
+	v, wasReset := d.beforeReset.Load(partition)
+	if !wasReset || checkpoint == nil {
+		return checkpoint
 	}
+	before := v.(*stateBeforeReset)
+	if before.checkpoint.TopicID != checkpoint.TopicID || before.checkpoint.Position <= checkpoint.Position {
+		return checkpoint
+	}
+	incidents := d.Incidents()
+	if !warnings.RolledBackSince(before.incidents, incidents) {
+		return nil
+	}
+	d.beforeReset.CompareAndSwap(partition, v, &stateBeforeReset{checkpoint, incidents})
 	return checkpoint
 }
 
@@ -356,7 +368,7 @@ func (s deliveriesSink) Reset(partition int32) (all bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if last := d.announced[partition]; last != nil {
-		d.beforeReset.Store(partition, last)
+		d.beforeReset.Store(partition, &stateBeforeReset{last, d.Incidents()})
 		delete(d.announced, partition)
 	}
 	signal(d.reset)

@@ -23,7 +23,13 @@ type endChecker interface {
 func (l *KafkaLog) endsBefore(ctx context.Context, partition int32, offset int64) bool {
 	log := kafka.Log{Client: l.client, Topic: l.topic, Partition: partition}
 	_, _, err := log.NextRecord(ctx, offset)
-	return errors.Is(err, sarama.ErrOffsetOutOfRange)
+	truncated := errors.Is(err, sarama.ErrOffsetOutOfRange)
+	if err != nil && !truncated {
+		// Leader epochs go back with Kafka, and Sarama ignores metadata with a lower epoch than it has cached. A client
+		// that has seen the partition without a leader would never find one, so the next probe gets a new client.
+		_ = l.Close() // it only reads
+	}
+	return truncated
 }
 
 // rejects reports whether the end of the log has moved back behind a position from before the probe. Such a probe proves

@@ -22,7 +22,7 @@ type peeker interface {
 
 // peek implements peeker with one request per leader. It must follow a successful probe.
 func (l *KafkaLog) peek(queries []rangeQuery) map[rangeQuery]int64 {
-	if l.peekDenied {
+	if l.peekDenied || l.client == nil {
 		return nil
 	}
 	byLeader := map[int32][]rangeQuery{}

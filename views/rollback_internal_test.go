@@ -1,6 +1,19 @@
 package views
 
-import "context"
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"deliverystat/internal/testtier"
+	"deliverystat/processors/kafka"
+)
 
 // TruncatedLog is a log whose lower end offsets always stem from a truncation.
 type TruncatedLog struct{ Log }
@@ -11,3 +24,40 @@ func (TruncatedLog) endsBefore(context.Context, int32, int64) bool { return true
 type ElectingLog struct{ Log }
 
 func (ElectingLog) endsBefore(context.Context, int32, int64) bool { return false }
+
+// A broker that shuts down reports its partitions without a leader, under an epoch that an older copy never reaches.
+func TestATruncationIsFoundAlthoughTheLeaderEpochHasGoneBack(t *testing.T) {
+	testtier.Slow(t)
+	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "input"))
+	require.NoError(t, err)
+	t.Cleanup(broker.Close)
+	client, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...))
+	require.NoError(t, err)
+	t.Cleanup(client.Close)
+	leaderless, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client)
+	require.NoError(t, err)
+	p := &leaderless.Topics[0].Partitions[0]
+	p.Leader, p.LeaderEpoch, p.ErrorCode = -1, 9, kerr.LeaderNotAvailable.Code
+	var shuttingDown atomic.Bool
+	broker.ControlKey(int16(kmsg.Metadata), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		broker.KeepControl()
+		response := *leaderless
+		response.Version = request.GetVersion()
+		return &response, nil, shuttingDown.Load()
+	})
+	log := NewKafkaLog(kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: "test"}, "input")
+	t.Cleanup(func() { require.NoError(t, log.Close()) })
+	shuttingDown.Store(true)
+	_, err = log.Probe(t.Context())
+	require.Error(t, err)
+	shuttingDown.Store(false)
+
+	var found []bool
+	for range 2 {
+		_, err := log.Probe(t.Context())
+		require.NoError(t, err)
+		found = append(found, log.endsBefore(t.Context(), 0, 5))
+	}
+
+	require.Contains(t, found, true)
+}

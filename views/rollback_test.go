@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )
 
@@ -91,6 +92,32 @@ func TestResponsesAreFreshAgainOnceTheCountsHaveTheWarning(t *testing.T) {
 			require.Equal(t, seen{0, 0, true}, of(r.Freshness, r.Counts.Snapshot().Position))
 		})
 	}
+}
+
+func TestTheIncidentOfOnePartitionLetsAllGoBackInTime(t *testing.T) {
+	table := newFakeTable(2)
+	deliveries := newDeliveries(table)
+	withIncident := func(position, at int64) tablestore.Change {
+		row := checkpointRow(topicA, position, epoch)
+		checkpoint, err := codecs.ReadProgress(row.Value)
+		require.NoError(t, err)
+		checkpoint.Incidents = []codecs.Incident{{Cause: "rolled_back", At: at}}
+		row.Value = codecs.AppendProgress(nil, checkpoint)
+		return row
+	}
+	table.write(0, withIncident(10, 1))
+	table.write(1, checkpointRow(topicA, 20, epoch))
+	table.wipe(1)
+	table.recovered.Store(true)
+	table.write(1, checkpointRow(topicA, 5, epoch))
+	_, ready := deliveries.Position()
+	require.False(t, ready, "an earlier rollback excuses nothing")
+
+	table.write(0, withIncident(10, 2))
+
+	at, ready := deliveries.Position()
+	require.True(t, ready)
+	require.Equal(t, []int64{10, 5}, at.Next)
 }
 
 func TestDeliveriesFollowATableThatHasGoneBackInTime(t *testing.T) {

@@ -97,7 +97,8 @@ func TestKafkaThatGoesBackInTimeNeverLooksHealthy(t *testing.T) {
 			await("[300,false]")
 
 			if c.stopped {
-				require.NoError(t, one.Kill())
+				_, err := one.Stop() // a killed replica lacks the last 20 seconds on its disk, which are all of this test
+				require.NoError(t, err)
 			}
 			s.copyData(backup, broker.DataDir(dir))
 			s.send(0, 20, "DELIVERED", -3)
