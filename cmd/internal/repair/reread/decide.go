@@ -1,6 +1,7 @@
 package reread
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -43,7 +44,8 @@ type delivery struct {
 
 // delivery decodes the entries of a unit.
 func (c *collection) delivery(u unit, entries []entry) *delivery {
-	d := &delivery{unit: u, key: []byte(u.id)}
+	readings := len(entries) / 2 // most records have two entries
+	d := &delivery{unit: u, key: []byte(u.id), old: make([]tracedEvent, 0, readings), fresh: make([]tracedEvent, 0, readings)}
 	for i := range entries {
 		e, list := &entries[i], &d.fresh
 		if len(e.key) > 0 {
@@ -66,7 +68,7 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 				d.apply(list, r, e)
 			}
 		default:
-			event, err := c.codec.DecodeEvent(e.value)
+			event, err := d.decodeEvent(c.codec, e.value)
 			if err != nil { // cannot happen, because this process has encoded the event
 				continue
 			}
@@ -78,6 +80,15 @@ func (c *collection) delivery(u unit, entries []entry) *delivery {
 		}
 	}
 	return d
+}
+
+// decodeEvent decodes the next event of d, unless a new reading has the same bytes. Sources are read before the input, and
+// both have the events of a delivery in the same order. So only the new reading at the next index of d.old is tried.
+func (d *delivery) decodeEvent(codec replacement.Codec, value []byte) (codecs.Event, error) {
+	if next := len(d.old); next < len(d.fresh) && bytes.Equal(d.fresh[next].entry.value, value) {
+		return d.fresh[next].Event, nil
+	}
+	return codec.DecodeEvent(value)
 }
 
 // apply applies an earlier replacement, which the entry e holds, to the old or the new readings. A replacement in the
@@ -188,7 +199,9 @@ func withEvents(r *replacement.Record, events []tracedEvent) *replacement.Record
 		)
 	})
 	isDuplicate := func(a, b tracedEvent) bool { return a.Hash == b.Hash && a.origin.topic == b.origin.topic }
-	for _, e := range slices.CompactFunc(events, isDuplicate) {
+	events = slices.CompactFunc(events, isDuplicate)
+	r.Add, r.Origins = slices.Grow(r.Add, len(events)), slices.Grow(r.Origins, len(events))
+	for _, e := range events {
 		r.Add, r.Origins = append(r.Add, e.Event), append(r.Origins, e.origin.String())
 	}
 	return r
