@@ -12,15 +12,23 @@ import (
 	"deliverystat/e2e/process"
 )
 
+// flatDaysShape has the IDs, promises and evictions of ordinaryShape in native events.
+var flatDaysShape = &shape{
+	key: "flat-days", value: nativeValue, promises: true, uuids: true, days: ordinaryShape.days,
+	profile: strings.Replace(flatProfile, "}", ", promised_by: promised_by}", 1),
+}
+
 // rereads are the runs of reread on one source.
 type rereads struct {
-	events, deliveries int
-	first              time.Duration // CPU time of serve for the first reading
-	unchanged, changed rereading
+	shape  *shape
+	events int
+	first  time.Duration // CPU time of serve for the first reading
+	runs   []rereading
 }
 
 // rereading is the cost of one run of reread.
 type rereading struct {
+	corrected           int // deliveries
 	wall, cpu, serveCPU time.Duration
 	peakRSS, temporary  int64 // bytes
 }
@@ -28,66 +36,75 @@ type rereading struct {
 // rereads measures reread with the profile that has read the source, and with one that changes every delivery.
 // Native events are the cheapest to decode, so they leave reread the smallest budget.
 func (s *stage) rereads(ctx context.Context, o options, r *results) error {
+	sources := []rereads{{shape: flatDaysShape, events: min(o.rereadEvents[0], marketEvents)}}
 	for _, events := range o.rereadEvents {
-		m, err := s.rereadSource(ctx, events, o.repeats)
-		if err != nil {
-			return fmt.Errorf("rereading %d events: %w", events, err)
+		sources = append(sources, rereads{shape: flatShape, events: events})
+	}
+	for _, m := range sources {
+		if err := s.rereadSource(ctx, &m, o.repeats); err != nil {
+			return fmt.Errorf("rereading %d events (%s): %w", m.events, m.shape.key, err)
 		}
 		r.rereads = append(r.rereads, m)
 	}
 	return nil
 }
 
-func (s *stage) rereadSource(ctx context.Context, events int, repeats float64) (m rereads, err error) {
+// rereadSource adds the measurements to m.
+func (s *stage) rereadSource(ctx context.Context, m *rereads, repeats float64) (err error) {
 	topic := s.newPrefix() + "reread"
-	fmt.Printf("a source of %d events\n", events)
-	in, err := s.loadMarkets(ctx, topic, events, repeats)
+	fmt.Printf("a source of %d events\n", m.events)
+	in, err := s.loadMarkets(ctx, topic, m.shape, m.events, repeats)
 	if err != nil {
-		return m, err
+		return err
 	}
 	want := in.truth()
-	m.events = events
-	for _, n := range want {
-		m.deliveries += int(n)
-	}
-	sut, err := s.installSourced(ctx, topic, flatShape)
+	sut, err := s.installSourced(ctx, topic, m.shape)
 	if err != nil {
-		return m, err
+		return err
 	}
 	defer func() { err = errors.Join(err, sut.close(), s.client.DeleteTopic(ctx, topic)) }()
 	if err := sut.Start(); err != nil {
-		return m, err
+		return err
 	}
 	if m.first, err = sut.settledCPU(ctx, want); err != nil {
-		return m, err
+		return err
 	}
 	fmt.Printf("the first reading took %.1f s of CPU time\n", m.first.Seconds())
-	if m.unchanged, err = sut.reread(ctx, want, 0); err != nil {
-		return m, err
+	unchanged, err := sut.reread(ctx, want, 0)
+	m.runs = append(m.runs, unchanged)
+	if err != nil || m.shape.days > 0 { // evicted deliveries have no attributes that a profile could change
+		return err
 	}
 
-	swapped := strings.NewReplacer("region: region", "region: service", "service: service", "service: region").Replace(flatProfile)
+	swapped := strings.NewReplacer("region: region", "region: service", "service: service", "service: region").Replace(m.shape.profile)
 	if err := os.WriteFile(sut.profile, []byte(swapped), 0o600); err != nil {
-		return m, fmt.Errorf("writing a profile: %w", err)
+		return fmt.Errorf("writing a profile: %w", err)
 	}
 	if _, err := sut.Stop(); err != nil {
-		return m, err
+		return err
 	}
 	if err := sut.Start(); err != nil {
-		return m, err
+		return err
 	}
-	m.changed, err = sut.reread(ctx, want, m.deliveries)
-	return m, err
+	deliveries := 0
+	for _, n := range want {
+		deliveries += int(n)
+	}
+	changed, err := sut.reread(ctx, want, deliveries)
+	m.runs = append(m.runs, changed)
+	return err
 }
 
-// loadMarkets simulates a million events at a time, because one market of ten million takes 5 GB.
-func (s *stage) loadMarkets(ctx context.Context, topic string, events int, repeats float64) (*input, error) {
-	const each = 1_000_000
-	first := (events-1)%each + 1
-	in, err := s.load(ctx, topic, flatShape, first, max(1, first/eventsEach), repeats)
-	for left := events - first; left > 0 && err == nil; left -= each {
-		if err = in.open(each, each/eventsEach, repeats); err == nil {
-			err = s.produce(ctx, topic, in, each)
+// marketEvents limits one simulation, because a market of ten million events takes 5 GB.
+const marketEvents = 1_000_000
+
+// loadMarkets makes a topic with the events of as many markets as they need.
+func (s *stage) loadMarkets(ctx context.Context, topic string, of *shape, events int, repeats float64) (*input, error) {
+	first := (events-1)%marketEvents + 1
+	in, err := s.load(ctx, topic, of, first, max(1, first/eventsEach), repeats)
+	for left := events - first; left > 0 && err == nil; left -= marketEvents {
+		if err = in.open(marketEvents, marketEvents/eventsEach, repeats); err == nil {
+			err = s.produce(ctx, topic, in, marketEvents)
 		}
 	}
 	return in, err
@@ -140,7 +157,7 @@ func (r *sourced) reread(ctx context.Context, want map[string]int64, corrected i
 			return m, fmt.Errorf("waiting for reread: %w", ctx.Err())
 		}
 	}
-	m.wall, m.cpu = time.Since(began), p.CPU()
+	m.corrected, m.wall, m.cpu = corrected, time.Since(began), p.CPU()
 	output, err := os.ReadFile(filepath.Clean(log))
 	if line := fmt.Sprintf("corrected %d deliveries", corrected); p.ExitCode() != 0 || !strings.Contains(string(output), line) {
 		return m, errors.Join(err, fmt.Errorf("running reread: want %q and exit code 0, got %d\n%s", line, p.ExitCode(), output))
@@ -169,12 +186,18 @@ func (r *results) writeRereads(b *strings.Builder) {
 		return
 	}
 	b.WriteString("\n## Reread\n\nNative events in a source are read again, with the same profile and with one that changes an attribute of every delivery. " +
+		"Over six days, the IDs are UUIDs, each event has a promise, and about half of the deliveries are evicted. " +
 		"Memory and the temporary file are those of `reread`:\n\n" +
-		"| events | deliveries corrected | s | CPU s of `reread` | of `serve` | both ÷ the first reading | peak RSS MB | temporary file MB |\n|---|---|---|---|---|---|---|---|\n")
-	for _, runs := range r.rereads {
-		for i, m := range []rereading{runs.unchanged, runs.changed} {
-			fmt.Fprintf(b, "| %d | %d | %.0f | %.1f | %.1f | %.2f | %d | %d |\n", runs.events, i*runs.deliveries, m.wall.Seconds(),
-				m.cpu.Seconds(), m.serveCPU.Seconds(), float64(m.cpu+m.serveCPU)/float64(runs.first), m.peakRSS/1e6, m.temporary/1e6)
+		"| events | span | deliveries corrected | s | CPU s of `reread` | of `serve` | both ÷ the first reading | peak RSS MB | temporary file MB |\n" +
+		"|---|---|---|---|---|---|---|---|---|\n")
+	for _, source := range r.rereads {
+		span := "an hour"
+		if source.shape.days > 0 {
+			span = fmt.Sprintf("%d days", source.shape.days)
+		}
+		for _, m := range source.runs {
+			fmt.Fprintf(b, "| %d | %s | %d | %.0f | %.1f | %.1f | %.2f | %d | %d |\n", source.events, span, m.corrected, m.wall.Seconds(),
+				m.cpu.Seconds(), m.serveCPU.Seconds(), float64(m.cpu+m.serveCPU)/float64(source.first), m.peakRSS/1e6, m.temporary/1e6)
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (s *spill) write(b *bucket) (err error) {
 }
 
 func spillError(err error) error {
-	return fmt.Errorf("using a temporary file: %w; set TMPDIR to a writable directory with about 200 MB free per million events", err)
+	return fmt.Errorf("using a temporary file: %w; set TMPDIR to a writable directory with about 300 MB free per million events", err)
 }
 
 // each calls visit once for each unit, with the unit's values in the order of their addition. Units with more than
