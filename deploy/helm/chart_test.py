@@ -340,6 +340,19 @@ class ChartTest(unittest.TestCase):
         refusal = subprocess.run(command[:-2], cwd=root, capture_output=True, text=True, check=False)
         self.assertIn("config.kafka-brokers is required", refusal.stderr)
 
+    def test_the_sizes_of_the_manual_reach_the_replicas(self):
+        for example, memory, gomemlimit, disk in (
+            ("small-shop", "640Mi", "256MiB", "1Gi"),
+            ("default", "2Gi", "1843MiB", "4Gi"),
+            ("carrier", "8Gi", "7372MiB", "8Gi"),
+        ):
+            with self.subTest(example):
+                spec = render(HERE / "examples" / f"{example}.yaml")["StatefulSet", "deliverystat"]["spec"]
+                container = spec["template"]["spec"]["containers"][0]
+                self.assertEqual(memory, container["resources"]["limits"]["memory"])
+                self.assertEqual([gomemlimit], [v["value"] for v in container["env"] if v["name"] == "GOMEMLIMIT"])
+                self.assertEqual(disk, spec["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"])
+
     def test_every_pod_can_reach_kafka(self):
         objects = render(PLATFORM, api={"separate": True})
         self.assertEqual("/etc/kafka/client.properties", settings(objects)["kafka-config-file"])

@@ -138,7 +138,7 @@ persistence:
   # -- Storage class. Empty uses the cluster default.
   storageClass: ""
 
-# -- Resources of the StatefulSet pods. A replica with both roles has an RSS of about 0.9 GiB with a million live deliveries at 200 events per second.
+# -- Resources of the StatefulSet pods. The defaults hold a million live deliveries; see `examples/small-shop.yaml` and `examples/carrier.yaml`.
 # GOMEMLIMIT is 90% of the memory limit. There is no CPU limit, because throttling looks like a slow broker.
 resources:
   requests: {cpu: 500m, memory: 1Gi}

@@ -1,0 +1,189 @@
+//go:build e2e
+
+package service_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"gopkg.in/yaml.v3"
+
+	"deliverystat/e2e/harness"
+	"deliverystat/e2e/kafka"
+	"deliverystat/e2e/replica"
+	"deliverystat/e2e/scenario"
+	"deliverystat/history"
+)
+
+// One replica has all partitions and writes the notifications, as it does while the others are down.
+func TestASmallShopFitsItsChartValues(t *testing.T) {
+	t.Parallel()
+	harness.AllowLongWaits(t) // the input is large
+	shop := &traffic{
+		perDay: 1000, days: 35, gap: 8 * time.Minute,
+		statuses: []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"},
+	}
+	shop.install(harness.NewDeployment(t))
+	p := newPod(shop.d, readPodValues(t, "examples/small-shop.yaml"), "--stuck-after=5m")
+
+	p.start()
+	peak := p.requireFits("a backlog of five weeks", shop.live())
+	for _, command := range [][]string{{"status"}, {"verify"}, {"verify", "--from=events"}, {"reread"}} {
+		run := shop.d.Launch(command)
+		own, err := run.AwaitPeakRSS(t.Context())
+		require.NoError(t, err)
+		t.Logf("%s: peak RSS %d MiB", strings.Join(command, " "), own>>20)
+		require.Zero(t, run.ExitCode(), run.Output())
+		require.Less(t, peak+own, p.memory, "%v shares the memory limit with the replica", command)
+	}
+
+	p.stopAndWipe()
+	p.start()
+	p.requireFits("a start with an empty disk", shop.live())
+}
+
+// A quarter of the carrier's parcels must fit a quarter of its limits. Those parcels are also the million live
+// deliveries that the manual promises for the chart's defaults.
+func TestACarrierFitsItsChartValues(t *testing.T) {
+	t.Parallel()
+	harness.AllowLongWaits(t) // the input is large
+	const share, parcelsPerDay = 4, 1_000_000
+	values, defaults := readPodValues(t, "examples/carrier.yaml"), readPodValues(t, "deliverystat/values.yaml")
+	values.memory, values.disk = min(values.memory/share, defaults.memory), min(values.disk/share, defaults.disk)
+	scans := slices.Concat(
+		[]string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED"}, slices.Repeat([]string{"PICKED_UP"}, 3),
+		slices.Repeat([]string{"IN_TRANSIT"}, 23), []string{"DELIVERED"},
+	)
+	sample := &traffic{perDay: 1000, days: 5, statuses: scans, gap: 4 * 24 * time.Hour / time.Duration(len(scans)-1)}
+	sample.install(harness.NewDeployment(t))
+	p := newPod(sample.d, values, "--stuck-after=72h") // 4% of the live parcels are stuck
+	p.start()
+	p.awaitLive(sample.live())
+	p.stopAndWipe()
+
+	factor := parcelsPerDay / share / sample.perDay
+	sample.multiplyRows(factor)
+	p.start()
+	p.requireFits("a start with an empty disk", factor*sample.live())
+
+	sample.scanAgain(110 * sample.deliveries()) // more parcels than the processors' cache holds
+	p.requireFits("a backlog of scans", factor*sample.live())
+}
+
+// podValues are the chart's values that decide the size of a pod.
+type podValues struct {
+	memory, disk int64    // the limits, in bytes
+	env          []string // of extraEnv
+}
+
+func readPodValues(t *testing.T, file string) podValues {
+	t.Helper()
+	var chart struct {
+		Resources   struct{ Limits struct{ Memory string } }
+		Persistence struct{ Size string }
+		ExtraEnv    []struct{ Name, Value string } `yaml:"extraEnv"`
+	}
+	require.NoError(t, yaml.Unmarshal([]byte(scenario.DeployedFile(t, "helm/"+file)), &chart))
+	bytesOf := func(quantity string) int64 {
+		digits := strings.TrimRight(quantity, "MGi")
+		n, err := strconv.ParseInt(digits, 10, 64)
+		require.NoError(t, err)
+		return n * map[string]int64{"Mi": 1 << 20, "Gi": 1 << 30}[quantity[len(digits):]]
+	}
+	values := podValues{memory: bytesOf(chart.Resources.Limits.Memory), disk: bytesOf(chart.Persistence.Size)}
+	for _, variable := range chart.ExtraEnv {
+		values.env = append(values.env, variable.Name+"="+variable.Value)
+	}
+	return values
+}
+
+// pod is a replica with the GOMEMLIMIT that the chart sets for some values. The commands of its deployment get the
+// same variables. Nothing enforces the limits of the pod.
+type pod struct {
+	*replica.Replica
+	podValues
+	d *harness.Deployment
+}
+
+func newPod(d *harness.Deployment, values podValues, flags ...string) *pod {
+	d.Env = append([]string{
+		"DELIVERYSTAT_NOTIFY=true", "DELIVERYSTAT_DIMENSIONS=region", "DELIVERYSTAT_ALLOW_UNSAFE=true",
+		fmt.Sprintf("GOMEMLIMIT=%dMiB", values.memory>>20*9/10), // chart_test.py checks that share
+	}, values.env...) // the last value of a name applies
+	return &pod{d.NewReplicaWith(replica.Options{Name: "one", Flags: slices.Concat(d.Flags, flags)}), values, d}
+}
+
+func (p *pod) start() {
+	require.NoError(p.d.T, p.Start())
+	harness.AwaitReady(p.d.T, p.Replica)
+}
+
+func (p *pod) stopAndWipe() {
+	_, err := p.Stop()
+	require.NoError(p.d.T, err)
+	require.NoError(p.d.T, p.WipeDisk())
+}
+
+// awaitLive waits until the replica has counted all events, and serves that many live deliveries.
+func (p *pod) awaitLive(want int) {
+	harness.Eventually(p.d.T, fmt.Sprint(want, " deliveries are live"), func() (string, bool) {
+		harness.RequireRunning(p.d.T, p.Replica)
+		counts, err := p.Counts(p.d.T.Context(), "")
+		if err != nil {
+			return err.Error(), false
+		}
+		isBehind := func(s replica.Source) bool { return s.LagRecords == nil || *s.LagRecords > 0 }
+		current := !counts.AsOf.Stale && counts.AsOf.LagRecords == 0 && !slices.ContainsFunc(counts.AsOf.Sources, isBehind)
+		return fmt.Sprintf("%+v", counts), current && counts.Live == int64(want)
+	})
+}
+
+// requireFits waits until all parts of the replica are in use, and returns the peak RSS of the replica.
+func (p *pod) requireFits(after string, live int) int64 {
+	t := p.d.T
+	p.awaitLive(live)
+	harness.Eventually(t, "notifications are written", func() (string, bool) {
+		metrics, err := p.Metrics(t.Context())
+		require.NoError(t, err)
+		_, completedARound := metrics.NotificationLag()
+		written, err := p.d.Client.Ends(t.Context(), p.d.Topic("delivery-notifications"), kafka.Committed)
+		require.NoError(t, err)
+		return fmt.Sprint(completedARound, written), completedARound && slices.Max(written) > 0
+	})
+	harness.Eventually(t, "the history has five weeks", func() (string, bool) {
+		var past struct{ Points []struct{} }
+		from := p.d.Created.Add(-history.Kept + 12*time.Hour).Format(time.RFC3339)
+		require.NoError(t, json.Unmarshal(p.await("/v1/counts/history?step=1h&from="+url.QueryEscape(from)), &past))
+		return fmt.Sprint(len(past.Points), " hours"), len(past.Points) >= 34*24
+	})
+	p.await("/v1/deliveries?attention=true&order=priority")
+	p.await("/v1/counts?by=region&stuck=true&durations=true&promises=true")
+	p.await("/v1/counts?by=attr.tracking_number&order=stuck&limit=10")
+
+	usage, err := p.Process().Usage()
+	require.NoError(t, err)
+	disk, err := p.DiskBytes()
+	require.NoError(t, err)
+	t.Logf("%s, %d live deliveries: peak RSS %d MiB, disk %d MiB, CPU time %.0f s", after, live, usage.PeakRSS>>20, disk>>20, usage.CPU.Seconds())
+	require.Less(t, usage.PeakRSS, p.memory, "memory after %s", after)
+	require.Less(t, disk, p.disk, "disk after %s", after)
+	return usage.PeakRSS
+}
+
+// await returns the first successful response to a request.
+func (p *pod) await(path string) (body []byte) {
+	harness.Eventually(p.d.T, path+" is served", func() (string, bool) {
+		response, err := p.Get(p.d.T.Context(), path)
+		body = response.Body
+		return fmt.Sprint(err, string(body)), err == nil && response.Status == http.StatusOK
+	})
+	return body
+}
