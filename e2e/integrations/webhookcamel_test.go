@@ -40,18 +40,23 @@ func TestTheCamelRoutePostsSafeAndRecentNotifications(t *testing.T) {
 	client := harness.Connect(t, harness.SharedBroker(t))
 	require.NoError(t, client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 1}))
 	t.Cleanup(func() { require.NoError(t, client.DeleteTopic(context.WithoutCancel(t.Context()), topic)) })
+	record := func(delivery, state, member string, age time.Duration) kafka.Record {
+		r := notificationRecord(delivery, state, member, age)
+		r.Topic = topic
+		return r
+	}
 	const safe = `"safe":true`
-	_, err = client.ProduceTransaction(t.Context(), "camel-aborted", false, notificationRecord("aborted", "raised", safe, 0))
+	_, err = client.ProduceTransaction(t.Context(), "camel-aborted", false, record("aborted", "raised", safe, 0))
 	require.NoError(t, err)
 	_, err = client.ProduceTransaction(t.Context(), "camel-committed", true,
-		notificationRecord("old", "raised", safe, 70*time.Minute),
-		notificationRecord("old", "cleared", safe, 65*time.Minute),
-		notificationRecord("doubtful", "raised", `"safe":false`, 0),
-		notificationRecord("doubtful", "cleared", `"safe":false`, 0),
-		notificationRecord("of-0.5.0", "raised", `"backdated":false`, 0),
-		notificationRecord("refused", "raised", safe, 0),
-		notificationRecord("retried", "raised", safe, 50*time.Minute),
-		notificationRecord("배달", "raised", safe, 0))
+		record("old", "raised", safe, 70*time.Minute),
+		record("old", "cleared", safe, 65*time.Minute),
+		record("doubtful", "raised", `"safe":false`, 0),
+		record("doubtful", "cleared", `"safe":false`, 0),
+		record("of-0.5.0", "raised", `"backdated":false`, 0),
+		record("refused", "raised", safe, 0),
+		record("retried", "raised", safe, 50*time.Minute),
+		record("배달", "raised", safe, 0))
 	require.NoError(t, err)
 
 	var (
