@@ -212,6 +212,10 @@ bench-endings: $(if $(BINARY),,bin/$(WITHOUT_ENDINGS)) ## What 30 million ending
 bench-notify: ## CPU time, latency and failover of notifications, with a million live deliveries (BENCHFLAGS)
 	go run ./e2e/bench notify $(BENCHFLAGS)
 
+.PHONY: bench-join
+bench-join: bin/$(PREVIOUS) ## How stale a replica gets while another joins with an empty disk, beside the last release, with a million live parcels
+	$(call E2E,1) -v -run TestTheStalenessWhileAReplicaJoins ./e2e/service -join-beside=$(abspath $<)
+
 .PHONY: bench-demo
 bench-demo: ## Time and memory of demo --topic beside demo --events, for 500,000 records (BENCHFLAGS)
 	go run ./e2e/bench/demo $(BENCHFLAGS)

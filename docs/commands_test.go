@@ -70,9 +70,6 @@ func TestFailedRequestsFailVisibly(t *testing.T) {
 	}))
 	defer server.Close()
 	for command, page := range guideCommands(t, `\bcurl `) {
-		if page == "docs/how-to/size-a-deployment.md" {
-			continue // Its request for a metric prints nothing after a failure.
-		}
 		require.Contains(t, command, "curl -sS --fail-with-body ", page)
 		require.Regexp(t, replicaURL, command, page)
 		run := exec.CommandContext(t.Context(), "sh", "-c", replicaURL.ReplaceAllString(command, server.URL))

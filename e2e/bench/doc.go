@@ -42,7 +42,8 @@
 //   - reread: a replica reads a source of native events. reread then runs with the same profile, and again after
 //     a restart with a profile that swaps two attributes. The CPU time of serve is taken when its counts are exact
 //     and it is idle: for the first reading since its start, and for a run since just before it. The memory of reread
-//     and the size of its temporary file are sampled every 50 ms. GOMEMLIMIT is not set.
+//     and the size of its temporary file are sampled every 50 ms. GOMEMLIMIT is not set. One more source spans six
+//     days, with UUIDs and promises, and is only read again unchanged.
 //   - dimensions: replicas with the same number of deliveries count by 17 regions or by many stores, at
 //     five events per second, while they are polled and scraped. They run at the same time, after the audits
 //     that follow a start. RSS is read afterwards, and the live heap after forced garbage collections.

@@ -58,11 +58,7 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 	const share, parcelsPerDay = 4, 1_000_000
 	values, defaults := readPodValues(t, "examples/carrier.yaml"), readPodValues(t, "deliverystat/values.yaml")
 	values.memory, values.disk = min(values.memory/share, defaults.memory), min(values.disk/share, defaults.disk)
-	scans := slices.Concat(
-		[]string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED"}, slices.Repeat([]string{"PICKED_UP"}, 3),
-		slices.Repeat([]string{"IN_TRANSIT"}, 23), []string{"DELIVERED"},
-	)
-	sample := &traffic{perDay: 1000, days: 5, statuses: scans, gap: 4 * 24 * time.Hour / time.Duration(len(scans)-1)}
+	sample := parcelSample()
 	sample.install(harness.NewDeployment(t))
 	p := newPod(sample.d, values, "--stuck-after=72h") // 4% of the live parcels are stuck
 	p.start()
@@ -74,7 +70,7 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 	p.start()
 	p.requireFits("a start with an empty disk", factor*sample.live())
 
-	sample.scanAgain(110 * sample.deliveries()) // more parcels than the processors' cache holds
+	sample.scanAgain(0, 110 * sample.deliveries()) // more parcels than the processors' cache holds
 	p.requireFits("a backlog of scans", factor*sample.live())
 }
 

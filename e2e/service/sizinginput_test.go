@@ -38,6 +38,15 @@ type traffic struct {
 	gap      time.Duration // between those events
 }
 
+// parcelSample returns five days of 1,000 parcels a day, each with 30 scans in four days.
+func parcelSample() *traffic {
+	scans := slices.Concat(
+		[]string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED"}, slices.Repeat([]string{"PICKED_UP"}, 3),
+		slices.Repeat([]string{"IN_TRANSIT"}, 23), []string{"DELIVERED"},
+	)
+	return &traffic{perDay: 1000, days: 5, statuses: scans, gap: 4 * 24 * time.Hour / time.Duration(len(scans)-1)}
+}
+
 // install creates a deployment that reads the traffic, and produces the events and five weeks of history.
 func (f *traffic) install(d *harness.Deployment) {
 	f.d, f.topic = d, d.Topic("traffic")
@@ -177,10 +186,10 @@ func (f *traffic) multiplyRows(factor int) {
 	}
 }
 
-// scanAgain produces an event that repeats the status, for each live delivery with a number below end.
-func (f *traffic) scanAgain(end int) {
+// scanAgain produces an event that repeats the status, for each live delivery with a number from first up to end.
+func (f *traffic) scanAgain(first, end int) {
 	var events []kafka.Record
-	for n := range end {
+	for n := first; n < end; n++ {
 		if steps := f.steps(n); steps < len(f.statuses) {
 			events = append(events, f.event(n, steps-1, time.Now()))
 		}
