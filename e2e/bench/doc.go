@@ -53,7 +53,7 @@
 //   - desk: a replica counts by region and by store, with a promise in every event. One board without a filter refreshes
 //     its lists, first without rules and then with regional thresholds and working days. Then many boards, each of one
 //     person and one region, follow the stream and send the requests of the web page (board.go), while one delivery is claimed
-//     each second. The CPU time is that of the whole replica.
+//     each second. The CPU time is that of the whole replica. Each round runs with equal clocks, and then with clocks five seconds apart.
 //   - day: a system counts a small backlog of company JSON and 15 s at 1,000 events per second, and then reads it at 100, 10 and 0 events per second, with
 //     current event times. deliverystat has a source, --notify and otherwise default settings. At each rate, CPU time,
 //     requests and the growth of the log segments are measured in one window, in which nothing queries the system. Requests are

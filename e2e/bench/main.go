@@ -116,7 +116,7 @@ func parse(args []string) (o options, err error) {
 		flags.Var((*ascending)(all), name, usage)
 	}
 	count(&o.brokers, "brokers", 1, "brokers, which is the replication factor as well")
-	count(&o.rounds, "rounds", 3, "throughput, latency, viewers, day: rounds")
+	count(&o.rounds, "rounds", 3, "throughput, latency, viewers, desk, day: rounds")
 	flags.IntVar(&o.moreRounds, "more-rounds", 2, "throughput: further rounds of the systems that read company JSON, which give the headline figures")
 	count(&o.events, "events", 1_000_000, "throughput, backlog: events")
 	count(&o.deliveries, "deliveries", 167_000, "throughput, backlog: deliveries")
