@@ -2,6 +2,7 @@ package exactlyonce
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -34,7 +35,9 @@ func (r *Runtime) warmUp(ctx context.Context) {
 		if err != nil && !failing && ctx.Err() == nil { // warn once, not at every step
 			r.cfg.Logger.Warn("failed to look up or leave the consumer group during the restore; retrying", "err", err)
 		}
-		failing = err != nil
+		if failing = err != nil; failing {
+			w.close() // Sarama would keep asking a broker that is no longer the coordinator
+		}
 		if join || kafka.Pause(ctx, warmUpInterval) != nil {
 			return
 		}
@@ -51,6 +54,7 @@ type warmUp struct {
 func (w *warmUp) close() {
 	if w.cluster != nil {
 		_ = w.cluster.Close() // it only serves lookups
+		w.cluster = nil
 	}
 }
 
@@ -61,14 +65,19 @@ func (w *warmUp) step(ctx context.Context) (join bool, err error) {
 			return false, err
 		}
 	}
-	isMember, othersProcess, err := w.describeGroup()
+	admin, err := w.cluster.Admin()
 	if err != nil {
 		return false, err
 	}
+	group, err := kafkaapi.DescribeGroup(admin, w.cfg.group)
+	if err != nil {
+		return false, err
+	}
+	isMember := slices.ContainsFunc(slices.Collect(maps.Values(group.Members)), w.isThisInstance)
 	switch {
-	case !othersProcess:
-		return true, nil
 	case isMember && !w.stores.HasNewDisk(): // a restart keeps its partitions, and lacks only the newest records
+		return true, nil
+	case !w.othersProcess(admin, group):
 		return true, nil
 	case w.stores.Writable() != nil: // the restore cannot end, and the attempt reports why
 		return true, nil //nolint:nilerr // see above
@@ -85,28 +94,23 @@ func (w *warmUp) step(ctx context.Context) (join bool, err error) {
 	return false, nil
 }
 
-// describeGroup reports whether the group has this instance, and whether it has another member that is not restoring.
-func (w *warmUp) describeGroup() (isMember, othersProcess bool, err error) {
-	admin, err := w.cluster.Admin()
-	if err != nil {
-		return false, false, err
-	}
-	group, err := kafkaapi.DescribeGroup(admin, w.cfg.group)
-	if err != nil {
-		return false, false, err
-	}
+func (w *warmUp) isThisInstance(member *sarama.GroupMemberDescription) bool {
+	return kafkaapi.InstanceOf(member) == w.cfg.Instance
+}
+
+// othersProcess reports whether the group has another member that is not restoring. It may wait for every broker.
+func (w *warmUp) othersProcess(admin sarama.ClusterAdmin, group *sarama.GroupDescription) bool {
 	var marked []string // transactional IDs
 	for _, member := range group.Members {
-		switch instance := kafkaapi.InstanceOf(member); {
-		case instance == w.cfg.Instance:
-			isMember = true
+		switch {
+		case w.isThisInstance(member):
 		case mayBeRestoring(member):
-			marked = append(marked, transactionalID(w.cfg.group, instance))
+			marked = append(marked, transactionalID(w.cfg.group, kafkaapi.InstanceOf(member)))
 		default:
-			othersProcess = true
+			return true
 		}
 	}
-	return isMember, othersProcess || anyHasCommitted(admin, marked), nil
+	return anyHasCommitted(admin, marked)
 }
 
 // mayBeRestoring reports whether a member has the mark and partitions. A member without partitions never commits, so

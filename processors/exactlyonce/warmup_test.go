@@ -10,15 +10,18 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/IBM/sarama"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/internal/testtier"
 )
 
 // slowStandby is a standby whose fetches of a topic wait until release, as if the topic were large.
@@ -141,11 +144,7 @@ func restartJoinsAtOnce(t *testing.T, brokers []string) {
 }
 
 func emptyStandbysDoNotWait(t *testing.T, brokers []string) {
-	w, stopA := worldWithRows(t, brokers)
-	stopA()
-	w.replica(t, "a").expel(t)
-	b := w.replica(t, "b").runSlowly(t, w.table())
-	b.waitRestoresAsMember(t)
+	w, b := restoringMember(t, brokers)
 	c := w.replica(t, "c").runSlowly(t, w.table())
 	// The join makes Kafka wait for b, whose recovery cannot be interrupted while its fetch is held.
 	w.waitJoining(t, "c")
@@ -174,4 +173,74 @@ func restoringStandbyTakesOver(t *testing.T, brokers []string) {
 	stopA()
 	b.waitRestoresAsMember(t)
 	b.finish(t, w, "b")
+}
+
+// twoFakeBrokers returns a cluster in which leaders and coordinators can move.
+func twoFakeBrokers(t *testing.T) *kfake.Cluster {
+	t.Helper()
+	testtier.Slow(t)
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(2))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	return cluster
+}
+
+func TestARestoringStandbyTakesOverAfterTheCoordinatorHasMoved(t *testing.T) {
+	cluster := twoFakeBrokers(t)
+	w, stopA := worldWithRows(t, cluster.ListenAddrs())
+	b := w.replica(t, "b").runSlowly(t, w.table())
+	b.requireWaits(t, w, "a")
+
+	for former := cluster.CoordinatorFor(w.Group); cluster.CoordinatorFor(w.Group) == former; {
+		cluster.RehashCoordinators()
+	}
+	stopA()
+
+	b.waitRestoresAsMember(t)
+}
+
+// restoringMember returns a standby that has joined with an empty disk, because the group had no other member.
+func restoringMember(t *testing.T, brokers []string) (*world, *slowStandby) {
+	t.Helper()
+	w, stopA := worldWithRows(t, brokers)
+	stopA()
+	w.replica(t, "a").expel(t)
+	b := w.replica(t, "b").runSlowly(t, w.table())
+	b.waitRestoresAsMember(t)
+	return w, b
+}
+
+// Every broker must respond to ListTransactions, so a single hanging broker would delay the restart.
+func TestAStandbyThatRestartsWithItsDiskListsNoTransactions(t *testing.T) {
+	cluster := twoFakeBrokers(t)
+	w, b := restoringMember(t, cluster.ListenAddrs())
+	b.release()
+	stopped := w.stoppedMember(t, "c")
+	var listed atomic.Int64
+	cluster.ControlKey(int16(kmsg.ListTransactions), func(kmsg.Request) (kmsg.Response, error, bool) {
+		listed.Add(1)
+		return nil, nil, false
+	})
+
+	stopped.runSlowly(t, w.table()).waitRestoresAsMember(t)
+
+	require.Zero(t, listed.Load())
+}
+
+// The fake broker reports a producer that has committed as unused, so the test responds in its place.
+// TestOnKafka has the same cases with Kafka's own responses.
+func TestAStandbyWaitsForARestoringMemberOnlyOnceThatHasCommitted(t *testing.T) {
+	cluster := twoFakeBrokers(t)
+	w, b := restoringMember(t, cluster.ListenAddrs())
+	c := w.replica(t, "c").runSlowly(t, w.table())
+	w.waitJoining(t, "c")
+	b.release()
+	c.finish(t, w, "b", "c")
+
+	cluster.ControlKey(int16(kmsg.ListTransactions), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		cluster.KeepControl()
+		return request.ResponseKind(), nil, true // no producer is unused
+	})
+	w.replica(t, "d").runSlowly(t, w.table()).requireWaits(t, w, "b", "c")
 }
