@@ -86,7 +86,7 @@ func (p *pacedSession) arrive(key string, every, lasts time.Duration) {
 		return nil
 	}
 	for range lasts / every {
-		p.session.consume(p.session.byID[0], arrive, &sarama.ConsumerMessage{Key: []byte(key)}, p)
+		p.session.consume(p.session.byID[0], arrive, &sarama.ConsumerMessage{Key: []byte(key)}, p, admitAll)
 		<-time.After(every)
 	}
 }

@@ -83,8 +83,8 @@
 //   - Committed offsets carry the topic ID and the last record's checksum. An offset without them is an
 //     operator's reset, and is honored. After recreation or truncation, a valid offset can refer to another
 //     record. See TestStartOfReading.
-//   - The last consumed record is compared with the log again when the leader epoch changes. Sarama would
-//     continue at its offset in a log that was truncated and filled again. See TestATruncatedSourceIsNoticed.
+//   - The last consumed record and the waiting ones are compared with the log when the leader epoch changes. Sarama
+//     would continue at its offset in a log that was truncated and filled again. See TestATruncatedSourceIsNoticed.
 //   - A dead replica's blocking transaction is aborted: immediately if the replica has left the group,
 //     otherwise after 2 seconds. Counts would stall until the transaction timeout. See
 //     TestADeadReplicasTransactionHoldsNoCountsBack.

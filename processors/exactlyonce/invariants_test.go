@@ -113,7 +113,7 @@ func TestCoalescedRecordsDoNotFillAnEpoch(t *testing.T) {
 	s, op := &session{a: &Attempt{cfg: &Config{}}}, newOwnedPartition(0, 100, nil)
 	op.state = coalescing{}
 
-	s.consume(op, func(State, *kafka.Record) error { return nil }, <-claim.messages, claim)
+	s.consume(op, func(State, *kafka.Record) error { return nil }, <-claim.messages, claim, admitAll)
 
 	require.Equal(t, 10, op.events)
 	require.Equal(t, 3, op.size)
@@ -146,7 +146,7 @@ func TestLimitsOfAConsumedBatch(t *testing.T) {
 			}}}}
 			op := newOwnedPartition(0, tt.limit, nil)
 
-			left := s.fillBatch(op, <-messages, messages)
+			left := s.fillBatch(op, <-messages, messages, admitAll)
 
 			require.Len(t, op.batch, tt.want)
 			for i := range op.batch {

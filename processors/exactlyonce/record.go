@@ -32,7 +32,7 @@ const maxBatchRecords = 64
 // consumeClaim consumes the records of a claim until the session ends.
 func (s *session) consumeClaim(claim sarama.ConsumerGroupClaim) {
 	op, f := s.byID[claim.Partition()], s.a.cfg.Callbacks[claim.Topic()]
-	truncation := truncationCheck{s: s, op: op, topic: claim.Topic(), epoch: unknownLeaderEpoch}
+	truncation := truncationCheck{s: s, op: op, claim: claim, epoch: unknownLeaderEpoch}
 	for s.a.failure() == nil {
 		select {
 		case m, ok := <-claim.Messages():
@@ -40,10 +40,10 @@ func (s *session) consumeClaim(claim sarama.ConsumerGroupClaim) {
 				return
 			}
 			for m != nil && s.waitFor(op, m) {
-				if !truncation.passes() {
+				if !truncation.passes(m) {
 					return
 				}
-				m = s.consume(op, f, m, claim)
+				m = s.consume(op, f, m, claim, truncation.admits)
 			}
 		case <-s.Context().Done():
 			return
@@ -81,8 +81,13 @@ func recordOf(m *sarama.ConsumerMessage) kafka.Record {
 	}
 }
 
+// admission reports whether a queued record may join a batch.
+type admission func(*sarama.ConsumerMessage) bool
+
 // consume runs the callback for m and the records queued after it. left is as for fillBatch.
-func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMessage, claim sarama.ConsumerGroupClaim) (left *sarama.ConsumerMessage) {
+func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMessage, claim sarama.ConsumerGroupClaim,
+	admits admission,
+) (left *sarama.ConsumerMessage) {
 	op.lockForEvent()
 	defer op.mu.Unlock()
 	op.lag = claim.HighWaterMarkOffset() - m.Offset - 1
@@ -93,7 +98,7 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 		}
 	}()
 	defer notify(s.pending)
-	left = s.fillBatch(op, m, claim.Messages())
+	left = s.fillBatch(op, m, claim.Messages(), admits)
 	defer clear(op.batch) // releases the fetch response
 	if state, ok := op.state.(Prefetcher); ok && len(op.batch) > 1 {
 		state.Prefetch(op.batch)
@@ -120,13 +125,18 @@ func (s *session) consume(op *ownedPartition, f Callback, m *sarama.ConsumerMess
 
 // fillBatch puts m and the records queued after it into op.batch, as far as they fit into the epoch. left is
 // a record that it has dequeued but that cannot be consumed yet, or nil.
-func (s *session) fillBatch(op *ownedPartition, m *sarama.ConsumerMessage, messages <-chan *sarama.ConsumerMessage) (left *sarama.ConsumerMessage) {
+func (s *session) fillBatch(op *ownedPartition, m *sarama.ConsumerMessage, messages <-chan *sarama.ConsumerMessage,
+	admits admission,
+) (left *sarama.ConsumerMessage) {
 	op.batch = append(op.batch[:0], recordOf(m))
 	for size := op.size + sizeOf(m.Value); len(op.batch) < maxBatchRecords && !overfull(size, op.limit); size += sizeOf(m.Value) {
 		select {
 		case m = <-messages:
 			if m == nil { // the claim has ended
 				return nil
+			}
+			if !admits(m) {
+				return m
 			}
 			n := len(op.batch)
 			op.batch = append(op.batch, recordOf(m)) // a record elsewhere would be allocated for the call

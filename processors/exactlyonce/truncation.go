@@ -1,9 +1,12 @@
 package exactlyonce
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/IBM/sarama"
 
 	"deliverystat/processors/kafka"
 )
@@ -18,34 +21,85 @@ var errTruncated = errors.New("the new leader has another record there")
 // unknownLeaderEpoch differs from every epoch that Sarama reports.
 const unknownLeaderEpoch = -2
 
-// truncationCheck compares the last consumed record of a claim with the log, whenever the leader epoch has changed.
+// comparedBytes is the size of a fetch that reads waiting records again.
+const comparedBytes = 1 << 20
+
+// truncationCheck compares the records of a claim with the log, whenever the leader epoch has changed: the last consumed
+// record, and those that Sarama may still have from the former leader. Sarama does not tell which leader has sent a record.
 type truncationCheck struct {
 	s     *session
 	op    *ownedPartition
-	topic string
-	epoch int32 // under which the last consumed record was last found
+	claim sarama.ConsumerGroupClaim
+
+	epoch        int32            // under which the last consumed record was last found
+	queued       int              // records that were waiting in the claim before the epoch was last read
+	compareUntil int64            // the former leader has sent no record from this offset on
+	sums         map[int64]uint64 // of the new leader's records by offset, as far as they were fetched
 }
 
-// passes reports whether further records may be consumed. Otherwise the session has ended, or the attempt has failed.
+// passes reports whether m may be consumed. Otherwise the session has ended, or the attempt has failed.
 //
 // Brokers refuse a fetch with an outdated leader epoch, so the consumer's client has cached the new epoch before a record
 // of that epoch arrives. Reading that cache needs no request.
-func (c *truncationCheck) passes() bool {
-	ctx, topic := c.s.Context(), c.topic
-	_, epoch, err := c.s.consumer.LeaderAndEpoch(topic, c.op.id)
-	if err == nil && epoch == c.epoch {
+func (c *truncationCheck) passes(m *sarama.ConsumerMessage) bool {
+	c.queued = len(c.claim.Messages())
+	if _, epoch, err := c.s.consumer.LeaderAndEpoch(m.Topic, m.Partition); err != nil || epoch != c.epoch {
+		if c.epoch != unknownLeaderEpoch {
+			c.compareUntil, c.sums = c.claim.HighWaterMarkOffset(), nil
+		}
+		c.epoch = epoch
+		offset, sum := c.op.lastConsumed(m.Topic)
+		if !c.finds(offset, func(ctx context.Context, log *kafka.Log) (bool, error) { return log.Replaced(ctx, offset, sum) }) {
+			return false
+		}
+	}
+	return c.isInLog(m) || c.finds(m.Offset, func(ctx context.Context, log *kafka.Log) (bool, error) {
+		err := c.fetchSums(ctx, log, m.Offset)
+		return err == nil && !c.isInLog(m), err
+	})
+}
+
+// admits reports, without a request, whether a further record may be consumed together with the one that has passed.
+func (c *truncationCheck) admits(m *sarama.ConsumerMessage) bool {
+	c.queued--
+	return c.queued >= 0 && c.isInLog(m)
+}
+
+// isInLog reports whether the current leader is known to have m.
+func (c *truncationCheck) isInLog(m *sarama.ConsumerMessage) bool {
+	if m.Offset >= c.compareUntil {
+		c.sums = nil
 		return true
 	}
-	offset, sum := c.op.lastConsumed(topic)
-	log := kafka.Log{Client: c.s.a.cluster, Topic: topic, Partition: c.op.id}
+	sum, found := c.sums[m.Offset]
+	return found && sum == kafka.Sum(string(m.Key), m.Value)
+}
+
+// fetchSums replaces the checksums with those of the next records from offset on. There are none outside the log.
+func (c *truncationCheck) fetchSums(ctx context.Context, log *kafka.Log, offset int64) error {
+	c.sums = map[int64]uint64{}
+	next, _, err := log.Read(ctx, offset, comparedBytes, 0, func(offset int64, _ *sarama.RecordBatch, r *sarama.Record) {
+		c.sums[offset] = kafka.Sum(string(r.Key), r.Value)
+	})
+	switch {
+	case errors.Is(err, sarama.ErrOffsetOutOfRange):
+		return nil
+	case err == nil && next == offset:
+		return errors.New("the new leader does not know yet that the record is committed")
+	}
+	return err
+}
+
+// finds repeats the comparison of a record with the log until it has a result. It fails the attempt if the record differs.
+func (c *truncationCheck) finds(offset int64, differs func(context.Context, *kafka.Log) (bool, error)) bool {
+	ctx := c.s.Context()
+	log := &kafka.Log{Client: c.s.a.cluster, Topic: c.claim.Topic(), Partition: c.op.id}
 	for {
-		replaced, err := log.Replaced(ctx, offset, sum)
-		switch {
+		switch replaced, err := differs(ctx, log); {
 		case replaced:
-			_ = c.s.a.fail(at("topic", fmt.Errorf("%s/%d was truncated at or before offset %d: %w", topic, c.op.id, offset, errTruncated)))
+			_ = c.s.a.fail(at("topic", fmt.Errorf("%s/%d was truncated at or before offset %d: %w", log.Topic, c.op.id, offset, errTruncated)))
 			return false
 		case err == nil:
-			c.epoch = epoch
 			return true
 		}
 		// An election is no failure. The watchdog ends the attempt if the partition stays unread although it has a leader.
