@@ -73,3 +73,6 @@ func Consume(s exactlyonce.State, r *kafka.Record) error {
 
 // MaxValueBytes is the limit for what is written of a record.
 const MaxValueBytes = records.MaxValueBytes
+
+// IndexSlots returns the size of the map of the first stage's deliveries.
+func IndexSlots(s exactlyonce.State) int { return len(s.(*deliveryState).index.entries.slots) }

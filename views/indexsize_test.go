@@ -1,0 +1,20 @@
+package views_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+func TestTheIndexIsSizedFromTheCheckpointRow(t *testing.T) {
+	table := newFakeTable(3)
+	table.rows[0][codecs.ProgressKey] = codecs.AppendProgress(nil, &codecs.Progress{Rows: 300})
+	table.rows[1][codecs.ProgressKey] = codecs.AppendProgress(nil, &codecs.Progress{})
+	d := newDeliveries(table)
+
+	require.Equal(t, 300, d.ExpectedRows(0, 900))
+	require.Equal(t, 900, d.ExpectedRows(1, 900), "an earlier release has not recorded the number")
+	require.Equal(t, 900, d.ExpectedRows(2, 900), "the partition has no checkpoint row")
+}
