@@ -20,6 +20,51 @@ func (r *roles) keepPlausible(s *Sample) {
 	r.time.others = slices.DeleteFunc(r.time.others, func(f *field) bool { return !r.mayBeOtherTime(s, f) })
 }
 
+// addEarlierTimes adds an alternative for each time that the chosen time seems to report late. Only names have decided
+// between such times, and a name such as timestamp fits the sending of a webhook as well as a scan.
+func (r *roles) addEarlierTimes(s *Sample) {
+	if r.time.field == nil || r.time.given || r.kind == deliveryTable {
+		return
+	}
+	for _, c := range r.advancing {
+		isOffered := c.field == r.time.field || slices.ContainsFunc(r.time.others, func(f *field) bool { return s.equal(f, c.field) })
+		if !isOffered && len(r.time.others) < maxAlternatives && r.reportsLate(s, c.field) {
+			r.time.others = append(r.time.others, c.field)
+		}
+	}
+}
+
+// reportsLate reports whether f puts some statuses into another order than the event time does, because the event time
+// is delayed. If two times disagree about two events, either the second event is delayed in the event time, or the
+// first event is delayed in f. The delayed event is further from the median difference between the times. That median
+// also absorbs the offset of an unknown zone.
+func (r *roles) reportsLate(s *Sample, f *field) bool {
+	times, _ := s.read(f, s.formatOf(f, r.inRows))
+	lag := func(i int) time.Duration { return r.eventTimes[i].Sub(time.Unix(0, times[i])) }
+	var lags []time.Duration
+	var swapped [][2]int
+	for _, rows := range r.groups {
+		for n, second := range rows[1:] {
+			first := rows[n]
+			if times[first] == 0 || times[second] == 0 || s.rows[first].text(r.status.field) == s.rows[second].text(r.status.field) {
+				continue
+			}
+			lags = append(lags, lag(first), lag(second))
+			if times[second] < times[first] {
+				swapped = append(swapped, [2]int{first, second})
+			}
+		}
+	}
+	slices.Sort(lags)
+	delayed := 0
+	for _, pair := range swapped {
+		if usual := median(lags); lag(pair[1])-usual > usual-lag(pair[0]) {
+			delayed++
+		}
+	}
+	return 3*delayed > 2*len(swapped) // an unrelated time has about as many of either kind
+}
+
 // addSecondIDs adds the IDs that correspond one to one to the chosen ID to its alternatives. They give the same counts,
 // but the user's database may know a delivery by any of them.
 func (r *roles) addSecondIDs(s *Sample) {

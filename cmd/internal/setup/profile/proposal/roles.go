@@ -79,6 +79,7 @@ type roles struct {
 	partDoubt              string                  // the evidence or the question about a part of the status
 	groups                 map[string][]int        // row indexes by delivery ID; see sortByTime for the order
 	steps                  []*field                // times such as picked_up_at (see marksStep), the rarest first
+	advancing              []candidate             // the times that advance with the status
 	still                  *field                  // a time that does not advance with the status, as created_at
 	updates                int                     // rows that are updates in a change stream
 	inRows                 bool                    // the events are the rows of a change stream
@@ -109,6 +110,7 @@ func (s *Sample) completeRoles(r *roles) *roles {
 	r.joinID(s)
 	r.joinStatus(s)
 	r.keepPlausible(s)
+	r.addEarlierTimes(s)
 	used := []*field{r.delivery.field, r.status.field, r.time.field}
 	r.event = s.pick(s.named(n.event, used, func(f *field) bool {
 		// An event ID differs in each event, except in duplicates.

@@ -173,6 +173,7 @@ func (r *roles) chooseTime(s *Sample) (created *field) {
 			r.still = f
 		}
 	}
+	r.advancing = slices.Clone(all)
 	r.time = s.pick(all, 0.3)
 	if r.time.field == nil {
 		return nil
