@@ -129,6 +129,8 @@ func (a *API) computeAggregate(ctx context.Context, key aggregateKey, q *query) 
 		}
 		if result.empty {
 			result.warning = cmp.Or(a.unknownNamed(ctx, q), result.warning)
+		} else {
+			result.warning = cmp.Or(a.unknownGrouping(q), result.warning)
 		}
 		result.position = result.at.String()
 		result.tag = etagOfHead(result.head.bytes, result.at.TopicID, result.position, key.path, key.query)

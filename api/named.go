@@ -83,3 +83,15 @@ func (a *API) unknownNamed(ctx context.Context, q *query) *codecs.Warning {
 	}
 	return nil
 }
+
+// unknownGrouping returns a warning if q groups by a name that no live delivery has, or nil. The only group would have
+// the empty value, as if no delivery had a courier yet.
+func (a *API) unknownGrouping(q *query) *codecs.Warning {
+	name := q.byNamed()
+	if name == "" || a.options.AttributeNames == nil || slices.Contains(a.options.AttributeNames(), name) {
+		return nil
+	}
+	w := warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: q.by}, nil)
+	w.Detail = fmt.Sprintf("no live delivery has the attribute %s: /v1/statuses lists the names", name)
+	return &w
+}

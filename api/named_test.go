@@ -58,6 +58,11 @@ func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
 		require.Equal(t, []int64{3, 2}, []int64{group["live"].Int(), group["stuck_total"].Int()})
 	}
 	require.JSONEq(t, `[["courier"],{"courier":{"en":"Rider"}}]`, gjson.GetBytes(get(t, a, "/v1/statuses").body, "[attributes,attribute_labels]").Raw)
+
+	for by, want := range map[string]string{"attr.courier": "", "attr.currier": "attr.currier"} {
+		body := get(t, a, "/v1/counts?by="+by).body
+		require.Equal(t, want, gjson.GetBytes(body, `warnings.#(type=="unknown_value").reason`).Str)
+	}
 }
 
 func TestAttributesSelectOnlyLiveDeliveries(t *testing.T) {
