@@ -49,7 +49,7 @@ func RepairCaution(r *comparison.Record) (text string) {
 	}
 	if r.Suspect {
 		text = "the job has refused corrections, because lost events, a mistaken update and a faulty query can look alike, " +
-			"so check some of the rows before you repair; "
+			"so check some of the rows, and repair only if they are right; otherwise correct the database or the query; "
 	}
 	if r.Causes["newer_event"] > 0 {
 		text += IfDatabaseTrails
