@@ -177,7 +177,7 @@ linters:
         counting:
           list-mode: strict # so no Kafka client, no metrics, no logging, no I/O and no randomness
           files: ["${base-path}/internal/counting/*.go", "!$test"]
-          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, github.com/cespare/xxhash]
+          allow: [bytes$, cmp$, encoding/binary$, errors$, fmt$, maps$, math$, slices$, strconv$, strings$, time$, deliverystat/codecs$, deliverystat/internal/formats/named$, github.com/cespare/xxhash]
         model:
           list-mode: lax
           files: ["**/processors/referencemodel/**", "**/processors/simulator/**", "**/processors/processorstest/**", "!$test"]
@@ -238,7 +238,7 @@ linters:
         - G404 # weak random numbers: none here is a secret
         - G602 # slice bounds: it does not see the checks
     misspell:
-      ignore-rules: [alowed] # a flag that does not exist, in tests
+      ignore-rules: [alowed, collecte, transito] # in tests: a flag that does not exist, and French and Spanish statuses
     modernize:
       disable: [fmtappendf, slicesbackward] # matters of taste
     nolintlint:

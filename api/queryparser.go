@@ -318,7 +318,8 @@ func (p *queryParser) checkList() {
 	if p.late && !p.closed && (p.status != nil || p.values.Has(paramClosed)) {
 		p.reject(paramLate, "applies only to closed deliveries: for live ones, use %s=true", paramOverdue)
 	}
-	if p.closed = p.closed || p.late; p.closed {
+	p.closed = p.closed || p.late
+	if p.closed {
 		for name := range p.named {
 			p.reject(namedPrefix+name, "%s", errNamedNeedsLive)
 		}

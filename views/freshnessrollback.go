@@ -2,13 +2,9 @@ package views
 
 import (
 	"context"
-	"errors"
 	"slices"
 
-	"github.com/IBM/sarama"
-
 	"deliverystat/codecs"
-	"deliverystat/processors/kafka"
 )
 
 // A position beyond the end of the log usually means that the probe is older than the position. After Kafka has gone
@@ -17,19 +13,6 @@ import (
 // endChecker is a [Log] that can tell a truncation from a new leader whose high watermark is behind.
 type endChecker interface {
 	endsBefore(ctx context.Context, partition int32, offset int64) bool
-}
-
-// endsBefore implements endChecker. A broker accepts a fetch beyond its high watermark if it has the records.
-func (l *KafkaLog) endsBefore(ctx context.Context, partition int32, offset int64) bool {
-	log := kafka.Log{Client: l.client, Topic: l.topic, Partition: partition}
-	_, _, err := log.NextRecord(ctx, offset)
-	truncated := errors.Is(err, sarama.ErrOffsetOutOfRange)
-	if err != nil && !truncated {
-		// Leader epochs go back with Kafka, and Sarama ignores metadata with a lower epoch than it has cached. A client
-		// that has seen the partition without a leader would never find one, so the next probe gets a new client.
-		_ = l.Close() // it only reads
-	}
-	return truncated
 }
 
 // rejects reports whether the end of the log has moved back behind a position from before the probe. Such a probe proves

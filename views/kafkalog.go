@@ -105,6 +105,19 @@ func (l *KafkaLog) VisibleEnd(ctx context.Context, partition int32, from, end in
 	return log.VisibleEnd(ctx, min(max(from, start), end), end)
 }
 
+// endsBefore implements endChecker. A broker accepts a fetch beyond its high watermark if it has the records.
+func (l *KafkaLog) endsBefore(ctx context.Context, partition int32, offset int64) bool {
+	log := kafka.Log{Client: l.client, Topic: l.topic, Partition: partition}
+	_, _, err := log.NextRecord(ctx, offset)
+	truncated := errors.Is(err, sarama.ErrOffsetOutOfRange)
+	if err != nil && !truncated {
+		// Leader epochs go back with Kafka, and Sarama ignores metadata with a lower epoch than it has cached. A client
+		// that has seen the partition without a leader would never find one, so the next probe gets a new client.
+		_ = l.Close() // it only reads
+	}
+	return truncated
+}
+
 func (l *KafkaLog) connect() (err error) {
 	if l.client != nil {
 		return nil

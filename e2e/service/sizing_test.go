@@ -70,7 +70,7 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 	p.start()
 	p.requireFits("a start with an empty disk", factor*sample.live())
 
-	sample.scanAgain(0, 110 * sample.deliveries()) // more parcels than the processors' cache holds
+	sample.scanAgain(0, 110*sample.deliveries()) // more parcels than the processors' cache holds
 	p.requireFits("a backlog of scans", factor*sample.live())
 }
 

@@ -80,7 +80,7 @@ func (w *warmUp) step(ctx context.Context) (join bool, err error) {
 	case !w.othersProcess(admin, group):
 		return true, nil
 	case w.stores.Writable() != nil: // the restore cannot end, and the attempt reports why
-		return true, nil //nolint:nilerr // see above
+		return true, nil //nolint:nilerr // not an error of the warm-up
 	case w.announced:
 		return false, nil
 	}

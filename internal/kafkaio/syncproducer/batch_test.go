@@ -44,7 +44,7 @@ func TestABatchRestampsAllRecordsFromTheFirstRejection(t *testing.T) {
 	defer b.Close()
 
 	for range 2 {
-		m := message(1)
+		m := message()
 		m.Timestamp = time.Now().Add(-24 * time.Hour)
 		b.Add(m)
 		require.NoError(t, b.Flush(t.Context()))
@@ -63,7 +63,7 @@ func TestABatchPassesOverADeadBootstrapAddress(t *testing.T) {
 	for range 10 { // each client begins with a random address
 		b := &syncproducer.Batch{Client: kafka.ClientConfig{Brokers: brokers, ClientID: "test"}, Partitioner: sarama.NewManualPartitioner}
 		t.Cleanup(b.Close)
-		b.Add(message(1))
+		b.Add(message())
 
 		require.NoError(t, b.Flush(t.Context()))
 		require.Equal(t, 1, b.Sent)
@@ -83,7 +83,7 @@ func failingBatch(t *testing.T, cluster *kfake.Cluster, fails func() bool) *sync
 	b := &syncproducer.Batch{Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs(), ClientID: "test"}, Partitioner: sarama.NewManualPartitioner}
 	t.Cleanup(b.Close)
 	for range 100 {
-		b.Add(message(1))
+		b.Add(message())
 	}
 	return b
 }

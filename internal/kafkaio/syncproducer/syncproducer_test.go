@@ -34,8 +34,8 @@ func open(t *testing.T, cluster *kfake.Cluster, o syncproducer.Options) *syncpro
 	return p
 }
 
-func message(size int) *sarama.ProducerMessage {
-	return &sarama.ProducerMessage{Topic: topic, Partition: 2, Value: make(sarama.ByteEncoder, size)}
+func message() *sarama.ProducerMessage {
+	return &sarama.ProducerMessage{Topic: topic, Partition: 2, Value: sarama.ByteEncoder{0}}
 }
 
 func TestOptionsReachTheBroker(t *testing.T) {
@@ -53,7 +53,7 @@ func TestOptionsReachTheBroker(t *testing.T) {
 				return nil, nil, false
 			})
 			p := open(t, cluster, o)
-			require.NoError(t, p.SendMessages([]*sarama.ProducerMessage{message(1)}))
+			require.NoError(t, p.SendMessages([]*sarama.ProducerMessage{message()}))
 
 			request := <-requests
 			require.EqualValues(t, sarama.WaitForAll, request.Acks)

@@ -61,7 +61,8 @@ func (o *object) add(r *kafka.Record, partition int32) error {
 	n := len(o.batch)
 	o.batch = o.batch[:n+1] // reuses the timeline buffer of the previous row
 	row := &o.batch[n]
-	if row.Attributes = nil; row.fill(r, partition, &o.summary) {
+	row.Attributes = nil
+	if row.fill(r, partition, &o.summary) {
 		row.Attributes = o.summary.Attributes
 	} else {
 		o.unparsed++

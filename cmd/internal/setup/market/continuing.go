@@ -26,7 +26,8 @@ func Continuing(l *codecs.Lifecycle, seed uint64, sent []*kafka.Record, now time
 	m := &Market{lifecycle: l, seed: seed}
 	prefix := fmt.Sprintf("M%d-", seed)
 	from := now.Add(-warmStart)
-	if m.sentBefore = sentBefore(sent, prefix); !m.sentBefore.IsZero() {
+	m.sentBefore = sentBefore(sent, prefix)
+	if !m.sentBefore.IsZero() {
 		from = now.Add(-min(now.Sub(m.sentBefore), longestBacklog))
 	}
 	demandOf := func(midnight time.Time) *demand {
