@@ -88,12 +88,19 @@ func Next(previous *Record, run *Run) *Record {
 		}
 	}
 	switch {
-	case run.Differences() < run.Threshold():
+	case run.Differences() < run.Threshold(), second && run.hasHealed(previous):
 		next.Warning = nil
 	case second:
 		next.warnAbout(run.lasting(previous), run)
 	}
 	return &next
+}
+
+// hasHealed reports whether a job has corrected the differences that lasted, except for too few to raise the warning.
+// Each run also finds some events that are merely late, which would keep the warning of a healed loss.
+func (run *Run) hasHealed(previous *Record) bool {
+	isOrdinary := !run.Suspect && !run.LargeShare()
+	return isOrdinary && run.Repaired >= run.Threshold() && sum(run.lasting(previous)) < run.Threshold()
 }
 
 func (run *Run) queriedAt() time.Time {

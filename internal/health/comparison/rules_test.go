@@ -66,6 +66,24 @@ func TestWhenTheWarningHolds(t *testing.T) {
 	}
 }
 
+func TestTheWarningEndsWhenTheJobHasCorrectedWhatLasted(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, differences, repaired int64 // the deliveries below 20 have differed before
+		suspect, wantWarning         bool
+	}{
+		"one lasts, and three are new": {first: 19, differences: 4, repaired: 19},
+		"nothing was corrected":        {first: 19, differences: 4, wantWarning: true},
+		"three last":                   {first: 17, differences: 4, repaired: 17, wantWarning: true},
+		"corrections were refused":     {first: 19, differences: 4, repaired: 19, suspect: true, wantWarning: true},
+		"a large share is new":         {first: 19, differences: 50, repaired: 19, wantWarning: true},
+	} {
+		job := run(30, 1000, c.first, c.differences)
+		job.Repaired, job.Suspect = c.repaired, c.suspect
+		record := after(run(0, 1000, 0, 20), run(15, 1000, 0, 20), job)
+		require.Equal(t, c.wantWarning, record.Warning != nil, name)
+	}
+}
+
 func TestOnlyANewExportKeepsThePromise(t *testing.T) {
 	stale, quiet := run(0, 10, 0, 0), run(0, 10, 0, 0)
 	stale.Now, quiet.Now, quiet.Saved = minute(31), minute(31), minute(30)
