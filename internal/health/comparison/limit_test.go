@@ -46,6 +46,15 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 	for i := range 20 {
 		roundedLoss = append(roundedLoss, stepsTo("DELIVERED", 18, time.Duration(i)*minute, 0)...)
 	}
+	var everyTenSeconds []comparison.Change
+	for i := range 18 {
+		everyTenSeconds = append(everyTenSeconds, stepsTo("DELIVERED", 12, time.Duration(i)*10*time.Second, 0)...)
+	}
+	rush := func(l *comparison.Limit) { // 70 closings a minute
+		for i := range 70 * 180 {
+			l.Pace.AddStep("DELIVERED", true, limitNoon.Add(time.Duration(i)*minute/70-2*time.Hour))
+		}
+	}
 	realBatch := func(l *comparison.Limit) {
 		for range 500 {
 			l.Pace.AddStep("DELIVERED", true, limitNoon.Add(-10*minute))
@@ -57,18 +66,20 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 		adjust  func(*comparison.Limit)
 		refused bool
 	}{
-		"a loss":                       {loss, nil, false},
-		"a loss of live steps":         {stepsTo("AT_DEPOT", 80, 0, 20*minute), nil, false},
-		"a short loss among few live":  {stepsTo("DELIVERED", 22, 0, 5*minute), func(l *comparison.Limit) { l.Live = 100 }, false},
-		"a tenth of the day in a rush": {stepsTo("DELIVERED", 288, 0, 20*minute), nil, false},
-		"a rush in whole minutes":      {roundedLoss, func(l *comparison.Limit) { l.Precision = minute }, false},
-		"a loss after a refusal":       {loss[:30], refusedBefore, false},
-		"a small statement":            {stepsTo("DELIVERED", 44, 0, 0), nil, false},
-		"beside some deleted rows":     {few, func(l *comparison.Limit) { l.Uncorrectable = 188 }, false},
+		"a loss":                         {loss, nil, false},
+		"a loss of live steps":           {stepsTo("AT_DEPOT", 80, 0, 20*minute), nil, false},
+		"a short loss among few live":    {stepsTo("DELIVERED", 22, 0, 5*minute), func(l *comparison.Limit) { l.Live = 100 }, false},
+		"a tenth of the day in a rush":   {stepsTo("DELIVERED", 288, 0, 20*minute), nil, false},
+		"a rush in whole minutes":        {roundedLoss, func(l *comparison.Limit) { l.Precision = minute }, false},
+		"a loss after a refusal":         {loss[:30], refusedBefore, false},
+		"rows written every ten seconds": {everyTenSeconds, rush, false},
+		"a small statement":              {stepsTo("DELIVERED", 44, 0, 0), nil, false},
+		"beside some deleted rows":       {few, func(l *comparison.Limit) { l.Uncorrectable = 188 }, false},
 
 		"a statement":                    {stepsTo("DELIVERED", 45, 0, 0), nil, true},
 		"a statement of many statuses":   {eachStatus, nil, true},
 		"a statement within a loss":      {slices.Concat(loss, stepsTo("CANCELLED", 10, minute, 0)), nil, true},
+		"a statement within a rush":      {slices.Concat(loss, stepsTo("DELIVERED", 10, minute, 0)), rush, true},
 		"a statement before a loss":      {slices.Concat(loss, stepsTo("DELIVERED", 20, -time.Hour, 0)), nil, true},
 		"a statement after a loss":       {slices.Concat(loss, stepsTo("DELIVERED", 15, 44*minute, 0)), nil, true},
 		"a statement and deleted rows":   {stepsTo("DELIVERED", 30, 0, 0), func(l *comparison.Limit) { l.Uncorrectable = 15 }, true},

@@ -23,6 +23,8 @@ const (
 
 	// shortestWindow allows for a service that writes its rows every few seconds.
 	shortestWindow = 15 * time.Second
+	// statementFactor times the average steps at one time are more than such a service, or chance, puts at one time.
+	statementFactor = 5
 )
 
 // Pace counts the steps that events have reported. The zero value has none.
@@ -133,6 +135,9 @@ func (l *Limit) isTooFast(steps []*Change) bool {
 		return false
 	}
 	pace := l.Pace.perMinute(burst)
+	if l.hasStatement(burst, pace) {
+		return true
+	}
 	for window := shortestWindow; window <= burstLength; window += window / 2 {
 		if len(densest(burst, window)) > mostByChance(pace*(window+l.Precision).Minutes()) {
 			return true
@@ -140,6 +145,16 @@ func (l *Limit) isTooFast(steps []*Change) bool {
 	}
 	first := slices.Index(steps, burst[0])
 	return l.isTooFast(steps[:first]) || l.isTooFast(steps[first+len(burst):])
+}
+
+// hasStatement reports whether one time of some sorted steps has far more of them than chance and the other times explain.
+// In a rush, a small statement would otherwise pass as the steps of shortestWindow.
+func (l *Limit) hasStatement(steps []*Change, pace float64) bool {
+	atOnce := len(densest(steps, 0))
+	otherTimes := len(slices.CompactFunc(slices.Clone(steps), func(a, b *Change) bool { return a.StepAt.Equal(b.StepAt) })) - 1
+	// A service that writes its rows every few seconds has many steps at each time.
+	isUsual := otherTimes > 0 && atOnce*otherTimes <= statementFactor*(len(steps)-atOnce)
+	return !isUsual && atOnce > mostByChance(pace*l.Precision.Minutes())
 }
 
 // mostByChance returns how many steps a period can have in place of the expected number: a quarter more, because the pace
