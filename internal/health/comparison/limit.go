@@ -37,6 +37,9 @@ type Change struct {
 	// StepAt is the row's time of the step that the table lacks. It is zero if the row shows no such step, as when the
 	// row has another status at the very time of the event.
 	StepAt time.Time
+	// UpdatedAt replaces StepAt if the row's time follows the event too closely to show a step. Such a row can still
+	// belong to a batch.
+	UpdatedAt time.Time
 	// LacksStart means that the change only adds values, and that the first event of the delivery is missing.
 	LacksStart bool
 	// Confirmed means that the previous run has found the difference too.

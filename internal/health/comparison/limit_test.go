@@ -55,6 +55,8 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 			l.Pace.AddStep("DELIVERED", true, limitNoon.Add(time.Duration(i)*minute/70-2*time.Hour))
 		}
 	}
+	afterAnEvent := stepsTo("DELIVERED", 10, 0, 0)
+	afterAnEvent[0].StepAt, afterAnEvent[0].UpdatedAt = time.Time{}, limitNoon
 	realBatch := func(l *comparison.Limit) {
 		for range 500 {
 			l.Pace.AddStep("DELIVERED", true, limitNoon.Add(-10*minute))
@@ -84,6 +86,7 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 		"a statement after a loss":       {slices.Concat(loss, stepsTo("DELIVERED", 15, 44*minute, 0)), nil, true},
 		"a statement and deleted rows":   {stepsTo("DELIVERED", 30, 0, 0), func(l *comparison.Limit) { l.Uncorrectable = 15 }, true},
 		"the rest of a refused one":      {stepsTo("DELIVERED", 10, 0, 0), refusedBefore, true},
+		"a row just after its event":     {afterAnEvent, refusedBefore, true},
 		"a script":                       {script, nil, true},
 		"a script among single losses":   {slices.Concat(script, stepsTo("DELIVERED", 5, 0, 25*minute)), nil, true},
 		"a script after a real batch":    {script, realBatch, true},

@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -114,9 +115,10 @@ func byStatus(steps []*Change) map[string][]*Change {
 // hasBatch reports whether the steps to one status, or all steps together, are faster than the business at any time.
 func (l *Limit) hasBatch(changes []Change) bool {
 	var steps []*Change
-	for i := range changes {
-		if !changes[i].StepAt.IsZero() {
-			steps = append(steps, &changes[i])
+	for _, c := range changes {
+		c.StepAt = cmp.Or(c.StepAt, c.UpdatedAt)
+		if !c.StepAt.IsZero() {
+			steps = append(steps, &c)
 		}
 	}
 	sortByTime(steps)

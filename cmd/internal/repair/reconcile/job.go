@@ -93,6 +93,8 @@ func (c *comparer) changeOf(difference *Difference) comparison.Change {
 	case difference.kind > otherStatus:
 	case !d.present, exportedClosing(row) > d.occurredAt+c.tolerance():
 		change.StepAt = time.Unix(0, exportedClosing(row))
+	case exportedClosing(row) > d.occurredAt:
+		change.UpdatedAt = time.Unix(0, exportedClosing(row))
 	}
 	return change
 }
