@@ -42,16 +42,14 @@ func (b *board) now() time.Time { return time.Now().Add(b.skew) }
 
 // setClock takes the server's clock from a response. The boards of releases that send no such header refresh by their own clocks.
 func (b *board) setClock(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, boardTimeout)
-	defer cancel()
-	response, err := b.open(ctx, http.MethodGet, "/v1/statuses", "")
+	header, err := b.exchange(ctx, http.MethodGet, "/v1/statuses", "")
 	if err != nil {
 		return err
 	}
-	if sent, err := time.Parse(time.RFC3339, response.Header.Get("Deliverystat-Time")); err == nil {
+	if sent, err := time.Parse(time.RFC3339, header.Get("Deliverystat-Time")); err == nil {
 		b.ahead.Store(int64(sent.Sub(b.now())))
 	}
-	return discard(response)
+	return nil
 }
 
 // repeat calls look at one phase of each interval, with the waits of api/board/refresh.js. The first wait is that of
@@ -147,23 +145,24 @@ func (b *board) count(ctx context.Context, err error) {
 }
 
 func (b *board) send(ctx context.Context, method, path, body string) error {
+	_, err := b.exchange(ctx, method, path, body)
+	return err
+}
+
+// exchange returns the header of a successful response, and discards the body.
+func (b *board) exchange(ctx context.Context, method, path, body string) (http.Header, error) {
 	ctx, cancel := context.WithTimeout(ctx, boardTimeout)
 	defer cancel()
 	response, err := b.open(ctx, method, path, body)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return discard(response)
-}
-
-// discard reads and closes a response, and fails unless the request has succeeded.
-func discard(response *http.Response) error {
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return fmt.Errorf("%s %s: %s", response.Request.Method, response.Request.URL.RequestURI(), response.Status)
+		return nil, fmt.Errorf("%s %s: %s", method, path, response.Status)
 	}
-	_, err := io.Copy(io.Discard, response.Body)
-	return err
+	_, err = io.Copy(io.Discard, response.Body)
+	return response.Header, err
 }
 
 func (b *board) open(ctx context.Context, method, path, body string) (*http.Response, error) {

@@ -20,7 +20,6 @@ import (
 	"deliverystat/e2e/kafka"
 	"deliverystat/e2e/replica"
 	"deliverystat/e2e/scenario"
-	"deliverystat/history"
 )
 
 // One replica has all partitions and writes the notifications, as it does while the others are down.
@@ -156,7 +155,7 @@ func (p *pod) requireFits(after string, live int) int64 {
 	})
 	harness.Eventually(t, "the history has five weeks", func() (string, bool) {
 		var past struct{ Points []struct{} }
-		from := p.d.Created.Add(-history.Kept + 12*time.Hour).Format(time.RFC3339)
+		from := p.d.Created.Add(-historyKept + 12*time.Hour).Format(time.RFC3339)
 		require.NoError(t, json.Unmarshal(p.await("/v1/counts/history?step=1h&from="+url.QueryEscape(from)), &past))
 		return fmt.Sprint(len(past.Points), " hours"), len(past.Points) >= 34*24
 	})

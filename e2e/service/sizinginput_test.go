@@ -15,10 +15,11 @@ import (
 	"deliverystat/codecs"
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
-	"deliverystat/history"
 )
 
 const (
+	historyKept = 35 * 24 * time.Hour // five weeks, as the manual says
+
 	trafficRegions = 17
 	trafficBatch   = 20_000 // records that are produced at once
 	trafficProfile = `name: traffic
@@ -125,7 +126,7 @@ func (f *traffic) produceHistory() {
 	d, topic := f.d, f.d.Topic("counts-history")
 	random := rand.New(rand.NewPCG(1, 2))
 	var records []kafka.Record
-	for at := d.Created.Add(-history.Kept); at.Before(d.Created); at = at.Add(time.Minute) {
+	for at := d.Created.Add(-historyKept); at.Before(d.Created); at = at.Add(time.Minute) {
 		past := &codecs.PastCounts{EventTime: at.UnixNano(), Complete: "region"}
 		past.Position = codecs.Position{TopicID: "6f1e0c5e9a3b4c1d8e7f001122334455", Next: slices.Repeat([]int64{at.Unix()}, harness.Partitions)}
 		for region := -1; region < trafficRegions; region++ {
