@@ -56,15 +56,15 @@ func (d *Deliveries) keepIndexed(ctx context.Context) {
 // partition changes its semantics version.
 func withIndex[T any](ctx context.Context, d *Deliveries, query func() (T, bool)) (result T, ready bool) {
 	for {
-		indexed := d.awaitIndex(ctx)
+		indexed := d.AwaitIndex(ctx)
 		if result, ready = query(); ready || !indexed || d.Indexed() {
 			return result, ready
 		}
 	}
 }
 
-// awaitIndex makes a replica that is catching up build the index now, and waits for it.
-func (d *Deliveries) awaitIndex(ctx context.Context) (indexed bool) {
+// AwaitIndex makes a replica that is catching up build the index now, and waits for it for up to ten seconds.
+func (d *Deliveries) AwaitIndex(ctx context.Context) (indexed bool) {
 	if indexed = d.Indexed(); indexed || d.caughtUp == nil {
 		return indexed
 	}

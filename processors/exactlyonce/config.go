@@ -48,6 +48,9 @@ type Config struct {
 	// Stores is left to their Follower. Goka's hot standby would make every assignment wait for all standbys.
 	// While another member is processing, the process restores all followed tables of Stores before it joins.
 	Standby bool
+	// AwaitReaders, if not nil, waits until the readers of the restored tables are ready, such as an index. It returns false
+	// if the context ends first. A process that has restored its tables before it joins also waits for those readers.
+	AwaitReaders func(context.Context) bool
 
 	SessionTimeout   time.Duration // default 30s
 	RebalanceTimeout time.Duration // default 20s

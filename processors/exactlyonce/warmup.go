@@ -23,14 +23,14 @@ const warmUpInterval = 200 * time.Millisecond
 const restoringMark = "restoring"
 
 // warmUp returns when the process should join the group, or when ctx ends. Errors of Kafka only prolong the wait, which
-// the end of the restore limits.
+// the end of the warm-up limits.
 func (r *Runtime) warmUp(ctx context.Context) {
 	if !r.cfg.Standby || !r.cfg.hasTable {
 		return
 	}
 	w := &warmUp{Runtime: r}
 	defer w.close()
-	for failing := false; !r.stores.Restored(); {
+	for failing := false; !w.isComplete(ctx); {
 		join, err := w.step(ctx)
 		if err != nil && !failing && ctx.Err() == nil { // warn once, not at every step
 			r.cfg.Logger.Warn("failed to look up or leave the consumer group during the restore; retrying", "err", err)
@@ -58,7 +58,21 @@ func (w *warmUp) close() {
 	}
 }
 
-// step reports whether the process should join although its restore is incomplete.
+// isComplete reports whether the stores are restored, and their readers are ready. The scan of a reader takes longer than
+// the recovery of a session, and both would compete for the CPU while the partitions stand still.
+func (w *warmUp) isComplete(ctx context.Context) bool {
+	if !w.stores.Restored() {
+		return false
+	}
+	if !w.announced || w.cfg.AwaitReaders == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, warmUpInterval)
+	defer cancel()
+	return w.cfg.AwaitReaders(ctx)
+}
+
+// step reports whether the process should join although its warm-up is incomplete.
 func (w *warmUp) step(ctx context.Context) (join bool, err error) {
 	if w.cluster == nil {
 		if w.cluster, err = kafka.NewCluster(w.cfg.Client.Until(ctx), w.cfg.table); err != nil {

@@ -2,6 +2,7 @@ package exactlyonce
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -50,7 +51,7 @@ func (c heldConn) Write(request []byte) (int, error) {
 // longSession keeps a stopped member in the group for longer than a test waits.
 func longSession(c *Config) { c.SessionTimeout = 5 * time.Minute }
 
-func (r replica) runSlowly(t *testing.T, topic string) *slowStandby {
+func (r replica) runSlowly(t *testing.T, topic string, changes ...func(*Config)) *slowStandby {
 	t.Helper()
 	released := make(chan struct{})
 	s := &slowStandby{release: sync.OnceFunc(func() { close(released) })}
@@ -63,6 +64,9 @@ func (r replica) runSlowly(t *testing.T, topic string) *slowStandby {
 		longSession(c)
 		c.Logger = slog.New(slog.NewTextHandler(io.MultiWriter(t.Output(), &s.log), nil))
 		c.Client.Tune = func(s *sarama.Config) { kafkaapi.Dialer{Open: dial}.Install(s) }
+		for _, change := range changes {
+			change(c)
+		}
 	})
 	t.Cleanup(s.release)
 	return s
@@ -114,6 +118,34 @@ func standbyRestoresFirst(t *testing.T, brokers []string) {
 	c := w.replica(t, "c").runSlowly(t, w.Side)
 	c.requireWaits(t, w, "a", "b")
 	c.finish(t, w, "a", "b", "c")
+}
+
+// slowReaders become ready when the test says so.
+type slowReaders struct{ awaited, ready atomic.Bool }
+
+func (r *slowReaders) install(c *Config) {
+	c.AwaitReaders = func(context.Context) bool {
+		r.awaited.Store(true)
+		return r.ready.Load()
+	}
+}
+
+func TestAStandbyWaitsForItsReadersUnlessItRestarts(t *testing.T) {
+	w, _ := worldWithRows(t, twoFakeBrokers(t).ListenAddrs())
+	var readers slowReaders
+	b := w.replica(t, "b").runSlowly(t, w.table(), readers.install)
+	b.requireWaits(t, w, "a")
+	require.False(t, readers.awaited.Load(), "the readers need the restored table")
+	b.release()
+	wait(t, 60*time.Second, readers.awaited.Load, b.log.String)
+	b.requireWaits(t, w, "a")
+	readers.ready.Store(true)
+	b.finish(t, w, "a", "b")
+
+	var neverReady slowReaders
+	c := w.stoppedMember(t, "c").runSlowly(t, w.table(), neverReady.install)
+	c.finish(t, w, "a", "b", "c")
+	require.False(t, neverReady.awaited.Load())
 }
 
 // stoppedMember returns a standby that has stopped, and still has its partitions.

@@ -239,6 +239,9 @@ func (s *Service) prepareProcessors(partitions int32) error {
 	if len(s.o.SourceList()) == 1 { // else the backlog of one would delay the events of the others
 		rows.UpstreamBehind = s.sourcesBehind
 	}
+	if s.o.Has(config.RoleAPI) {
+		rows.AwaitReaders = s.views.Deliveries.AwaitIndex
+	}
 	deliveries, err := processors.NewLatestDelivery(processors.LatestDeliveryConfig{
 		Runtime: rows, Topics: s.topics, Settings: s.table, Decoder: s.decoder,
 		Metrics: s.counted, Sources: s.o.Deployment().Sources, AcceptNewMeaning: s.o.AcceptNewMeaning || s.unusedTable,
