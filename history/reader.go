@@ -20,9 +20,6 @@ type Reader struct {
 	Logger  *slog.Logger
 }
 
-// readWait is the fetch.max.wait.ms of a topic with one record per minute.
-const readWait = time.Second
-
 // Run consumes the topic until ctx ends. The history stays available while Kafka is not.
 func (r *Reader) Run(ctx context.Context) error {
 	var (
@@ -32,7 +29,7 @@ func (r *Reader) Run(ctx context.Context) error {
 	)
 	retry := backoff.Exponential{Min: time.Second, Max: time.Minute}
 	topic := follow.Topic{
-		Client: r.Client, Name: r.Topic, MaxWait: readWait,
+		Client: r.Client, Name: r.Topic,
 		Resume: func(id string) int64 {
 			if id != topicID {
 				topicID, position = id, 0

@@ -114,7 +114,6 @@ const (
 	maxBackoff = time.Minute
 
 	retryDelay          = 500 * time.Millisecond // after other errors
-	fetchWait           = 500 * time.Millisecond
 	permissionsInterval = 10 * time.Second // between two checks whether the topic is writable
 )
 
@@ -126,7 +125,7 @@ func (s *Store) Run(ctx context.Context) error {
 	)
 	retry := backoff.Exponential{Min: minBackoff, Max: maxBackoff}
 	topic := follow.Topic{
-		Client: syncproducer.FailFast(ctx, s.cfg.Client), Name: s.cfg.Name, MaxWait: fetchWait, Resume: s.resume, Apply: s.apply,
+		Client: syncproducer.FailFast(ctx, s.cfg.Client), Name: s.cfg.Name, Resume: s.resume, Apply: s.apply,
 		CaughtUp: func(client sarama.Client) {
 			if now := time.Now(); now.Sub(checked) >= permissionsInterval {
 				checked = now

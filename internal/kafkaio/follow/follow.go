@@ -9,18 +9,22 @@ import (
 
 	"github.com/IBM/sarama"
 
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
-const fetchBytes = 1 << 20
+const (
+	fetchBytes = 1 << 20
+	// idleWait is the fetch.max.wait.ms at the end of the topic. A broker answers as soon as it has a record, and the end of
+	// the context closes the connection, so the wait delays neither a record nor a shutdown.
+	idleWait = 4 * time.Second
+)
 
 // Topic describes a topic and the consumer of its committed records, which owns the position.
 // All functions are called from the goroutine of [Topic.Run].
 type Topic struct {
 	Client kafka.ClientConfig
 	Name   string
-	// MaxWait is how long a broker may delay a fetch at the end of the topic.
-	MaxWait time.Duration
 
 	// Resume returns the offset to continue at, which is 0 if topicID differs from that of the
 	// previous call. It is called for each connection, and with an empty ID when the position is
@@ -47,7 +51,7 @@ func (t *Topic) Run(ctx context.Context) {
 // consume uses one connection until it fails.
 func (t *Topic) consume(ctx context.Context) error {
 	config := t.Client.Until(ctx).Sarama()
-	kafka.CloseAfter(ctx, config)
+	kafkaapi.CloseAfter(ctx, config, 0)
 	client, err := kafka.Connect(t.Client.Brokers, config, t.Name)
 	if err != nil {
 		return err
@@ -76,7 +80,7 @@ func (t *Topic) consume(ctx context.Context) error {
 		}
 		if next == pos {
 			t.CaughtUp(client)
-			wait = t.MaxWait
+			wait = idleWait
 			continue
 		}
 		pos = t.Apply(records, next)

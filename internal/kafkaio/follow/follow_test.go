@@ -46,7 +46,7 @@ func TestATopicIsFollowedFromItsStartAndAfterItIsRecreated(t *testing.T) {
 		caughtUp = make(chan []string, 1)
 	)
 	topic := follow.Topic{
-		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Name: name, MaxWait: 10 * time.Millisecond,
+		Client: kafka.ClientConfig{Brokers: cluster.ListenAddrs()}, Name: name,
 		Resume: func(topicID string) int64 {
 			if topicID != id {
 				id, position, values = topicID, 0, nil
