@@ -167,6 +167,7 @@ func TestMappingHashChangesWithThePaths(t *testing.T) {
 	base := mapping("name: x\n" + event + "}")
 	require.Regexp(t, "^[0-9a-f]{16}$", base)
 	require.Equal(t, base, mapping("name: y\nlifecycle: [{name: A}]\nevent: {status: b, delivery_id: [a], occurred_at: c}"))
+	require.Equal(t, base, mapping("name: x\n"+event+", except: {kind: []}}"), "an empty list ignores no record")
 	require.Empty(t, mapping("name: x\nlifecycle: [{name: A}]"))
 	seen := map[string]string{base: ""}
 	for _, more := range []string{

@@ -253,6 +253,9 @@ func withoutIgnoredDeletes(event *yaml.Node, l *Lifecycle) (rest *yaml.Node, ign
 func (r *profileReader) filters(setting yamlMember) (all []mappingFilter) {
 	for _, k := range r.members(setting.value, setting.key) {
 		filter := mappingFilter{path: r.parsedPath(k.line, setting.key, k.key), except: setting.key == "except"}
+		if filter.except && k.value.Kind == yaml.SequenceNode && len(k.value.Content) == 0 {
+			continue // a proposed profile asks to remove values from this list, which may be all
+		}
 		values := *k.value
 		isNull := func(n *yaml.Node) bool { return n.Tag == "!!null" && n.Value != "" }
 		values.Content = slices.DeleteFunc(slices.Clone(values.Content), isNull)
