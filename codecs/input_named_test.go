@@ -114,11 +114,15 @@ func TestAnInventedColumnIsNoNamedAttribute(t *testing.T) {
 
 // Without REPLICA IDENTITY FULL, Debezium fills the required columns of a deleted row with invented values.
 func TestADeletedRowHasNoNamedAttributes(t *testing.T) {
-	const profile = "event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: remove}\nattributes: {courier: rider}"
-	got := decodeNamed(namedSource(t, profile),
-		`{"op":"d","source":{"connector":"postgresql","ts_ms":1796032800000},"before":{"delivery_id":"D-1","status":"","rider":0},"after":null}`)
-	require.Equal(t, codecs.IsEvent, got[0].Outcome, got[0].Detail)
-	require.Empty(t, got[0].Event.Named.Map())
+	const deletion = `{"op":"d","source":{"connector":"postgresql","ts_ms":1796032800000},` +
+		`"before":{"delivery_id":"D-1","status":"","rider":0},"after":null}`
+	for deleted, semantics := range map[string]codecs.Rules{"remove": codecs.Rules4, "CANCELLED": codecs.Rules3} {
+		profile := "event: {delivery_id: delivery_id, status: status, occurred_at: occurred_at, deleted: " + deleted + "}\n" +
+			"attributes: {courier: rider}"
+		got := decodeNamed(namedSource(t, profile).Under(semantics), deletion)
+		require.Equal(t, codecs.IsEvent, got[0].Outcome, got[0].Detail)
+		require.Empty(t, got[0].Event.Named.Map(), deleted)
+	}
 }
 
 // Named attributes change nothing else in a decoded record, are the same on the fast path, and survive republishing.
