@@ -92,8 +92,9 @@ func hasReportAtChangeAfterRemoval(s *counting.Settings, set []*sample) bool {
 // would double the size of an ending.
 func hasTieOfRegions(_ *counting.Settings, set []*sample) bool {
 	return hasPair(set, func(a, b *sample) bool {
-		haveRegions := a.Attributes[codecs.Region] != "" && b.Attributes[codecs.Region] != ""
-		return haveRegions && a.OccurredAt == b.OccurredAt && a.Status == b.Status
+		first, second := a.Attributes[codecs.Region], b.Attributes[codecs.Region]
+		disagree := first != "" && second != "" && first != second
+		return disagree && a.OccurredAt == b.OccurredAt && a.Status == b.Status
 	})
 }
 
@@ -103,8 +104,9 @@ func needsEarlierSequence(s *counting.Settings, set []*sample) bool {
 	if !slices.ContainsFunc(set, func(e *sample) bool { return e.Correction != nil || e.ReportedAt != 0 }) {
 		return false
 	}
+	hasDelete := slices.ContainsFunc(set, func(e *sample) bool { return e.Correction.FromStream() })
 	return hasPair(set, func(e, other *sample) bool {
 		tied := other.OccurredAt == e.OccurredAt || other.ReportedAt == e.OccurredAt
-		return (tied || s.OrderBy == counting.BySequence) && isFollowed(set, e, byAnyEvent)
+		return (tied || hasDelete && s.OrderBy == counting.BySequence) && isFollowed(set, e, byAnyEvent)
 	})
 }

@@ -302,7 +302,7 @@ func (a *arrivals) admit(rules *referencemodel.Rules, e *codecs.Event, streamTim
 
 	// A limit: histories and endings have no event ID or hash to order events that differ only in their attributes.
 	if anyKnown(func(o codecs.Event) bool {
-		return o.OccurredAt == e.OccurredAt && o.Status == e.Status && o.Sequence == e.Sequence && o.Attributes != e.Attributes
+		return o.OccurredAt == e.OccurredAt && o.Status == e.Status && o.Sequence == e.Sequence && disagreeAboutAttribute(&o, e)
 	}) {
 		return false
 	}
@@ -341,9 +341,19 @@ func returnsToStatusAtOneTime(events []codecs.Event) bool {
 		for _, between := range events {
 			returns := func(last codecs.Event) bool { return last.Status == first.Status && follows(last, between) }
 			leaves := follows(between, first) && between.Status != first.Status
-			if leaves && between.Attributes != first.Attributes && slices.ContainsFunc(events, returns) {
+			if leaves && disagreeAboutAttribute(&first, &between) && slices.ContainsFunc(events, returns) {
 				return true
 			}
+		}
+	}
+	return false
+}
+
+// disagreeAboutAttribute reports whether two events have different values of one attribute. An absent value is no value.
+func disagreeAboutAttribute(a, b *codecs.Event) bool {
+	for i, value := range &a.Attributes {
+		if other := b.Attributes[i]; value != "" && other != "" && value != other {
+			return true
 		}
 	}
 	return false
