@@ -148,6 +148,25 @@ func TestAStandbyWaitsForItsReadersUnlessItRestarts(t *testing.T) {
 	require.False(t, neverReady.awaited.Load())
 }
 
+func TestAStandbyTakesOverWhileItWaitsForItsReaders(t *testing.T) {
+	w, stopA := worldWithRows(t, twoFakeBrokers(t).ListenAddrs())
+	var awaited atomic.Bool
+	b := w.replica(t, "b").runSlowly(t, w.table(), func(c *Config) {
+		c.AwaitReaders = func(ctx context.Context) bool {
+			awaited.Store(true)
+			<-ctx.Done()
+			return false
+		}
+	})
+	b.requireWaits(t, w, "a")
+	b.release()
+	wait(t, 60*time.Second, awaited.Load, b.log.String)
+
+	stopA()
+
+	b.finish(t, w, "b")
+}
+
 // stoppedMember returns a standby that has stopped, and still has its partitions.
 func (w *world) stoppedMember(t *testing.T, instance string) replica {
 	t.Helper()
