@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"deliverystat/internal/kafkaio/follow"
 	"deliverystat/processors/kafka"
@@ -124,4 +125,47 @@ func TestAConsumerThatIsStoppedInApplyHasNotCaughtUp(t *testing.T) {
 
 	require.True(t, applied)
 	require.False(t, caughtUp)
+}
+
+// The broker never answers the second fetch, so only the closing of the connection can end Run.
+func TestOnlyAnIdleFetchWaitsAndAShutdownInterruptsIt(t *testing.T) {
+	const name = "followed"
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, name))
+	require.NoError(t, err)
+	t.Cleanup(cluster.Close)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	waits := make(chan int32, 2)
+	cluster.ControlKey(int16(kmsg.Fetch), func(request kmsg.Request) (kmsg.Response, error, bool) {
+		if fetch, ok := request.(*kmsg.FetchRequest); ok && len(waits) < cap(waits) {
+			waits <- fetch.MaxWaitMillis
+		}
+		isSecond := len(waits) == cap(waits)
+		if isSecond {
+			cancel()
+		}
+		return nil, nil, isSecond
+	})
+	topic := follow.Topic{
+		Client:   kafka.ClientConfig{Brokers: cluster.ListenAddrs(), Tune: func(s *sarama.Config) { s.Net.ReadTimeout = time.Hour }},
+		Name:     name,
+		Resume:   func(string) int64 { return 0 },
+		CaughtUp: func(sarama.Client) {},
+		Failed:   func(error) time.Duration { return time.Millisecond },
+	}
+	ended := make(chan struct{})
+
+	go func() {
+		defer close(ended)
+		topic.Run(ctx)
+	}()
+
+	select {
+	case <-ended:
+	case <-time.After(time.Minute):
+		require.Fail(t, "the shutdown waits for the fetch")
+	}
+	require.Len(t, waits, 2)
+	require.Zero(t, <-waits, "a start must not wait for the end of the topic")
+	require.EqualValues(t, 4000, <-waits)
 }
