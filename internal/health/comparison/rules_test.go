@@ -84,6 +84,13 @@ func TestTheWarningEndsWhenTheJobHasCorrectedWhatLasted(t *testing.T) {
 	}
 }
 
+func TestARepairEndsNoWarningWithoutANewExport(t *testing.T) {
+	job := run(15, 1000, 19, 4)
+	job.Repaired = 19
+
+	require.NotNil(t, after(run(0, 1000, 0, 20), run(15, 1000, 0, 20), job).Warning)
+}
+
 func TestOnlyANewExportKeepsThePromise(t *testing.T) {
 	stale, quiet := run(0, 10, 0, 0), run(0, 10, 0, 0)
 	stale.Now, quiet.Now, quiet.Saved = minute(31), minute(31), minute(30)

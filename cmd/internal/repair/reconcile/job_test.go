@@ -107,6 +107,21 @@ func TestTheRestOfARefusedStatementIsNoSmallShare(t *testing.T) {
 	require.Equal(t, 12, report.having(func(d *Difference) bool { return d.left == leftLargeShare }))
 }
 
+// The row of b follows its event too closely to show a step. Without that row, the statement would be too small to refuse.
+func TestARowJustAfterItsEventBelongsToARefusedStatement(t *testing.T) {
+	const business = "; 500*live CREATED 12:00" + current
+	table := example{
+		events: "9*a PICKED_UP 19:00; b PICKED_UP 19:29" + business, rows: "9*a CANCELLED 19:30; b CANCELLED 19:30" + business,
+		flags: "--repair --record",
+	}.count(t)
+	report, previous := table.secondRun()
+
+	previous.Suspect = true
+	table.comparer().limitJob(report, previous)
+
+	require.Equal(t, 10, report.having(func(d *Difference) bool { return d.left == leftLargeShare }))
+}
+
 // secondRun returns the report of a job whose previous run has found the same differences, and the record of that run.
 func (x *exampleTable) secondRun() (*Report, *comparison.Record) {
 	x.t.Helper()
