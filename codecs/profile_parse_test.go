@@ -168,6 +168,8 @@ func TestMappingHashChangesWithThePaths(t *testing.T) {
 	require.Regexp(t, "^[0-9a-f]{16}$", base)
 	require.Equal(t, base, mapping("name: y\nlifecycle: [{name: A}]\nevent: {status: b, delivery_id: [a], occurred_at: c}"))
 	require.Equal(t, base, mapping("name: x\n"+event+", except: {kind: []}}"), "an empty list ignores no record")
+	_, err := codecs.ParseProfile([]byte("name: x\n" + event + ", only: {kind: []}}"))
+	require.ErrorContains(t, err, "only kind is an empty list", "that list would ignore every record")
 	require.Empty(t, mapping("name: x\nlifecycle: [{name: A}]"))
 	seen := map[string]string{base: ""}
 	for _, more := range []string{
