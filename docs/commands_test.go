@@ -61,22 +61,29 @@ func TestRequestsToTheAPISendTheToken(t *testing.T) {
 	}
 }
 
-// jq prints null for a member that an error response lacks, and a reader's shell returns only the exit code of jq.
+// jq prints null for a member that an error response lacks, and version 1.6 succeeds without any input.
 func TestFailedRequestsFailVisibly(t *testing.T) {
 	testtier.Slow(t)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(http.StatusServiceUnavailable)
-		_, _ = io.WriteString(w, `{"type":"recovering","status":503}`) // Without a body, the command fails too.
-	}))
-	defer server.Close()
-	for command, page := range guideCommands(t, `\bcurl `) {
-		require.Contains(t, command, "curl -sS --fail-with-body ", page)
-		require.Regexp(t, replicaURL, command, page)
-		run := exec.CommandContext(t.Context(), "sh", "-c", replicaURL.ReplaceAllString(command, server.URL))
-		run.Env = []string{"PATH=" + os.Getenv("PATH")}
-		output, err := run.CombinedOutput()
-		require.ErrorAs(t, err, new(*exec.ExitError), "%s: %s\n%s", page, command, output)
-		require.Contains(t, string(output), "error: 503", "%s: %s", page, command)
+	replicas := map[string]http.HandlerFunc{ // by the message of curl
+		"error: 503": func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			_, _ = io.WriteString(w, `{"type":"recovering","status":503}`)
+		},
+		"Empty reply": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
+	}
+	variables := example(t, "start/first-day.md", "variables")
+	for message, replica := range replicas {
+		server := httptest.NewServer(replica)
+		t.Cleanup(server.Close)
+		for command, page := range guideCommands(t, `\bcurl `) {
+			require.Contains(t, command, "curl -sS --fail-with-body ", page)
+			require.Regexp(t, replicaURL, command, page)
+			run := exec.CommandContext(t.Context(), "bash", "-c", variables+"\n"+replicaURL.ReplaceAllString(command, server.URL))
+			run.Env = []string{"PATH=" + os.Getenv("PATH")}
+			output, err := run.CombinedOutput()
+			require.ErrorAs(t, err, new(*exec.ExitError), "%s: %s\n%s", page, command, output)
+			require.Contains(t, string(output), message, "%s: %s", page, command)
+		}
 	}
 }
 
