@@ -20,7 +20,7 @@ type exception struct {
 }
 
 var exceptions = []exception{
-	{"a delete that the log orders", aspects, hasDeleteOrderedByLog},
+	{"a tombstone", aspects, hasTombstone},
 	{"a moved row and another source", aspects, hasMoveBeforeUnsequencedEvent},
 	{"a report that ties with a change", aspects, hasReportAtChangeAfterRemoval},
 	{"a tie of regions", []string{aspectRegion}, hasTieOfRegions},
@@ -55,12 +55,23 @@ func isFollowed(set []*sample, e *sample, property func(later *sample) bool) boo
 func byAnyEvent(*sample) bool           { return true }
 func byUnsequencedEvent(e *sample) bool { return !e.Sequenced }
 
-// A tombstone has no event time, so only its place in the log can order it. A tombstone and the delete of a closed row
-// are also ignored for an unknown delivery, or the cleanup of old rows would fill the table.
-func hasDeleteOrderedByLog(_ *counting.Settings, set []*sample) bool {
-	return slices.ContainsFunc(set, func(e *sample) bool {
-		return e.Correction != nil && (e.Correction.Undated || e.Correction.Requires != "")
-	})
+// A tombstone has no event time, so only its place in the log can order it.
+func hasTombstone(_ *counting.Settings, set []*sample) bool {
+	return slices.ContainsFunc(set, func(e *sample) bool { return e.Correction != nil && e.Correction.Undated })
+}
+
+// isCleanupWithoutDelivery reports whether the delete of a closed row finds its delivery unknown, evicted or removed. Such
+// a delete is ignored, or the cleanup of old rows would fill the table. Only those orders are exempt, not the whole set.
+func (x *explorer) isCleanupWithoutDelivery(before storedState, next *sample) bool {
+	if next.Correction == nil || next.Correction.Requires == "" {
+		return false
+	}
+	if before.row == "" {
+		return true
+	}
+	row, err := x.partition.decode([]byte(before.row))
+	x.check(err)
+	return x.partition.settings.RowState(row, before.stream).Removed
 }
 
 // A delete yields to an event of the same time if a higher sequence shows that the database row still exists. After an

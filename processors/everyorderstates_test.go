@@ -68,6 +68,9 @@ func newExplorer(t *testing.T, s *counting.Settings, evicts bool) *explorer {
 // orders of a subset lead to the same state. So a set of n records needs about 2n steps, instead of n! orders.
 func (x *explorer) arrivals(set []*sample) (found []*arrival) {
 	extend := func(before *arrival, next *sample) {
+		if x.isCleanupWithoutDelivery(before.state, next) {
+			return
+		}
 		state := x.step(before.state, next)
 		if !slices.ContainsFunc(found, func(a *arrival) bool { return a.state == state }) {
 			found = append(found, &arrival{state, next, before})
