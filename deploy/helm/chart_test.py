@@ -347,7 +347,10 @@ class ChartTest(unittest.TestCase):
             ("carrier", "8Gi", "7372MiB", "8Gi"),
         ):
             with self.subTest(example):
-                spec = render(HERE / "examples" / f"{example}.yaml")["StatefulSet", "deliverystat"]["spec"]
+                objects = render(HERE / "examples" / f"{example}.yaml", configFile="kafka-brokers: mine:9092")
+                if example != "default":
+                    self.assertEqual("mine:9092", settings(objects)["kafka-brokers"])
+                spec = objects["StatefulSet", "deliverystat"]["spec"]
                 container = spec["template"]["spec"]["containers"][0]
                 self.assertEqual(memory, container["resources"]["limits"]["memory"])
                 self.assertEqual([gomemlimit], [v["value"] for v in container["env"] if v["name"] == "GOMEMLIMIT"])

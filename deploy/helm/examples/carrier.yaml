@@ -1,7 +1,5 @@
 # A carrier with a million parcels a day that each take four days, so four million are live.
 # The memory includes named attributes and notifications. See docs/how-to/size-a-deployment.md.
-config:
-  kafka-brokers: kafka-bootstrap:9092 # remove this setting if you pass `configFile`, which it would override
 resources:
   requests: {cpu: "1", memory: 5Gi}
   limits: {memory: 8Gi}

@@ -1,7 +1,5 @@
 # A shop with up to 1,000 deliveries a day. The memory includes five weeks of history, named attributes and
 # notifications. See docs/how-to/size-a-deployment.md.
-config:
-  kafka-brokers: kafka-bootstrap:9092 # remove this setting if you pass `configFile`, which it would override
 resources:
   requests: {cpu: 100m, memory: 320Mi}
   limits: {memory: 640Mi}
