@@ -114,7 +114,7 @@ const (
 	maxBackoff = time.Minute
 
 	retryDelay          = 500 * time.Millisecond // after other errors
-	permissionsInterval = 10 * time.Second // between two checks whether the topic is writable
+	permissionsInterval = 10 * time.Second       // between two checks whether the topic is writable
 )
 
 // Run consumes the topic until ctx ends. It logs the first error of each outage, and retries.
