@@ -171,6 +171,28 @@ func TestDeletesAndGuessesAfterAnEviction(t *testing.T) {
 	}
 }
 
+// The terminal skew orders a delete or an estimated closing after the first event of the next delivery of the ID.
+// By event time, that correction belongs to the evicted delivery, and yields to its closing.
+func TestACorrectionJustBeforeAReuseYieldsToTheEvictedClosing(t *testing.T) {
+	t.Parallel()
+	for name, correction := range map[string]fakeRecord{
+		"a delete":             deleted("CANCELLED", codecs.DeletedComplete, 59),
+		"an estimated closing": guessed("DELIVERED", 59, 59.5),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := rememberingSettings()
+			s.TerminalSkew = 2 * time.Second
+			evicted := []fakeRecord{wire("a", "DELIVERED", 1), wire("Z", "CREATED", 50)}
+			for _, records := range permutations([]fakeRecord{wire("a", "CREATED", 60), correction.arriving(60)}) {
+				f := run(t, s, slices.Concat(evicted, records)...)
+				require.Equal(t, "CREATED", f.statuses()["a"])
+				require.Equal(t, []string{"DELIVERED"}, f.outcomesOfA())
+			}
+		})
+	}
+}
+
 func TestAGuessThatYieldsLeavesNoTrace(t *testing.T) {
 	t.Parallel()
 	events := []fakeRecord{wire("a", "CREATED", 1, "promised_by", stamp(3)), wire("a", "DELIVERING", 2), wire("a", "DELIVERED", 4)}

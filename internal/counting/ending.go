@@ -81,7 +81,13 @@ func (s *Settings) MayHaveEnded(row *codecs.Row, e *codecs.Event, at *StreamTime
 	if row == nil {
 		return orderTime <= at.EndingsUntil || !s.CanBegin(e)
 	}
-	notAfterEvent := func(t codecs.StatusTimes) bool { return s.OrderTime(t.First, t.Status) <= orderTime }
+	notAfterEvent := func(t codecs.StatusTimes) bool {
+		// Whether a correction yields depends on the events before its event time, without the terminal skew.
+		if e.Correction != nil && t.First > e.OccurredAt {
+			return false
+		}
+		return s.OrderTime(t.First, t.Status) <= orderTime
+	}
 	return row.Horizon != codecs.None && !slices.ContainsFunc(row.Timeline, notAfterEvent)
 }
 
