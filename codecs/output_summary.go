@@ -10,6 +10,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs/internal/jsonvalue"
+	"deliverystat/internal/formats/named"
 )
 
 // ReopenedName is the outcome of a summary that retracts the previous one.
@@ -37,7 +38,7 @@ func (l *Lifecycle) AppendSummary(b []byte, id string, row *Row, closing Closing
 			b = appendMember(b, Attribute(a).String(), v)
 		}
 	}
-	if values := row.CurrentNamed(); values != "" {
+	if values := row.CurrentNamed(); named.Any(values) {
 		b = append(b, `"attributes":{`...)
 		for v := range values.All() {
 			b = appendMember(b, v.Name, v.Text)

@@ -95,6 +95,8 @@ type mappingRule struct {
 
 	// vendorSchedule marks the schedule of a built-in profile, which older semantics versions omit.
 	vendorSchedule bool
+	// nullClears marks a named attribute that a null clears.
+	nullClears bool
 }
 
 // joinSeparator separates the parts of a joined field.

@@ -10,6 +10,9 @@ import (
 	"deliverystat/internal/formats/named"
 )
 
+// settingNullClears is the key by which a profile lets a null clear an attribute.
+const settingNullClears = "null_clears"
+
 // namedSections holds the sections attributes and attribute_labels. They are in no hash and no checkpoint row.
 type namedSections struct {
 	rules  []mappingRule                // ordered by name
@@ -32,6 +35,11 @@ func (p *Profile) Attributes() (names []string) {
 	return names
 }
 
+// NullClears reports whether the profile lets a null clear an attribute.
+func (p *Profile) NullClears(attribute string) bool {
+	return slices.ContainsFunc(p.namedRules(), func(r mappingRule) bool { return r.field == attribute && r.nullClears })
+}
+
 // AttributeLabels returns the display names by attribute and language. The map is empty if the profile has none.
 func (p *Profile) AttributeLabels() map[string]map[string]string {
 	all := map[string]map[string]string{}
@@ -45,7 +53,11 @@ func (p *Profile) AttributeLabels() map[string]map[string]string {
 
 func (p *Profile) describeNamed() (lines []string) {
 	for _, rule := range p.namedRules() {
-		lines = append(lines, "  attribute "+rule.field+" at "+strings.Join(rule.describePaths(), ", else "))
+		line := "  attribute " + rule.field + " at " + strings.Join(rule.describePaths(), ", else ")
+		if rule.nullClears {
+			line += ", cleared by null"
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }
@@ -58,19 +70,43 @@ func (r *profileReader) namedSections(attributes, labels *yaml.Node) *namedSecti
 	}
 	s := &namedSections{labels: map[string]map[string]string{}}
 	for _, m := range r.namedMembers(attributes, "attributes") {
-		rule := mappingRule{field: m.key}
-		if m.value.Kind == yaml.MappingNode {
-			rule.parts = r.joined(m)
-		} else {
-			rule.paths = r.paths(m.value, m.key)
-		}
-		s.rules = append(s.rules, rule)
+		s.rules = append(s.rules, r.namedRule(m))
 	}
 	slices.SortFunc(s.rules, func(a, b mappingRule) int { return strings.Compare(a.field, b.field) })
 	for _, m := range r.namedMembers(labels, "attribute_labels") {
 		s.labels[m.key] = r.labelsOf(m)
 	}
 	return s
+}
+
+// namedRule parses one attribute, which is a path, a list of paths, or a mapping with path or join.
+func (r *profileReader) namedRule(attribute yamlMember) mappingRule {
+	rule := mappingRule{field: attribute.key}
+	if attribute.value.Kind != yaml.MappingNode {
+		rule.paths = r.paths(attribute.value, attribute.key)
+		return rule
+	}
+	sources := 0
+	for _, m := range r.members(attribute.value, attribute.key) {
+		switch m.key {
+		case "path":
+			rule.paths = r.paths(m.value, attribute.key)
+			sources++
+		case "join":
+			rule.parts = r.joinedParts(m.value, attribute)
+			sources++
+		case settingNullClears:
+			rule.nullClears = r.boolean(m.value, m.key)
+		default:
+			r.errorf(m.line, "unknown key %q; %s is a path, a list of paths, {join: [PATH, PATH]} or {path: PATH, %s: true}",
+				m.key, attribute.key, settingNullClears)
+			return rule
+		}
+	}
+	if sources != 1 {
+		r.errorf(attribute.line, "%s needs either path or join, as in {path: rider.name, %s: true}", attribute.key, settingNullClears)
+	}
+	return rule
 }
 
 // namedMembers returns the members of a section whose keys are the names of attributes.

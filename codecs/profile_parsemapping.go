@@ -269,16 +269,25 @@ func (r *profileReader) filters(setting yamlMember) (all []mappingFilter) {
 }
 
 // joined reads the parts of a field that is made of several.
-func (r *profileReader) joined(k yamlMember) (parts []jsonpath.Path) {
+func (r *profileReader) joined(k yamlMember) []jsonpath.Path {
+	var list *yaml.Node
 	for _, member := range r.members(k.value, k.key) {
 		if member.key != "join" {
 			r.errorf(member.line, "unknown key %q; %s is a path, a list of paths, or {join: [PATH, PATH]}", member.key, k.key)
 			return nil
 		}
-		parts = r.paths(member.value, k.key)
+		list = member.value
+	}
+	return r.joinedParts(list, k)
+}
+
+// joinedParts reads the list of the key join, which may be nil.
+func (r *profileReader) joinedParts(list *yaml.Node, field yamlMember) (parts []jsonpath.Path) {
+	if list != nil {
+		parts = r.paths(list, field.key)
 	}
 	if len(parts) < 2 {
-		r.errorf(k.line, "%s needs two or more paths to join, as in {join: [carrier, number]}", k.key)
+		r.errorf(field.line, "%s needs two or more paths to join, as in {join: [carrier, number]}", field.key)
 	}
 	return parts
 }

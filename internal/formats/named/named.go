@@ -2,6 +2,9 @@
 //
 // Each value carries its name, so a table needs no setting for them. No count, order of events or hash depends on
 // them, and a release that skips them has the same counts.
+//
+// A cleared attribute is stored as an empty text, so that its stamp outranks a value that arrives late. The methods
+// that return values hide it. Only [Stored] yields it.
 package named
 
 import (
@@ -52,6 +55,7 @@ func (s Stamp) compare(other Stamp) int {
 }
 
 // Value is one attribute. In a row, Stamp is that of the latest event with the attribute. In an event, Stamp is zero.
+// An empty Text clears the attribute.
 type Value struct {
 	Name, Text string
 	Stamp
@@ -109,8 +113,19 @@ func (all Values) next(v *Value) (rest Values, ok bool) {
 	return all[end:], true
 }
 
-// All yields the values in the order of their names.
+// All yields the values in the order of their names, without the cleared attributes.
 func (all Values) All() iter.Seq[Value] {
+	return func(yield func(Value) bool) {
+		var v Value
+		rest, ok := all.next(&v)
+		for ok && (v.Text == "" || yield(v)) {
+			rest, ok = rest.next(&v)
+		}
+	}
+}
+
+// Stored is [Values.All] with the cleared attributes.
+func Stored(all Values) iter.Seq[Value] {
 	return func(yield func(Value) bool) {
 		var v Value
 		rest, ok := all.next(&v)
@@ -118,6 +133,24 @@ func (all Values) All() iter.Seq[Value] {
 			rest, ok = rest.next(&v)
 		}
 	}
+}
+
+// Find returns an attribute, which may be cleared, and whether all has it.
+func Find(all Values, name string) (Value, bool) {
+	for v := range Stored(all) {
+		if v.Name == name {
+			return v, true
+		}
+	}
+	return Value{}, false
+}
+
+// Any reports whether all has an attribute that is not cleared.
+func Any(all Values) bool {
+	for range all.All() {
+		return true
+	}
+	return false
 }
 
 // Get returns the text of an attribute, or "".
@@ -132,7 +165,7 @@ func (all Values) Get(name string) string {
 
 // Map returns the texts by name, or nil if there are none.
 func (all Values) Map() map[string]string {
-	if all == "" {
+	if !Any(all) {
 		return nil
 	}
 	texts := map[string]string{}
@@ -144,9 +177,9 @@ func (all Values) Map() map[string]string {
 
 // Since returns the values of a row that were carried at or after an event time.
 func (all Values) Since(at int64) Values {
-	for v := range all.All() {
+	for v := range Stored(all) {
 		if v.At < at {
-			return Of(slices.DeleteFunc(slices.Collect(all.All()), func(v Value) bool { return v.At < at })...)
+			return Of(slices.DeleteFunc(slices.Collect(Stored(all)), func(v Value) bool { return v.At < at })...)
 		}
 	}
 	return all
@@ -157,11 +190,11 @@ func (all Values) Since(at int64) Values {
 // Neither rule depends on the order or the repetition of events.
 func (all Values) With(event Values, stamp Stamp) Values {
 	merged := make([]Value, 0, Max)
-	for v := range all.All() {
+	for v := range Stored(all) {
 		merged = append(merged, v)
 	}
 	i := 0
-	for v := range event.All() {
+	for v := range Stored(event) {
 		v.Stamp = stamp
 		for i < len(merged) && merged[i].Name < v.Name {
 			i++
