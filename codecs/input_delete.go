@@ -20,7 +20,8 @@ import (
 // headerNewKey is on the delete with which Debezium starts the update of a primary key.
 const headerNewKey = "__debezium.newkey"
 
-// The reasons of corrections, which rows and summaries show.
+// The reasons of corrections, which rows and summaries show. rowDeleted and rowMarked are a stored format:
+// [Correction.FromStream] and [Correction.Marked] compare them with what earlier releases wrote, so never reword them.
 const (
 	rowDeleted = "the row was deleted"
 	rowMarked  = "the row is marked as removed"

@@ -131,7 +131,8 @@ func standalone(n *yaml.Node) *yaml.Node {
 // Lifecycle returns the lifecycle in which d resolves statuses.
 func (d *Decoder) Lifecycle() *Lifecycle { return d.lifecycle }
 
-// Describe returns a line for each path and setting of the mapping of d, and none for native events.
+// Describe returns a line for each path and setting of the mapping of d, and none for native events. The
+// wording is stable: the line of a field has the form "FIELD at PATH", which the command reread parses.
 func (d *Decoder) Describe() []string { return d.mapping.lines() }
 
 // Reading returns a short hash of how d turns a record into a native event: its format, its mapping, and the statuses

@@ -204,7 +204,8 @@ func (m *mapping) read(object *gjson.Result, f *fields) {
 	}
 }
 
-// lines describes the paths, in the order of mappedFields, and then the other settings. m may be nil.
+// lines describes the paths, in the order of mappedFields, and then the other settings. m may be nil. The lines are a
+// stored format: checkpoint rows hold them and their hash, so a reworded line would look like a changed profile.
 func (m *mapping) lines() []string {
 	if m == nil {
 		return nil

@@ -23,7 +23,8 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// defaultReason is the reason of corrections without --reason.
+// defaultReason is the reason of corrections without --reason. It is a stored format: reconcile recognizes its own
+// removals by this text, also those of earlier releases, so never reword it.
 const defaultReason = "differed from the database export"
 
 // Command reads an export instead of the database, so it needs no driver or credentials.
