@@ -159,7 +159,7 @@ func TestCapture(t *testing.T) {
 		},
 		{
 			Prefix: "courier-", Partitions: 2, Serve: []string{"--notify", "--notify-delay=1s", "--stuck-after=876000h"},
-			Paths: []string{"counts", "deliveries?limit=500"},
+			Paths: []string{"counts", "deliveries?limit=500", "counts?by=attr.courier", "deliveries?attr.tracking_number=0034"},
 			IDs:   []string{"repaired", "doubted", "contradicted"},
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),

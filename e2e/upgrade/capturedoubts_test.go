@@ -15,13 +15,18 @@ import (
 )
 
 // repairAndDoubt stores what releases have since 0.7.0: a scheduled repair with its verdict, and an open notification
-// that is in doubt. Since 0.8.0, the verdict also lists the live deliveries that the export contradicts.
+// that is in doubt. Since 0.8.0, the verdict also lists the live deliveries that the export contradicts. Since 0.9.0,
+// rows have named attributes.
 func repairAndDoubt(d *harness.Deployment, in *installation, r *replica.Replica) {
 	d.CreateTopics("--notify", "--partitions="+strconv.Itoa(int(in.Partitions)))
 	at := func(hours int) string { return in.start.Add(time.Duration(hours) * time.Hour).Format(time.RFC3339) }
 	for _, id := range []string{"repaired", "agrees", "contradicted"} {
 		d.Produce(in.happened(id, "CREATED", 0), in.happened(id, "PICKED_UP", 1))
 	}
+	d.Produce(
+		in.happened("agrees", "ASSIGNED", 0.25, "deliverystat_attr_courier", "Lee", "deliverystat_attr_tracking_number", "0034"),
+		in.happened("agrees", "ASSIGNED", 0.75, "deliverystat_attr_courier", "김"),
+	)
 	d.CountsAtEnd(r)
 
 	export := d.WriteFile("export.csv", "delivery_id,status,occurred_at\n"+
@@ -52,5 +57,7 @@ func repairAndDoubt(d *harness.Deployment, in *installation, r *replica.Replica)
 
 	// Without the stored repair, the late event would make its delivery live.
 	in.next(in.happened("repaired", "DELIVERING", 1.5), in.happened("doubted", "DELIVERED", now+0.01))
+	// Without the stored time of the courier, this late event would replace the courier.
+	in.next(in.happened("agrees", "ASSIGNED", 0.5, "deliverystat_attr_courier", "Park"))
 	in.NotifiedNext = notified(notifications.Cleared, "closed")
 }

@@ -23,10 +23,13 @@ const (
 	release060 = "302ac640"
 	release070 = "55f95daa"
 	release080 = "61c17bc6"
+	release090 = "262f2090"
 )
 
 // allReleases begins with the oldest release.
-var allReleases = []string{release010, release020, release030, release040, release050, release060, release070, release080}
+var allReleases = []string{
+	release010, release020, release030, release040, release050, release060, release070, release080, release090,
+}
 
 // A release that is missing from allReleases would be left out of the upgrade tests.
 func TestEachCapturedReleaseIsListed(t *testing.T) {
