@@ -52,14 +52,23 @@ func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDe
 	if !latest.Released {
 		out.Owner = latest.By
 	}
-	past := &latest
-	if out.Taken != nil || latest.Released && latest.Note == "" {
-		past = latest.Previous
+	if noteTakenOver(&latest) {
+		latest.Note = ""
 	}
-	for ; past != nil && !precedes(past, d); past = past.Previous {
-		out.PastClaims = append(out.PastClaims, showPastClaim(past))
+	if out.Taken == nil && (!latest.Released || latest.Note != "") {
+		out.PastClaims = append(out.PastClaims, showPastClaim(&latest))
+	}
+	for past := latest.Previous; past != nil && !precedes(past, d); past = past.Previous {
+		if !noteTakenOver(past) { // release 0.9.0 stores such copies
+			out.PastClaims = append(out.PastClaims, showPastClaim(past))
+		}
 	}
 	return out
+}
+
+// noteTakenOver reports whether the note of a claim is by an earlier holder. A takeover copies the note and the delivery's status.
+func noteTakenOver(t *desk.Taken) bool {
+	return t.Previous != nil && t.Previous.Note == t.Note && t.Previous.Since.Equal(t.Since)
 }
 
 func showPastClaim(t *desk.Taken) pastClaim {

@@ -91,6 +91,37 @@ func TestAClosedDeliveryShowsEachNoteOnceWithItsAuthor(t *testing.T) {
 	require.JSONEq(t, `[["night","paid"],["early","refund promised"]]`, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "notes.#.[by,note]").Raw)
 }
 
+func TestANoteHasItsAuthorAfterAHandoverAndBack(t *testing.T) {
+	t.Parallel()
+	w, _ := deskWorld(t)
+	row := rowOf("D")
+	w.deliveries.set(at(-1, -1, 17), row)
+	a := w.api(t)
+	claim := func(bodies ...string) {
+		for _, body := range bodies {
+			require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", body).StatusCode)
+		}
+	}
+	shown := func(member string) string {
+		return gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, member+".#.[by,note]").Raw
+	}
+	const notes = `["early","courier is sick"],["early","refund promised"]`
+
+	claim(`{"by":"early","note":"refund promised"}`, `{"by":"early","from":"early","note":"courier is sick"}`)
+	require.Equal(t, `[["early","refund promised"]]`, shown("past_claims"))
+	claim(`{"by":"late","from":"early"}`, `{"by":"early","from":"late"}`, `{"by":"late","from":"early"}`)
+	require.Equal(t, `[`+notes+`]`, shown("past_claims"))
+
+	row.Status++
+	row.Since++
+	w.deliveries.set(at(-1, -1, 18), row)
+	require.Equal(t, `[["late",""],`+notes+`]`, shown("past_claims"), "the ended claim has no note of its own")
+
+	row.Closed, row.ClosedAt = true, row.Since
+	w.deliveries.set(at(-1, -1, 19), row)
+	require.Equal(t, `[`+notes+`]`, shown("notes"))
+}
+
 func TestAClosedDeliveryHasNoNotesOfAnEarlierDeliveryWithItsID(t *testing.T) {
 	loadValidator()
 	synctest.Test(t, func(t *testing.T) {

@@ -35,7 +35,9 @@ type Taken struct {
 
 	// Released marks a claim that was given back. Its Until is in the past, because that is how
 	// release 0.5.0 recognizes an ended claim.
-	Released bool   `json:"released,omitempty"`
+	Released bool `json:"released,omitempty"`
+	// Replaced marks an earlier note of the claim that follows it in the record.
+	Replaced bool   `json:"replaced,omitempty"`
 	Previous *Taken `json:"previous,omitempty"` // the last claim before this one that had a note
 
 	size int // of the record, in bytes
@@ -75,21 +77,6 @@ func (t *Taken) reachedBy(d Standing) bool {
 	return err == nil && d.At.TopicID == t.TopicID && d.At.Reaches(position)
 }
 
-// notesBefore returns a copy of the chain of claims from t, for the record of next. It has at most room
-// claims, each with a note that next does not repeat.
-func (t *Taken) notesBefore(next *Taken, room int) *Taken {
-	if t == nil || room == 0 {
-		return nil
-	}
-	repeated := t.By == next.By && t.Note == next.Note
-	if t.Note == "" || repeated {
-		return t.Previous.notesBefore(next, room)
-	}
-	kept := *t
-	kept.Previous = t.Previous.notesBefore(next, room-1)
-	return &kept
-}
-
 // Taking is a request to claim a delivery.
 type Taking struct {
 	ID    string
@@ -104,8 +91,8 @@ type Taking struct {
 }
 
 // Take returns the records that claim a delivery, or a *TakenError if another person has claimed it.
-// The holder may change the note and the expiry. A new claim is rejected with [ErrStale] if the replica
-// is stale.
+// The holder may change the note and the expiry. A new note keeps the one that it replaces, and an empty note
+// withdraws both. A new claim is rejected with [ErrStale] if the replica is stale.
 func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record, error) {
 	now = now.UTC().Truncate(time.Second)
 	d := lookup(request.ID)
@@ -114,13 +101,10 @@ func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record
 		Status: d.Status, Since: d.Since.UTC(), Position: d.At.String(), TopicID: d.At.TopicID,
 	}
 	existing, recorded := s.Taken[request.ID]
-	past := &existing
-	if recorded && !existing.ended(now, d) {
+	holds := recorded && !existing.ended(now, d)
+	if holds {
 		if existing.By != request.By && existing.By != request.From {
 			return nil, &TakenError{existing}
-		}
-		if existing.By == request.By {
-			t.At, past = existing.At, existing.Previous
 		}
 		if request.From != "" && request.KeepNote {
 			t.Note = existing.Note
@@ -133,8 +117,16 @@ func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record
 	} else if d.Stale {
 		return nil, ErrStale
 	}
-	t.Previous = past.notesBefore(&t, maxPrevious)
+	earlier := existing.beforeClaim(&t)
+	if holds && existing.By == request.By {
+		t.At, earlier = existing.At, existing.beforeNote(t.Note)
+	}
+	t.Previous = earlier.linked()
 	record := Record{Key: claimPrefix + request.ID, Value: encode(&t)}
+	if s.checkBounds(request.ID, record, nil) != nil { // a replaced note must not displace the notes of other deliveries
+		t.Previous = earlier.withoutReplacedNote(t.By).linked()
+		record.Value = encode(&t)
+	}
 	removed, err := s.makeRoom(request.ID, record, now, lookup)
 	if err != nil {
 		return nil, err

@@ -81,13 +81,77 @@ func TestARecordKeepsTheLastFiveEarlierNotes(t *testing.T) {
 		s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: fmt.Sprint("call ", i)})
 		s = release(t, s, m, "D", "desk")
 	}
-	want := []string{"desk: call 19", "desk: call 18", "desk: call 17", "desk: call 16", "desk: call 15", "desk: call 14"}
+	want := []string{"desk: call 19", "desk: a draft", "desk: call 18", "desk: call 17", "desk: call 16", "desk: call 15"}
 	require.Equal(t, want, notesOf(s, "D"))
 
 	s = claim(t, s, m, desk.Taking{ID: "D", By: "desk", Note: "call 19"})
 	require.Equal(t, want, notesOf(s, "D"), "undoing the release repeats no note")
 	s = claim(t, s, m, desk.Taking{ID: "D", By: "lead", From: "desk", Note: "escalated"})
-	require.Equal(t, append([]string{"lead: escalated"}, want[:5]...), notesOf(s, "D"))
+	want = []string{"lead: escalated", "desk: call 19", "desk: call 18", "desk: call 17", "desk: call 16", "desk: call 15"}
+	require.Equal(t, want, notesOf(s, "D"), "a replaced note goes first")
+}
+
+func TestANewNoteKeepsTheNoteThatItReplaces(t *testing.T) {
+	t.Parallel()
+	m := market{"D": live("PICKED_UP", -time.Hour, 17)}
+	s := release(t, claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "kim", Note: "yesterday"}), m, "D", "kim")
+	for _, step := range []struct {
+		note string
+		want []string
+	}{
+		{"refund promised", []string{"kim: refund promised"}},
+		{"courier is sick", []string{"kim: courier is sick", "kim: refund promised"}},
+		{"courier is sick", []string{"kim: courier is sick", "kim: refund promised"}}, // a retry, or a snooze
+		{"refund promised", []string{"kim: refund promised", "kim: courier is sick"}},
+		{"reassigned", []string{"kim: reassigned", "kim: refund promised"}},
+		{"", []string{"kim: "}},
+		{"called", []string{"kim: called"}},
+	} {
+		s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: step.note})
+		require.Equal(t, append(step.want, "kim: yesterday"), notesOf(s, "D"))
+	}
+}
+
+func TestAReplacedNoteDisplacesNoNoteOfAnotherPerson(t *testing.T) {
+	t.Parallel()
+	m, s := market{"D": live("PICKED_UP", -time.Hour, 17)}, &desk.State{}
+	var others []string
+	for _, name := range []string{"a", "b", "c", "d", "e"} {
+		s = release(t, claim(t, s, m, desk.Taking{ID: "D", By: name, Note: "by " + name}), m, "D", name)
+		others = slices.Insert(others, 0, name+": by "+name)
+	}
+	for _, note := range []string{"first", "second"} {
+		s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: note})
+	}
+	require.Equal(t, append([]string{"kim: second"}, others...), notesOf(s, "D"))
+
+	// The space has room for two records, but not for a third note.
+	m["other"], s = m["D"], desk.WithClaimBounds(10, 1300)
+	long := func(letter string) string { return strings.Repeat(letter, 400) }
+	s = release(t, claim(t, s, m, desk.Taking{ID: "other", By: "park", Note: long("p")}), m, "other", "park")
+	for _, note := range []string{long("1"), long("2")} {
+		s = claim(t, s, m, desk.Taking{ID: "D", By: "kim", Note: note})
+	}
+	require.Equal(t, []string{"park: " + long("p")}, notesOf(s, "other"))
+	require.Equal(t, []string{"kim: " + long("2")}, notesOf(s, "D"))
+}
+
+func TestANoteKeepsItsAuthorThroughAnyNumberOfTakeovers(t *testing.T) {
+	t.Parallel()
+	m, shifts := market{"D": live("PICKED_UP", -time.Hour, 17)}, []string{"early", "late", "night"}
+	s := claim(t, &desk.State{}, m, desk.Taking{ID: "D", By: "early", Note: "refund promised"})
+	for i := 1; i <= 10; i++ {
+		takeover := desk.Taking{ID: "D", By: shifts[i%3], From: shifts[(i-1)%3], KeepNote: true}
+		records, err := s.Take(&takeover, now.Add(time.Duration(i)*time.Hour), m.lookup)
+		require.NoError(t, err)
+		s = applied(t, s, records)
+		require.Equal(t, []string{takeover.By + ": refund promised", "early: refund promised"}, notesOf(s, "D"))
+		require.Equal(t, now.UTC(), s.Taken["D"].Previous.At)
+	}
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "late", Note: "paid"})
+	require.Equal(t, []string{"late: paid", "early: refund promised"}, notesOf(s, "D"))
+	s = claim(t, s, m, desk.Taking{ID: "D", By: "late"})
+	require.Equal(t, []string{"late: ", "early: refund promised"}, notesOf(s, "D"), "nobody withdraws another person's note")
 }
 
 // Release 0.5.0 knows neither released nor previous, and ends a claim at its until.
