@@ -181,16 +181,16 @@ func (a *API) aggregateIndex(ctx context.Context, q *query, thresholds *codecs.L
 	if problem := windowProblem(found.Window, q.closedSince); problem != nil {
 		return nil, problem
 	}
-	var groups []codecs.LiveGroup
-	if len(found.By) > 0 {
-		groups = found.By[0]
-	}
 	b := breakdown{
 		total:  indexedGroup(&codecs.LiveGroup{Stays: found.All, Promises: found.Promises}),
-		groups: make([]group, len(groups)), window: a.windowOf(found.Window, q.closedSince),
+		window: a.windowOf(found.Window, q.closedSince),
 	}
-	for i := range groups {
-		b.groups[i] = indexedGroup(&groups[i])
+	if len(found.Lists) > 0 {
+		b.indexed = found.Lists[0]
+	} else if len(found.By) > 0 { // the Groups of a program that embeds the API may ignore Compact
+		for i := range found.By[0] {
+			b.groups = append(b.groups, indexedGroup(&found.By[0][i]))
+		}
 	}
 	if q.durations && !q.usesNamed() { // the history has no named attributes
 		b.lastWeek = a.weekBefore(found.now)
@@ -206,7 +206,7 @@ func (a *API) readIndex(ctx context.Context, q *query, thresholds *codecs.Limits
 		now := time.Now()
 		groupQuery := codecs.GroupQuery{
 			Where: q.where, Limits: thresholds, Now: now.UnixNano(), Durations: q.durations, Promises: q.promises, ClosedSince: q.closedSince,
-			Named: q.named, ByNamed: q.byNamed(),
+			Named: q.named, ByNamed: q.byNamed(), Compact: true,
 		}
 		if dimension, ok := codecs.ParseAttribute(q.by); ok {
 			groupQuery.By = [][]codecs.Attribute{{dimension}}

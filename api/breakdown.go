@@ -3,7 +3,6 @@ package api
 import (
 	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"deliverystat/codecs"
@@ -13,9 +12,25 @@ import (
 type breakdown struct {
 	total    group
 	groups   []group
+	indexed  codecs.GroupList // in place of groups; may be nil
 	window   closedWindow
 	lastWeek *pastMinute                                 // nil if not requested or not recorded
 	narrow   func(codecs.ScopeCounts) codecs.ScopeCounts // returns the counts to show; may be nil
+}
+
+// groupReader returns the number of groups, and a function that returns one of them. A group is valid until the next
+// call, so that a page needs no memory for the statuses of all groups.
+func (b *breakdown) groupReader() (n int, read func(i int) *group) {
+	if b.indexed == nil {
+		return len(b.groups), func(i int) *group { return &b.groups[i] }
+	}
+	var buffer codecs.LiveGroup
+	var current group
+	return b.indexed.Len(), func(i int) *group {
+		b.indexed.Read(i, &buffer)
+		current = indexedGroup(&buffer)
+		return &current
+	}
 }
 
 // group is the deliveries with one value of a dimension, or all that were requested.
@@ -112,11 +127,13 @@ func (a *API) encodeBreakdown(q *query, b *breakdown) []byte {
 
 // appendGroups appends the members about groups, each followed by a comma.
 func (a *API) appendGroups(out []byte, q *query, b *breakdown) []byte {
-	page, total, next := b.groups, 0, (*string)(nil)
+	total, read := b.groupReader()
+	var page []rankedGroup
+	var next *string
 	if q.paged {
-		page, total, next = a.pageOfGroups(q, b.groups)
+		page, total, next = a.pageOfGroups(q, total, read)
 	} else {
-		slices.SortFunc(page, func(x, y group) int { return strings.Compare(x.value, y.value) })
+		page = groupsByValue(total, read)
 	}
 	out = append(out, `"groups":[`...)
 	for i := range page {
@@ -126,10 +143,11 @@ func (a *API) appendGroups(out []byte, q *query, b *breakdown) []byte {
 		if i > 0 {
 			out = append(out, ',')
 		}
+		g := read(page[i].index)
 		out = append(appendString(append(out, '{'), q.by), ':')
-		out = a.appendGroup(append(appendString(out, page[i].value), ','), q, b, &page[i])
+		out = a.appendGroup(append(appendString(out, g.value), ','), q, b, g)
 		if b.lastWeek != nil && len(q.where) == 0 {
-			out = a.appendLastWeek(out, b, q.by+"="+page[i].value)
+			out = a.appendLastWeek(out, b, q.by+"="+g.value)
 		}
 		out = append(out, '}')
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/health/comparison"
 )
 
 // appendComparison appends the members of as_of about the comparison with the database.
@@ -24,7 +25,35 @@ func (a *API) appendComparison(b []byte) []byte {
 		b = strconv.AppendInt(append(b, `,"left_out":`...), r.LeftOut, 10)
 	}
 	if len(r.NotProved) > 0 {
-		b = append(append(b, `,"not_proved":`...), mustMarshal(r.NotProved)...)
+		b = appendNames(append(b, `,"not_proved":`...), r.NotProved)
+	}
+	if r.Attributes != nil {
+		b = appendAttributeDifferences(b, r.Attributes)
 	}
 	return append(b, '}')
+}
+
+// appendAttributeDifferences appends a comma and the member attributes of a comparison.
+func appendAttributeDifferences(b []byte, found *comparison.Attributes) []byte {
+	b = appendNames(append(b, `,"attributes":{"compared":`...), found.Compared)
+	b = strconv.AppendInt(append(b, `,"differences":`...), found.Differences, 10)
+	if found.Repaired > 0 {
+		b = strconv.AppendInt(append(b, `,"repaired":`...), found.Repaired, 10)
+	}
+	if len(found.Disputed) > 0 {
+		b = appendNames(append(b, `,"disputed":`...), found.Disputed)
+	}
+	return append(b, '}')
+}
+
+// appendNames appends an array without allocating, because every response has as_of.
+func appendNames(b []byte, names []string) []byte {
+	b = append(b, '[')
+	for i, name := range names {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = appendString(b, name)
+	}
+	return append(b, ']')
 }

@@ -78,8 +78,25 @@ type statuses struct {
 
 	of         *desk.InForce
 	dimensions []string
-	attributes []string
+	attributes attributeNames
 	promises   bool
+}
+
+// attributeNames has the named attributes of the live and of the closed deliveries.
+type attributeNames struct{ live, closed []string }
+
+func (a *API) attributeNames() (names attributeNames) {
+	if a.options.AttributeNames != nil {
+		names.live = a.options.AttributeNames()
+	}
+	if a.options.ClosedAttributeNames != nil {
+		names.closed = a.options.ClosedAttributeNames()
+	}
+	return names
+}
+
+func (n attributeNames) equal(other attributeNames) bool {
+	return slices.Equal(n.live, other.live) && slices.Equal(n.closed, other.closed)
 }
 
 // getStatuses serves GET /v1/statuses.
@@ -94,11 +111,8 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) *problemError 
 		dimensions = slices.DeleteFunc(dimensions, func(d string) bool { return !snapshot.CountsBy(d) })
 	}
 	promises := a.options.HasPromises != nil && a.options.HasPromises()
-	var attributes []string
-	if a.options.AttributeNames != nil {
-		attributes = a.options.AttributeNames()
-	}
-	sameNames := known != nil && slices.Equal(known.dimensions, dimensions) && slices.Equal(known.attributes, attributes)
+	attributes := a.attributeNames()
+	sameNames := known != nil && slices.Equal(known.dimensions, dimensions) && known.attributes.equal(attributes)
 	if !sameNames || known.of != now || known.promises != promises {
 		known = &statuses{statusesDocument(&a.options, dimensions, attributes, promises, now), now, dimensions, attributes, promises}
 		a.statuses.Store(known)
@@ -107,7 +121,7 @@ func (a *API) getStatuses(w http.ResponseWriter, r *http.Request) *problemError 
 	return known.serve(w, r)
 }
 
-func statusesDocument(o *Options, dimensions, attributes []string, promises bool, now *desk.InForce) *document {
+func statusesDocument(o *Options, dimensions []string, attributes attributeNames, promises bool, now *desk.InForce) *document {
 	lifecycle := o.Lifecycle
 	type status struct {
 		Name       string            `json:"name"`
@@ -124,17 +138,18 @@ func statusesDocument(o *Options, dimensions, attributes []string, promises bool
 		Version       string   `json:"version"`
 		LimitsVersion int64    `json:"limits_version"`
 
-		CountsOnly      bool                         `json:"counts_only,omitempty"`
-		HasPromises     bool                         `json:"has_promises,omitempty"`
-		DimensionLabels map[string]map[string]string `json:"dimension_labels,omitempty"`
-		Attributes      []string                     `json:"attributes,omitempty"`
-		AttributeLabels map[string]map[string]string `json:"attribute_labels,omitempty"`
-		DeliveryURL     string                       `json:"delivery_url,omitempty"`
-		TimeZone        string                       `json:"time_zone,omitempty"`
+		CountsOnly       bool                         `json:"counts_only,omitempty"`
+		HasPromises      bool                         `json:"has_promises,omitempty"`
+		DimensionLabels  map[string]map[string]string `json:"dimension_labels,omitempty"`
+		Attributes       []string                     `json:"attributes,omitempty"`
+		ClosedAttributes []string                     `json:"closed_attributes,omitempty"`
+		AttributeLabels  map[string]map[string]string `json:"attribute_labels,omitempty"`
+		DeliveryURL      string                       `json:"delivery_url,omitempty"`
+		TimeZone         string                       `json:"time_zone,omitempty"`
 	}{
 		Dimensions: dimensions, Version: lifecycle.Version(), LimitsVersion: now.State.Version(),
 		CountsOnly: o.CountsOnly, HasPromises: promises, DimensionLabels: o.DimensionLabels, DeliveryURL: o.DeliveryURL,
-		TimeZone: o.TimeZone, Attributes: attributes, AttributeLabels: o.AttributeLabels,
+		TimeZone: o.TimeZone, Attributes: attributes.live, ClosedAttributes: attributes.closed, AttributeLabels: o.AttributeLabels,
 	}
 	for rank := range lifecycle.Len() {
 		info := lifecycle.Info(codecs.Status(rank))

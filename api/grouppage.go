@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"deliverystat/codecs"
@@ -30,12 +31,22 @@ func pagingParams() []string {
 // Partition, then ID, which is the value.
 type rankedGroup struct {
 	codecs.LiveKey
-	*group
+	index int // for the function of groupReader
+}
+
+// groupsByValue returns all n groups in the bytewise order of their values.
+func groupsByValue(n int, read func(i int) *group) []rankedGroup {
+	all := make([]rankedGroup, n)
+	for i := range all {
+		all[i] = rankedGroup{codecs.LiveKey{ID: read(i).value}, i}
+	}
+	slices.SortFunc(all, func(x, y rankedGroup) int { return strings.Compare(x.ID, y.ID) })
+	return all
 }
 
 // pageOfGroups returns the requested groups in order, how many match the search, and the cursor
 // of the next page.
-func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, next *string) {
+func (a *API) pageOfGroups(q *query, n int, read func(i int) *group) (page []rankedGroup, total int, next *string) {
 	byValue := strings.Compare
 	if q.groupOrder != orderValue {
 		byValue = compareNaturally
@@ -48,15 +59,15 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 	}
 	search := strings.ToLower(q.search)
 	// One more than the page shows whether there is a next one.
-	first := topk.Selection[rankedGroup]{K: min(q.limit, len(groups)) + 1, Compare: func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) }}
-	for i := range groups {
-		g := &groups[i]
+	first := topk.Selection[rankedGroup]{K: min(q.limit, n) + 1, Compare: func(x, y rankedGroup) int { return compare(x.LiveKey, y.LiveKey) }}
+	for i := range n {
+		g := read(i)
 		if search != "" && !strings.Contains(strings.ToLower(g.value), search) {
 			continue
 		}
 		total++
 		if key := a.sortKeyOf(q, g); q.after == nil || compare(key, *q.after) > 0 {
-			first.Add(rankedGroup{key, g})
+			first.Add(rankedGroup{key, i})
 		}
 	}
 	ranked := first.Sorted()
@@ -64,10 +75,7 @@ func (a *API) pageOfGroups(q *query, groups []group) (page []group, total int, n
 		ranked = ranked[:q.limit]
 		next = new(q.nextCursor(&ranked[q.limit-1].LiveKey))
 	}
-	for _, r := range ranked {
-		page = append(page, *r.group)
-	}
-	return page, total, next
+	return ranked, total, next
 }
 
 func (a *API) sortKeyOf(q *query, g *group) codecs.LiveKey {

@@ -16,8 +16,8 @@ import (
 // namedPrefix marks a named attribute in a request, so that no name can collide with a parameter.
 const namedPrefix = "attr."
 
-var errNamedNeedsLive = errors.New("named attributes select only the current live deliveries, in /v1/deliveries and /v1/counts: " +
-	"closed deliveries, the history, the stream and thresholds have only the dimensions region, service and store_id")
+var errNamedNeedsLive = errors.New("named attributes select only in /v1/deliveries, and the current live deliveries in /v1/counts: " +
+	"the counts of closed deliveries, the history, the stream and thresholds have only the dimensions region, service and store_id")
 
 // byNamed returns the named attribute by which q groups, or "".
 func (q *query) byNamed() string {
@@ -69,17 +69,26 @@ func (p *queryParser) checkNamedCounts() {
 	}
 }
 
-// unknownNamed returns a warning about the first filter of q whose value no live delivery has, or nil. Without the
-// warning, a misspelled name or value would look like a courier who has nothing left to deliver.
+// unknownNamed returns a warning about the first filter of q whose value no live delivery has, or nil. For a list of closed
+// deliveries, those are searched too. Without the warning, a misspelled name or value would look like a courier who has
+// nothing left to deliver.
 func (a *API) unknownNamed(ctx context.Context, q *query) *codecs.Warning {
 	for _, name := range slices.Sorted(maps.Keys(q.named)) {
-		page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Named: map[string]string{name: q.named[name]}})
-		if ready && page.Total == 0 {
-			w := warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: namedPrefix + name}, nil)
-			w.Detail = fmt.Sprintf("no live delivery has this value of %[1]s: a filter matches one value exactly, including its case, "+
-				"and /v1/counts?by=%[1]s lists the values", w.Reason)
-			return &w
+		noneHas := func(closed bool) bool {
+			page, ready := a.options.Deliveries.List(ctx, &codecs.LiveQuery{Named: map[string]string{name: q.named[name]}, Closed: closed})
+			return ready && page.Total == 0
 		}
+		if !noneHas(false) || q.closed && !noneHas(true) {
+			continue
+		}
+		searched := "live"
+		if q.closed {
+			searched = "live or closed"
+		}
+		w := warnings.Described(codecs.Warning{Type: warnings.UnknownValue, Reason: namedPrefix + name}, nil)
+		w.Detail = fmt.Sprintf("no %[2]s delivery has this value of %[1]s: a filter matches one value exactly, including its case, "+
+			"and /v1/counts?by=%[1]s&limit=100 lists the values of live deliveries", w.Reason, searched)
+		return &w
 	}
 	return nil
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/desk"
 	"deliverystat/internal/formats/named"
+	"deliverystat/internal/health/comparison"
 )
 
 func TestOnlyAValueOfAnotherEventHasATime(t *testing.T) {
@@ -65,12 +67,39 @@ func TestCountsByAnAttributeHaveLiveAndStuck(t *testing.T) {
 	}
 }
 
-func TestAttributesSelectOnlyLiveDeliveries(t *testing.T) {
+func TestAnAttributeFiltersClosedDeliveries(t *testing.T) {
+	t.Parallel()
+	w := listWorld(t, 1)
+	w.options.ClosedAttributeNames = func() []string { return []string{"tracking_number"} }
+	a := w.api(t)
+	for _, closed := range []string{"closed=true", "late=true", "status=DELIVERED"} {
+		require.Equal(t, http.StatusOK, get(t, a, "/v1/deliveries?attr.tracking_number=0034&"+closed).StatusCode)
+		require.True(t, w.deliveries.asked.Closed)
+		require.Equal(t, map[string]string{"tracking_number": "0034"}, w.deliveries.asked.Named)
+	}
+	require.Equal(t, []any{"tracking_number"}, get(t, a, "/v1/statuses").object(t)["closed_attributes"])
+}
+
+func TestAttributeDifferencesHaveTheirOwnFigure(t *testing.T) {
+	t.Parallel()
+	for want, found := range map[string]*comparison.Attributes{
+		`{"differences":0,"overdue":false}`: nil,
+		`{"differences":0,"overdue":false,"attributes":{"compared":["courier"],"differences":0}}`: {Compared: []string{"courier"}},
+		`{"differences":0,"overdue":false,"attributes":{"compared":["courier","hub"],"differences":251,"repaired":4,"disputed":["hub"]}}`: {
+			Compared: []string{"courier", "hub"}, Differences: 251, Repaired: 4, Disputed: []string{"hub"},
+		},
+	} {
+		w, d := deskWorld(t)
+		record := &comparison.Record{Result: comparison.Result{ComparedAt: time.Now(), Attributes: found}}
+		require.NoError(t, d.Change(t.Context(), func(s *desk.State) ([]desk.Record, error) { return s.SetComparison(record), nil }))
+		require.JSONEq(t, want, gjson.GetBytes(get(t, w.api(t), "/v1/counts").body, "as_of.comparison").Raw)
+	}
+}
+
+func TestAttributesCountOnlyLiveDeliveries(t *testing.T) {
 	t.Parallel()
 	a := newWorld(t).api(t)
 	for target, parameter := range map[string]string{
-		"/v1/deliveries?attr.courier=x&closed=true":                    "attr.courier",
-		"/v1/deliveries?attr.courier=x&late=true":                      "attr.courier",
 		"/v1/counts/DELIVERED?attr.courier=x":                          "attr.courier",
 		"/v1/counts/history?attr.courier=x":                            "attr.courier",
 		"/v1/counts/stream?attr.courier=x":                             "attr.courier",

@@ -121,6 +121,7 @@ paths:
 
         `attr.NAME=VALUE` filters by a named attribute, as several dimensions do: only live deliveries are counted. `by=attr.NAME` groups
         them, and implies `stuck=true`. Both can be combined with any filters, but not with `at`, `closed_since` or `promises`.
+        Request a page with `limit`, because a tracking number has a group for each delivery.
 
         `search`, `order`, `limit` and `cursor` select a page of the groups; the totals stay those of all groups. Pages need not
         share a position, so a group whose numbers change may be on two pages or on none, unless the order is `value` or `natural`.
@@ -605,7 +606,8 @@ paths:
       description: |
         Claims a live delivery, optionally with a note, or snoozes it until a given time. Everybody at the desk sees the claim.
         It ends at the delivery's next status or at `until`, and never changes a count. The request is idempotent: repeating
-        your own claim only updates its note and end. A takeover (`from`) keeps the note and the end unless the body has them.
+        your own claim only updates its note and end. A new note keeps the note that it replaces in `past_claims`, and an empty note
+        withdraws both. A takeover (`from`) keeps the note and the end unless the body has them.
         Of two concurrent claims, one succeeds and the other gets 409. A stale
         replica rejects a claim on an unclaimed delivery with `too-stale`. An ended claim stays in the delivery's `past_claims`.
       parameters:
@@ -1113,8 +1115,9 @@ components:
       name: attr.courier
       in: query
       description: |
-        Only live deliveries with this value of the named attribute `courier`. Every other name works in the same way, for up to
-        eight filters. An empty value selects the deliveries without the attribute.
+        Only deliveries with this value of the named attribute `courier`. Every other name works in the same way, for up to
+        eight filters. An empty value selects the deliveries without the attribute. Lists can have live or closed deliveries,
+        but counts cover only live ones.
       schema: {type: string}
       allowEmptyValue: true
     WithDurations:
@@ -1479,6 +1482,20 @@ components:
               type: array
               description: "The counts that the export does not prove in full: `live`, `closed`, `stuck`, `overdue`, `on_time`, or a dimension. Absent if there are none."
               items: {type: string}
+            attributes:
+              type: object
+              description: |
+                The result for the named attributes of live deliveries. It is in none of the other figures, and raises no warning.
+                Absent if the export has no column of an attribute.
+              required: [compared, differences]
+              properties:
+                compared: {type: array, items: {type: string}, description: The names of the attributes that were compared.}
+                differences: {type: integer, minimum: 0, description: The live deliveries in which an attribute still differs.}
+                repaired: {type: integer, minimum: 1, description: The further deliveries whose attributes this comparison has repaired. Absent if it is 0.}
+                disputed:
+                  type: array
+                  description: The attributes of which the export contradicts so many values that the job has left them unchanged. Absent if there are none.
+                  items: {type: string}
         sources:
           type: array
           description: One element for each source. Absent without sources, and in responses from the history.
@@ -1871,7 +1888,8 @@ components:
           type: array
           description: |
             The claims that have ended, the latest first: the last claim, unless it still holds or was released without a note, and up to five
-            earlier ones that have a note. Absent if there are none, or if the delivery is closed.
+            earlier ones that have a note. The note that a holder has last replaced counts as such a claim. A note that a takeover has kept
+            appears only with its author. Absent if there are none, or if the delivery is closed.
           items: {$ref: "#/components/schemas/PastClaim"}
         notes:
           type: array
@@ -1997,6 +2015,10 @@ components:
         attributes:
           type: array
           description: The named attributes that live deliveries have, or the 32 most frequent. Absent if there are none, or while the replica has no index.
+          items: {type: string}
+        closed_attributes:
+          type: array
+          description: Likewise, the named attributes that closed deliveries have until their eviction.
           items: {type: string}
         attribute_labels:
           type: object

@@ -51,6 +51,8 @@ type Options struct {
 	HasPromises func() bool
 	// AttributeNames returns the named attributes that live deliveries have; nil: none.
 	AttributeNames func() []string
+	// ClosedAttributeNames returns the named attributes that closed deliveries have; nil: none.
+	ClosedAttributeNames func() []string
 	// Warnings returns the warnings about counts; nil: those that follow from the counts alone.
 	Warnings func(*codecs.Counts) []codecs.Warning
 	// Interrupted returns the topics that were busy and have stopped, without having a warning; nil: none.

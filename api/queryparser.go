@@ -319,11 +319,6 @@ func (p *queryParser) checkList() {
 		p.reject(paramLate, "applies only to closed deliveries: for live ones, use %s=true", paramOverdue)
 	}
 	p.closed = p.closed || p.late
-	if p.closed {
-		for name := range p.named {
-			p.reject(namedPrefix+name, "%s", errNamedNeedsLive)
-		}
-	}
 	for name, given := range map[string]bool{
 		paramStuck: p.stuck, paramOlderThan: p.olderThan >= 0, paramTakenBy: p.claimedBy != nil, paramSnoozed: p.snoozedLast,
 		paramOverdue: p.overdue, paramAtRisk: p.atRisk, paramAttention: p.attention, paramOwner: p.owner != "",

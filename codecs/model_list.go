@@ -5,7 +5,7 @@ package codecs
 type LiveQuery struct {
 	Status *Status          // nil: any
 	Where  []DimensionValue // all must match
-	// Named selects the live deliveries that have all these values of named attributes; "" stands for no value.
+	// Named selects the deliveries that have all these values of named attributes; "" stands for no value.
 	Named   map[string]string
 	OrderID string // "" = any
 	Search  string // a part of the delivery ID or of the order ID, in any letter case; "" = any
@@ -25,7 +25,7 @@ type LiveQuery struct {
 	Margins *Limits // as Limits.AtRisk
 
 	// Closed asks for the closed deliveries that are still in the table, instead of the live
-	// ones. Named, TakenBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
+	// ones. TakenBy, Before, Stuck and Promise do not apply, and the order is ByID or ByClosing.
 	Closed      bool
 	ClosedSince int64 // with Closed: only those that closed then or later, in Unix nanoseconds; 0: all
 	Late        bool  // with Closed: only those that count as [PromiseCounts.Late]
@@ -88,7 +88,7 @@ type GroupQuery struct {
 	Now       int64   // Unix nanoseconds
 	Durations bool    // compute Stays.Median and Stays.P90
 
-	// Closed deliveries are not indexed by named attributes, so with either of these, only live ones are counted.
+	// Closed deliveries are not counted by named attributes, so with either of these, only live ones are counted.
 	Named   map[string]string // as in LiveQuery
 	ByNamed string            // in place of By, one grouping by this named attribute
 
@@ -99,6 +99,17 @@ type GroupQuery struct {
 	// Select, if not nil, limits each grouping by one dimension to the values that it accepts. The other
 	// deliveries form one group, see [LiveGroup.Others].
 	Select func(dimension Attribute, value string) bool
+
+	// Compact asks for LiveGroups.Lists in place of LiveGroups.By, whose groups take hundreds of bytes each.
+	Compact bool
+}
+
+// GroupList holds the groups of one grouping in little memory, in no order. It is safe for concurrent use.
+type GroupList interface {
+	// Len returns the number of groups.
+	Len() int
+	// Read overwrites out with group i, and reuses its slices.
+	Read(i int, out *LiveGroup)
 }
 
 // LiveGroups is the result of a GroupQuery.
@@ -106,6 +117,8 @@ type LiveGroups struct {
 	All []Stays       // by rank of the status
 	By  [][]LiveGroup // for each grouping, in no order; only groups with live deliveries
 	At  Reflected
+
+	Lists []GroupList // in place of By, for GroupQuery.Compact
 
 	// These are nil unless promises were requested, and all partitions have semantics version 4.
 	Promises []PromiseCounts // by rank of the status

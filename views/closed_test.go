@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
@@ -95,6 +96,15 @@ func TestPropertyClosedListsEqualAScanOfTheTable(t *testing.T) {
 		require.Equal(t, describe(want), describe(got))
 		require.EqualValues(t, len(want), total)
 
+		for _, filter := range []map[string]string{{"courier": "x"}, {"hub": ""}, {"van": "x"}, someAttributes.Draw(t, "filter")} {
+			want := slices.Clone(closed)
+			for name, text := range filter {
+				want = slices.DeleteFunc(want, func(d codecs.Delivery) bool { return d.Named.Get(name) != text })
+			}
+			got, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Named: filter, Order: q.Order, Limit: q.Limit})
+			require.Equal(t, describe(want), describe(got), filter)
+		}
+
 		page, ready := m.deliveries.List(context.Background(), &codecs.LiveQuery{OrderID: "O-1", WithClosed: true, Limit: 100})
 		require.True(t, ready)
 		require.ElementsMatch(t, describe(slices.DeleteFunc(closed, func(d codecs.Delivery) bool { return d.Attributes[codecs.OrderID] != "O-1" })), describe(page.Closed))
@@ -106,6 +116,74 @@ func closedDelivery(i int) modelled {
 		id: fmt.Sprintf("3f2c9a1e-7b4d-4e8a-9c6f-%012d", i), order: fmt.Sprintf("O-%07d", i), region: fmt.Sprintf("region-%02d", i%20),
 		status: codecs.Status(7 + i%4), since: epoch + int64(i)*1e6,
 	}
+}
+
+func trackingNumber(i int) string { return fmt.Sprintf("1Z%016d", i) }
+
+// parcel is closedDelivery with three named attributes.
+func parcel(i int) modelled {
+	m := closedDelivery(i)
+	m.attributes = []named.Value{
+		{Name: "courier", Text: fmt.Sprint("C-", i%3000)}, {Name: "reason", Text: fmt.Sprint("reason ", i%12)},
+		{Name: "tracking_number", Text: trackingNumber(i)},
+	}
+	return m
+}
+
+// The parcels fill several blocks, and the last ones are in the open block.
+func TestATrackingNumberFindsAClosedDeliveryUntilItsEviction(t *testing.T) {
+	t.Parallel()
+	const parcels = 1200
+	m := newMarket(1)
+	indexed(m.deliveries)
+	write := func(next int64, change func(i int) tablestore.Change) {
+		var changes []tablestore.Change
+		for i := range parcels {
+			changes = append(changes, change(i))
+		}
+		m.table.write(0, append(changes, checkpointRowOf(m.settings, topicA, next, epoch))...)
+	}
+	find := func(i int) []codecs.Delivery {
+		found, _ := allPages(t, m.deliveries, codecs.LiveQuery{Closed: true, Named: map[string]string{"tracking_number": trackingNumber(i)}, Limit: 9})
+		return found
+	}
+
+	write(1, func(i int) tablestore.Change { return parcel(i).change() })
+	for i := range parcels {
+		found := find(i)
+		require.Len(t, found, 1)
+		require.Equal(t, parcel(i).id, found[0].ID)
+	}
+	require.Empty(t, find(parcels))
+	require.Equal(t, []string{"courier", "reason", "tracking_number"}, m.deliveries.ClosedAttributeNames())
+	require.Empty(t, m.deliveries.AttributeNames())
+
+	write(2, func(i int) tablestore.Change { return tombstone(parcel(i).id) })
+	require.Empty(t, find(7))
+	require.Empty(t, m.deliveries.ClosedAttributeNames())
+}
+
+func TestAClearedAttributeIsInNoNameFilterOrGroup(t *testing.T) {
+	t.Parallel()
+	m := newMarket(1)
+	indexed(m.deliveries)
+	for i, courier := range []string{"Kim", ""} {
+		values := []named.Value{{Name: "courier", Text: courier}}
+		m.table.write(0, modelled{id: "live", status: 1, since: epoch, attributes: values}.change(),
+			modelled{id: "closed", status: 7, since: epoch, attributes: values}.change(), checkpointRowOf(m.settings, topicA, int64(i+1), epoch))
+	}
+
+	require.Empty(t, m.deliveries.AttributeNames())
+	require.Empty(t, m.deliveries.ClosedAttributeNames())
+	for _, closed := range []bool{false, true} {
+		for courier, want := range map[string]int64{"Kim": 0, "": 1} {
+			_, total := allPages(t, m.deliveries, codecs.LiveQuery{Closed: closed, Named: map[string]string{"courier": courier}, Limit: 9})
+			require.Equal(t, want, total)
+		}
+	}
+	groups, _ := m.deliveries.Groups(t.Context(), &codecs.GroupQuery{ByNamed: "courier", Limits: &codecs.Limits{}})
+	require.Len(t, groups.By[0], 1)
+	require.Empty(t, groups.By[0][0].Values[0])
 }
 
 // Enough rows for many blocks, whose slots are reused.
@@ -164,10 +242,28 @@ func TestAClosedListIsExactWhileItsRowsChange(t *testing.T) {
 
 // BenchmarkClosedIndex measures a million closed deliveries with UUIDs in eight partitions.
 func BenchmarkClosedIndex(b *testing.B) {
+	b.Run("plain", func(b *testing.B) {
+		benchmarkClosedIndex(b, closedDelivery, map[string]codecs.LiveQuery{
+			"outcome": {Closed: true, Status: new(codecs.Status(8)), Order: codecs.ByClosing, Limit: 50},
+			"search":  {Closed: true, Search: "o-0000123", Order: codecs.ByClosing, Limit: 50},
+			"order":   {OrderID: "O-0000123", WithClosed: true, Limit: 50},
+		})
+	})
+	b.Run("three attributes", func(b *testing.B) {
+		benchmarkClosedIndex(b, parcel, map[string]codecs.LiveQuery{
+			"search":          {Closed: true, Search: "o-0000123", Order: codecs.ByClosing, Limit: 50},
+			"tracking number": {Closed: true, Named: map[string]string{"tracking_number": trackingNumber(123)}, Limit: 50},
+			"courier":         {Closed: true, Named: map[string]string{"courier": "C-7"}, Order: codecs.ByClosing, Limit: 50},
+		})
+	})
+}
+
+func benchmarkClosedIndex(b *testing.B, delivery func(i int) modelled, queries map[string]codecs.LiveQuery) {
+	b.Helper()
 	const rows, partitions = 1_000_000, 8
 	m := newMarket(partitions)
 	for i := range rows {
-		row := closedDelivery(i).change()
+		row := delivery(i).change()
 		m.table.rows[i%partitions][row.Key] = row.Value
 	}
 	heap := func() float64 {
@@ -179,11 +275,7 @@ func BenchmarkClosedIndex(b *testing.B) {
 	before := heap()
 	indexed(m.deliveries)
 	perRow := (heap() - before) / rows
-	for name, q := range map[string]codecs.LiveQuery{
-		"outcome": {Closed: true, Status: new(codecs.Status(8)), Order: codecs.ByClosing, Limit: 50},
-		"search":  {Closed: true, Search: "o-0000123", Order: codecs.ByClosing, Limit: 50},
-		"order":   {OrderID: "O-0000123", WithClosed: true, Limit: 50},
-	} {
+	for name, q := range queries {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {
 				page, _ := m.deliveries.List(b.Context(), &q)

@@ -297,6 +297,16 @@ func (d *Deliveries) AttributeNames() []string {
 	return locked.AttributeNames()
 }
 
+// ClosedAttributeNames is AttributeNames for the closed deliveries that are still in the table.
+func (d *Deliveries) ClosedAttributeNames() []string {
+	locked := d.index.Lock(d.table.Partitions())
+	if locked == nil {
+		return nil
+	}
+	defer locked.Unlock()
+	return locked.ClosedAttributeNames()
+}
+
 // Attention calls yield for each live delivery that is stuck, at risk or overdue at the time now, in Unix nanoseconds. It reads
 // no row. The index is locked meanwhile, so yield must be quick; it must not modify id. Ready is false when it is for List.
 func (d *Deliveries) Attention(ctx context.Context, limits *codecs.Limits, now int64, yield func(id []byte, status codecs.Status, stuck bool, promise codecs.Punctuality)) (ready bool) {

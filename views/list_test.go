@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -16,6 +17,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/attention"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 	"deliverystat/processors/tablestore"
@@ -27,7 +29,8 @@ type modelled struct {
 	id, region, service, order string
 	partition                  int32
 	status                     codecs.Status
-	since, promise             int64 // promise is 0 if there is none
+	since, promise             int64         // promise is 0 if there is none
+	attributes                 []named.Value // an empty text is a cleared attribute
 }
 
 var builtin = codecs.BuiltinLifecycle()
@@ -40,6 +43,7 @@ func (m modelled) change() tablestore.Change {
 	}
 	row.Attributes[codecs.Region].Value, row.Attributes[codecs.Service].Value = m.region, m.service
 	row.Attributes[codecs.OrderID].Value = m.order
+	row.Named = named.Values("").With(named.Of(m.attributes...), named.Stamp{At: m.since})
 	if m.promise != 0 {
 		row.Schedule = codecs.Schedule{{PromisedBy: m.promise, OccurredAt: m.since, Status: m.status}}
 	}
@@ -181,6 +185,8 @@ var (
 	someServices = []string{"", "a"}
 	someOrders   = []string{"", "O-1", "O-2"}
 	someIDs      = []string{"D-1", "D-10", "d-1x", "D-2배달", "D-é", "D-3", "D-4", "D-5", "E", "x", "X"}
+
+	someAttributes = rapid.MapOf(rapid.SampledFrom([]string{"courier", "hub"}), rapid.SampledFrom([]string{"", "x", "y"}))
 )
 
 // market is a table of a few deliveries with similar IDs, its view, and the naive model of it.
@@ -223,6 +229,10 @@ func (m *market) epoch(t *rapid.T) (write func()) {
 		}
 		if rapid.Bool().Draw(t, "promised") {
 			events[i].promise = epoch + int64(rapid.IntRange(0, 25).Draw(t, "promise"))
+		}
+		texts := someAttributes.Draw(t, "attributes")
+		for _, name := range slices.Sorted(maps.Keys(texts)) {
+			events[i].attributes = append(events[i].attributes, named.Value{Name: name, Text: texts[name]})
 		}
 		tombstoned[i] = rapid.IntRange(0, 5).Draw(t, "deleted") == 0
 	}

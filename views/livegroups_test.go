@@ -72,5 +72,17 @@ func TestPropertyGroupsEqualAScanOfTheTable(t *testing.T) {
 			}
 		}
 		require.Equal(t, want, got)
+
+		q.Compact = true
+		compact, _ := m.deliveries.Groups(context.Background(), &q)
+		require.Len(t, compact.Lists, len(found.By))
+		var reused codecs.LiveGroup
+		for by, list := range compact.Lists {
+			require.Equal(t, len(found.By[by]), list.Len())
+			for i := range list.Len() {
+				list.Read(i, &reused)
+				require.Contains(t, found.By[by], reused)
+			}
+		}
 	})
 }

@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/compact/intern"
+	"deliverystat/internal/formats/named"
 	"deliverystat/processors"
 )
 
@@ -21,7 +23,7 @@ import (
 //
 // They outnumber the live ones and are rarely listed, so their records are appended to the blocks of a
 // temporary file, which lists scan. Memory has only hashes of the delivery ID and order ID, and a removal
-// bit: 22 bytes per delivery (BenchmarkClosedIndex).
+// bit: 22 bytes per delivery (BenchmarkClosedIndex). Named attributes add a [bloomFilter] to each block.
 type closedRows struct {
 	dir    string
 	logger *slog.Logger
@@ -38,6 +40,10 @@ type closedRows struct {
 	seed     maphash.Seed
 	ids      map[uint32]closedRef // by the hash of the delivery ID
 	collided map[string]closedRef // IDs whose hash is in use
+
+	names      *intern.Table[int32] // of the named attributes, with their numbers of records
+	values     closedValues         // buffer for addValues
+	openHashes []uint64             // of the values in the open block, which has no filter yet
 
 	tally     *closedTally // nil before the first call of counted
 	countOnce sync.Once
@@ -56,11 +62,12 @@ type closedRef uint32
 type closedBlock struct {
 	slot    int
 	size    int
-	bytes   []byte   // nil once they are in the file
-	orders  []uint16 // by record: the hash of its order ID
-	removed []uint64 // by record: one bit
-	current int      // records that are not removed
-	newest  int64    // the latest closing time
+	bytes   []byte      // nil once they are in the file
+	orders  []uint16    // by record: the hash of its order ID
+	removed []uint64    // by record: one bit
+	values  bloomFilter // of the named attributes
+	current int         // records that are not removed
+	newest  int64       // the latest closing time
 	readers atomic.Int32
 }
 
@@ -73,6 +80,7 @@ type closedRecord struct {
 	id            []byte
 	attributes    [codecs.NumAttributes][]byte
 	dimensions    []byte // the encoded attributes after the order ID
+	values        closedValues
 }
 
 // closedHeader is the size of the number, the status, the two times and the punctuality.
@@ -90,18 +98,22 @@ func readClosed(b []byte, at int, r *closedRecord) (next int) {
 		r.attributes[a], next = readPart(b, next)
 	}
 	r.dimensions = b[dimensions:next]
+	r.values, next = readPart(b, next)
 	return next
 }
 
 func newClosedRows() *closedRows {
-	return &closedRows{logger: slog.New(slog.DiscardHandler), seed: maphash.MakeSeed(), ids: map[uint32]closedRef{}, collided: map[string]closedRef{}}
+	return &closedRows{
+		logger: slog.New(slog.DiscardHandler), seed: maphash.MakeSeed(),
+		ids: map[uint32]closedRef{}, collided: map[string]closedRef{}, names: intern.New[int32](),
+	}
 }
 
 func (c *closedRows) hash(s string) uint32 { return uint32(maphash.String(c.seed, s)) }
 
 // add indexes a delivery that is not in the index.
-func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, state processors.RowState, punctuality codecs.Punctuality) {
-	size := closedHeader + binary.MaxVarintLen16 + len(id)
+func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, values named.Values, state processors.RowState, punctuality codecs.Punctuality) {
+	size := closedHeader + binary.MaxVarintLen16 + len(id) + binary.MaxVarintLen16 + maxValuesSize(values)
 	for _, value := range attributes {
 		size += binary.MaxVarintLen16 + len(value)
 	}
@@ -119,6 +131,8 @@ func (c *closedRows) add(id string, attributes *[codecs.NumAttributes]string, st
 	for _, value := range attributes {
 		b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(value))), value...)
 	}
+	encoded := c.addValues(values)
+	b.bytes = append(binary.AppendUvarint(b.bytes, uint64(len(encoded))), encoded...)
 	b.orders = append(b.orders, uint16(c.hash(attributes[codecs.OrderID])))
 	if number%64 == 0 {
 		b.removed = append(b.removed, 0)
@@ -159,6 +173,7 @@ func (c *closedRows) remove(id string) {
 		return
 	}
 	c.count(got, -1)
+	c.removeValues(got)
 	if collided {
 		delete(c.collided, id)
 	} else {
@@ -181,7 +196,7 @@ func (c *closedRows) count(b []byte, n int32) {
 }
 
 func (c *closedRows) free(b *closedBlock) {
-	b.bytes, b.orders = nil, nil
+	b.bytes, b.orders, b.values = nil, nil, nil
 	c.unused = append(c.unused, b)
 }
 
@@ -192,6 +207,7 @@ func (c *closedRows) nextBlock() {
 	if full := c.open; full != nil && full.current == 0 {
 		c.free(full)
 	} else if full != nil {
+		full.values = newBloomFilter(c.openHashes, len(full.orders))
 		next.orders, full.orders = full.orders[:0], slices.Clone(full.orders)
 		if err := c.write(full); err == nil {
 			if full.readers.Load() == 0 {
@@ -203,7 +219,7 @@ func (c *closedRows) nextBlock() {
 			c.logger.Warn("failed to write the index of closed deliveries; keeping it in memory", "err", err)
 		}
 	}
-	c.open = next
+	c.open, c.openHashes = next, c.openHashes[:0]
 	if i := slices.IndexFunc(c.unused, func(b *closedBlock) bool { return b.readers.Load() == 0 }); i >= 0 {
 		c.open.slot = c.unused[i].slot
 		c.blocks[c.open.slot], c.unused = c.open, slices.Delete(c.unused, i, i+1)
@@ -258,12 +274,15 @@ type pinnedBlock struct {
 	removed []uint64
 }
 
-// snapshot pins the blocks that may have deliveries of an order, if it is not "", and that closed
+// snapshot pins the blocks that may have deliveries of an order, if it is not "", that have these values, and that closed
 // at or after since. The caller holds the partition's lock.
-func (c *closedRows) snapshot(order string, since int64) closedSnapshot {
+func (c *closedRows) snapshot(order string, values closedValueFilter, since int64) closedSnapshot {
 	s, hash := closedSnapshot{file: c.file}, uint16(c.hash(order))
 	for _, b := range c.blocks {
-		if b.current > 0 && b.newest >= since && (order == "" || slices.Contains(b.orders, hash)) {
+		if b.current == 0 || b.newest < since {
+			continue
+		}
+		if (order == "" || slices.Contains(b.orders, hash)) && c.mayMatch(b, values) {
 			b.readers.Add(1)
 			s.blocks = append(s.blocks, pinnedBlock{b, b.size, b.bytes, slices.Clone(b.removed)})
 		}

@@ -22,6 +22,7 @@ type ClosedScan struct {
 
 type closedPartition struct {
 	closedSnapshot
+	values        closedValueFilter
 	index         *partitionIndex
 	rows          *liveRows // of index when the scan began
 	evictedBefore int64     // rows that were due earlier are evicted, although their tombstone may follow later
@@ -37,7 +38,8 @@ func (l *Locked) ScanClosed(q *codecs.LiveQuery) *ClosedScan {
 		if s.err = p.rows.closed.err; s.err != nil {
 			break
 		}
-		part := closedPartition{p.rows.closed.snapshot(q.OrderID, s.since), p, p.rows, math.MinInt64}
+		values := p.rows.closed.valueFilter(q.Named)
+		part := closedPartition{p.rows.closed.snapshot(q.OrderID, values, s.since), values, p, p.rows, math.MinInt64}
 		if l.settings.CanForget(p.at) {
 			part.evictedBefore = p.at.Clock
 		}
@@ -75,7 +77,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 				return Page{}, err
 			}
 			err := p.scan(&b, buffer, func(r *closedRecord) {
-				if r.due < p.evictedBefore || !s.matches(r) {
+				if r.due < p.evictedBefore || !s.matches(r) || !p.values.matches(r.values) {
 					return
 				}
 				if out.counts[r.status]++; s.q.Status != nil && *s.q.Status != r.status {
@@ -100,7 +102,7 @@ func (s *ClosedScan) Run(ctx context.Context) (Page, error) {
 	return out, nil
 }
 
-// matches applies all filters but the status.
+// matches applies all filters but the status and the named attributes.
 func (s *ClosedScan) matches(r *closedRecord) bool {
 	for _, w := range s.q.Where {
 		if string(r.attributes[w.Dimension]) != w.Value {

@@ -82,7 +82,7 @@ func (t *closedTally) values(group uint32) (values attributes) {
 func (c *closedRows) counted(layout *closings.Layout) *closedTally {
 	c.countOnce.Do(func() {
 		t, buffer := &closedTally{layout: layout, groups: intern.New[closedCounts]()}, make([]byte, closedBlockSize)
-		all := c.snapshot("", codecs.None)
+		all := c.snapshot("", nil, codecs.None)
 		defer all.release()
 		for i := 0; i < len(all.blocks) && t.err == nil; i++ {
 			t.err = all.scan(&all.blocks[i], buffer, func(r *closedRecord) { t.add(r, +1) })

@@ -30,7 +30,7 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 
 	statuses := l.settings.Lifecycle.Len()
 	out := codecs.LiveGroups{All: make([]codecs.Stays, statuses)}
-	if all := aggregate(samples, nil, statuses, q); len(all) > 0 {
+	if all := aggregate(samples, nil, statuses, q).all(); len(all) > 0 {
 		out.All, out.Promises = all[0].Stays, all[0].Promises
 	} else if q.Promises {
 		out.Promises = make([]codecs.PromiseCounts, statuses)
@@ -40,7 +40,11 @@ func (l *Locked) Groups(q *codecs.GroupQuery, layout *closings.Layout) (codecs.L
 		groupings = [][]codecs.Attribute{{namedDimension}}
 	}
 	for _, by := range groupings {
-		out.By = append(out.By, aggregate(samples, by, statuses, q))
+		if groups := aggregate(samples, by, statuses, q); q.Compact {
+			out.Lists = append(out.Lists, groups)
+		} else {
+			out.By = append(out.By, groups.all())
+		}
 	}
 	return out, nil
 }
@@ -115,10 +119,14 @@ func sampleOf(q *codecs.GroupQuery, p *partitionIndex) liveSample {
 		} else if len(q.By) == 0 {
 			group = 0
 		}
+		if len(s.rows) == cap(s.rows) { // append grows by a quarter, which allocates five times the final size
+			s.rows = append(make([]sampledRow, 0, min(2*len(s.rows)+16, p.rows.byID.Len())), s.rows...)
+		}
 		s.rows = append(s.rows, sampledRow{int32(seconds), group, r.status, judge.stuck(n), plan.promise != 0, judge.punctuality(n)})
 	})
 	if byNamed != nil {
-		s.groups, s.values[namedDimension] = len(byNamed.texts), byNamed.texts
+		s.values[namedDimension] = byNamed.texts()
+		s.groups = len(s.values[namedDimension])
 	}
 	return s
 }
@@ -151,139 +159,3 @@ func (s *liveSample) addClosings(group uint32, first int, counts closedCounts) {
 		}
 	}
 }
-
-// cells numbers each combination of a resulting group and a status.
-type cells struct {
-	samples  []liveSample
-	numbers  [][]int32 // as numberGroups returns them
-	statuses int
-}
-
-func (c *cells) of(sample int, group uint32, status codecs.Status) int {
-	return int(c.numbers[sample][group]-1)*c.statuses + int(status)
-}
-
-func (c *cells) eachRow(visit func(cell int, r sampledRow)) {
-	for i := range c.samples {
-		for _, r := range c.samples[i].rows {
-			visit(c.of(i, r.group, r.status), r)
-		}
-	}
-}
-
-// aggregate returns one group for each combination of values that a sampled delivery has.
-func aggregate(samples []liveSample, by []codecs.Attribute, statuses int, q *codecs.GroupQuery) []codecs.LiveGroup {
-	groups, numbers := numberGroups(samples, by, q.Select)
-	c, stats := &cells{samples, numbers, statuses}, make([]codecs.Stays, len(groups)*statuses)
-	for i := range groups {
-		groups[i].Stays = stats[i*statuses : (i+1)*statuses]
-	}
-	c.eachRow(func(cell int, r sampledRow) {
-		stats[cell].Live++
-		if r.stuck {
-			stats[cell].Stuck++
-		}
-	})
-	if q.Durations {
-		c.addPercentiles(stats)
-	}
-	if q.Promises {
-		promises := c.countPromises(len(stats))
-		for i := range groups {
-			groups[i].Promises = promises[i*statuses : (i+1)*statuses]
-		}
-	}
-	return groups
-}
-
-func (c *cells) addPercentiles(stats []codecs.Stays) {
-	next, rows := make([]int32, len(stats)), int32(0)
-	for i := range stats {
-		next[i], rows = rows, rows+stats[i].Live
-	}
-	seconds := make([]int32, rows)
-	c.eachRow(func(cell int, r sampledRow) {
-		seconds[next[cell]] = r.seconds
-		next[cell]++
-	})
-	for i := range stats {
-		of := seconds[next[i]-stats[i].Live : next[i]]
-		slices.Sort(of)
-		if waiting, _ := slices.BinarySearch(of, notStarted+1); waiting < len(of) {
-			stats[i].Median, stats[i].P90 = percentile(of[waiting:], 50), percentile(of[waiting:], 90)
-		}
-	}
-}
-
-func (c *cells) countPromises(n int) []codecs.PromiseCounts {
-	all := make([]codecs.PromiseCounts, n)
-	c.eachRow(func(cell int, r sampledRow) {
-		if r.promised {
-			all[cell].WithPromise++
-			countPunctuality(&all[cell], r.punctuality, 1)
-		}
-	})
-	for i := range c.samples {
-		for _, closed := range c.samples[i].closed {
-			counts := &all[c.of(i, closed.group, closed.status)]
-			counts.Closed += closed.n
-			countPunctuality(counts, closed.punctuality, closed.n)
-		}
-	}
-	return all
-}
-
-func countPunctuality(counts *codecs.PromiseCounts, p codecs.Punctuality, n int32) {
-	switch p {
-	case codecs.AtRisk:
-		counts.AtRisk += n
-	case codecs.Overdue:
-		counts.Overdue += n
-	case codecs.OnTime:
-		counts.OnTime += n
-	case codecs.Late:
-		counts.Late += n
-	case codecs.NotJudged:
-	}
-}
-
-// numberGroups merges the groups of all partitions by their values. For each partition it also
-// returns the number, from 1, of the result that each of its groups belongs to.
-func numberGroups(samples []liveSample, by []codecs.Attribute, selected func(codecs.Attribute, string) bool) (groups []codecs.LiveGroup, numbers [][]int32) {
-	known, others := map[[2]string]int32{}, int32(0)
-	for i := range samples {
-		s := &samples[i]
-		number := make([]int32, s.groups)
-		add := func(group uint32) {
-			var values [2]string
-			for j, dimension := range by {
-				values[j] = s.values[dimension][group]
-			}
-			if selected != nil && len(by) == 1 && !selected(by[0], values[0]) {
-				if others == 0 {
-					groups = append(groups, codecs.LiveGroup{Others: true})
-					others = int32(len(groups))
-				}
-				number[group] = others
-			} else if number[group] = known[values]; number[group] == 0 {
-				groups = append(groups, codecs.LiveGroup{Values: values})
-				number[group], known[values] = int32(len(groups)), int32(len(groups))
-			}
-		}
-		for _, r := range s.rows {
-			if number[r.group] == 0 {
-				add(r.group)
-			}
-		}
-		for _, c := range s.closed {
-			if number[c.group] == 0 {
-				add(c.group)
-			}
-		}
-		numbers = append(numbers, number)
-	}
-	return groups, numbers
-}
-
-// percentile uses the nearest-rank method, so the result is the value of an actual delivery.
-func percentile(sorted []int32, percent int) int32 { return sorted[(len(sorted)*percent+99)/100-1] }

@@ -100,6 +100,18 @@ func (t *liveNamed) valueOf(row uint32, name intern.ID) intern.ID {
 	return 0
 }
 
+// of returns the attributes of a row, without their stamps.
+func (t *liveNamed) of(row uint32) named.Values {
+	values := make([]named.Value, 0, named.Max)
+	for slot := range t.slots {
+		if value := t.at(slot, row); value != 0 {
+			name, text := t.split(value)
+			values = append(values, named.Value{Name: t.names.Key(name), Text: text})
+		}
+	}
+	return named.Of(values...)
+}
+
 func (t *liveNamed) has(row uint32, value intern.ID) bool {
 	for slot := range t.slots {
 		if t.at(slot, row) == value {
@@ -149,21 +161,32 @@ func (f *namedFilter) matchesAll(row uint32) bool {
 type namedGroups struct {
 	index   *liveNamed
 	name    intern.ID
-	numbers []uint32 // by value
-	texts   []string // by number; 0 is for the rows without a value
+	numbers []uint32 // by value; 0 is for the rows without a value
+	last    uint32   // the greatest number
 }
 
 func (t *liveNamed) groups(name string) *namedGroups {
-	return &namedGroups{index: t, name: t.names.Find(name), numbers: make([]uint32, t.values.End()), texts: []string{""}}
+	return &namedGroups{index: t, name: t.names.Find(name), numbers: make([]uint32, t.values.End())}
 }
 
 func (g *namedGroups) of(row uint32) uint32 {
 	value := g.index.valueOf(row, g.name)
 	if value != 0 && g.numbers[value] == 0 {
-		_, text := g.index.split(value)
-		g.numbers[value], g.texts = uint32(len(g.texts)), append(g.texts, text)
+		g.last++
+		g.numbers[value] = g.last
 	}
 	return g.numbers[value]
+}
+
+// texts returns the text of each number.
+func (g *namedGroups) texts() []string {
+	texts := make([]string, g.last+1)
+	for value, number := range g.numbers {
+		if number != 0 {
+			_, texts[number] = g.index.split(intern.ID(value))
+		}
+	}
+	return texts
 }
 
 // maxNames leaves room for several sources, and for renamed attributes.
@@ -171,9 +194,18 @@ const maxNames = 4 * named.Max
 
 // AttributeNames returns the named attributes of the live deliveries in alphabetical order, or the most frequent maxNames.
 func (l *Locked) AttributeNames() []string {
+	return l.frequentNames(func(t *liveRows) *intern.Table[int32] { return t.named.names })
+}
+
+// ClosedAttributeNames is AttributeNames for the closed deliveries.
+func (l *Locked) ClosedAttributeNames() []string {
+	return l.frequentNames(func(t *liveRows) *intern.Table[int32] { return t.closed.names })
+}
+
+func (l *Locked) frequentNames(namesOf func(*liveRows) *intern.Table[int32]) []string {
 	rows := map[string]int32{}
 	for _, p := range l.partitions {
-		names := p.rows.named.names
+		names := namesOf(p.rows)
 		for id := range names.All() {
 			rows[names.Key(id)] += *names.Value(id)
 		}

@@ -151,7 +151,8 @@ func (t *liveRows) addClosed(id string, row *codecs.Row, state processors.RowSta
 	values := t.counted(row)
 	values[codecs.OrderID] = row.Attributes[codecs.OrderID].Value
 	t.promised = t.promised || row.Schedule.Times().PromisedBy != 0
-	t.closed.add(id, &values, state, t.settings.Lifecycle.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt}))
+	punctuality := t.settings.Lifecycle.PunctualityOf(row, codecs.Closing{Status: state.Status, ClosedAt: state.ClosedAt})
+	t.closed.add(id, &values, row.CurrentNamed(), state, punctuality)
 }
 
 func (t *liveRows) remove(id string) {
@@ -205,7 +206,8 @@ func (t *liveRows) expire(streamTime int64) {
 		r := &t.rows[n]
 		id, values := string(t.id(n)), t.values(r.group)
 		values[codecs.OrderID] = string(t.texts.get(r.text).order)
-		t.closed.add(id, &values, t.settings.AbandonedState(t.settings.AbandonsAt(r.active), processors.NewStreamTime()), codecs.NotJudged)
+		state := t.settings.AbandonedState(t.settings.AbandonsAt(r.active), processors.NewStreamTime())
+		t.closed.add(id, &values, t.named.of(n), state, codecs.NotJudged)
 		t.removeRow(n)
 	}
 }
