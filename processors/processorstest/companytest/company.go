@@ -28,6 +28,7 @@ type Company struct {
 
 	paths        string // the section event of the profile
 	idFormat     string // takes the date and a number
+	unloaded     string // the status that a truck's scan sets, or ""
 	routes       []route
 	waits        map[string][2]time.Duration // the shortest and the longest usual time, by status
 	restsAtNight bool                        // otherwise deliveries that are under way are finished after closing
@@ -90,6 +91,7 @@ func Parcels() *Company {
 			"event_id: message_id, region: parcel.destination.state, store_id: parcel.merchant_id, " +
 			"promised_by: parcel.deliver_by",
 		idFormat: "PX%s%06dAU",
+		unloaded: "AT_DEPOT",
 		routes: []route{
 			{78, toTheDoor + "DELIVERED"},
 			{12, "LABEL_PRINTED COLLECTED AT_DEPOT OUT_FOR_DELIVERY DELIVERED"},

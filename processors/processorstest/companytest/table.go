@@ -24,6 +24,9 @@ func (w *World) row(d *Delivery, step Step) Row {
 	if slices.Contains(w.Terminal, step.Status) {
 		row.ClosedAt = step.At
 	}
+	if step.Status == Refunded {
+		row.ClosedAt = d.Steps[len(d.Steps)-2].At
+	}
 	return row
 }
 
@@ -31,7 +34,8 @@ func (w *World) row(d *Delivery, step Step) Row {
 func (w *World) Database(at time.Time) (table Table) {
 	for _, d := range w.Deliveries {
 		step, exists := d.Steps.At(at)
-		if !exists {
+		isDeleted := !d.DeletedAt.IsZero() && !d.DeletedAt.After(at)
+		if !exists || isDeleted {
 			continue
 		}
 		row := w.row(d, step)

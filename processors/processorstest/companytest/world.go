@@ -24,6 +24,8 @@ type Options struct {
 	Touched   float64 // the row is updated once without an event, while it is live or within two days after
 	Forgotten float64 // it stays in a live status forever, in the database too
 	Delayed   float64 // one step takes 4 to 10 times its longest usual time
+
+	Habits
 }
 
 // Delivery is a delivery as it has happened.
@@ -32,6 +34,7 @@ type Delivery struct {
 	PromisedBy        time.Time
 	Steps             Journey   // the last one closes the delivery, unless it is forgotten
 	TouchedAt         time.Time // zero if it is not touched
+	DeletedAt         time.Time // zero if its row stays
 
 	price float64
 }
@@ -122,7 +125,7 @@ func (w *World) addDelivery(id string, at time.Time) {
 		d.Steps = d.Steps[:1+w.random.IntN(len(d.Steps)-1)]
 	}
 	w.Deliveries = append(w.Deliveries, d)
-	for _, step := range d.Steps {
+	for _, step := range w.endSilently(d) {
 		w.send(Event{step, d})
 	}
 }
@@ -151,6 +154,7 @@ func (w *World) newJourney(at time.Time) Journey {
 		if w.restsAtNight && !w.IsOpen(at) {
 			at = w.nextOpening(at).Add(Between(w.random, 0, 3*time.Hour))
 		}
+		at = w.batched(next, at)
 		steps = append(steps, Step{next, at})
 	}
 	return steps
