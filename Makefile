@@ -74,7 +74,7 @@ RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640 55f95daa 
 TESTFLAGS ?=
 
 # What .ci/run leaves out. The release workflow requires both lists.
-BEFORE_RELEASE := test-month test-mishaps schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
+BEFORE_RELEASE := test-month test-mishaps test-job-cases schemathesis e2e-service.release $(SUITES:%=e2e-%.release) chaos.release kubernetes
 EXTENDED       := test-fresh-seeds test-every-order e2e-extended chaos.extended controls test-race-remaining check-image
 
 .PHONY: help
@@ -146,10 +146,14 @@ test-every-order: ## Every order of arrival of up to four records; the slow tier
 test-mishaps: ## Each mishap of a feed is repaired as printed; the slow tier tries three
 	GOGC=400 go test -count=1 ./cmd/internal/repair/reconcile -run TestEachMishap -all-mishaps
 
+.PHONY: test-job-cases
+test-job-cases: ## The wrong rows that the scheduled repair copies, and the losses that it leaves, on five seeds; the slow tier tries one
+	GOGC=400 go test -count=1 -v -timeout 30m ./cmd/internal/repair/reconcile -run TestTheJobCopiesNoMistakeAndLeavesNoLoss -case-seeds=5
+
 .PHONY: test-month
 test-month: ## Precision and recall of the notifications in a month of four companies, and of the scheduled repair; the slow tier tries a sample
 	go test -count=1 -v -timeout 4h ./processors -run TestAMonthOfACompany -all-companies
-	GOGC=400 go test -count=1 -v -timeout 1h ./cmd/internal/repair/reconcile -run 'TestTheJob(Heals|Copies)' -whole-month
+	GOGC=400 go test -count=1 -v -timeout 1h ./cmd/internal/repair/reconcile -run 'TestTheJob(Heals|CopiesNoMistakeThat)' -whole-month
 
 .PHONY: fuzz
 fuzz: ## Each fuzz target in turn (FUZZTIME=30s)

@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -11,8 +12,10 @@ import (
 //   - A burst: most of the missing steps lie within burstLength.
 //   - Deliveries whose events have stopped, such as the lost closings that are all that is live at night.
 //
-// Both are measured against the day's business, which does not depend on the hour. Nothing is corrected if steps are
-// faster than the business (pace.go), or if the export seems to be that of another database.
+// Both are measured against the day's business, which does not depend on the hour. The rows of a batch wait for a
+// person (pace.go, batch.go). Nothing is corrected if the export seems to be that of another database.
+//
+// These rules are frozen; DECISIONS.md says why.
 
 const (
 	// burstLength covers a loss of 20 minutes, and the events that were late when the loss began.
@@ -44,10 +47,18 @@ type Change struct {
 	LacksStart bool
 	// Confirmed means that the previous run has found the difference too.
 	Confirmed bool
+	// AgreedAt is the time of the newest export that is known to have agreed with the delivery, or zero.
+	AgreedAt time.Time
+	// WasApart means that the previous run has found this very row outside every batch.
+	WasApart bool
 
-	// Refused is the result of [Limit.Apply].
+	// Refused and Batch are the results of [Limit.Apply]. Batch is nil unless the row may belong to a batch.
 	Refused bool
+	Batch   *Batch
 }
+
+// RowAt returns the time by which a row can belong to a batch, or zero.
+func (c *Change) RowAt() time.Time { return cmp.Or(c.StepAt, c.UpdatedAt) }
 
 // Limit describes the run whose changes are limited.
 type Limit struct {
@@ -58,8 +69,8 @@ type Limit struct {
 	// Relabeled counts the further differences, which no job corrects, whose row has another status at the very time
 	// of the event. If a query swaps two statuses, those are one half of the fault.
 	Relabeled int64
-	// Uncorrectable counts all further differences that no job corrects, except the intended ones.
-	Uncorrectable int64
+	// Uncorrectable has the time of each further difference that no job corrects, except the intended ones.
+	Uncorrectable []time.Time
 	// RefusedBefore means that the previous run has left changes to a person.
 	RefusedBefore bool
 
@@ -71,37 +82,42 @@ type Limit struct {
 // Apply marks the changes that are left to a person.
 func (l *Limit) Apply(changes []Change) {
 	count := int64(len(changes))
-	areMany := count+l.Relabeled >= minLargeShare && isLargeShare(count+l.Uncorrectable, l.Live)
+	areMany := count+l.Relabeled >= minLargeShare && isLargeShare(count+int64(len(l.Uncorrectable)), l.Live)
 	// A refused batch shrinks as real events overwrite its rows, and must not pass as a small share then.
-	needsPace := areMany || l.RefusedBefore
+	hasBatch := (areMany || l.RefusedBefore) && l.refuseBatches(changes)
 	switch {
-	case isLargeShare(l.Uncorrectable+countUnlikeLosses(changes), l.business()), needsPace && l.hasBatch(changes):
+	case isLargeShare(l.unlikeLossesPerDay(changes), l.business()):
 		for i := range changes {
 			changes[i].Refused = true
 		}
-	case areMany:
+	case areMany, hasBatch: // the rest of a mistake is no small share
 		l.allowOnlyLosses(changes)
 	}
 }
 
-// countUnlikeLosses counts the changes that no job makes in large numbers, because their rows show no lost event. With
-// --remove-missing, the deliveries that another database lacks are such changes.
-func countUnlikeLosses(changes []Change) (n int64) {
+// unlikeLossesPerDay counts the differences that no job corrects, or not in large numbers, because their rows show no
+// lost event. With --remove-missing, the deliveries that another database lacks are such differences. An export covers
+// about a week, in which known differences add up, so the busiest day counts, as for the business.
+func (l *Limit) unlikeLossesPerDay(changes []Change) int64 {
+	days := Days{End: l.ComparedAt}
+	for _, at := range l.Uncorrectable {
+		days.Add(at)
+	}
 	for i := range changes {
 		if changes[i].StepAt.IsZero() && !changes[i].LacksStart {
-			n++
+			days.Add(changes[i].EventAt)
 		}
 	}
-	return n
+	return days.Busiest()
 }
 
 func (l *Limit) business() int64 { return l.Live + l.ClosedPerDay }
 
 func (l *Limit) allowOnlyLosses(changes []Change) {
-	suspect := l.suspectMappings(changes)
+	rest := outsideBatches(changes)
+	suspect := l.suspectMappings(rest)
 	var steps, starts []*Change
-	for i := range changes {
-		c := &changes[i]
+	for _, c := range rest {
 		c.Refused = true
 		switch {
 		case c.LacksStart:
@@ -148,10 +164,9 @@ func (c *Change) mapping() mapping { return mapping{c.From, c.To} }
 // suspectMappings returns the pairs of statuses that the export may confuse. An unrelated update can make any one row
 // look like a lost step, so all changes of a pair are judged together. There are two signs: a row shows no step, or
 // the fault goes on although the events arrive.
-func (l *Limit) suspectMappings(changes []Change) map[mapping]bool {
+func (l *Limit) suspectMappings(changes []*Change) map[mapping]bool {
 	all, signs := map[mapping]int{}, map[mapping]int{}
-	for i := range changes {
-		c := &changes[i]
+	for _, c := range changes {
 		all[c.mapping()]++
 		goesOn := !l.PreviousAt.IsZero() && c.EventAt.After(l.PreviousAt) && !l.hasStopped(c)
 		if goesOn || !l.showsStep(c) {

@@ -34,6 +34,24 @@ func stepsTo(status string, n int, after, span time.Duration) (all []comparison.
 	return all
 }
 
+// rush has 70 closings a minute.
+func rush(l *comparison.Limit) {
+	for i := range 70 * 180 {
+		l.Pace.AddStep("DELIVERED", true, limitNoon.Add(time.Duration(i)*time.Minute/70-2*time.Hour))
+	}
+}
+
+func refusedBefore(l *comparison.Limit) { l.RefusedBefore = true }
+
+// uncorrectable adds so many differences on the day of each age.
+func uncorrectable(perDay int, ages ...int) func(*comparison.Limit) {
+	return func(l *comparison.Limit) {
+		for _, age := range ages {
+			l.Uncorrectable = append(l.Uncorrectable, slices.Repeat([]time.Time{limitNoon.AddDate(0, 0, -age)}, perDay)...)
+		}
+	}
+}
+
 func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 	const minute = time.Minute
 	loss := stepsTo("DELIVERED", 80, 0, 20*minute)
@@ -50,11 +68,6 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 	for i := range 18 {
 		everyTenSeconds = append(everyTenSeconds, stepsTo("DELIVERED", 12, time.Duration(i)*10*time.Second, 0)...)
 	}
-	rush := func(l *comparison.Limit) { // 70 closings a minute
-		for i := range 70 * 180 {
-			l.Pace.AddStep("DELIVERED", true, limitNoon.Add(time.Duration(i)*minute/70-2*time.Hour))
-		}
-	}
 	afterAnEvent := stepsTo("DELIVERED", 10, 0, 0)
 	afterAnEvent[0].StepAt, afterAnEvent[0].UpdatedAt = time.Time{}, limitNoon
 	realBatch := func(l *comparison.Limit) {
@@ -62,7 +75,6 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 			l.Pace.AddStep("DELIVERED", true, limitNoon.Add(-10*minute))
 		}
 	}
-	refusedBefore := func(l *comparison.Limit) { l.RefusedBefore = true }
 	for name, c := range map[string]struct {
 		changes []comparison.Change
 		adjust  func(*comparison.Limit)
@@ -76,22 +88,20 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 		"a loss after a refusal":         {loss[:30], refusedBefore, false},
 		"rows written every ten seconds": {everyTenSeconds, rush, false},
 		"a small statement":              {stepsTo("DELIVERED", 44, 0, 0), nil, false},
-		"beside some deleted rows":       {few, func(l *comparison.Limit) { l.Uncorrectable = 188 }, false},
+		"beside some deleted rows":       {few, uncorrectable(188, 0), false},
+		"beside a week of them":          {loss, uncorrectable(188, 0, 1, 2, 3, 4, 5, 6, 7), false},
 
 		"a statement":                    {stepsTo("DELIVERED", 45, 0, 0), nil, true},
 		"a statement of many statuses":   {eachStatus, nil, true},
-		"a statement within a loss":      {slices.Concat(loss, stepsTo("CANCELLED", 10, minute, 0)), nil, true},
-		"a statement within a rush":      {slices.Concat(loss, stepsTo("DELIVERED", 10, minute, 0)), rush, true},
-		"a statement before a loss":      {slices.Concat(loss, stepsTo("DELIVERED", 20, -time.Hour, 0)), nil, true},
-		"a statement after a loss":       {slices.Concat(loss, stepsTo("DELIVERED", 15, 44*minute, 0)), nil, true},
-		"a statement and deleted rows":   {stepsTo("DELIVERED", 30, 0, 0), func(l *comparison.Limit) { l.Uncorrectable = 15 }, true},
+		"a statement and deleted rows":   {stepsTo("DELIVERED", 30, 0, 0), uncorrectable(15, 0), true},
 		"the rest of a refused one":      {stepsTo("DELIVERED", 10, 0, 0), refusedBefore, true},
 		"a row just after its event":     {afterAnEvent, refusedBefore, true},
 		"a script":                       {script, nil, true},
 		"a script among single losses":   {slices.Concat(script, stepsTo("DELIVERED", 5, 0, 25*minute)), nil, true},
 		"a script after a real batch":    {script, realBatch, true},
 		"a slow script of cancellations": {stepsTo("CANCELLED", 80, 0, 20*minute), nil, true},
-		"another database":               {few, func(l *comparison.Limit) { l.Uncorrectable = 189 }, true},
+		"another database":               {few, uncorrectable(189, 0), true},
+		"the same after a weekend":       {few, uncorrectable(189, 3), true},
 	} {
 		l, changes := carrier(), slices.Clone(c.changes)
 		if c.adjust != nil {
@@ -108,7 +118,7 @@ func TestTheLimitAllowsOnlyThePaceOfTheBusiness(t *testing.T) {
 
 func TestRelabeledRowsCountTowardsTheLimit(t *testing.T) {
 	for relabeled, refused := range map[int64]bool{0: false, 8: true} {
-		l := &comparison.Limit{Live: 100, ClosedPerDay: 1000, Uncorrectable: 8, Relabeled: relabeled}
+		l := &comparison.Limit{Live: 100, ClosedPerDay: 1000, Uncorrectable: make([]time.Time, 8), Relabeled: relabeled}
 		changes := slices.Repeat([]comparison.Change{{From: "ASSIGNED", To: "PICKED_UP", Confirmed: true}}, 8)
 
 		l.Apply(changes)

@@ -1,7 +1,6 @@
 package comparison
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -85,7 +84,7 @@ func (s series) inRush(end time.Time) float64 {
 
 // perMinute returns the pace at which the business can have taken some sorted steps.
 func (p *Pace) perMinute(steps []*Change) (sum float64) {
-	from, to := steps[0].StepAt, steps[len(steps)-1].StepAt
+	from, to := steps[0].RowAt(), steps[len(steps)-1].RowAt()
 	// A few unrelated losses must not make a script look long.
 	mayBeRush := 5*len(densest(steps, scriptLength)) < 4*len(steps)
 	paceOf := func(s series) float64 {
@@ -112,48 +111,43 @@ func byStatus(steps []*Change) map[string][]*Change {
 	return groups
 }
 
-// hasBatch reports whether the steps to one status, or all steps together, are faster than the business at any time.
-func (l *Limit) hasBatch(changes []Change) bool {
-	var steps []*Change
-	for _, c := range changes {
-		c.StepAt = cmp.Or(c.StepAt, c.UpdatedAt)
-		if !c.StepAt.IsZero() {
-			steps = append(steps, &c)
-		}
-	}
-	sortByTime(steps)
-	for _, group := range byStatus(steps) {
-		if l.isTooFast(group) {
-			return true
-		}
-	}
-	return l.isTooFast(steps)
-}
-
-// isTooFast judges the largest burst of some sorted steps, and then the steps on either side of that burst.
-func (l *Limit) isTooFast(steps []*Change) bool {
+// findBatches judges the largest burst of some sorted steps, and then the steps on either side of that burst. all has
+// the sorted steps to all statuses.
+func (l *Limit) findBatches(steps, all []*Change) (found []*Batch) {
 	burst := densest(steps, burstLength)
 	if len(burst) < minLargeShare {
-		return false
+		return nil
 	}
 	pace := l.Pace.perMinute(burst)
-	if l.hasStatement(burst, pace) {
-		return true
+	if l.hasStatement(burst, pace) || l.isTooFast(burst, pace) {
+		b := newBatch(burst, l.isTooFast(onePerTime(burst), pace))
+		b.extend(all)
+		found = append(found, b)
+		burst = slices.DeleteFunc(slices.Clone(steps), func(c *Change) bool { return !b.overlaps(c.RowAt(), c.RowAt()) })
 	}
+	first := slices.Index(steps, burst[0])
+	return slices.Concat(found, l.findBatches(steps[:first], all), l.findBatches(steps[first+len(burst):], all))
+}
+
+// isTooFast reports whether some sorted steps are faster than the business in any period.
+func (l *Limit) isTooFast(steps []*Change, pace float64) bool {
 	for window := shortestWindow; window <= burstLength; window += window / 2 {
-		if len(densest(burst, window)) > mostByChance(pace*(window+l.Precision).Minutes()) {
+		if len(densest(steps, window)) > mostByChance(pace*(window+l.Precision).Minutes()) {
 			return true
 		}
 	}
-	first := slices.Index(steps, burst[0])
-	return l.isTooFast(steps[:first]) || l.isTooFast(steps[first+len(burst):])
+	return false
+}
+
+func onePerTime(sorted []*Change) []*Change {
+	return slices.CompactFunc(slices.Clone(sorted), func(a, b *Change) bool { return a.RowAt().Equal(b.RowAt()) })
 }
 
 // hasStatement reports whether one time of some sorted steps has far more of them than chance and the other times explain.
 // In a rush, a small statement would otherwise pass as the steps of shortestWindow.
 func (l *Limit) hasStatement(steps []*Change, pace float64) bool {
 	atOnce := len(densest(steps, 0))
-	otherTimes := len(slices.CompactFunc(slices.Clone(steps), func(a, b *Change) bool { return a.StepAt.Equal(b.StepAt) })) - 1
+	otherTimes := len(onePerTime(steps)) - 1
 	// A service that writes its rows every few seconds has many steps at each time.
 	isUsual := otherTimes > 0 && atOnce*otherTimes <= statementFactor*(len(steps)-atOnce)
 	return !isUsual && atOnce > mostByChance(pace*l.Precision.Minutes())
@@ -166,14 +160,14 @@ func mostByChance(expected float64) int {
 }
 
 func sortByTime(steps []*Change) {
-	slices.SortFunc(steps, func(a, b *Change) int { return a.StepAt.Compare(b.StepAt) })
+	slices.SortFunc(steps, func(a, b *Change) int { return a.RowAt().Compare(b.RowAt()) })
 }
 
 // densest returns the most of some sorted steps that lie within a window.
 func densest(steps []*Change, window time.Duration) (most []*Change) {
 	first := 0
 	for last, c := range steps {
-		for c.StepAt.Sub(steps[first].StepAt) > window {
+		for c.RowAt().Sub(steps[first].RowAt()) > window {
 			first++
 		}
 		if within := steps[first : last+1]; len(within) > len(most) {

@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"maps"
 	"slices"
 	"time"
 )
@@ -14,7 +15,7 @@ const (
 	minLargeShare     = 10
 	largeSharePercent = 5
 
-	// maxSample bounds a record to about 33 kB.
+	// maxSample bounds a record to about 44 kB.
 	maxSample = 1000
 )
 
@@ -23,7 +24,10 @@ type Run struct {
 	Result
 	// Keys has the differences, by cause. Two runs have the same key for a delivery that differs in the same way.
 	Keys map[string][]uint32
-	// Contradicted has the IDs of those deliveries, and of the live deliveries that a row without a time contradicts.
+	// Apart identifies the rows that a scheduled repair has left, and found outside every batch. The next run could not
+	// otherwise tell a lost step from a row of a batch that another update has touched.
+	Apart []uint32
+	// Contradicted has the IDs of the live deliveries that a row without a time contradicts, and then those of Keys.
 	Contradicted []string
 	// ContradictedLive has those of Contradicted that are live in the table.
 	ContradictedLive []LiveDelivery
@@ -74,7 +78,8 @@ func Next(previous *Record, run *Run) *Record {
 	case second, run.Saved.After(previous.RecordedAt):
 		next.RecordedAt = run.Now
 	}
-	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
+	next.Result, next.Refusal = run.Result, nil
+	next.Sample, next.Apart = smallest(slices.Concat(slices.Collect(maps.Values(run.Keys))...)), smallest(run.Apart)
 	next.Agreement = run.agreement()
 	next.Contradictions = run.contradictions()
 	// A large share may be a fault that goes on, and affects other deliveries in each run.
@@ -96,11 +101,37 @@ func Next(previous *Record, run *Run) *Record {
 	return &next
 }
 
-// hasHealed reports whether a job has corrected the differences that lasted, except for too few to raise the warning.
-// Each run also finds some events that are merely late, which would keep the warning of a healed loss.
+// hasHealed reports whether the differences of the warning have ended, whoever has ended them. Each run also finds some
+// events that are merely late, which would keep the warning of a healed loss.
+//
+// The differences of a steady loss vary around the threshold, and each return of the warning voids its acknowledgment.
+// So the differences must have halved, just as they must double to raise the warning anew.
 func (run *Run) hasHealed(previous *Record) bool {
-	isOrdinary := !run.Suspect && !run.LargeShare()
-	return isOrdinary && run.Repaired >= run.Threshold() && sum(run.lasting(previous)) < run.Threshold()
+	remaining := max(sum(run.lasting(previous)), run.stillDiffering(previous))
+	switch {
+	case previous.Warning == nil, run.Suspect, run.LargeShare(), remaining >= run.Threshold():
+		return false
+	case run.Repaired >= run.Threshold():
+		return true
+	case isLargeShare(2*run.Differences(), run.Live): // a fault that affects each delivery only briefly
+		return false
+	}
+	return remaining == 0 || sum(previous.Warning.Lasting) >= 2*remaining+run.Threshold()
+}
+
+// stillDiffering counts the deliveries that have differed in the previous run too, in any way. A wrong delivery that
+// advances has a new key. The result is 0 if the previous run could not list its deliveries.
+func (run *Run) stillDiffering(previous *Record) (n int64) {
+	if previous.Agreement == nil {
+		return 0
+	}
+	timeless := max(0, len(run.Contradicted)-int(run.Differences()))
+	for _, id := range run.Contradicted[timeless:] {
+		if previous.Agreement.excepts(hashOf(id)) {
+			n++
+		}
+	}
+	return n
 }
 
 func (run *Run) queriedAt() time.Time {
@@ -166,13 +197,9 @@ func (run *Run) lasting(previous *Record) map[string]int64 {
 	return lasting
 }
 
-func (run *Run) sample() []uint32 {
-	var all []uint32
-	for _, keys := range run.Keys {
-		all = append(all, keys...)
-	}
-	slices.Sort(all)
-	return slices.Clone(all[:min(len(all), maxSample)])
+func smallest(keys []uint32) []uint32 {
+	sorted := slices.Sorted(slices.Values(keys))
+	return slices.Clone(sorted[:min(len(sorted), maxSample)])
 }
 
 // Disproved returns what two successive records disprove: the faults of that coverage which happened before a time. One
@@ -194,4 +221,13 @@ func (r *Record) Confirms(run *Run, key uint32, since time.Time) bool {
 	i, found := slices.BinarySearch(r.Sample, key)
 	isBeyondSample := i == maxSample && r.Differences() > maxSample
 	return found || isBeyondSample && !since.IsZero() && since.Before(r.ComparedAt)
+}
+
+// FoundApart reports whether the record lists a key of [Run.Apart]. It is false for nil.
+func (r *Record) FoundApart(key uint32) bool {
+	if r == nil {
+		return false
+	}
+	_, found := slices.BinarySearch(r.Apart, key)
+	return found
 }

@@ -66,21 +66,54 @@ func TestWhenTheWarningHolds(t *testing.T) {
 	}
 }
 
-func TestTheWarningEndsWhenTheJobHasCorrectedWhatLasted(t *testing.T) {
+func TestTheWarningEndsWhenItsDifferencesHaveEnded(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, differences, repaired int64 // the deliveries below 20 have differed before
 		suspect, wantWarning         bool
 	}{
 		"one lasts, and three are new": {first: 19, differences: 4, repaired: 19},
-		"nothing was corrected":        {first: 19, differences: 4, wantWarning: true},
+		"somebody else has ended them": {first: 19, differences: 4},
+		"all have ended":               {first: 20, differences: 24},
 		"three last":                   {first: 17, differences: 4, repaired: 17, wantWarning: true},
 		"corrections were refused":     {first: 19, differences: 4, repaired: 19, suspect: true, wantWarning: true},
 		"a large share is new":         {first: 19, differences: 50, repaired: 19, wantWarning: true},
+		"half of that is new":          {first: 20, differences: 25, wantWarning: true},
+		"the job has ended the others": {first: 20, differences: 25, repaired: 20},
 	} {
 		job := run(30, 1000, c.first, c.differences)
 		job.Repaired, job.Suspect = c.repaired, c.suspect
 		record := after(run(0, 1000, 0, 20), run(15, 1000, 0, 20), job)
 		require.Equal(t, c.wantWarning, record.Warning != nil, name)
+	}
+}
+
+func TestAWrongDeliveryThatAdvancesKeepsTheWarning(t *testing.T) {
+	advanced := run(30, 1000, 0, 20)
+	advanced.Keys = run(30, 1000, 100, 20).Keys
+
+	require.NotNil(t, after(run(0, 1000, 0, 20), run(15, 1000, 0, 20), advanced).Warning)
+}
+
+func TestRowsWithoutATimeKeepNoWarning(t *testing.T) {
+	runs := []*comparison.Run{run(0, 1000, 0, 20), run(15, 1000, 0, 20), run(30, 1000, 20, 4)}
+	for _, r := range runs {
+		r.Contradicted = append([]string{"A", "B", "C"}, r.Contradicted...)
+	}
+
+	require.Nil(t, after(runs...).Warning)
+}
+
+// Each run has six differences, of which one to four have lasted.
+func TestASteadyLossKeepsOneWarning(t *testing.T) {
+	record := after(run(0, 1000, 0, 6), run(15, 1000, 2, 6))
+	first := int64(2)
+	for i, lasting := range []int64{2, 3, 1, 4, 2, 1, 3} {
+		first += 6 - lasting
+
+		record = comparison.Next(record, run(30+15*i, 1000, first, 6))
+
+		require.NotNil(t, record.Warning, "run %d", i)
+		require.Equal(t, minute(16), record.Warning.Since)
 	}
 }
 

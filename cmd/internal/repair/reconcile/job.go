@@ -12,6 +12,23 @@ import (
 // limitJob leaves the differences that exceed the [comparison.Limit] of a scheduled repair. It also leaves those that
 // the previous run has not found, because a single run finds events that are merely late. previous may be nil.
 func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
+	differences, changes := c.judge(r, previous)
+	r.describeBatches(differences, changes)
+	for i, d := range differences {
+		switch {
+		case changes[i].Refused:
+			d.left = leftLargeShare
+		case !changes[i].Confirmed:
+			d.left = leftUnconfirmed
+		}
+		if d.left != "" && changes[i].Batch == nil {
+			r.apart = append(r.apart, rowKey(d, &changes[i]))
+		}
+	}
+}
+
+// judge applies the limit to the correctable differences, and returns the result for each.
+func (c *comparer) judge(r *Report, previous *comparison.Record) ([]*Difference, []comparison.Change) {
 	run := r.verdict()
 	limit := comparison.Limit{
 		ComparedAt: run.ComparedAt, Live: run.Live, ClosedPerDay: c.closedPerDay(), Pace: c.pace(), Precision: c.precision,
@@ -20,45 +37,60 @@ func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
 		limit.PreviousAt = previous.ComparedAt.Add(time.Duration(c.tolerance()))
 		limit.RefusedBefore = previous.Suspect
 	}
-	staysWrong := func(d *Difference) bool { return d.left != "" && !d.intended }
-	limit.Uncorrectable = int64(r.having(staysWrong))
-	limit.Relabeled = int64(r.having(func(d *Difference) bool {
-		return staysWrong(d) && d.kind == otherStatus && c.near(d.exportTime, d.tableTime)
-	}))
+	c.addUncorrectable(&limit, r)
 	differences := slices.Collect(r.correctable())
 	changes := make([]comparison.Change, len(differences))
 	for i, d := range differences {
-		changes[i] = c.changeOf(d)
-		since := changes[i].StepAt
-		if changes[i].LacksStart {
-			since = changes[i].EventAt
+		change := c.changeOf(d)
+		since := change.StepAt
+		if change.LacksStart {
+			since = change.EventAt
 		}
-		changes[i].Confirmed = previous.Confirms(run, d.key(), since)
+		change.Confirmed = previous.Confirms(run, d.key(), since)
+		change.AgreedAt, change.WasApart = previous.AgreedAt(d.ID), previous.FoundApart(rowKey(d, &change))
+		changes[i] = change
 	}
 	limit.Apply(changes)
-	for i, d := range differences {
-		switch {
-		case changes[i].Refused:
-			d.left = leftLargeShare
-		case !changes[i].Confirmed:
-			d.left = leftUnconfirmed
-		}
-	}
+	return differences, changes
 }
 
-// closedPerDay returns the most closings of one day on which both sides agree. The last day alone would not do,
-// because it may have been a day off.
-func (c *comparer) closedPerDay() (most int64) {
-	byAge := map[int64]int64{}
+// rowKey identifies a difference until its row is updated again.
+func rowKey(d *Difference, change *comparison.Change) uint32 {
+	return d.key() + uint32(change.RowAt().Unix())
+}
+
+// addUncorrectable tells a limit of the differences that stay wrong. Those of closed deliveries add up for as long as
+// the export has their rows, and so are counted by day.
+func (c *comparer) addUncorrectable(limit *comparison.Limit, r *Report) {
+	relabeledClosings := comparison.Days{End: limit.ComparedAt}
+	for i := range r.Differences {
+		d := &r.Differences[i]
+		if d.left == "" || d.intended {
+			continue
+		}
+		at := time.Unix(0, max(d.tableTime, d.exportTime))
+		limit.Uncorrectable = append(limit.Uncorrectable, at)
+		switch {
+		case d.kind != otherStatus, !c.near(d.exportTime, d.tableTime):
+		case d.live:
+			limit.Relabeled++
+		default:
+			relabeledClosings.Add(at)
+		}
+	}
+	limit.Relabeled += relabeledClosings.Busiest()
+}
+
+// closedPerDay returns the most closings of one day on which both sides agree.
+func (c *comparer) closedPerDay() int64 {
+	days := comparison.Days{End: time.Unix(0, c.asOf)}
 	for i := range c.tableRow {
 		stored := &c.tableRow[i]
 		if stored.present && stored.status == c.exported[i].Status && c.settings.Lifecycle.Terminal(stored.status) {
-			days := (c.asOf - stored.closedAt) / int64(24*time.Hour)
-			byAge[days]++
-			most = max(most, byAge[days])
+			days.Add(time.Unix(0, stored.closedAt))
 		}
 	}
-	return most
+	return days.Busiest()
 }
 
 // pace returns the pace of the events in the table. Corrections are left out, so that one batch excuses no other.

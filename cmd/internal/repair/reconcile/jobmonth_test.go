@@ -59,6 +59,60 @@ func TestTheJobHealsOrdinaryMishaps(t *testing.T) {
 	}
 }
 
+// Besides the ordinary mishaps, the companies have real batches and lasting differences. A person repairs once a day.
+func TestTheJobHealsBesideTheHabitsOfABusiness(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for _, c := range []struct {
+		company func() *companytest.Company
+		habits  companytest.Habits
+		days    int
+	}{
+		{companytest.Meals, companytest.Habits{Unpaid: 0.05, Refunds: 0.01, Deleted: 0.015}, 3},
+		{companytest.Parcels, companytest.Habits{Lockers: 0.3, Trucks: 1, Unpaid: 0.15, Refunds: 0.01}, 4},
+	} {
+		t.Run(c.company().Name, func(t *testing.T) {
+			t.Parallel()
+			o := companytest.Options{Days: c.days, PerDay: 600, Habits: c.habits, Late: 0.02, Repeated: 0.02, Touched: 0.1, Delayed: 0.05}
+			if *wholeMonth {
+				o.Days = 30
+			}
+			newJobMonth(t, c.company(), o).runWithHabits()
+		})
+	}
+}
+
+// runWithHabits requires that each wrong delivery is corrected in time, unless the report leaves it to a person.
+func (j *jobMonth) runWithHabits() {
+	var besideBatch, batches int
+	for now := j.Start().Add(j.Opens); now.Before(j.Options.End); now = now.Add(jobInterval) {
+		j.deliver(now)
+		if now.In(j.Zone).Format(time.Kitchen) == "10:00PM" {
+			j.repairByHand(now)
+		}
+		corrected := j.corrected
+		report := j.run(now)
+		if _, isStalled := j.mishaps.Stalls.At(now); isStalled {
+			continue
+		}
+		hasBatch := report.having(func(d *Difference) bool { return d.batchAt != 0 }) > 0
+		if hasBatch {
+			batches++
+			besideBatch += j.corrected - corrected
+		}
+		wrong := j.wrong(now)
+		for _, d := range report.Differences {
+			showsNoStep := hasBatch && time.Duration(d.exportTime-d.tableTime) <= time.Minute
+			if d.batchAt != 0 || d.left == leftForPerson || showsNoStep {
+				delete(wrong, d.ID)
+			}
+		}
+		j.requireHealing(now, wrong)
+	}
+	j.t.Logf("%d corrections, %d of them in the %d runs in which a batch waited", j.corrected, besideBatch, batches)
+	require.Positive(j.t, besideBatch)
+}
+
 // jobMonth runs the job in event time, on the counting rules of one partition.
 type jobMonth struct {
 	*companytest.World
@@ -79,19 +133,31 @@ type jobMonth struct {
 	warned, warning, longestWarning int // numbers of runs
 }
 
+// newJobMonth has the company's ordinary mishaps.
 func newJobMonth(t *testing.T, company *companytest.Company, o companytest.Options) *jobMonth {
 	t.Helper()
-	company.Terminal = append(company.Terminal, returned)
 	o.End = time.Date(2025, time.December, 1, 0, 0, 0, 0, company.Zone)
-	o.PerDay = o.PerDay * 2 / 3
-	j := &jobMonth{World: company.Simulate(o), t: t, wrongFor: map[string]int{}, copied: map[string]int{}}
-	j.mishaps, j.records = j.Mishaps(), j.History()
-	j.addRushHours()
-	j.addReturns()
+	j := newJob(t, company, o)
+	j.mishaps = j.Mishaps()
+	j.lose(j.mishaps.Bursts...)
+	return j
+}
+
+func (j *jobMonth) lose(periods ...companytest.Period) {
 	j.records = slices.DeleteFunc(j.records, func(r companytest.Record) bool {
-		_, lost := j.mishaps.Bursts.At(r.Timestamp)
+		_, lost := companytest.Periods(periods).At(r.Timestamp)
 		return lost
 	})
+}
+
+func newJob(t *testing.T, company *companytest.Company, o companytest.Options) *jobMonth {
+	t.Helper()
+	company.Terminal = append(company.Terminal, returned)
+	o.PerDay = o.PerDay * 2 / 3
+	j := &jobMonth{World: company.Simulate(o), t: t, wrongFor: map[string]int{}, copied: map[string]int{}}
+	j.records = j.History()
+	j.addRushHours()
+	j.addReturns()
 	slices.SortStableFunc(j.records, func(a, b companytest.Record) int { return a.Timestamp.Compare(b.Timestamp) })
 
 	profile, err := codecs.ParseProfile([]byte(company.Profile() + "final: [" + company.Terminal[0] + "]"))
@@ -152,21 +218,32 @@ func (j *jobMonth) arrivalsAfter(at int64) corrections.Arrivals {
 	return all
 }
 
-// read returns the table, and the replica's rows that are live or from the last three days.
-func (j *jobMonth) read(now time.Time) *ledger {
+// export returns the replica's rows that are live or from the last three days.
+func (j *jobMonth) export(now time.Time) companytest.Table {
 	if stall, found := j.mishaps.Stalls.At(now); found {
 		now = stall.From
 	}
-	var file corrections.File
 	j.mistaken = map[string]*mistake{}
 	open := slices.IndexFunc(j.mistakes, func(m *mistake) bool { return m.isOpen(now) })
-	for i, r := range j.Database(now) {
-		if !r.ClosedAt.IsZero() && now.Sub(r.UpdatedAt) > 72*time.Hour {
-			continue
+	rows := j.recentRows(now, 3)
+	for i := range rows {
+		if open >= 0 && rows[i].ClosedAt.IsZero() && j.mistakes[open].applyTo(&rows[i], now) {
+			j.mistaken[rows[i].ID] = j.mistakes[open]
 		}
-		if open >= 0 && r.ClosedAt.IsZero() && j.mistakes[open].applyTo(&r, now) {
-			j.mistaken[r.ID] = j.mistakes[open]
-		}
+	}
+	return rows
+}
+
+func (j *jobMonth) recentRows(now time.Time, days int) companytest.Table {
+	return j.Database(now).Where(func(r companytest.Row) bool {
+		return r.ClosedAt.IsZero() || now.Sub(r.UpdatedAt) <= time.Duration(days)*24*time.Hour
+	})
+}
+
+// read returns the table and an export.
+func (j *jobMonth) read(rows companytest.Table) *ledger {
+	var file corrections.File
+	for i, r := range rows {
 		row := corrections.NewRow(new(strings.Builder), j.event(r.ID, r.Status, r.UpdatedAt), int64(i+2))
 		row.Updated = true
 		if !r.ClosedAt.IsZero() {
@@ -184,10 +261,25 @@ func (j *jobMonth) read(now time.Time) *ledger {
 	return l
 }
 
-// run takes the steps of [Run] without Kafka.
-func (j *jobMonth) run(now time.Time) {
-	o := &Options{AsOf: now, Repair: true, Records: true, Previous: j.verdict}
-	l, times := j.read(now), corrections.StreamTimes{j.table.partitions[0].StreamTime()}
+// run requires that the job corrects only wrong deliveries, and the mistakes that the manual names.
+func (j *jobMonth) run(now time.Time) *Report {
+	wrong := j.wrong(now)
+	return j.reconcile(now, j.export(now), true, func(d *Difference, isLargeShare bool) bool {
+		if m := j.mistaken[d.ID]; m != nil {
+			j.judgeCopy(m, isLargeShare, now)
+			delete(m.updatedAt, d.ID) // the simulation goes on as if a person had undone the mistake on both sides
+			return false
+		}
+		require.Contains(j.t, wrong, d.ID, "at %v, a right delivery is corrected: %+v", now, d)
+		j.corrected++
+		return true
+	})
+}
+
+// reconcile takes the steps of [Run] with --repair, without Kafka. publishes decides whether a correction reaches the table.
+func (j *jobMonth) reconcile(now time.Time, rows companytest.Table, records bool, publishes func(d *Difference, isLargeShare bool) bool) *Report {
+	o := &Options{AsOf: now, Repair: true, Records: records, Previous: j.verdict}
+	l, times := j.read(rows), corrections.StreamTimes{j.table.partitions[0].StreamTime()}
 	l.configure(o)
 	stall := newComparer(l, times, now.UnixNano(), inFlight).stall(o)
 	if stall != nil {
@@ -201,26 +293,22 @@ func (j *jobMonth) run(now time.Time) {
 	require.NoError(j.t, c.admit(report, o))
 
 	isLargeShare := report.verdict().LargeShare() // release 0.7.0 corrected nothing then
-	wrong := j.wrong(now)
 	mark := &codecs.Correction{Kind: codecs.CorrectionReconcile, By: "job", Reason: defaultReason, AsOf: o.AsOf}
 	for e, d := range c.corrections(report, nil, mark) {
-		if m := j.mistaken[d.ID]; m != nil {
-			j.judgeCopy(m, isLargeShare, now)
-			delete(m.updatedAt, d.ID) // the simulation goes on as if a person had undone the mistake on both sides
-			d.Corrected = true
-			continue
+		if publishes(d, isLargeShare) {
+			j.table.publish(0, &e)
 		}
-		require.Contains(j.t, wrong, d.ID, "at %v, a right delivery is corrected: %+v", now, d)
-		j.table.publish(0, &e)
 		d.Corrected = true
-		j.corrected++
 	}
-	run := report.verdict()
-	run.Now, run.Interval = now, jobInterval
-	j.verdict = comparison.Next(j.verdict, run)
+	if records {
+		run := report.verdict()
+		run.Now, run.Interval = now, jobInterval
+		j.verdict = comparison.Next(j.verdict, run)
+	}
+	return report
 }
 
-// wrong returns the true status of each recent delivery that has another status in the table.
+// wrong returns the true status of each recent delivery that has another status in the table, if a job may set that status.
 func (j *jobMonth) wrong(now time.Time) map[string]string {
 	all := map[string]string{}
 	for _, d := range j.Deliveries {
@@ -231,9 +319,12 @@ func (j *jobMonth) wrong(now time.Time) map[string]string {
 		var counted string
 		if row := j.table.partitions[0].Row(d.ID); row != nil {
 			counted = j.table.settings.Lifecycle.Name(row.Winner.Status)
+		} else if ending := j.table.partitions[0].Ending(d.ID); ending != nil {
+			counted = j.table.settings.Lifecycle.Name(ending.Winner.Status)
 		}
 		isOverruled := step.Status == returned && counted == j.Terminal[0]
-		if counted != step.Status && !isOverruled {
+		isKnown := step.Status == companytest.Refunded || !d.DeletedAt.IsZero() && !d.DeletedAt.After(now)
+		if counted != step.Status && !isOverruled && !isKnown {
 			all[d.ID] = step.Status
 		}
 	}
@@ -253,14 +344,18 @@ func (j *jobMonth) check(now time.Time) {
 		return
 	}
 	require.Nil(j.t, j.verdict.Stall, now)
-	for id, status := range wrong {
-		j.wrongFor[id+status]++
-		require.Less(j.t, j.wrongFor[id+status], runsToHeal, "at %v, %s is still not %s", now, id, status)
-	}
+	j.requireHealing(now, wrong)
 	j.leftOut += int(j.verdict.LeftOut)
 	j.warning++
 	if j.verdict.Warning == nil {
 		j.warning = 0
 	}
 	j.longestWarning = max(j.longestWarning, j.warning)
+}
+
+func (j *jobMonth) requireHealing(now time.Time, wrong map[string]string) {
+	for id, status := range wrong {
+		j.wrongFor[id+status]++
+		require.Less(j.t, j.wrongFor[id+status], runsToHeal, "at %v, %s is still not %s", now, id, status)
+	}
 }

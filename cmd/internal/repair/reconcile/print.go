@@ -50,7 +50,7 @@ type listed struct {
 func (d *Difference) listed() listed {
 	return listed{
 		d.ID, d.kind.name(), d.exportStatus, corrections.Instant(d.exportTime), d.line,
-		d.tableStatus, corrections.Instant(d.tableTime), d.Cause, d.Detail, d.Corrected, d.left,
+		d.tableStatus, corrections.Instant(d.tableTime), d.Cause, d.detail(), d.Corrected, d.left,
 	}
 }
 

@@ -53,7 +53,7 @@ func (why reason) advice() string {
 		leftForPerson:     "they would move backwards, return, or leave a final status; if the database is right, run --repair without --record",
 		leftUnconfirmed:   "the next run corrects them if it finds them too",
 		leftLargeShare: "many deliveries differ, and the job cannot tell lost events from a mistaken update or a faulty query; " +
-			"look some of these deliveries up, and if their rows are right, run --repair without --record",
+			"look some of these deliveries up, first those marked as suspect, and if their rows are right, run --repair without --record",
 		leftByGuard: "a guard has refused the corrections; if the export is right, run --repair without --record",
 	}[why]
 }

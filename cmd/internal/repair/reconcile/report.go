@@ -42,6 +42,7 @@ type Report struct {
 	coverage comparison.Coverage
 
 	timelessLive []comparison.LiveDelivery // the live deliveries that a row without a usable time contradicts
+	apart        []uint32                  // see [comparison.Run.Apart]
 
 	asOf         time.Time
 	newestRow    time.Time
@@ -87,6 +88,7 @@ type Difference struct {
 	exportStatus, tableStatus string
 	exportTime, tableTime     int64
 	replaceableFrom           int64 // when a final correction can be replaced; 0 for other differences
+	batchAt                   int64 // the time of the batch to which the row may belong, or 0
 }
 
 // Err returns an error unless the export and the table agree now.

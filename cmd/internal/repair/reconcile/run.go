@@ -125,6 +125,7 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 		report.Notes = append(report.Notes, "causes are incomplete: "+err.Error())
 	}
 	if !o.Apply && !o.Repair {
+		c.showBatches(report, o.Previous)
 		return report, nil
 	}
 	return report, r.apply(ctx, report)

@@ -16,19 +16,21 @@ import (
 // maxListed is how many differences the text report lists.
 const maxListed = 100
 
-// writeList prints the differences that affect a served count, beginning with those that still need attention.
+// writeList prints the differences that affect a served count, beginning with those that a person must check.
 func (r *Report) writeList(w io.Writer) error {
-	var open, settled []*Difference
+	var suspect, open, settled []*Difference
 	for i := range r.Differences {
 		switch d := &r.Differences[i]; {
 		case d.uncounted:
 		case d.Corrected || d.intended:
 			settled = append(settled, d)
+		case d.batchAt != 0:
+			suspect = append(suspect, d)
 		default:
 			open = append(open, d)
 		}
 	}
-	all := slices.Concat(open, settled)
+	all := slices.Concat(suspect, open, settled)
 	if len(all) == 0 {
 		return nil
 	}
@@ -47,8 +49,8 @@ func (r *Report) writeList(w io.Writer) error {
 
 func (d *Difference) describeCause() string {
 	text := d.Cause
-	if d.Detail != "" {
-		text += " (" + codecs.Printable(d.Detail) + ")"
+	if d.detail() != "" {
+		text += " (" + codecs.Printable(d.detail()) + ")"
 	}
 	if d.Corrected {
 		text += ", corrected"
