@@ -153,7 +153,7 @@ func TestRunbookVariablesAreInTheLegend(t *testing.T) {
 
 // Any other flag can make right deliveries wrong, so only the output of the command may suggest one.
 func TestPagesPrintOneRepair(t *testing.T) {
-	command := regexp.MustCompile("deliverystat reconcile [^-][^`\n]*")
+	command := regexp.MustCompile("deliverystat reconcile (- |[^-])[^`\n]*")
 	printed := map[string]bool{}
 	for _, pattern := range []string{"*.md", "runbooks/*.md"} {
 		for _, page := range deployed(t, pattern) {
@@ -162,7 +162,10 @@ func TestPagesPrintOneRepair(t *testing.T) {
 			}
 		}
 	}
-	require.Equal(t, map[string]bool{"deliverystat reconcile export.csv --as-of=now --repair": true}, printed)
+	require.Equal(t, map[string]bool{
+		"deliverystat reconcile - --as-of=now":          true,
+		"deliverystat reconcile - --as-of=now --repair": true,
+	}, printed)
 }
 
 var fenced = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")

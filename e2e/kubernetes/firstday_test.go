@@ -69,6 +69,7 @@ func TestFromTheFirstDayToPrometheus(t *testing.T) {
 		requireDashboards(p, cluster, counts)
 	}
 	requireRepairs(r, p, s)
+	requireRepairsByHand(r, p, s)
 	requirePendingPodsAreMissed(p)
 }
 
@@ -117,7 +118,7 @@ func installAsPrinted(r *reader) {
 // requireStatus requires that the command with which the runbooks begin shows the source and the live count.
 func requireStatus(r *reader, live map[string]float64) {
 	r.t.Helper()
-	screen := r.repeat("../../deploy/runbooks/README.md", "status")
+	screen := r.repeat(runbooksPage, "status")
 	require.Contains(r.t, screen, source)
 	require.Regexp(r.t, fmt.Sprintf(`Live deliveries +%v\n`, total(live)), screen)
 }
@@ -153,7 +154,7 @@ func compareAsPrinted(r *reader, p *prometheus) {
 		succeeded := r.kubectl("get", "jobs", "--output", "jsonpath={range .items[*]}{.status.succeeded};{end}")
 		return r.kubectl("get", "jobs"), succeeded == "1;"
 	})
-	r.repeat("../../deploy/runbooks/README.md", "status")
+	r.repeat(runbooksPage, "status")
 }
 
 // requireRepairs loses events, and requires that the second run of the CronJob restores the counts of the database.
@@ -167,8 +168,7 @@ func requireRepairs(r *reader, p *prometheus, s *shop) {
 	s.store("LOST-", 1, 5*time.Minute)
 	requireRun := func(job string, differences, repaired int) {
 		r.kubectl("create", "job", "--from=cronjob/"+release+"-database-comparison", job)
-		r.kubectl("wait", "--for=condition=complete", "job/"+job, "--timeout=3m")
-		r.t.Log(r.kubectl("logs", "job/"+job, "--container=reconcile"))
+		r.t.Log(r.awaitReport(job, "complete"))
 		const replicas = "count(deliverystat_comparison_differences == %d and deliverystat_comparison_repaired == %d)"
 		p.await(fmt.Sprintf(replicas, differences, repaired), nil, map[string]float64{"": 3})
 	}

@@ -17,6 +17,7 @@ import (
 const (
 	firstDayPage   = "../../docs/start/first-day.md"
 	kubernetesPage = "../../deploy/README.md"
+	runbooksPage   = "../../deploy/runbooks/README.md"
 	upgradePage    = "../../docs/reference/upgrade-notes.md"
 )
 
