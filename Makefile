@@ -166,7 +166,7 @@ fuzz: ## Each fuzz target in turn (FUZZTIME=30s)
 
 .PHONY: bench
 bench: ## Compare with Pathway, Kafka Streams, Flink and others, into BENCHMARKS.md (BENCHFLAGS)
-	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.txt $(BENCHFLAGS)
+	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.md $(BENCHFLAGS)
 
 .PHONY: bench-releases
 bench-releases: bin/0.4.0 bin/0.5.0 ## Compare a backlog with 0.4.0 and 0.5.0, and latency and an ordinary day with 0.5.0 (BENCHFLAGS)

@@ -1,6 +1,6 @@
 // Command bench compares deliverystat with its alternatives (package peers) and with minimal Go
 // consumers, on a real Kafka on the local machine. It writes the comparisons to BENCHMARKS.md, and its other results
-// to results.txt.
+// to results.md.
 //
 // All systems run the same job on the same events: keep the latest event of each delivery by event time, and
 // count the deliveries per status. A result is valid only if the final counts are exact. Competitors use their
@@ -75,7 +75,7 @@
 //
 // -only selects parts, -binary saves the build with the release flags, and -help lists the sizes:
 //
-//	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.txt    # make bench: all of it
+//	go run ./e2e/bench -report BENCHMARKS.md -details e2e/bench/results.md    # make bench: all of it
 //	go run ./e2e/bench -only=dimensions,viewers -binary=bin/deliverystat -profile=bin/profile
 //	go run ./e2e/bench -only=throughput -events=5000000 -deliveries=835000 -systems=processors,deliverystat,pathway
 //	go run ./e2e/bench -only=starts -rows=10000000
@@ -87,7 +87,7 @@
 //
 //	go run ./e2e/bench endings -baseline=bin/3375c1c -endings=30000000
 //
-// So are the cost and the latency of notifications (make bench-notify), whose method is in results.txt:
+// So are the cost and the latency of notifications (make bench-notify), whose method is in results.md:
 //
 //	go run ./e2e/bench notify -live=1000000 -open=50000
 //
