@@ -7,6 +7,7 @@
 //	order.go        which of two events is the later one
 //	transition.go   merges an event into the usual row, with timeline.go, since.go and schedule.go
 //	history.go      derives any other row from a list of its events
+//	sequence.go     how sequences correct the order of a history
 //	corrections.go  how a history keeps corrections apart from real events
 //	named.go        the named attributes, which no count depends on
 //	samerow.go      whether an event has changed a row, or its summary

@@ -206,7 +206,8 @@ func (h *EndingCodec) Append(b []byte, row *codecs.Row) []byte {
 		return !slices.Contains(s.Dimensions, a.attribute)
 	})
 	// Whether a correction or a delete yields depends on the events around it, and so does the place of a report.
-	keepsAll := len(h.corrections) > 0 || len(h.reports) > 0
+	// A step that looks redundant among the times may follow the closing by its sequence.
+	keepsAll := len(h.corrections) > 0 || len(h.reports) > 0 || s.reorders(h.events)
 	kept := h.events[:0]
 	for i, e := range h.events {
 		carriedByEvent := func(a carried) bool { return sameTimeAndStatus(&e, &a.by) }

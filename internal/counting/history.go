@@ -55,7 +55,7 @@ func (s *Settings) needsHistory(row *codecs.Row, e *codecs.Event) bool {
 	if sequenceContradictsRank(e, &row.Winner) {
 		return true
 	}
-	// A simple row loses sequences, and beforeDelete then takes the times for their order.
+	// A simple row loses sequences, and the times then stand in for them; see sequence.go.
 	if s.OrderBy == BySequence && sequenceContradictsTime(KeyOf(e), row.Winner) {
 		return true
 	}
@@ -89,15 +89,6 @@ func sequenceContradictsRank(e *codecs.Event, latest *codecs.OrderKey) bool {
 		return false
 	}
 	return cmp.Compare(e.Sequence, latest.Sequence)*cmp.Compare(e.Status, latest.Status) < 0
-}
-
-// sequenceContradictsTime reports whether the sequences of two events order them against their times. An example is
-// DELIVERED at 10:00 with sequence 1, and PICKED_UP at 09:59 with sequence 2.
-func sequenceContradictsTime(a, b codecs.OrderKey) bool {
-	if !a.Sequenced() || !b.Sequenced() {
-		return false
-	}
-	return cmp.Compare(a.Sequence, b.Sequence)*cmp.Compare(a.OccurredAt, b.OccurredAt) < 0
 }
 
 // needsMiddleTime reports whether occurredAt is a third time of a status, and the three times span more than the
@@ -289,18 +280,26 @@ func (h *history) current(events []codecs.OrderKey) (start int, closing *codecs.
 		if closing != nil && reuse.StartsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
 			start, closing = i, nil
 		}
-		switch {
-		case closing != nil && keepsClosing(l, closing.Status, e.Status):
-		case l.Terminal(e.Status):
-			closing = e
-		default:
-			closing = nil
+		closing = closingAfter(l, closing, e)
+		if h.settings.firstSuccessor(events[start:i], e) >= 0 {
+			closing = h.settings.closingInSequence(events[start : i+1])
 		}
 	}
 	for start > 0 && h.orderTime(&events[start-1]) == h.orderTime(&events[start]) {
 		start--
 	}
 	return start, closing
+}
+
+// closingAfter returns the closing of a delivery after its next event. A closing is nil while the delivery is live.
+func closingAfter(l *codecs.Lifecycle, closing, next *codecs.OrderKey) *codecs.OrderKey {
+	switch {
+	case closing != nil && keepsClosing(l, closing.Status, next.Status):
+		return closing
+	case l.Terminal(next.Status):
+		return next
+	}
+	return nil
 }
 
 // keepsClosing reports whether an event with this status leaves an earlier closing in place: the event repeats the
@@ -389,18 +388,20 @@ func (h *history) keepCandidates() {
 // status began at 10:00.
 func (h *history) since(events []codecs.OrderKey, latest *codecs.OrderKey, corrections []codecs.CorrectedEvent) int64 {
 	l := h.settings.Lifecycle
-	since, interrupted := latest.OccurredAt, int64(codecs.None)
-	for _, e := range events {
+	events = h.settings.inSequence(events)
+	since, interruption := latest.OccurredAt, -1
+	for i, e := range events {
 		undone := slices.ContainsFunc(corrections, func(c codecs.CorrectedEvent) bool {
 			return c.Terminal && IsAt(l, &c, &e)
 		})
 		outranked := l.Final(latest.Status) && !l.Final(e.Status)
 		if e.Status != latest.Status && !undone && !outranked {
-			interrupted = h.orderTime(&e)
+			interruption = i
 		}
 	}
-	for _, e := range events {
-		if e.Status == latest.Status && h.orderTime(&e) >= interrupted {
+	for i, e := range events {
+		inStay := i > interruption || h.orderTime(&e) == h.orderTime(&events[interruption])
+		if e.Status == latest.Status && inStay {
 			since = min(since, e.OccurredAt)
 		}
 	}

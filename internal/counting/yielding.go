@@ -215,14 +215,7 @@ func (h *history) refutesEstimate(estimate *codecs.CorrectedEvent, deletes []cod
 // DELIVERED at 11:00 refutes the estimate.
 func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent) bool {
 	l, outcome := h.settings.Lifecycle, h.keyOf(estimate).Status
-	// A higher sequence can reopen a delivery at the time of its closing, so the ranks alone cannot break a tie.
-	events := slices.SortedFunc(slices.Values(h.events), func(a, b codecs.OrderKey) int {
-		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), h.compareRanked(a, b))
-	})
-	for _, e := range slices.Backward(events) {
-		if e.OccurredAt > estimate.OccurredAt {
-			continue
-		}
+	for _, e := range slices.Backward(h.eventsBefore(estimate)) {
 		c := h.correctionOf(&e)
 		if c != nil {
 			isEstimate := c.Terminal && isEstimatedClosing(&c.Correction)
@@ -244,6 +237,19 @@ func (h *history) closedBeforeEstimate(estimate *codecs.CorrectedEvent) bool {
 		}
 	}
 	return false
+}
+
+// eventsBefore returns the other events up to the time of an estimated closing, in the order in which they happened.
+func (h *history) eventsBefore(estimate *codecs.CorrectedEvent) []codecs.OrderKey {
+	events := slices.DeleteFunc(slices.Clone(h.events), func(e codecs.OrderKey) bool {
+		return e.OccurredAt > estimate.OccurredAt || h.isEventOf(estimate, &e)
+	})
+	// A higher sequence can reopen a delivery at the time of its closing, so the ranks alone cannot break a tie.
+	slices.SortFunc(events, func(a, b codecs.OrderKey) int {
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), h.compareRanked(a, b))
+	})
+	start, _ := h.current(events)
+	return append(events[:start], h.settings.inSequence(events[start:])...)
 }
 
 // refutedByLaterEvent reports whether a real event at or after an estimated closing is the real closing, or shows

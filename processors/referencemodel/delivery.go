@@ -23,25 +23,42 @@ func (r *Rules) Starts(events []codecs.Event) []codecs.Event {
 	if !r.hasEndings() {
 		return nil
 	}
-	sorted := slices.Clone(events)
-	slices.SortFunc(sorted, func(a, b codecs.Event) int {
-		return cmp.Or(cmp.Compare(r.orderTime(&a), r.orderTime(&b)), cmp.Compare(a.Status, b.Status))
-	})
+	sorted := r.byOrderTime(events)
+	keys := keysOf(sorted)
 	var starts []codecs.Event
-	var closing *codecs.Event
-	for i, e := range sorted {
-		if closing != nil && r.startsDelivery(closing.Status, closing.OccurredAt, e.Status, e.OccurredAt) {
-			starts, closing = append(starts, e), nil
+	var closing *key
+	first := 0
+	for i := range keys {
+		e := &keys[i]
+		if closing != nil && r.startsDelivery(closing.status, closing.at, e.status, e.at) {
+			starts, first, closing = append(starts, sorted[i]), i, nil
 		}
-		switch {
-		case closing != nil && (e.Status == closing.Status || r.final(closing.Status) && !r.final(e.Status)):
-		case r.Lifecycle.Terminal(e.Status):
-			closing = &sorted[i]
-		default:
-			closing = nil
+		closing = r.closingAfter(closing, e)
+		if r.successor(keys[first:i], e) >= 0 {
+			closing = r.closingOf(keys[first : i+1])
 		}
 	}
 	return starts
+}
+
+// byOrderTime returns a copy of events, sorted by order time and rank.
+func (r *Rules) byOrderTime(events []codecs.Event) []codecs.Event {
+	sorted := slices.Clone(events)
+	slices.SortFunc(sorted, func(a, b codecs.Event) int {
+		if c := cmp.Or(cmp.Compare(r.orderTime(&a), r.orderTime(&b)), cmp.Compare(a.Status, b.Status)); c != 0 {
+			return c
+		}
+		return r.compare(&a, &b)
+	})
+	return sorted
+}
+
+func keysOf(events []codecs.Event) []key {
+	keys := make([]key, len(events))
+	for i := range events {
+		keys[i] = keyOf(&events[i])
+	}
+	return keys
 }
 
 // startsDelivery repeats the rule of production, so it would repeat a mistake too. TestReusedIDsGiveTheDeliveriesThatTheyWereBuiltFrom
@@ -125,12 +142,7 @@ func (r *Rules) statedClosing(events []codecs.Event, status codecs.Status, since
 // since is the time from which the delivery has been in its status without interruption: that
 // of the earliest event of this status which no competing event follows, unless a correction has stated it since.
 func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
-	start := newest.OccurredAt
-	for _, e := range events {
-		if e.Status == newest.Status && !slices.ContainsFunc(events, func(o codecs.Event) bool { return r.interrupts(&o, &e) }) {
-			start = min(start, e.OccurredAt)
-		}
-	}
+	start := r.uninterruptedFrom(newest, events)
 	corrected := r.newest(events, func(e *codecs.Event) bool {
 		return e.Status == newest.Status && e.OccurredAt >= start && e.Correction.Recorded()
 	})
@@ -140,17 +152,22 @@ func (r *Rules) since(newest *codecs.Event, events []codecs.Event) int64 {
 	return start
 }
 
-// interrupts reports whether other ends the stay in a status that e belongs to.
-func (r *Rules) interrupts(other, e *codecs.Event) bool {
-	switch {
-	case other.Status == e.Status:
-		return false
-	case !r.hasEndings():
-		return other.OccurredAt > e.OccurredAt
-	case r.final(e.Status) && !r.final(other.Status), other.Correction.Recorded() && r.Lifecycle.Terminal(other.Status):
-		return false
+// uninterruptedFrom returns the time of the earliest event with the status of newest that no competing event follows.
+func (r *Rules) uninterruptedFrom(newest *codecs.Event, events []codecs.Event) int64 {
+	if r.hasEndings() {
+		undone := func(e codecs.Event) bool {
+			return e.Status != newest.Status && e.Correction.Recorded() && r.Lifecycle.Terminal(e.Status)
+		}
+		return r.stayStart(new(keyOf(newest)), keysOf(slices.DeleteFunc(r.byOrderTime(events), undone)))
 	}
-	return r.orderTime(other) > r.orderTime(e)
+	start := newest.OccurredAt
+	for _, e := range events {
+		interrupts := func(other codecs.Event) bool { return other.Status != e.Status && other.OccurredAt > e.OccurredAt }
+		if e.Status == newest.Status && !slices.ContainsFunc(events, interrupts) {
+			start = min(start, e.OccurredAt)
+		}
+	}
+	return start
 }
 
 func lastEventTime(events []codecs.Event) int64 {

@@ -36,7 +36,8 @@ const noEvent = -1
 type sortedEvents struct {
 	events []fastEvent
 
-	closing        int32                       // the terminal event from which the next delivery is measured
+	closing        *key                        // the terminal event from which the next delivery is measured, or nil
+	start          int32                       // the event that has started the current delivery: first, or one that ties with it
 	first          int32                       // of the current delivery
 	newest         int32                       // of the current delivery
 	carried        [codecs.NumAttributes]int32 // the newest event of the current delivery with each attribute
@@ -75,7 +76,7 @@ func (s *sortedEvents) add(r *Rules, e fastEvent) bool {
 
 // begin starts a delivery without any event.
 func (s *sortedEvents) begin(first int32) {
-	s.first, s.closing, s.newest, s.lastOfDelivery = first, noEvent, noEvent, codecs.None
+	s.first, s.start, s.closing, s.newest, s.lastOfDelivery = first, first, nil, noEvent, codecs.None
 	for a := range s.carried {
 		s.carried[a] = noEvent
 	}
@@ -83,29 +84,30 @@ func (s *sortedEvents) begin(first int32) {
 
 func (s *sortedEvents) pass(r *Rules, i int32) {
 	e := &s.events[i]
-	if s.closing != noEvent && r.hasEndings() {
-		closing := &s.events[s.closing]
-		final := r.final(closing.status)
-		switch {
-		case r.startsDelivery(closing.status, closing.at, e.status, e.at):
-			first := i
-			for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
-				first--
-			}
-			s.begin(first)
-			for j := first; j < i; j++ {
-				s.include(r, j)
-			}
-		case e.status == closing.status || final && !r.final(e.status):
-			s.include(r, i)
-			return
+	if s.closing != nil && r.hasEndings() && r.startsDelivery(s.closing.status, s.closing.at, e.status, e.at) {
+		first := i
+		for first > 0 && s.orderTime(r, first-1) == s.orderTime(r, i) {
+			first--
+		}
+		s.begin(first)
+		s.start = i
+		for j := first; j < i; j++ {
+			s.include(r, j)
 		}
 	}
-	s.closing = noEvent
-	if r.Lifecycle.Terminal(e.status) {
-		s.closing = i
+	s.closing = r.closingAfter(s.closing, &e.key) // add repeats the pass if it moves an event
+	if r.BySequence {
+		s.closing = r.closingOf(keysOfFast(s.events[s.start : i+1]))
 	}
 	s.include(r, i)
+}
+
+func keysOfFast(events []fastEvent) []key {
+	keys := make([]key, len(events))
+	for i := range events {
+		keys[i] = events[i].key
+	}
+	return keys
 }
 
 // include makes an event part of the current delivery.
@@ -125,17 +127,7 @@ func (s *sortedEvents) include(r *Rules, i int32) {
 
 // since returns the start of the stay in the latest event's status, as of semantics version 4.
 func (s *sortedEvents) since(r *Rules) int64 {
-	latest := s.latest()
-	since, interrupted := latest.at, int64(codecs.None)
-	for i := int32(len(s.events) - 1); i >= s.first && s.orderTime(r, i) >= interrupted; i-- {
-		switch e := &s.events[i]; {
-		case e.status == latest.status:
-			since = min(since, e.at)
-		case !r.final(latest.status) || r.final(e.status):
-			interrupted = s.orderTime(r, i)
-		}
-	}
-	return since
+	return r.stayStart(&s.latest().key, keysOfFast(s.events[s.first:]))
 }
 
 // outline is what a summary says of the current delivery, apart from its latest event.

@@ -3,6 +3,7 @@
 package countingtest
 
 import (
+	"sync"
 	"time"
 
 	"deliverystat/codecs"
@@ -14,9 +15,11 @@ func Start() time.Time { return time.Date(2026, time.November, 30, 10, 0, 0, 0, 
 // Sec converts seconds since [Start] to Unix nanoseconds.
 func Sec(n float64) int64 { return Start().UnixNano() + int64(n*float64(time.Second)) }
 
+var builtin = sync.OnceValue(codecs.BuiltinLifecycle) //nolint:gochecknoglobals // a constant that is slow to build
+
 // Status returns a status of the built-in lifecycle. It panics for an unknown name.
 func Status(name string) codecs.Status {
-	s, ok := codecs.BuiltinLifecycle().Lookup(name)
+	s, ok := builtin().Lookup(name)
 	if !ok {
 		panic("no status " + name)
 	}

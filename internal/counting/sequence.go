@@ -1,0 +1,96 @@
+package counting
+
+import (
+	"cmp"
+	"slices"
+
+	"deliverystat/codecs"
+)
+
+// A history is sorted by time, because only the times can tell the deliveries of a reused ID apart: their sequences may
+// begin again. With [BySequence], the sequences correct that order within one delivery.
+//
+// Example: a phone's clock is behind, so DELIVERED with sequence 3 has the time 10:00, and DELIVERING with sequence 2
+// has 10:01. DELIVERING does not reopen the delivery, which closed at 10:00.
+
+// sequenceContradictsTime reports whether the sequences of two events order them against their times. An example is
+// DELIVERED at 10:00 with sequence 1, and PICKED_UP at 09:59 with sequence 2.
+func sequenceContradictsTime(a, b codecs.OrderKey) bool {
+	if !a.Sequenced() || !b.Sequenced() {
+		return false
+	}
+	return cmp.Compare(a.Sequence, b.Sequence)*cmp.Compare(a.OccurredAt, b.OccurredAt) < 0
+}
+
+// firstSuccessor returns the index of the first event that follows e by its sequence although its time is earlier, or
+// -1. The allowed lateness bounds the error of a clock. Beyond it, the lower sequence of e is that of a reused ID.
+func (s *Settings) firstSuccessor(events []codecs.OrderKey, e *codecs.OrderKey) int {
+	if s.OrderBy != BySequence {
+		return -1
+	}
+	for i := range events {
+		other := &events[i]
+		follows := other.Sequence > e.Sequence && sequenceContradictsTime(*other, *e)
+		if follows && e.OccurredAt <= AddDuration(other.OccurredAt, s.Lateness) {
+			return i
+		}
+	}
+	return -1
+}
+
+// reorders reports whether [Settings.inSequence] changes the order of sorted events.
+func (s *Settings) reorders(events []codecs.OrderKey) bool {
+	for i := range events {
+		if s.firstSuccessor(events[:i], &events[i]) >= 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// inSequence returns the sorted events of one delivery, with each event moved before its first successor.
+//
+// A simple row keeps only the sequence of its latest event, and its other events precede that event. So the events
+// without a sequence stay before an event that moves.
+//
+// Example: a simple row has PICKED_UP at 10:01, and DELIVERING at 10:02 with sequence 3. After DELIVERED at 10:00 with
+// sequence 4, both events move before DELIVERED.
+func (s *Settings) inSequence(events []codecs.OrderKey) []codecs.OrderKey {
+	if !s.reorders(events) {
+		return events
+	}
+	ordered := slices.Clone(events)
+	for i := range ordered {
+		to := s.firstSuccessor(ordered[:i], &ordered[i])
+		if to < 0 {
+			continue
+		}
+		successorAt := ordered[to].OccurredAt
+		for from := to + 1; from <= i; from++ {
+			e := ordered[from]
+			if from == i || !e.Sequenced() && e.OccurredAt > successorAt {
+				copy(ordered[to+1:], ordered[to:from])
+				ordered[to] = e
+				to++
+			}
+		}
+	}
+	return ordered
+}
+
+// closingInSequence returns the event that has closed a delivery with these sorted events, or nil. Among repeats of the
+// outcome, that is the event with the earliest time, as in [history.since].
+func (s *Settings) closingInSequence(events []codecs.OrderKey) (closing *codecs.OrderKey) {
+	if !slices.ContainsFunc(events, func(e codecs.OrderKey) bool { return s.Lifecycle.Terminal(e.Status) }) {
+		return nil // saves the ordering for a live delivery with many events
+	}
+	ordered := s.inSequence(events)
+	for i := range ordered {
+		e := &ordered[i]
+		closing = closingAfter(s.Lifecycle, closing, e)
+		if closing != nil && e.Status == closing.Status && e.OccurredAt < closing.OccurredAt {
+			closing = e
+		}
+	}
+	return closing
+}
