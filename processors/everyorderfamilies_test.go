@@ -97,7 +97,7 @@ var families = []family{
 		a.softDeletes(oneStatus, 5)
 		a.corrections(10)
 	}},
-	// The sequences agree with the times, as --order-by=sequence requires.
+	// The sequences agree with the times. The scenarios of unbounded_test.go also have times that contradict them.
 	{name: "order by sequence", orderBy: counting.BySequence, records: func(a *alphabet) {
 		a.updates(fourStatuses, 0, 2)
 		a.updates(twoStatuses, 10, 0)

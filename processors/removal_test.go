@@ -189,6 +189,9 @@ func (g generator) correction(sc scenario) step {
 		Sequence: latest.Sequence, Sequenced: latest.Sequenced,
 		Correction: &codecs.Correction{Kind: codecs.CorrectionRemove, By: "desk", Reason: "test", AsOf: epochStart},
 	}
+	if s.OrderBy == processors.BySequence { // as the commands do, so that the correction follows the known events
+		e.Sequence = slices.MaxFunc(earlier, func(a, b *codecs.Event) int { return cmp.Compare(a.Sequence, b.Sequence) }).Sequence
+	}
 	if s.Lifecycle.Terminal(e.Status) && g.percent(50) {
 		e.Correction.Kind, e.Correction.ClosedAt = codecs.CorrectionReconcile, time.Unix(0, atHour(hour-oneOf(g, 0, 3, 60))).UTC()
 	}

@@ -71,7 +71,8 @@ func (sc scenario) String() string {
 			fmt.Fprintf(&b, "           is promised by hour %d, starts at hour %d\n", max(0, hourOf(e.PromisedBy)), max(0, hourOf(e.StartsAt)))
 		}
 		if c := e.Correction; c != nil {
-			fmt.Fprintf(&b, "           is a correction: %s, closed at %v\n", c.Kind, c.ClosedAt)
+			fmt.Fprintf(&b, "           is a correction: %s %s, %d ns after the hour, closed at hour %d, as of hour %d\n", c.Kind,
+				c.DeletedRow, e.OccurredAt%int64(time.Hour), max(0, hourOf(c.ClosedAt.UnixNano())), hourOf(c.AsOf.UnixNano()))
 		}
 	}
 	return b.String()
@@ -183,7 +184,7 @@ func (g generator) story(s *processors.Settings, id string, at int) (events []*c
 			deliver(whenever())
 		}
 	}
-	return g.numbered(s, events)
+	return g.numbered(s, g.withClockErrors(s, events))
 }
 
 func (g generator) event(id, name string, hour int) *codecs.Event {
@@ -197,8 +198,22 @@ func (g generator) event(id, name string, hour int) *codecs.Event {
 	return e
 }
 
-// numbered completes the events of one ID. Their sequences agree with their times, which is one of the two
-// assumptions of the invariant.
+// withClockErrors shifts the times of some events of one ID, so that they contradict the order of the events. Only
+// sequences can correct that.
+func (g generator) withClockErrors(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
+	if s.OrderBy != processors.BySequence {
+		return events
+	}
+	share := oneOf(g, 0, 20, 50)
+	for _, e := range events {
+		if g.percent(share) {
+			e.OccurredAt += int64(oneOf[time.Duration](g, -11, -3, -2, -1, 1, 2, 3, 11) * time.Hour)
+		}
+	}
+	return events
+}
+
+// numbered completes the events of one ID. Their sequences follow their order.
 func (g generator) numbered(s *processors.Settings, events []*codecs.Event) []*codecs.Event {
 	sequenced, named := s.OrderBy == processors.BySequence || g.percent(30), g.percent(50)
 	for i, e := range events {
@@ -257,132 +272,14 @@ func (g generator) withActions(sc scenario) scenario {
 	return sc
 }
 
-// covered returns the scenario without the events for which the invariant is not promised. Nothing else in
-// these tests excludes a case, except that the generator stays below 16 repeats of a status and 64 event
-// times of an ID, which is what a row keeps.
-func (sc scenario) covered() scenario {
-	rules := versionOf(sc.settings)
-	rules.Version = codecs.Rules4
-	ids, steps, streamTime := map[string]*arrivals{}, sc.steps, int64(codecs.None)
-	sc.steps = nil
-	for _, st := range steps {
-		e := st.event
-		if ids[e.DeliveryID] == nil {
-			ids[e.DeliveryID] = &arrivals{}
-		}
-		if at := max(streamTime, e.OccurredAt); ids[e.DeliveryID].admit(&rules, e, at) {
-			sc.steps, streamTime = append(sc.steps, st), at
-		}
-	}
-	return sc
-}
-
-// arrivals are the events of one ID.
-type arrivals struct {
-	known []codecs.Event
-	kept  []codecs.Event // without those that a replaced ending may have lost
-}
-
-// admit adds e, unless it must not arrive next.
-func (a *arrivals) admit(rules *referencemodel.Rules, e *codecs.Event, streamTime int64) bool {
-	all := withEvent(a.known, e)
-	anyKnown := func(is func(codecs.Event) bool) bool { return slices.ContainsFunc(a.known, is) }
-
-	// The period: stream time is within --remember-endings of the ID's events.
-	if slices.ContainsFunc(all, func(o codecs.Event) bool { return o.OccurredAt <= streamTime-int64(rules.RememberEndings) }) {
-		return false
-	}
-
-	// An assumption: the first status that reuses an ID after a final status arrives before its successors.
-	if len(all) > len(a.known) && e.Status == status("CREATED") && slices.Contains(rules.Starts(all), *e) &&
-		anyKnown(func(o codecs.Event) bool { return rules.Lifecycle.Final(o.Status) && o.OccurredAt < e.OccurredAt }) &&
-		anyKnown(func(o codecs.Event) bool { return o.OccurredAt >= e.OccurredAt }) {
-		return false
-	}
-
-	// A limit: histories and endings have no event ID or hash to order events that differ only in their attributes.
-	if anyKnown(func(o codecs.Event) bool {
-		return o.OccurredAt == e.OccurredAt && o.Status == e.Status && o.Sequence == e.Sequence && disagreeAboutAttribute(&o, e)
-	}) {
-		return false
-	}
-
-	// The same limit: events with one time and status are stored as one, so no event can be ordered between them.
-	if returnsToStatusAtOneTime(all) {
-		return false
-	}
-
-	// A limit: the ending of a reused ID replaces that of its earlier deliveries. From then on, an event is
-	// excluded if it has another effect without theirs.
-	kept := a.kept
-	if starts := rules.Starts(kept); len(starts) > 0 {
-		if d := deliveryOf(rules, kept); d.Closed && d.ClosedAt+int64(rules.Lateness) < streamTime {
-			kept = slices.DeleteFunc(slices.Clone(kept), func(o codecs.Event) bool { return o.OccurredAt < starts[len(starts)-1].OccurredAt })
-		}
-	}
-	kept = withEvent(kept, e)
-	if len(kept) < len(all) {
-		want, got := deliveryOf(rules, all), deliveryOf(rules, kept)
-		visible := !want.Closed || want.ClosedAt >= rules.ClosedSince(streamTime)
-		if want.Status != got.Status || want.ClosedAt != got.ClosedAt || want.ScheduleTimes != got.ScheduleTimes ||
-			visible && rules.Counted(want).Attributes != rules.Counted(got).Attributes {
-			return false
-		}
-	}
-	a.known, a.kept = all, kept
-	return true
-}
-
-// returnsToStatusAtOneTime reports whether a status is left and entered again at one event time, and the first two of
-// those three events disagree about an attribute.
-func returnsToStatusAtOneTime(events []codecs.Event) bool {
-	follows := func(a, b codecs.Event) bool { return a.OccurredAt == b.OccurredAt && a.Sequence > b.Sequence }
-	for _, first := range events {
-		for _, between := range events {
-			returns := func(last codecs.Event) bool { return last.Status == first.Status && follows(last, between) }
-			leaves := follows(between, first) && between.Status != first.Status
-			if leaves && disagreeAboutAttribute(&first, &between) && slices.ContainsFunc(events, returns) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// disagreeAboutAttribute reports whether two events have different values of one attribute. An absent value is no value.
-func disagreeAboutAttribute(a, b *codecs.Event) bool {
-	for i, value := range &a.Attributes {
-		if other := b.Attributes[i]; value != "" && other != "" && value != other {
-			return true
-		}
-	}
-	return false
-}
-
-func withEvent(events []codecs.Event, e *codecs.Event) []codecs.Event {
-	if slices.Contains(events, *e) {
-		return events
-	}
-	return append(slices.Clip(events), *e)
-}
-
-// deliveryOf returns the current delivery of one ID's events.
-func deliveryOf(rules *referencemodel.Rules, events []codecs.Event) codecs.Delivery {
-	model := referencemodel.NewUnbounded(*rules)
-	for i := range events {
-		model.Add(0, referencemodel.Entry{Timestamp: events[i].OccurredAt, Event: &events[i]})
-	}
-	d, _ := model.Delivery(events[0].DeliveryID)
-	return d
-}
-
 // shrink removes steps and actions from a scenario as long as it fails.
 func (sc scenario) shrink(fails func(scenario) bool) scenario {
 	try := func(change func(*scenario)) bool {
 		smaller := sc
 		smaller.steps = slices.Clone(sc.steps)
 		change(&smaller)
-		if smaller = smaller.covered(); !fails(smaller) {
+		smaller, _ = smaller.covered()
+		if !fails(smaller) {
 			return false
 		}
 		sc = smaller

@@ -37,7 +37,7 @@ func TestCountsEqualThoseOfTheUnboundedModel(t *testing.T) {
 	}
 	t.Logf("paths: %v", reached)
 	reached.requireEach(t, 5,
-		"order by sequence", "terminal skew", "final statuses", "no final status",
+		"order by sequence", "time against the sequence", "terminal skew", "final statuses", "no final status",
 		"delay of two weeks", "duplicate", "reread", "equal times", "twelve repeats of a status",
 		"older event of an ended delivery", "older event changes the dimensions of an ending",
 		"terminal status repeated after the eviction", "scan after an evicted final status", "ending gets a row again",
@@ -58,7 +58,7 @@ func TestTablesWithoutEndingsDifferFromTheUnboundedModel(t *testing.T) {
 	for _, model := range []codecs.Rules{codecs.Rules3, codecs.Rules4} {
 		wrong := 0
 		for seed := range uint64(40) {
-			sc := newGenerator(seed).scenario().covered()
+			sc, _ := newGenerator(seed).scenario().covered()
 			sc.settings.Rules = codecs.Rules3
 			failure := attempt(func(t failer) {
 				r := newRehearsal(t, sc, paths{})
@@ -193,7 +193,11 @@ func (p paths) requireEach(t *testing.T, times int, names ...string) {
 // requireScenario runs check on the part of a scenario that the invariant covers.
 func requireScenario(t *testing.T, seed uint64, sc scenario, reached paths, check func(failer, scenario, paths)) {
 	t.Helper()
-	sc = sc.covered()
+	sc, applied := sc.covered()
+	reached["scenario"]++
+	for name := range applied {
+		reached["scenario without an event: "+name]++
+	}
 	if attempt(func(t failer) { check(t, sc, reached) }) == "" {
 		return
 	}
@@ -410,6 +414,7 @@ func (r *rehearsal) observe(st step) {
 	repeats := 0
 	for _, o := range known {
 		r.reached.count("equal times", fresh && o.OccurredAt == e.OccurredAt)
+		r.reached.count("time against the sequence", fresh && (clockIsWrong(&o, e) || clockIsWrong(e, &o)))
 		if o.Status == e.Status {
 			repeats++
 		}

@@ -1,6 +1,7 @@
 package processors_test
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -107,6 +108,8 @@ func TestDeletesRemovalsAndGuessesInAnyOrderOfArrival(t *testing.T) {
 		"and beats two guesses":                        {records: []fakeRecord{guessed("DELIVERED", 1, 30), guessed("DELIVERED", 1.5, 31, "region", "busan"), wire("a", "DELIVERED", 4)}, want: "DELIVERED 4 busan"},
 		"an earlier real closing":                      {records: []fakeRecord{created, delivered, guessed("DELIVERED", 4, 30)}, want: "DELIVERED 2 seoul"},
 		"a rating long after the export":               {records: []fakeRecord{created, guessed("DELIVERED", 1, -4000), wire("a", "DELIVERED", 4)}, want: "DELIVERED 1 seoul"},
+		"a later closing follows a guess":              {records: []fakeRecord{created, wire("a", "FAILED", 2), guessed("DELIVERED", 6, 8), wire("a", "RETURNED", 9)}, want: "RETURNED 9 seoul"},
+		"as it follows the lost event":                 {records: []fakeRecord{created, wire("a", "FAILED", 2), wire("a", "DELIVERED", 6), wire("a", "RETURNED", 9)}, want: "RETURNED 9 seoul"},
 		"a reuse of the ID is another delivery":        {records: []fakeRecord{created, guessed("DELIVERED", 1, 30), wire("a", "CREATED", 27), wire("a", "DELIVERED", 28)}, want: "DELIVERED 28 "},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -254,19 +257,62 @@ func TestYieldingEventsCountAsInTheUnboundedModel(t *testing.T) {
 			added = append(added, g.yielding(sc)...)
 		}
 		sc.steps = append(sc.steps, added...)
-		requireScenario(t, seed, g.withActions(sc), reached, func(t failer, sc scenario, reached paths) {
-			r := newRehearsal(t, sc, paths{})
-			r.play()
-			for _, st := range sc.steps {
-				if e := st.event; e.Correction != nil {
-					counts := slices.ContainsFunc(r.model.Events(e.DeliveryID), func(other codecs.Event) bool { return other.Hash == e.Hash })
-					reached.count(e.Correction.Kind+" counts", counts)
-					reached.count(e.Correction.Kind+" yields", !counts)
-				}
-			}
-		})
+		requireScenario(t, seed, g.withActions(sc), reached, checkYielding)
 	}
+	t.Logf("paths: %v", reached)
 	reached.requireEach(t, 20, "remove counts", "remove yields", "delete counts", "delete yields", "reconcile counts", "reconcile yields")
+}
+
+// Corrections of one ID affect each other, and a wrong count may last only until the next event.
+func TestSeveralYieldingEventsOfOneIDCountAsInTheUnboundedModel(t *testing.T) {
+	t.Parallel()
+	reached := paths{}
+	for seed := range testtier.Seeds(t, scenarios) {
+		requireScenario(t, seed, newGenerator(seed).denseScenario(), reached, checkYielding)
+	}
+	t.Logf("paths: %v", reached)
+	reached.requireEach(t, 10, "remove counts", "remove yields", "delete counts", "delete yields", "reconcile counts", "reconcile yields")
+}
+
+func checkYielding(t failer, sc scenario, reached paths) {
+	r := newRehearsal(t, sc, paths{})
+	r.play()
+	for _, st := range sc.steps {
+		if e := st.event; e.Correction != nil {
+			counts := slices.ContainsFunc(r.model.Events(e.DeliveryID), func(other codecs.Event) bool { return other.Hash == e.Hash })
+			reached.count(e.Correction.Kind+" counts", counts)
+			reached.count(e.Correction.Kind+" yields", !counts)
+		}
+	}
+}
+
+// denseScenario draws one ID with three to five corrections. A commit, and so a check, follows each event.
+func (g generator) denseScenario() scenario {
+	sc := g.deployment()
+	sc.partitions = 1
+	delayed := oneOf(g, 0, 30, 70)
+	for _, e := range g.story(sc.settings, "d", week) {
+		st := step{event: e, arrives: hourOf(e.OccurredAt)}
+		if g.percent(delayed) {
+			st.arrives += g.delay()
+		}
+		sc.steps = append(sc.steps, st)
+	}
+	var added []step
+	for range 3 + g.IntN(3) {
+		added = append(added, g.yielding(sc)...)
+	}
+	for i := range 4 { // other deliveries advance stream time, so that the row is evicted
+		hour := week + g.IntN(3*week)
+		tick := g.numbered(sc.settings, []*codecs.Event{g.event(fmt.Sprint("tick", i), "DELIVERED", hour)})[0]
+		added = append(added, step{event: tick, arrives: hour})
+	}
+	sc.steps = append(sc.steps, added...)
+	slices.SortStableFunc(sc.steps, func(a, b step) int { return cmp.Compare(a.arrives, b.arrives) })
+	for i := range sc.steps {
+		sc.steps[i].then = []action{commit}
+	}
+	return sc
 }
 
 // yielding draws a delete, two at one time, or a guessed closing, after some event.
@@ -277,7 +323,10 @@ func (g generator) yielding(sc scenario) (all []step) {
 	e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, By: "Debezium", Reason: "the row was deleted", AsOf: epochStart, DeletedRow: codecs.DeletedKey}
 	switch g.IntN(4) {
 	case 0:
-		e.Status, e.Correction.Kind, e.Correction.DeletedRow = status("CANCELLED"), codecs.CorrectionDelete, oneOf(g, codecs.DeletedKey, codecs.DeletedComplete)
+		e.Status, e.Correction.Kind = status("CANCELLED"), codecs.CorrectionDelete
+		if hourOf(e.OccurredAt)%2 == 0 { // not drawn, because no connector sends one delete both with and without its row
+			e.Correction.DeletedRow = codecs.DeletedComplete
+		}
 	case 1:
 		e.Status, e.OccurredAt = status("DELIVERED"), e.OccurredAt+1
 		e.Correction = &codecs.Correction{

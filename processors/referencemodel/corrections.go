@@ -1,6 +1,7 @@
 package referencemodel
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,6 +30,7 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 		a.OccurredAt, b.OccurredAt = 2*a.OccurredAt-r.orderTime(&a), 2*b.OccurredAt-r.orderTime(&b) // cancels the skew
 		return r.compareOccurrence(new(keyOf(&a)), new(keyOf(&b)))
 	})
+	all = r.withoutRefuted(all)
 	for i, e := range all {
 		switch c := e.Correction; {
 		case c == nil:
@@ -40,11 +42,23 @@ func (r *Rules) withoutYielding(all []codecs.Event) (kept []codecs.Event) {
 			continue
 		case c.DeletedRow == codecs.DeletedKey && kept == nil:
 			e.Correction = &codecs.Correction{Kind: codecs.CorrectionRemove, DeletedRow: c.DeletedRow}
-		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)),
-			r.isGuess(&e) && r.refuted(&e, all), outdated(&e, all[:i]):
+		case c.DeletedRow != "" && kept != nil && (r.removed(kept) || r.Lifecycle.Terminal(r.newest(r.current(kept), every).Status)):
 			continue
 		}
 		kept = append(kept, e)
+	}
+	return kept
+}
+
+// withoutRefuted leaves out the guessed closings and the repeats that yield. Those have no effect on a delete either.
+func (r *Rules) withoutRefuted(all []codecs.Event) (kept []codecs.Event) {
+	for i, e := range all {
+		switch {
+		case r.isGuess(&e) && r.refuted(&e, all):
+		case e.Correction != nil && outdated(&e, all[:i]):
+		default:
+			kept = append(kept, e)
+		}
 	}
 	return kept
 }
@@ -83,6 +97,23 @@ func (r *Rules) isGuess(e *codecs.Event) bool {
 	return c != nil && c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated)
 }
 
+// byDelivery returns sorted events, with those of the delivery that precedes a guess last. The times decide to which
+// delivery of an ID an event belongs, even against its sequence.
+func (r *Rules) byDelivery(all []codecs.Event, guess *codecs.Event) []codecs.Event {
+	start := r.start(slices.DeleteFunc(slices.Clone(all), func(e codecs.Event) bool {
+		return e.OccurredAt > guess.OccurredAt || e.Hash == guess.Hash || e.Correction.FromStream()
+	}))
+	var earlier, later []codecs.Event
+	for _, e := range all {
+		if r.BySequence && r.orderTime(&e) < start {
+			earlier = append(earlier, e)
+		} else {
+			later = append(later, e)
+		}
+	}
+	return append(earlier, later...)
+}
+
 // refuted reports whether the row was deleted before the export of a guess, or a real event had already given the delivery its
 // outcome, or the first real event after the guess that closes or begins a delivery belongs to that of the guess.
 func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
@@ -91,7 +122,7 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 		known = changed
 	}
 	var closing codecs.Event
-	for _, e := range all {
+	for _, e := range r.byDelivery(all, guess) {
 		tiesWithClosing := closed && e.OccurredAt == closing.OccurredAt
 		switch {
 		case e.Correction.FromStream():
@@ -106,9 +137,15 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 			closing = e
 		}
 	}
-	for _, e := range all {
+	byTime := func(a, b codecs.Event) int { // as in Starts, because the sequences of a reused ID may begin again
+		return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), cmp.Compare(a.Status, b.Status))
+	}
+	for _, e := range slices.SortedFunc(slices.Values(all), byTime) {
 		starts := r.startsDelivery(guess.Status, guess.OccurredAt, e.Status, e.OccurredAt)
-		if e.Correction == nil && e.OccurredAt >= guess.OccurredAt && (starts || r.Lifecycle.Terminal(e.Status)) {
+		// A later closing with another outcome follows a guess that is not final, as it would follow the lost event.
+		follows := e.Status != guess.Status && e.OccurredAt > guess.OccurredAt && !r.final(guess.Status)
+		replaces := r.Lifecycle.Terminal(e.Status) && !follows
+		if e.Correction == nil && e.OccurredAt >= guess.OccurredAt && (starts || replaces) {
 			return closed || (!starts || e.Status != firstStatus) && e.OccurredAt <= max(asOf.UnixNano(), known.Add(time.Hour).UnixNano())
 		}
 	}

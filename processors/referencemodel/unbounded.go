@@ -21,7 +21,15 @@ type Unbounded struct {
 type eventSet struct {
 	partition int32
 	all       []codecs.Event
-	events    []codecs.Event // those that do not yield
+	events    []codecs.Event // those that do not yield; nil until counted has derived them
+}
+
+// counted returns the events that do not yield.
+func (u *Unbounded) counted(set *eventSet) []codecs.Event {
+	if set.events == nil {
+		set.events = u.Rules.withoutYielding(set.all)
+	}
+	return set.events
 }
 
 // NewUnbounded returns the model without any event.
@@ -42,8 +50,7 @@ func (u *Unbounded) Add(partition int32, e Entry) {
 		u.ids[e.Event.DeliveryID] = set
 	}
 	if !slices.ContainsFunc(set.all, func(known codecs.Event) bool { return u.Rules.compare(&known, e.Event) == 0 }) {
-		set.all = append(set.all, *e.Event)
-		set.events = u.Rules.withoutYielding(set.all)
+		set.all, set.events = append(set.all, *e.Event), nil
 	}
 }
 
@@ -60,7 +67,7 @@ func (u *Unbounded) EventTime() int64 {
 // changed.
 func (u *Unbounded) Events(id string) []codecs.Event {
 	if set := u.ids[id]; set != nil {
-		return set.events
+		return u.counted(set)
 	}
 	return nil
 }
@@ -68,10 +75,10 @@ func (u *Unbounded) Events(id string) []codecs.Event {
 // Delivery returns the current delivery of an ID, or false if the ID has no event or was removed.
 func (u *Unbounded) Delivery(id string) (codecs.Delivery, bool) {
 	set := u.ids[id]
-	if set == nil || u.Rules.removed(set.events) {
+	if set == nil || u.Rules.removed(u.counted(set)) {
 		return codecs.Delivery{}, false
 	}
-	return u.Rules.delivery(set.events, u.streamTime[set.partition]), true
+	return u.Rules.delivery(u.counted(set), u.streamTime[set.partition]), true
 }
 
 // Deliveries returns the current delivery of every ID.
