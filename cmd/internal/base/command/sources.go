@@ -1,7 +1,6 @@
 package command
 
 import (
-	"cmp"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -17,7 +16,7 @@ func WithSources(s *audit.Source, d *config.Deployment, registry *config.SchemaR
 	s.Sources, s.SourceFormat = map[string]*codecs.Profile{}, d.EventsFormat
 	decoders := map[string]*codecs.Decoder{}
 	for _, source := range d.SourceList() {
-		profile, err := config.ReadProfile(cmp.Or(source.Profile, d.Profile))
+		profile, err := d.ProfileNamed(source.Profile)
 		if err != nil {
 			return fmt.Errorf("--sources: %s: %w", source.Topic, err)
 		}

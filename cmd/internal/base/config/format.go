@@ -1,9 +1,11 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 
 	"deliverystat/codecs"
 )
@@ -13,8 +15,8 @@ type Format struct {
 	EventsFormat string `help:"Accepted event format: auto, native, debezium-outbox, debezium-change or cloudevents." default:"auto" group:"Event format"`
 	Profile      string `help:"Profile that maps field names and statuses: a YAML file, or one of ${profiles}." default:"built-in" placeholder:"FILE|NAME" group:"Event format"`
 
-	profile *codecs.Profile // once it was read
-	samples bool            // see ReadSamples
+	profiles *sync.Map // name → func() (*codecs.Profile, error); copies of a checked Format share it
+	samples  bool      // see ReadSamples
 }
 
 // Check implements [Checker].
@@ -48,18 +50,21 @@ func sameStatuses(a, b *codecs.Lifecycle) bool {
 	return true
 }
 
-// read returns the profile. It is read once, so that all parts of the process
-// have the same.
-func (f *Format) read() (*codecs.Profile, error) {
-	if f.profile == nil {
-		p, err := ReadProfile(f.Profile)
-		if err != nil {
-			return nil, err
-		}
-		f.profile = p
+// ProfileNamed is [ReadProfile] for a profile that the settings name; "" stands for that of --profile. Each profile is read
+// once, so that a pipe works, and all parts of the process have the same version of a file.
+func (f *Format) ProfileNamed(name string) (*codecs.Profile, error) {
+	if f.profiles == nil {
+		f.profiles = &sync.Map{}
 	}
-	return f.profile, nil
+	name = cmp.Or(name, f.Profile)
+	read, known := f.profiles.Load(name)
+	if !known {
+		read, _ = f.profiles.LoadOrStore(name, sync.OnceValues(func() (*codecs.Profile, error) { return ReadProfile(name) }))
+	}
+	return read.(func() (*codecs.Profile, error))()
 }
+
+func (f *Format) read() (*codecs.Profile, error) { return f.ProfileNamed(f.Profile) }
 
 // checked returns the profile, or the built-in one in place of one that Check reports as unreadable.
 func (f *Format) checked() *codecs.Profile {
@@ -83,7 +88,7 @@ func (f *Format) Display() (dimensionLabels map[string]map[string]string, delive
 // KnownProfiles returns the profiles with which a table may have been written: the given one, and
 // all that are built in. Call it after Check.
 func (f *Format) KnownProfiles() []*codecs.Profile {
-	all := []*codecs.Profile{f.profile}
+	all := []*codecs.Profile{f.checked()}
 	for _, name := range codecs.BuiltinProfiles() {
 		p, _ := codecs.BuiltinProfile(name) // there is one of each name
 		all = append(all, p)

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,7 +87,7 @@ func (s *Serve) ProfileWarnings() (lines []string) {
 	}
 	add(s.Profile, s.checked().Warnings())
 	for _, source := range s.SourceList() {
-		if p, err := ReadProfile(source.Profile); err == nil { // else it has none of its own
+		if p, err := s.ProfileNamed(source.Profile); err == nil && source.Profile != "" {
 			add(source.Profile, p.SourceWarnings(s.Lifecycle()))
 		}
 	}
@@ -109,7 +108,7 @@ func (s *Serve) IgnoresAttributes() bool {
 func (s *Serve) UnmappedDimensions() (lines []string) {
 	var profiles []*codecs.Profile
 	for _, source := range s.SourceList() {
-		p, err := ReadProfile(cmp.Or(source.Profile, s.Profile))
+		p, err := s.ProfileNamed(source.Profile)
 		if err != nil {
 			return nil // the unreadable profile may map any dimension
 		}
@@ -146,7 +145,7 @@ func (s *Serve) Decoder() (*codecs.Decoder, error) {
 
 // SourceDecoder returns a decoder of a source, with its own profile or else the deployment's.
 func (s *Serve) SourceDecoder(source Source) (*codecs.Decoder, error) {
-	p, err := ReadProfile(cmp.Or(source.Profile, s.Profile))
+	p, err := s.ProfileNamed(source.Profile)
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +172,7 @@ func (s *Serve) SourceDecoders() (all map[string]*codecs.Decoder, err error) {
 func (s *Serve) SourcesHash() (uint64, error) {
 	var lines []string
 	for _, source := range s.SourceList() {
-		p, err := ReadProfile(cmp.Or(source.Profile, s.Profile))
+		p, err := s.ProfileNamed(source.Profile)
 		if err != nil {
 			return 0, err
 		}

@@ -101,3 +101,29 @@ func TestTheSourcesHashCoversTopicsAndTheirProfiles(t *testing.T) {
 		different[hash(sources...)] = true
 	}
 }
+
+// A pipe can be read only once, and a file may change while a replica starts.
+func TestEachProfileIsReadOnce(t *testing.T) {
+	write := func(name string) string {
+		file := filepath.Join(t.TempDir(), name)
+		require.NoError(t, os.WriteFile(file, []byte("name: test\nevent:\n  region: city\n"), 0o600))
+		return file
+	}
+	main, own := write("main.yaml"), write("own.yaml")
+	s := &config.Serve{
+		Format:   config.Format{EventsFormat: codecs.FormatAuto, Profile: main},
+		Sourcing: config.Sourcing{Sources: []string{"parcels", "meals=" + own}},
+	}
+	_, err := s.SourceDecoders()
+	require.NoError(t, err)
+	want, err := s.SourcesHash()
+	require.NoError(t, err)
+	require.NoError(t, os.Remove(main))
+	require.NoError(t, os.WriteFile(own, []byte("name: test\nevent:\n  region: town\n"), 0o600))
+
+	copied := *s
+	got, err := copied.SourcesHash()
+
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+}

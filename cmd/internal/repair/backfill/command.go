@@ -27,14 +27,14 @@ type Command struct {
 // Check implements config.Checker.
 func (c *Command) Check(problems *config.Problems) {
 	c.Flags.Check(problems)
-	c.CheckFile(problems)
+	c.CheckFile(&c.Format, problems)
 	c.CheckUnless(true, problems)
 }
 
 // Run implements command.Command.
 func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	return c.WithTable(ctx, p, "import", c.Settings(c.Lifecycle()), func(ctx context.Context, table *corrections.Table) error {
-		file, err := c.ReadFile(ctx, p, c.Profile, true, table.Settings, &table.Deployment)
+		file, err := c.ReadFile(ctx, p, &c.Format, true, table.Settings, &table.Deployment)
 		if err != nil {
 			return err
 		}

@@ -27,8 +27,8 @@ type FileFlags struct {
 }
 
 // CheckFile validates the flags. Commands call it from their own Check.
-func (o *FileFlags) CheckFile(problems *config.Problems) {
-	_, err := config.ReadProfile(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
+func (o *FileFlags) CheckFile(format *config.Format, problems *config.Problems) {
+	_, err := format.ProfileNamed(cmp.Or(o.FileProfile, codecs.BuiltinProfileName))
 	problems.AddError("file-profile", err)
 	problems.AddError("zone", CheckZone(o.Zone))
 	for _, guard := range o.Overrides() {
@@ -47,8 +47,8 @@ func (o *FileFlags) Overrides() (all Overrides) {
 }
 
 // ReadFile returns all rows of the file, and prints the invalid ones. imports is Format.Import.
-func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, profile string, imports bool, s *processors.Settings, d *Deployment) (*File, error) {
-	columns, err := config.ReadProfile(cmp.Or(o.FileProfile, profile))
+func (o *FileFlags) ReadFile(ctx context.Context, p *command.Process, format *config.Format, imports bool, s *processors.Settings, d *Deployment) (*File, error) {
+	columns, err := format.ProfileNamed(o.FileProfile)
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}

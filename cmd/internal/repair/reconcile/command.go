@@ -50,7 +50,7 @@ type Command struct {
 // Check implements config.Checker.
 func (c *Command) Check(problems *config.Problems) {
 	c.Flags.Check(problems)
-	c.CheckFile(problems)
+	c.CheckFile(&c.Format, problems)
 	_, err := ParseAsOf(c.AsOf, time.Now(), time.Now())
 	problems.AddError("as-of", err)
 	if c.InFlight < 0 {
@@ -181,7 +181,7 @@ func (c *Command) compare(
 ) (*Report, error) {
 	settings := *table.Settings
 	settings.OrderBy = processors.ByEventTime // an export needs no sequence
-	export, err := c.ReadFile(ctx, p, c.Profile, false, &settings, &table.Deployment)
+	export, err := c.ReadFile(ctx, p, &c.Format, false, &settings, &table.Deployment)
 	if err != nil {
 		return nil, err
 	}
@@ -201,10 +201,12 @@ func (c *Command) compare(
 func (c *Command) addProfiles(o *Options, l *codecs.Lifecycle) {
 	names := []string{c.Profile, codecs.BuiltinProfileName}
 	for _, source := range c.SourceList() {
-		names = append(names, source.Profile)
+		if source.Profile != "" {
+			names = append(names, source.Profile)
+		}
 	}
 	for _, name := range names {
-		if profile, err := config.ReadProfile(name); err == nil {
+		if profile, err := c.ProfileNamed(name); err == nil {
 			if d, err := profile.NewDecoder(codecs.FormatAuto); err == nil {
 				o.Decoders = append(o.Decoders, d)
 			}

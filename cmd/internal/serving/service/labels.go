@@ -10,7 +10,7 @@ import (
 func attributeLabels(o *config.Serve) map[string]map[string]string {
 	labels := map[string]map[string]string{}
 	for _, source := range append(o.SourceList(), config.Source{Profile: o.Profile}) {
-		if p, err := config.ReadProfile(source.Profile); err == nil { // else the source has no profile of its own
+		if p, err := o.ProfileNamed(source.Profile); err == nil { // Check has reported any error
 			maps.Copy(labels, p.AttributeLabels())
 		}
 	}

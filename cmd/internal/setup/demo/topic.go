@@ -130,7 +130,7 @@ func (c *Command) examine(ctx context.Context, p *command.Process, sample *topic
 		}
 		return proposed, err
 	}
-	profile, err := config.ReadProfile(given)
+	profile, err := c.ProfileNamed(given)
 	if err != nil {
 		return nil, exit.With(exit.Usage, err)
 	}
