@@ -21,6 +21,9 @@ import (
 // maxValues is how many values of each dimension a record has: those with the most deliveries.
 const maxValues = 30
 
+// writeBudget is short, because the broker's timestamp of a record says when its counts were current.
+const writeBudget = 600 * time.Millisecond
+
 // RecorderConfig configures a Recorder.
 type RecorderConfig struct {
 	Client kafka.ClientConfig
@@ -49,25 +52,30 @@ type RecorderConfig struct {
 // Recorder writes the counts of each minute while its process owns them.
 type Recorder struct {
 	cfg      RecorderConfig
-	producer *syncproducer.Producer // nil while disconnected
-	ahead    time.Duration          // how far the brokers' clock is ahead of the local one
-	written  time.Time              // the minute of the last record
+	producer syncproducer.Batch
+	ahead    time.Duration // how far the brokers' clock is ahead of the local one
+	written  time.Time     // the minute of the last record
 	failing  bool
 	sources  sources
 }
 
 // NewRecorder returns a Recorder, which writes nothing before Run.
 func NewRecorder(cfg RecorderConfig) *Recorder {
-	return &Recorder{cfg: cfg, sources: sources{all: cfg.Sources, staleAfter: cfg.StaleAfter}}
+	return &Recorder{
+		cfg: cfg, sources: sources{all: cfg.Sources, staleAfter: cfg.StaleAfter},
+		producer: syncproducer.Batch{
+			Client: cfg.Client, Budget: writeBudget, Partitioner: sarama.NewManualPartitioner, // only partition 0 is read
+		},
+	}
 }
 
 // Run writes until ctx ends. A Kafka error leaves a gap in the history, and is never returned.
 func (r *Recorder) Run(ctx context.Context) error {
 	const pollInterval = time.Second
-	defer r.close()
+	defer r.producer.Close()
 	for kafka.Pause(ctx, pollInterval) == nil {
 		if !r.cfg.Owner() {
-			r.close()
+			r.producer.Close()
 			continue
 		}
 		if r.now().Truncate(time.Minute).Equal(r.written) { // an earlier minute is written, after a clock correction
@@ -78,9 +86,9 @@ func (r *Recorder) Run(ctx context.Context) error {
 		if past == nil {
 			continue
 		}
-		counted, err := false, r.connect(ctx)
+		counted, err := false, r.producer.Connect(ctx, r.cfg.Topic)
 		if err == nil {
-			counted, err = r.sources.counted(ctx, r.producer.Client, asked.Add(-past.Staleness))
+			counted, err = r.sources.counted(ctx, r.producer.Connection(), asked.Add(-past.Staleness))
 		}
 		if counted {
 			r.addGroups(past, counts)
@@ -90,7 +98,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 			if r.cfg.Promises != nil {
 				past.Promises = r.cfg.Promises(ctx, past.Scopes)
 			}
-			err = r.write(past)
+			err = r.write(ctx, past)
 		} else if err == nil {
 			continue
 		}
@@ -102,7 +110,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 			}
 		}
 		if err != nil {
-			r.close()
+			r.producer.Close()
 			_ = kafka.Pause(ctx, 10*pollInterval) // the loop sees that ctx has ended
 		}
 	}
@@ -168,25 +176,12 @@ func sum(s codecs.ScopeCounts) (n int64) {
 	return n
 }
 
-// connect opens one client for the producer and for the sources, unless it is open.
-func (r *Recorder) connect(ctx context.Context) (err error) {
-	if r.producer != nil {
-		return nil
-	}
-	config := r.cfg.Client.Until(ctx).Sarama()
-	kafka.CloseAfter(ctx, config)
-	config.Metadata.Retry.Max = 3
-	r.producer, err = syncproducer.Open(r.cfg.Client.Brokers, config, syncproducer.Options{
-		Topic: r.cfg.Topic, Retries: 3, Partitioner: sarama.NewManualPartitioner, // only partition 0 is read
-	})
-	return err
-}
-
 // write writes a record, and learns the brokers' time from the response.
-func (r *Recorder) write(past *codecs.PastCounts) error {
+func (r *Recorder) write(ctx context.Context, past *codecs.PastCounts) error {
 	m := &sarama.ProducerMessage{Topic: r.cfg.Topic, Value: sarama.ByteEncoder(codecs.AppendPastCounts(nil, past))}
 	sent := time.Now()
-	if _, _, err := r.producer.SendMessage(m); err != nil {
+	r.producer.Add(m)
+	if err := r.producer.Flush(ctx); err != nil {
 		return err
 	}
 	r.written = r.now().Truncate(time.Minute)
@@ -197,13 +192,6 @@ func (r *Recorder) write(past *codecs.PastCounts) error {
 		}
 	}
 	return nil
-}
-
-func (r *Recorder) close() {
-	if r.producer != nil {
-		r.producer.Close()
-		r.producer = nil
-	}
 }
 
 // logLevel returns the log level for err. A missing topic or ACL was already reported at startup.

@@ -1,13 +1,14 @@
 package syncproducer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
 
 	"github.com/IBM/sarama"
 
-	"deliverystat/processors/exactlyonce"
+	"deliverystat/internal/kafkaio/kafkaapi"
 	"deliverystat/processors/kafka"
 )
 
@@ -17,10 +18,12 @@ const (
 	maxBatchBytes   = 4 << 20
 )
 
-// Batch collects the records of a command, and sends them in order. It connects when it first has something to send.
+// Batch collects records, and sends them in order. A retry duplicates none. It connects when it first has something to send.
 type Batch struct {
 	Client      kafka.ClientConfig
 	Partitioner sarama.PartitionerConstructor
+	// Budget is how long a write, or the lookup of a leader, is repeated; default [kafkaapi.ElectionBudget].
+	Budget time.Duration
 	// Restamp, if set, returns another timestamp for a record. Once the topic has rejected a timestamp as too old,
 	// the pending records are sent again with it, and so are all later ones. Some may thus arrive twice.
 	Restamp func(*sarama.ProducerMessage) time.Time
@@ -47,16 +50,19 @@ func (b *Batch) Add(m *sarama.ProducerMessage) {
 func (b *Batch) Full() bool { return len(b.Pending) >= maxBatchRecords || b.bytes >= maxBatchBytes }
 
 // Connect opens the producer, unless it is open. Otherwise the first [Batch.Flush] with a record does.
-// Any existing topic serves to discover the brokers.
+// Any existing topic serves to discover the brokers. The connections close soon after ctx ends.
 func (b *Batch) Connect(ctx context.Context, topic string) (err error) {
 	if b.producer == nil {
-		b.producer, err = openSender(ctx, b.Client, Options{
-			Topic: topic, Partitioner: b.Partitioner, Idempotent: true,
-			MaxRequestRecords: maxBatchRecords, MaxRecordBytes: exactlyonce.MaxRecordBytes + 4096,
+		b.producer, err = openSender(ctx, senderConfig{
+			client: b.Client, topic: topic, partitioner: b.Partitioner, budget: cmp.Or(b.Budget, kafkaapi.ElectionBudget),
 		})
 	}
 	return err
 }
+
+// Connection returns the client of the producer, for lookups. It requires a successful [Batch.Connect], and is valid
+// until a write fails or b is closed.
+func (b *Batch) Connection() sarama.Client { return b.producer.client }
 
 // Flush sends the pending records, and waits for their acknowledgments. It outlasts a leader election, and returns
 // when ctx ends. After an error, any of the records may have been written.
@@ -69,7 +75,7 @@ func (b *Batch) Flush(ctx context.Context) error {
 	}
 	acknowledged, err := b.producer.send(ctx, b.Pending)
 	if err != nil {
-		b.Close()
+		b.disconnect()
 	}
 	if errors.Is(err, sarama.ErrInvalidTimestamp) && b.Restamp != nil && !b.restamping {
 		b.restamping = true
@@ -92,8 +98,13 @@ func (b *Batch) Flush(ctx context.Context) error {
 	return nil
 }
 
-// Close disconnects without sending the pending records.
+// Close disconnects, and discards the pending records. A later record connects again.
 func (b *Batch) Close() {
+	b.disconnect()
+	b.Pending, b.bytes = nil, 0
+}
+
+func (b *Batch) disconnect() {
 	b.producer.close()
 	b.producer = nil
 }

@@ -10,32 +10,42 @@ import (
 	"github.com/IBM/sarama"
 
 	"deliverystat/internal/kafkaio/kafkaapi"
+	"deliverystat/processors/exactlyonce"
 	"deliverystat/processors/kafka"
 )
 
 const (
 	retryDelay = 200 * time.Millisecond
-	// electionRetries makes Sarama repeat a write, or the lookup of a leader, for as long as a command repeats a read.
-	electionRetries = int(kafkaapi.ElectionBudget / retryDelay)
 	// closeWait is how long a command waits for requests that Sarama cannot cancel.
 	closeWait = 2 * time.Second
 )
+
+// senderConfig has the settings in which senders differ.
+type senderConfig struct {
+	client kafka.ClientConfig
+	// topic is looked up first, so that the client knows the brokers. Otherwise Sarama would request a
+	// producer ID from a single bootstrap address, even if that address is dead.
+	topic       string
+	partitioner sarama.PartitionerConstructor
+	budget      time.Duration // see Batch.Budget
+}
 
 // sender is the producer of a [Batch]. Unlike Sarama's synchronous producer, it can give up: without a leader, that one
 // spends all retries on each of thousands of records, and takes no context.
 type sender struct {
 	client   sarama.Client
 	producer sarama.AsyncProducer
+	budget   time.Duration
 	stop     context.CancelFunc // ends the delays between retries, and the connections
 }
 
-// openSender connects within the budget of an election, and returns as soon as ctx ends.
-func openSender(ctx context.Context, c kafka.ClientConfig, o Options) (*sender, error) {
+// openSender connects within the budget, and returns as soon as ctx ends.
+func openSender(ctx context.Context, c senderConfig) (*sender, error) {
 	var s *sender
 	opened := make(chan error)
 	go func() {
-		err := kafkaapi.Request{Budget: kafkaapi.ElectionBudget}.Do(ctx, func() (err error) {
-			s, err = connectSender(ctx, c, o)
+		err := kafkaapi.Request{Budget: c.budget}.Do(ctx, func() (err error) {
+			s, err = connectSender(ctx, c)
 			return err
 		})
 		select {
@@ -52,7 +62,7 @@ func openSender(ctx context.Context, c kafka.ClientConfig, o Options) (*sender, 
 	}
 }
 
-func connectSender(ctx context.Context, c kafka.ClientConfig, o Options) (*sender, error) {
+func connectSender(ctx context.Context, c senderConfig) (*sender, error) {
 	ctx, stop := context.WithCancel(ctx)
 	delay := func(int, int) time.Duration {
 		if ctx.Err() != nil {
@@ -60,15 +70,20 @@ func connectSender(ctx context.Context, c kafka.ClientConfig, o Options) (*sende
 		}
 		return retryDelay
 	}
-	config := c.Sarama()
-	o.applyTo(config)
-	config.Producer.Retry.Max = electionRetries
+	config, retries := c.client.Sarama(), int(c.budget/retryDelay)
+	config.Producer.RequiredAcks = sarama.WaitForAll
+	config.Producer.Idempotent, config.Net.MaxOpenRequests = true, 1
+	config.Producer.Return.Successes, config.Producer.Return.Errors = true, true
+	config.Producer.Partitioner = c.partitioner
+	config.Producer.Flush.MaxMessages = maxBatchRecords
+	config.Producer.MaxMessageBytes = exactlyonce.MaxRecordBytes + 4096
+	config.Producer.Retry.Max = retries
 	config.Producer.Retry.BackoffFunc = delay
-	config.Metadata.Retry.Max = electionRetries
+	config.Metadata.Retry.Max = retries
 	config.Metadata.Retry.BackoffFunc = delay
-	config.Metadata.Timeout = kafkaapi.ElectionBudget
+	config.Metadata.Timeout = max(c.budget, kafkaapi.ElectionBudget) // also limits a first attempt
 	kafka.CloseAfter(ctx, config)
-	client, err := kafka.Connect(c.Brokers, config, o.Topic)
+	client, err := kafka.Connect(c.client.Brokers, config, c.topic)
 	if err != nil {
 		stop()
 		return nil, err
@@ -79,13 +94,13 @@ func connectSender(ctx context.Context, c kafka.ClientConfig, o Options) (*sende
 		_ = client.Close() // nothing was sent
 		return nil, fmt.Errorf("connecting producer: %w", err)
 	}
-	return &sender{client: client, producer: producer, stop: stop}, nil
+	return &sender{client: client, producer: producer, budget: c.budget, stop: stop}, nil
 }
 
 // send returns how many messages were acknowledged, and the first error. After an error, s must be closed.
 func (s *sender) send(ctx context.Context, messages []*sarama.ProducerMessage) (acknowledged int, err error) {
 	// A broker that does not respond causes the first failure only after the read timeout.
-	patience := s.client.Config().Net.ReadTimeout + kafkaapi.ElectionBudget
+	patience := s.client.Config().Net.ReadTimeout + s.budget
 	silence := time.NewTimer(patience)
 	defer silence.Stop()
 	for open := len(messages); open > 0; {

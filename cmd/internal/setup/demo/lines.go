@@ -28,7 +28,7 @@ func (o *Options) produceLines(ctx context.Context, s *service.Service, cluster 
 	}
 	o.Events.Split = decoder.Split       // the demo has no source to split records with several events
 	sent := map[[2]int64]samples.Place{} // the location of each record in the file, by partition and offset
-	producer, err := simulate.NewProducer(cluster.Config, o.Topics().Events, func(partition int32, offset, place int64) {
+	producer, err := simulate.NewProducer(ctx, cluster.Config, o.Topics().Events, func(partition int32, offset, place int64) {
 		sent[[2]int64{int64(partition), offset}] = samples.Place(place)
 	})
 	if err != nil {

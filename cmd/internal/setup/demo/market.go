@@ -32,7 +32,7 @@ func (o *Options) openMarket(ctx context.Context, client kafka.ClientConfig) (*c
 	if err := o.writeHistory(ctx, client, past); err != nil {
 		return nil, err
 	}
-	producer, err := simulate.NewProducer(client, o.Topics().Events, nil)
+	producer, err := simulate.NewProducer(ctx, client, o.Topics().Events, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +44,7 @@ func (o *Options) writeHistory(ctx context.Context, client kafka.ClientConfig, p
 	if err != nil {
 		return err
 	}
-	producer, err := simulate.NewProducer(client, o.Topics().History, nil)
+	producer, err := simulate.NewProducer(ctx, client, o.Topics().History, nil)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (o *Options) writeHistory(ctx context.Context, client kafka.ClientConfig, p
 
 // produceLive produces events, and compares the counts with the database, until ctx ends.
 func (c *company) produceLive(ctx context.Context, o *Options, s *service.Service, client kafka.ClientConfig) error {
-	producer, err := simulate.NewProducer(client, o.Topics().Events, nil)
+	producer, err := simulate.NewProducer(ctx, client, o.Topics().Events, nil)
 	if err != nil {
 		return err
 	}

@@ -3,13 +3,13 @@ package simulate
 import (
 	"context"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/IBM/sarama"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/kafkaio/syncproducer"
 	"deliverystat/processors/kafka"
 )
 
@@ -22,71 +22,79 @@ type Record struct {
 	Tag     int64 // comes back with the acknowledgement
 }
 
-// Producer sends records to one topic. Send must not be called by two
+const (
+	// outageBudget lets a simulation outlast the restart of a single broker.
+	outageBudget = 2 * time.Minute
+	// stopWait is how long the queued records may take after the context has ended. A healthy broker needs far less.
+	stopWait = 2 * time.Second
+	// queuedRecords is about one batch, which is generated while the previous one is sent.
+	queuedRecords = 5000
+)
+
+// Producer sends records to one topic in the background. Send must not be called by two
 // goroutines at the same time.
 type Producer struct {
-	topic    string
-	client   sarama.Client
-	producer sarama.AsyncProducer
-	pending  sync.WaitGroup // records that are neither acknowledged nor failed
-	done     sync.WaitGroup
+	topic string
+	queue chan *sarama.ProducerMessage
+	sent  atomic.Int64 // acknowledged
 
-	sent    atomic.Int64                         // acknowledged
-	failure atomic.Pointer[sarama.ProducerError] // the first one
+	done chan struct{} // closed after the last record, or after a failure
+	err  error         // valid once done is closed
 }
 
-// NewProducer connects a producer. acked, if not nil, is called for each acknowledged record, one at a time.
-func NewProducer(client kafka.ClientConfig, topic string, acked func(partition int32, offset, tag int64)) (*Producer, error) {
-	c := client.Sarama()
-	c.Net.MaxOpenRequests = 1
-	c.Producer.Idempotent = true
-	c.Producer.RequiredAcks = sarama.WaitForAll
-	c.Producer.Return.Successes = true
-	c.Producer.Flush.Frequency = 5 * time.Millisecond
-	c.Producer.Flush.Bytes = 256 << 10
-	c.Producer.Retry.Max = 120
-	c.Producer.Retry.BackoffFunc = func(retries, _ int) time.Duration {
-		return min(time.Duration(retries+1)*100*time.Millisecond, time.Second)
-	}
-	// A batch whose leader is not known fails without any of the retries above: metadata retries have to outlast
-	// an outage as well.
-	c.Metadata.Retry.Max = 240
-	c.Metadata.Retry.BackoffFunc = func(int, int) time.Duration { return 500 * time.Millisecond }
-	c.Producer.Partitioner = client.Hasher.Partitioner()
-	connected, err := kafka.Connect(client.Brokers, c, topic) // a producer alone would try only one bootstrap address
-	if err != nil {
+// NewProducer connects a producer, which gives up soon after ctx ends. acked, if not nil, is called for each
+// acknowledged record, one at a time.
+func NewProducer(ctx context.Context, client kafka.ClientConfig, topic string, acked func(partition int32, offset, tag int64)) (*Producer, error) {
+	p := &Producer{topic: topic, queue: make(chan *sarama.ProducerMessage, queuedRecords), done: make(chan struct{})}
+	sending, giveUp := context.WithCancel(context.WithoutCancel(ctx))
+	go func() {
+		defer giveUp()
+		select {
+		case <-ctx.Done():
+			_ = kafka.Pause(sending, stopWait) // the producer may finish earlier
+		case <-sending.Done():
+		}
+	}()
+	batch := &syncproducer.Batch{Client: client, Partitioner: client.Hasher.Partitioner(), Budget: outageBudget}
+	if err := batch.Connect(sending, topic); err != nil {
+		giveUp()
 		return nil, err
 	}
-	producer, err := sarama.NewAsyncProducerFromClient(connected)
-	if err != nil {
-		_ = connected.Close() // nothing was sent
-		return nil, fmt.Errorf("connecting producer: %w", err)
-	}
-	p := &Producer{topic: topic, client: connected, producer: producer}
-	p.done.Go(func() {
-		for m := range producer.Successes() {
-			if acked != nil {
-				acked(m.Partition, m.Offset, m.Metadata.(int64))
-			}
-			p.sent.Add(1)
-			p.pending.Done()
+	go func() {
+		defer close(p.done)
+		defer giveUp()
+		defer batch.Close()
+		if err := p.sendQueued(sending, batch, acked); err != nil {
+			p.err = fmt.Errorf("producing to %s: %w", topic, err)
 		}
-	})
-	p.done.Go(func() {
-		for e := range producer.Errors() {
-			p.failure.CompareAndSwap(nil, e)
-			p.pending.Done()
-		}
-	})
+	}()
 	return p, nil
 }
 
-// Send enqueues a record. It blocks while too many are in flight, and returns the first failure of an earlier
-// record.
-func (p *Producer) Send(ctx context.Context, r Record) error {
-	if err := p.Err(); err != nil {
-		return err
+// sendQueued sends a batch whenever it is full or the queue is empty, until the queue is closed.
+func (p *Producer) sendQueued(ctx context.Context, batch *syncproducer.Batch, acked func(partition int32, offset, tag int64)) error {
+	for m := range p.queue {
+		batch.Add(m)
+		if !batch.Full() && len(p.queue) > 0 {
+			continue
+		}
+		messages := batch.Pending
+		err := batch.Flush(ctx)
+		p.sent.Store(int64(batch.Sent))
+		if err != nil {
+			return err
+		}
+		if acked != nil {
+			for _, m := range messages {
+				acked(m.Partition, m.Offset, m.Metadata.(int64))
+			}
+		}
 	}
+	return nil
+}
+
+// Send enqueues a record. It blocks while the queue is full, and returns the failure of an earlier record.
+func (p *Producer) Send(ctx context.Context, r Record) error {
 	m := &sarama.ProducerMessage{Topic: p.topic, Value: sarama.ByteEncoder(r.Value), Metadata: r.Tag}
 	if r.Key != nil {
 		m.Key = sarama.ByteEncoder(r.Key)
@@ -97,34 +105,22 @@ func (p *Producer) Send(ctx context.Context, r Record) error {
 	if r.Time != 0 {
 		m.Timestamp = time.Unix(0, r.Time)
 	}
-	p.pending.Add(1)
 	select {
-	case p.producer.Input() <- m:
+	case p.queue <- m:
 		return nil
+	case <-p.done:
+		return p.err
 	case <-ctx.Done():
-		p.pending.Done()
 		return ctx.Err()
 	}
 }
 
-// Close waits until all records are acknowledged, or have failed permanently.
+// Close waits until all records are acknowledged, or one has failed, or the producer has given up.
 func (p *Producer) Close() error {
-	// Closing Sarama's idempotent producer fails the batches that it is about to retry (retryBatch), so wait
-	// until there are none.
-	p.pending.Wait()
-	p.producer.AsyncClose()
-	p.done.Wait()
-	_ = p.client.Close() // each record has its result already
-	return p.Err()
+	close(p.queue)
+	<-p.done
+	return p.err
 }
 
 // Sent returns how many records are acknowledged.
 func (p *Producer) Sent() int64 { return p.sent.Load() }
-
-// Err returns the first failure.
-func (p *Producer) Err() error {
-	if e := p.failure.Load(); e != nil {
-		return fmt.Errorf("producing to %s: %w", p.topic, e.Err)
-	}
-	return nil
-}

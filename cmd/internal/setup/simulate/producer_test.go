@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"context"
 	"testing"
 
 	"github.com/IBM/sarama"
@@ -36,7 +37,7 @@ func TestCloseWaitsForRetries(t *testing.T) {
 		"InitProducerIDRequest": sarama.NewMockInitProducerIDResponse(t),
 		"ProduceRequest":        sarama.NewMockSequence(append(responses, response(sarama.ErrNoError))...),
 	})
-	p, err := NewProducer(kafka.ClientConfig{Brokers: []string{broker.Addr()}, Hasher: kafka.Murmur2}, topic, nil)
+	p, err := NewProducer(t.Context(), kafka.ClientConfig{Brokers: []string{broker.Addr()}, Hasher: kafka.Murmur2}, topic, nil)
 	require.NoError(t, err)
 	require.NoError(t, p.Send(t.Context(), Record{Value: []byte("x")}))
 	require.NoError(t, p.Close())
@@ -49,10 +50,30 @@ func TestTheProducerPassesOverADeadBootstrapAddress(t *testing.T) {
 	brokers := append(dead.ListenAddrs(), live.ListenAddrs()...)
 	dead.Close()
 	for range 10 { // each client begins with a random address
-		p, err := NewProducer(kafka.ClientConfig{Brokers: brokers, Hasher: kafka.Murmur2}, "events", nil)
+		p, err := NewProducer(t.Context(), kafka.ClientConfig{Brokers: brokers, Hasher: kafka.Murmur2}, "events", nil)
 		require.NoError(t, err)
 		require.NoError(t, p.Send(t.Context(), Record{Value: []byte("x")}))
 		require.NoError(t, p.Close())
 		require.EqualValues(t, 1, p.Sent())
 	}
+}
+
+func TestTheEndOfTheContextLosesNoRecordOfAHealthyBroker(t *testing.T) {
+	broker := kfake.MustCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "events"))
+	defer broker.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	var offsets, tags []int64
+	p, err := NewProducer(ctx, kafka.ClientConfig{Brokers: broker.ListenAddrs(), Hasher: kafka.Murmur2}, "events", func(_ int32, offset, tag int64) {
+		offsets, tags = append(offsets, offset), append(tags, tag)
+	})
+	require.NoError(t, err)
+	for i := range int64(12_000) {
+		require.NoError(t, p.Send(ctx, Record{Value: []byte("x"), Tag: i}))
+	}
+	cancel()
+
+	require.NoError(t, p.Close())
+	require.EqualValues(t, 12_000, p.Sent())
+	require.Len(t, tags, 12_000)
+	require.Equal(t, tags, offsets)
 }

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -91,7 +90,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 	if err != nil {
 		return exit.With(exit.Usage, err)
 	}
-	producer, err := simulate.NewProducer(cluster.Config, topic, nil)
+	producer, err := simulate.NewProducer(ctx, cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
@@ -99,7 +98,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		defer simulate.Progress(p.Stderr, c.Events, producer.Sent)()
 	}
 	err = simulate.Produce(ctx, simulated.Next, producer, c.Rate)
-	if err = errors.Join(err, producer.Close()); err != nil {
+	if err = cmp.Or(err, producer.Close()); err != nil {
 		return fmt.Errorf("stopped after %d of %d events: %w", producer.Sent(), c.Events, err)
 	}
 	if c.Truth != "" {

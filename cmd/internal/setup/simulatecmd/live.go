@@ -38,16 +38,15 @@ func (c *Command) runLive(ctx context.Context, p *command.Process, cluster *brok
 		return err
 	}
 	m := market.Continuing(c.Lifecycle(), uint64(c.Seed), slices.Concat(sent...), time.Now())
-	producer, err := simulate.NewProducer(cluster.Config, topic, nil)
+	producer, err := simulate.NewProducer(ctx, cluster.Config, topic, nil)
 	if err != nil {
 		return exit.With(exit.Unreachable, err)
 	}
 	p.Printf("sending the past events to %s, and then new events in real time; Ctrl-C stops\n", topic)
-	err = m.Run(ctx, producer)
+	err = errors.Join(m.Run(ctx, producer), producer.Close())
 	if ctx.Err() != nil {
-		err = nil
+		err = nil // the next run sends what a stopped broker has not taken
 	}
-	err = errors.Join(err, producer.Close())
 	p.Printf("%d events sent to %s\n", producer.Sent(), topic)
 	return err
 }
