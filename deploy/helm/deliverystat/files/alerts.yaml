@@ -256,8 +256,8 @@ groups:
           description: It has {{ $value | humanize }} records left to restore and will not finish within 30 minutes.
           runbook_url: https://deliverystat.example/runbooks/DeliverystatRecoverySlow.md
       - alert: DeliverystatRebalanceStorm
-        # A scale-out or failover causes one or two rebalances; a rolling restart
-        # of static members causes none.
+        # A scale-out or failover causes one or two rebalances. A rolling restart causes none
+        # if the replicas keep their disks, and else two for each replica.
         expr: max by (cluster, namespace, job, group) (increase(deliverystat_rebalances_total[30m])) > 6
         for: 5m
         labels: {severity: warning}
