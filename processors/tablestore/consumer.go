@@ -58,6 +58,16 @@ func (c *sharedConsumer) consume(partition int32, offset int64) (records sarama.
 	return records, func() { c.release(conn, closeRecords) }, nil
 }
 
+// clients returns the client for lookups, and that of the consumer if it is connected. The latter may be closed at any time.
+func (c *sharedConsumer) clients() []sarama.Client {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.current == nil {
+		return []sarama.Client{c.lookups}
+	}
+	return []sarama.Client{c.lookups, c.current.client}
+}
+
 func (c *sharedConsumer) acquire() (*connection, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -86,7 +86,7 @@ func repeat(ctx context.Context, log *slog.Logger, interrupted func() bool, do f
 // checksPerTimeout is the number of stall checks within FollowerConfig.StallAfter.
 const checksPerTimeout = 6
 
-// follow runs until an error, or until the table topic is recreated.
+// follow runs until an error, or until the table topic is recreated or restored from an older copy.
 func (f *Follower) follow(parent context.Context) error {
 	ctx, cancel := context.WithCancel(parent)
 	defer cancel()
@@ -111,8 +111,12 @@ func (f *Follower) follow(parent context.Context) error {
 		k := &partitionFollower{f: f, partition: int32(p), copy: c, cluster: cluster, consumer: consumer, readers: readers}
 		partitions.Go(func() { k.run(ctx) })
 	}
+	leaders := leaderCheck{table: f.cfg.Table, copies: copies}
 	for kafka.Pause(ctx, f.cfg.StallAfter/checksPerTimeout) == nil {
 		if _, _, err := cluster.CompareTopic(f.cfg.Table); err != nil {
+			return err
+		}
+		if err := leaders.run(consumer.clients()...); err != nil {
 			return err
 		}
 	}

@@ -91,7 +91,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		DisprovedBy: comparison.CoversCounts,
 		Text: "Kafka has gone back in time, as after a restore from an older copy, " +
 			"so events that were counted may be missing (partition ${partitions}): " +
-			"restart any replica whose responses stay stale or unavailable, and run " + reconcile + "${afterwards}",
+			"run " + reconcile + "${afterwards}",
 	},
 	{
 		Type:        EventsLost,
@@ -471,7 +471,7 @@ var causes = []Cause{ //nolint:gochecknoglobals // a fixed table
 		Expiry: WithRequest,
 		Reach:  NoRow,
 		Text: "no live or recently closed delivery has this value of ${reason}: a filter matches one value exactly, " +
-			"including its case, and /v1/counts?by=${reason} lists the values",
+			"including its case, and /v1/counts?by=${reason}&limit=100 lists the values",
 	},
 	{
 		Type:   ValuesLeftOut,
