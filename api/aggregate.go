@@ -98,7 +98,7 @@ func (a *API) currentInIndex() func(*reading) bool {
 	arrived := time.Now()
 	position, known := a.options.RowsPosition()
 	return func(got *reading) bool {
-		return known && got.at.TopicID == position.TopicID && got.at.Reaches(position) && arrived.Sub(got.now) < shareFor
+		return known && got.at.TopicID == position.TopicID && got.at.Counted().Reaches(position.Counted()) && arrived.Sub(got.now) < shareFor
 	}
 }
 

@@ -83,7 +83,7 @@ func partitionsOf(snapshot *codecs.Counts) int {
 // readCounts returns a snapshot that satisfies q: the given one, or a later one if q waits for a
 // position or limits the staleness.
 func (a *API) readCounts(r *http.Request, snapshot *codecs.Counts, q query) (*codecs.Counts, *problemError) {
-	if snapshot != nil && q.hasPosition && !snapshot.Position.Reaches(q.position) {
+	if snapshot != nil && q.hasPosition {
 		err := a.await(r.Context(), a.positionTimeout(q.wait), func(ctx context.Context) (err error) {
 			snapshot, err = a.options.Counts.Wait(ctx, q.position)
 			return err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -16,6 +17,31 @@ const maxPartitions = 100_000
 type Position struct {
 	TopicID string
 	Next    []int64
+	// Excess is nil unless a partition has lost counted records. Next keeps its value then, and new records get lower
+	// offsets. Excess[p] is how far Next[p] is beyond the records that are counted in the shorter log.
+	Excess []int64
+}
+
+// SetExcess sets the excess of a partition. Next must have its final length.
+func (p *Position) SetExcess(partition int, excess int64) {
+	if p.Excess == nil && excess != 0 {
+		p.Excess = make([]int64, len(p.Next))
+	}
+	if p.Excess != nil {
+		p.Excess[partition] = excess
+	}
+}
+
+// Counted returns p without its excess, to compare it with offsets of the present log. Unlike p, the result can decrease.
+func (p Position) Counted() Position {
+	if p.Excess == nil {
+		return p
+	}
+	counted := Position{TopicID: p.TopicID, Next: slices.Clone(p.Next)}
+	for partition, excess := range p.Excess {
+		counted.Next[partition] -= excess
+	}
+	return counted
 }
 
 // Reflected is the position and stream time that a read of rows reflects.

@@ -40,7 +40,16 @@ type Progress struct {
 	Scheduled string // the topics that have had start times, each followed by a comma; the name of the input is ""
 	// Deletes may have left a delivery wrong, and each names one. Their At is the wall clock time at which they were processed.
 	Deletes []Incident
+
+	// Excess is Position minus Next while the input partition, which has lost records, is read below Position. It is 0
+	// otherwise, also during a rewind, and in the rows of older releases.
+	Excess int64
+	// Processed is set only with Excess. The records below this offset may have been processed before the loss.
+	Processed int64
 }
+
+// Counted returns the first offset of the present input log that the rows may not reflect.
+func (p *Progress) Counted() int64 { return p.Position - p.Excess }
 
 // Endings is what the checkpoint row of a partition records about its endings. Times are order times.
 type Endings struct {
@@ -89,6 +98,8 @@ type PartitionCounts struct {
 	Settings     PartitionSettings
 	Unknown      []UnknownStatus
 	LastEvents   LastEvents
+	Excess       int64 // as in Progress
+	ExcessKnown  bool  // as in Tally
 }
 
 // CountsProgress is the checkpoint row of the table count-per-status.

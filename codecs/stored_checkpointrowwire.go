@@ -26,6 +26,8 @@ func (p *Progress) fields(c *wire.Coder) {
 	c.Bool(19, &p.Deferred)
 	c.Text(20, &p.Scheduled)
 	wire.Repeated(c, 21, &p.Deletes, Incident{}, (*Incident).fields)
+	c.Int(22, &p.Excess)
+	c.Int(23, &p.Processed)
 }
 
 func (s *PartitionSettings) fields(c *wire.Coder) {
@@ -83,6 +85,8 @@ func (p *PartitionCounts) fields(c *wire.Coder) {
 	wire.Optional(c, 18, &p.Settings, (*PartitionSettings).fields)
 	wire.Repeated(c, 19, &p.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 	lastEventsFields(c, 20, &p.LastEvents)
+	c.Int(23, &p.Excess)
+	c.Bool(24, &p.ExcessKnown)
 }
 
 // AppendProgress appends the bytes of p.

@@ -50,6 +50,9 @@ type Tally struct {
 	// result. Drift holds the differences that it found.
 	Audited int64
 	Drift   []StatusCount
+
+	Excess      int64 // as in Progress
+	ExcessKnown bool  // false if an older release has written the record
 }
 
 // Audit is the result of the last audit of an input partition. For each status, a difference is

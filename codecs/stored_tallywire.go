@@ -30,6 +30,8 @@ func (t *Tally) fields(c *wire.Coder) {
 	wire.Optional(c, 23, &t.Settings, (*PartitionSettings).fields)
 	wire.Repeated(c, 24, &t.Unknown, UnknownStatus{}, (*UnknownStatus).fields)
 	lastEventsFields(c, 25, &t.LastEvents)
+	c.Int(28, &t.Excess)
+	c.Bool(29, &t.ExcessKnown)
 }
 
 func (s *ScopeCounts) fields(c *wire.Coder) {

@@ -50,7 +50,8 @@ const minDriftAge = 15 * time.Minute
 func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.StatusCount) {
 	known := &c.partitions[t.Partition]
 	same := known.TopicID == t.TopicID
-	checked := t.Full && same && known.Full && t.Position == known.Position && t.SettingsHash == known.SettingsHash
+	sameEvents := same && t.Position == known.Position && t.Excess == known.Excess
+	checked := t.Full && known.Full && sameEvents && t.SettingsHash == known.SettingsHash
 	complete := *t
 	if t.Full || !same {
 		var stored []codecs.ScopeCounts
@@ -98,6 +99,8 @@ func (c *contributions) apply(t *codecs.Tally, now time.Time) (drift []codecs.St
 		OtherHash:    t.OtherHash,
 		Unknown:      t.Unknown,
 		LastEvents:   lastEvents,
+		Excess:       t.Excess,
+		ExcessKnown:  t.ExcessKnown,
 	}
 	return drift
 }

@@ -32,7 +32,8 @@ type deliveryState struct {
 	described  []codecs.Setting // for the checkpoint row
 	next       int64            // next offset to consume
 	position   int64            // the greatest next that the table of topicID ever had
-	budget     int              // bytes that an epoch may write; 0 is no limit
+	truncation truncation
+	budget     int // bytes that an epoch may write; 0 is no limit
 
 	table         tableSettings
 	settingsLog   codecs.SettingsLog       // for the checkpoint row
@@ -47,7 +48,7 @@ func newDeliveryState(cfg *LatestDeliveryConfig) *deliveryState {
 
 // consume processes one record of the input.
 func (d *deliveryState) consume(r *kafka.Record) error {
-	streamTime, position, in := d.stream.Clock, d.position, &d.current
+	streamTime, processed, in := d.stream.Clock, d.truncation.processed, &d.current
 	d.Skip(r.Topic, r.Offset+1)
 	d.sampler.records++
 	d.ctx.record = r
@@ -63,7 +64,7 @@ func (d *deliveryState) consume(r *kafka.Record) error {
 	} else {
 		d.running.stats.repairs.Count(&in.Decoded, verdict)
 	}
-	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.change, streamTime, position)
+	ticket := d.monitor.Observe(r, in, verdict, d.scratch.message.change, streamTime, processed)
 	if verdict.Reason != "" { // not through Emit: goka.Headers is a map, and would lose order and duplicates
 		d.running.deadLetters = append(d.running.deadLetters, records.DeadLetterOf(r, *verdict, ticket))
 	}
@@ -83,7 +84,16 @@ func (d *deliveryState) SetBudget(bytes int) { d.budget = bytes }
 func (d *deliveryState) Skip(_ string, next int64) {
 	d.next = next
 	d.position = max(d.position, next)
+	d.truncation.processed = max(d.truncation.processed, next)
 	d.running.consumed = true
+}
+
+// excess returns the value of codecs.Progress.Excess.
+func (d *deliveryState) excess() int64 {
+	if !d.truncation.happened {
+		return 0
+	}
+	return d.position - d.next
 }
 
 // committedRow reads a row of the table.
@@ -106,7 +116,8 @@ func (d *deliveryState) Cut() exactlyonce.Epoch {
 		return failedEpoch{err}
 	}
 	full := d.tallies.fullDue(d.position, now)
-	repeat := (d.monitor.NeedsRepeating() || d.settingsState.Pending) && d.tallies.repeatDue(now)
+	needsRepeating := d.monitor.NeedsRepeating() || d.settingsState.Pending || d.excess() > 0
+	repeat := needsRepeating && d.tallies.repeatDue(now)
 	judged := d.monitor.JudgeDeletes(now)
 	sample := full || d.sampler.due(now)
 	expired := d.monitor.ExpireOtherHash(now)
@@ -182,6 +193,8 @@ func (d *deliveryState) newTally(full bool) *codecs.Tally {
 		Settings:     d.settingsState,
 		Scopes:       d.tally.flush(full),
 		Audited:      codecs.None,
+		Excess:       d.excess(),
+		ExcessKnown:  true,
 	}
 	d.monitor.AddToTally(t)
 	return t
@@ -202,6 +215,10 @@ func (d *deliveryState) checkpointRow() *codecs.Progress {
 		Rows:        d.rowCount(),
 		SettingsLog: d.settingsLog,
 		Deferred:    d.settingsState.Deferred,
+		Excess:      d.excess(),
+	}
+	if row.Excess > 0 {
+		row.Processed = max(d.truncation.processed, d.next)
 	}
 	d.monitor.AddToCheckpointRow(row)
 	return row

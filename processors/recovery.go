@@ -74,6 +74,7 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 		Table: d.partition, IgnoresDeletes: ignoresDeletes,
 		Settings: d.settings, Stream: &d.stream, Unknown: &d.unknown, Decoder: d.table.Decoder, Assignment: a,
 		Sources: d.cfg.Sources, SourcesHash: d.cfg.SourcesHash, Readings: readings, Now: d.cfg.Now,
+		Processed: d.truncation.processed,
 	}, checkpointRow, start.reason == startResumed, missingRows)
 	d.recordReadings(checkpointRow, readings)
 	return d.recoverEndings(checkpointRow)
@@ -188,6 +189,7 @@ func readCheckpointRow(table exactlyonce.Table) (*codecs.Progress, error) {
 func (d *deliveryState) startAt(start inputStart, row *codecs.Progress, in *exactlyonce.Input) {
 	in.Start, in.Lost, d.running.stats.lost = start.offset, start.lost, start.lost
 	d.topicID, d.next, d.position = in.TopicID, start.offset, start.position
+	d.truncation = findTruncation(row, *in, start.reason)
 	d.tallies = tallySchedule{fullEvery: d.cfg.FullTallyEvery, fullTallyAt: start.fullTallyAt}
 	switch {
 	case start.fullTallyAt > 0:

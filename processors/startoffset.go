@@ -52,6 +52,27 @@ func chooseInputStart(row *codecs.Progress, in exactlyonce.Input) inputStart {
 	return start
 }
 
+// truncation is what latest-delivery knows of an input partition that has lost counted records. The position keeps its
+// value, because tallies, responses and claims are ordered by it. So new records may have offsets below the position.
+type truncation struct {
+	happened  bool
+	processed int64 // the records from this offset on are new; the position, if nothing was lost
+}
+
+// findTruncation returns the truncation at the start of an assignment. row may be nil.
+func findTruncation(row *codecs.Progress, in exactlyonce.Input, reason startReason) truncation {
+	if reason == startTableEmpty || reason == startTopicRecreated {
+		return truncation{}
+	}
+	processed := row.Position
+	if row.Excess > 0 {
+		processed = row.Processed
+	}
+	// Older releases record no excess, so their truncation shows only in a position beyond the log.
+	happened := reason == startLogReplaced || row.Excess > 0 || row.Position > in.LogEnd
+	return truncation{happened, min(processed, in.LogEnd)}
+}
+
 // chooseTallyStart returns where count-per-status begins. It ignores the committed offset, because the
 // parts of an unfinished tally are between that and the checkpoint row, which may be nil.
 func chooseTallyStart(row *codecs.CountsProgress, in exactlyonce.Input) (offset int64, reason startReason) {

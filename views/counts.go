@@ -27,6 +27,8 @@ type Counts struct {
 	current  atomic.Pointer[published]
 	reset    chan struct{} // signals that the state store was reset
 
+	freshness *Freshness // nil outside a replica
+
 	mu      sync.Mutex
 	fold    *CountsFold
 	newest  *codecs.Counts  // of fold, published or not
@@ -95,12 +97,12 @@ func (c *Counts) Partitions() []codecs.PartitionCounts {
 	return c.fold.partitions
 }
 
-// Wait returns the first snapshot that reaches p, or the context's error.
+// Wait returns the first snapshot that reflects p, or the context's error.
 func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, error) {
 	for {
 		now := c.current.Load()
 		if now.counts != nil && now.counts.Position.Reaches(p) {
-			return now.counts, nil
+			return c.awaitCounted(ctx, p)
 		}
 		select {
 		case <-now.next:
@@ -108,6 +110,18 @@ func (c *Counts) Wait(ctx context.Context, p codecs.Position) (*codecs.Counts, e
 			return nil, ctx.Err()
 		}
 	}
+}
+
+func (c *Counts) awaitCounted(ctx context.Context, p codecs.Position) (*codecs.Counts, error) {
+	snapshot := c.Snapshot()
+	err := c.freshness.awaitCounted(ctx, p, func() codecs.Position {
+		snapshot = c.Snapshot()
+		return snapshot.Position
+	})
+	if err != nil {
+		return nil, err
+	}
+	return snapshot, nil
 }
 
 type countsSink struct{ c *Counts }

@@ -105,6 +105,7 @@ func (t *CountsFold) snapshot(checkpoint *codecs.CountsProgress) *codecs.Counts 
 	for i := range checkpoint.Partitions {
 		p := &checkpoint.Partitions[i]
 		c.Position.Next[i] = p.Position
+		c.Position.SetExcess(i, p.Excess)
 		c.Complete = c.Complete && p.Full
 		c.Audited = min(c.Audited, p.Audit.At)
 		// Not the sum: an error in the counts of a partition is in the table too.

@@ -50,9 +50,10 @@ type Deliveries struct {
 	caughtUp func() bool
 	// backlog reports whether a source is known to have a large lag; nil means never.
 	backlog     func() bool
-	lastRead    sync.Map // partition → decodedCheckpoint, the last one read
-	beforeReset sync.Map // partition → *stateBeforeReset
-	missing     sync.Map // partition → int64, the rows that its last scan lacked
+	freshness   *Freshness // nil outside a replica
+	lastRead    sync.Map   // partition → decodedCheckpoint, the last one read
+	beforeReset sync.Map   // partition → *stateBeforeReset
+	missing     sync.Map   // partition → int64, the rows that its last scan lacked
 
 	mu        sync.Mutex
 	announced map[int32]*codecs.Progress // checkpoint rows of the last batches, which the store may not have published yet
@@ -167,8 +168,8 @@ func (d *Deliveries) Position() (codecs.Position, bool) {
 func (d *Deliveries) Incidents() (all []codecs.Incident) {
 	for partition := range d.table.Partitions() {
 		var recorded []codecs.Incident
-		if last, ok := d.lastRead.Load(partition); ok && last.(decodedCheckpoint).checkpoint != nil {
-			recorded = last.(decodedCheckpoint).checkpoint.Incidents
+		if last := d.lastCheckpoint(partition); last != nil {
+			recorded = last.Incidents
 		}
 		all = append(all, recorded...)
 		if n, ok := d.missing.Load(partition); ok && !slices.ContainsFunc(recorded, func(r codecs.Incident) bool { return r.Cause == codecs.CauseRowsMissing }) {
@@ -176,6 +177,14 @@ func (d *Deliveries) Incidents() (all []codecs.Incident) {
 		}
 	}
 	return all
+}
+
+// lastCheckpoint returns the last checkpoint row that was read of a partition, or nil.
+func (d *Deliveries) lastCheckpoint(partition int32) *codecs.Progress {
+	if last, ok := d.lastRead.Load(partition); ok {
+		return last.(decodedCheckpoint).checkpoint
+	}
+	return nil
 }
 
 // joinCheckpoints returns the position of the partitions that have a checkpoint row. It returns false
@@ -191,12 +200,21 @@ func joinCheckpoints(checkpoints []*codecs.Progress) (at codecs.Reflected, ok bo
 			return codecs.Reflected{}, false
 		}
 		at.TopicID, at.Next[i], at.EventTime = p.TopicID, p.Position, max(at.EventTime, p.Clock)
+		at.SetExcess(i, p.Excess)
 	}
 	return at, true
 }
 
 // Wait blocks until Get reflects p, or returns the context's error.
 func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
+	if err := d.awaitPosition(ctx, p); err != nil {
+		return err
+	}
+	return d.freshness.awaitCounted(ctx, p, func() codecs.Position { return d.positionIn(p) })
+}
+
+// awaitPosition blocks until the position of the state stores reaches p.
+func (d *Deliveries) awaitPosition(ctx context.Context, p codecs.Position) error {
 	for {
 		d.mu.Lock()
 		next, announcedAll := d.next, true
@@ -223,25 +241,26 @@ func (d *Deliveries) Wait(ctx context.Context, p codecs.Position) error {
 	}
 }
 
-// reaches reports whether reads reflect p now.
+// reaches reports whether the position of the state stores reaches p now.
 func (d *Deliveries) reaches(p codecs.Position) bool {
+	at := d.positionIn(p)
+	// In a truncated partition, only the excess tells a position of the index from an earlier one.
+	return d.table.Recovered() && at.Reaches(p) && (p.Excess == nil || at.Counted().Reaches(p.Counted()))
+}
+
+// positionIn returns the position of the state stores in the partitions that p names, and -1 where it is unknown.
+func (d *Deliveries) positionIn(p codecs.Position) codecs.Position {
 	if !d.table.Recovered() {
-		return false
+		return codecs.Position{}
 	}
-	n := d.table.Partitions()
-	for partition, offset := range p.Next {
-		if offset < 0 {
-			continue
-		}
-		if int32(partition) >= n {
-			return false
-		}
-		_, at, err := d.read(int32(partition), "")
-		if err != nil || at == nil || at.Position < offset || p.TopicID != "" && p.TopicID != at.TopicID {
-			return false
+	checkpoints := make([]*codecs.Progress, d.table.Partitions())
+	for partition, offset := range p.Next[:min(len(p.Next), len(checkpoints))] {
+		if offset >= 0 {
+			_, checkpoints[partition], _ = d.read(int32(partition), "") // nil after an error
 		}
 	}
-	return true
+	at, _ := joinCheckpoints(checkpoints) // empty while the input is being recreated
+	return at.Position
 }
 
 // read returns the row of id, nil if there is none or id is "", and the checkpoint row of the same batch.

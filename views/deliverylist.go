@@ -59,7 +59,7 @@ func (d *Deliveries) list(ctx context.Context, q *codecs.LiveQuery) (page codecs
 func (d *Deliveries) awaitPublished(ctx context.Context, p codecs.Position) error {
 	ctx, cancel := context.WithTimeout(ctx, publishTimeout)
 	defer cancel()
-	return d.Wait(ctx, p)
+	return d.awaitPosition(ctx, p)
 }
 
 // search returns nil if q has no search or the index is unavailable. Searches have their own

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -51,9 +52,11 @@ type Freshness struct {
 	history  atomic.Pointer[endHistory] // nil before the first probe
 	gaps     gapFinder
 	schedule *probeSchedule
-	counts   *Counts // may be nil
 
-	readAgainUpTo map[int]int64 // by partition; see beyondEnd
+	counts        *Counts     // may be nil
+	deliveries    *Deliveries // may be nil
+	sawPositions  bool
+	readAgainUpTo sync.Map // partition (int) → the position (int64) that it has kept after a truncation
 }
 
 // NewFreshness returns a Freshness, which probes once Run is called.
@@ -90,21 +93,22 @@ func (f *Freshness) Run(ctx context.Context) (err error) {
 
 // probe records the end offsets, and compares the positions of the views with them.
 func (f *Freshness) probe(ctx context.Context) error {
-	if err := f.recordEnds(ctx, f.cfg.Positions()...); err != nil {
+	if err := f.recordEnds(ctx, f.countedPositions()...); err != nil {
 		return err
 	}
-	f.settle(ctx, f.cfg.Positions())
+	f.settle(ctx, f.countedPositions())
 	return nil
 }
 
 // recordEnds probes the log. The positions must be from before the call.
 func (f *Freshness) recordEnds(ctx context.Context, positions ...codecs.Position) error {
+	began := time.Now()
 	p, err := f.cfg.Log.Probe(ctx)
 	if err != nil || f.rejects(ctx, p, positions) {
 		f.schedule.activate(activeAfterTrouble)
 		return err
 	}
-	f.history.Store(f.history.Load().with(&observation{Probe: p}))
+	f.history.Store(f.history.Load().with(&observation{Probe: p, began: began}))
 	return nil
 }
 
@@ -154,7 +158,7 @@ func (f *Freshness) recordVisibleEnd(q rangeQuery, visible int64) {
 // in between; -1 if unknown. A result at p reflects every record that read_committed consumers
 // could read staleness ago. Known is false if no such bound has been proved yet.
 func (f *Freshness) Of(p codecs.Position) (lag int64, staleness time.Duration, known bool) {
-	age := f.history.Load().age(p, time.Now())
+	age := f.history.Load().age(f.counted(p), time.Now())
 	return age.Lag, age.Staleness, age.Known
 }
 
@@ -178,9 +182,9 @@ func (f *Freshness) Ends(p codecs.Position) (ends []PartitionEnd) {
 	if e == nil {
 		return nil
 	}
-	newest := e.newest()
+	newest, counted := e.newest(), f.counted(p)
 	for i := range e.gaps {
-		lag, ok := e.lag(i, p)
+		lag, ok := e.lag(i, counted)
 		if !ok || e.rolledBack {
 			lag = -1
 		}

@@ -19,6 +19,7 @@ const maxGaps = 8
 // observation is an entry of an endHistory.
 type observation struct {
 	*Probe
+	began       time.Time       // before all requests of the probe
 	republished codecs.Position // only in a handover: the source offsets whose events are below Stable
 }
 

@@ -2,7 +2,6 @@ package views
 
 import (
 	"context"
-	"slices"
 
 	"deliverystat/codecs"
 )
@@ -39,35 +38,20 @@ func (f *Freshness) rejects(ctx context.Context, p *Probe, positions []codecs.Po
 	return true
 }
 
-// beyondEnd returns an offset of the positions that exceeds the end of its partition.
-//
-// If only the input was truncated, a processor reads it again, with a warning. The position then stays beyond the end
-// although new records are counted, perhaps for longer than the warning lasts. A position that is beyond the end from
-// the start is of that kind too, because the views have just read it from Kafka.
+// beyondEnd returns an offset of the counted positions that exceeds the end of its partition.
 func (f *Freshness) beyondEnd(p *Probe, positions []codecs.Position) (partition int32, offset int64, found bool) {
-	isFirst := f.readAgainUpTo == nil
-	if isFirst && len(positions) > 0 {
-		f.readAgainUpTo = map[int]int64{}
-	}
+	isFirst := !f.sawPositions
+	f.sawPositions = f.sawPositions || len(positions) > 0
 	for _, at := range positions {
 		for i, next := range at.Next[:min(len(at.Next), len(p.High))] {
 			switch {
-			case at.TopicID != p.TopicID, next <= p.High[i], next == f.readAgainUpTo[i]:
-			case isFirst, f.isReadAgain(int32(i)):
-				f.readAgainUpTo[i] = next
+			case at.TopicID != p.TopicID, next <= p.High[i]:
+			case f.olderReleaseReadsAgain(i, next, isFirst):
+				f.readAgainUpTo.Store(i, next)
 			default:
 				return int32(i), next, true
 			}
 		}
 	}
 	return 0, 0, false
-}
-
-func (f *Freshness) isReadAgain(partition int32) bool {
-	if f.counts == nil || f.counts.Snapshot() == nil {
-		return false
-	}
-	return slices.ContainsFunc(f.counts.Snapshot().Incidents, func(in codecs.Incident) bool {
-		return in.Cause == codecs.CauseTopicReplaced && in.Source == "" && in.Partition == partition
-	})
 }

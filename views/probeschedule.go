@@ -99,7 +99,7 @@ func (s *probeSchedule) check(last, now moment) (due bool, woken <-chan struct{}
 }
 
 func samePosition(a, b codecs.Position) bool {
-	return a.TopicID == b.TopicID && slices.Equal(a.Next, b.Next)
+	return a.TopicID == b.TopicID && slices.Equal(a.Next, b.Next) && slices.Equal(a.Excess, b.Excess)
 }
 
 // behind reports whether a position is older at a probe than the wait for a small commit can explain.

@@ -223,7 +223,7 @@ func (w *sourceWatch) addHandover(ctx context.Context, e *sourceSnapshot) error 
 	if err != nil {
 		return err
 	}
-	e.handovers = e.handovers.with(&observation{&Probe{TopicID: p.TopicID, At: p.At, Stable: p.High}, e.committed})
+	e.handovers = e.handovers.with(&observation{Probe: &Probe{TopicID: p.TopicID, At: p.At, Stable: p.High}, republished: e.committed})
 	return nil
 }
 

@@ -38,6 +38,7 @@ func (e *Epoch) MoveTo(rows map[string][]byte) {
 // Snapshot has the rows of one partition at the last checkpoint row up to a position of the input.
 type Snapshot struct {
 	Target     int64 // the position
+	Excess     int64 // if it is not 0, it selects among the epochs of a truncated input, which all have one position
 	Rows       map[string][]byte
 	Checkpoint *codecs.Progress // nil if there is none up to the target
 
@@ -127,7 +128,10 @@ func (s *Snapshot) endEpoch(checkpoint *codecs.Progress) {
 
 // Reached reports whether the snapshot is at its target. More epochs of the same position may follow, because
 // some tombstones are written later.
-func (s *Snapshot) Reached() bool { return s.Checkpoint != nil && s.Checkpoint.Position == s.Target }
+func (s *Snapshot) Reached() bool {
+	atPosition := s.Checkpoint != nil && s.Checkpoint.Position == s.Target
+	return atPosition && (s.Excess == 0 || s.Checkpoint.Excess == s.Excess)
+}
 
 // Missed reports whether the log has no checkpoint row with the target position.
 func (s *Snapshot) Missed() bool { return s.beyond && !s.Reached() }

@@ -89,7 +89,7 @@ func Checkpoints(ctx context.Context, client sarama.Client, topics *processors.T
 		var seen processors.Checkpoints
 		if row != nil {
 			if seen = row.Sources; row.TopicID == input.ID {
-				from = max(from, row.Position)
+				from = max(from, row.Counted())
 			}
 		}
 		for r, err := range kafka.Records(ctx, client, topics.Events, partition, from, end) {

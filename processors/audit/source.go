@@ -104,11 +104,12 @@ func (r *Recounted) Total() Counts {
 // Rows counts the rows of the table latest-delivery at a position of each partition. Its error
 // wraps errMissed if a position is not in the log any more.
 func (s *Source) Rows(ctx context.Context, targets []int64) (*Recounted, error) {
-	return s.recount(ctx, targets, false)
+	return s.recount(ctx, codecs.Position{Next: targets}, false)
 }
 
 // recount is [Source.Rows]. Unless keepRows is set, it holds the rows of only one partition at a time.
-func (s *Source) recount(ctx context.Context, targets []int64, keepRows bool) (*Recounted, error) {
+func (s *Source) recount(ctx context.Context, at codecs.Position, keepRows bool) (*Recounted, error) {
+	targets, counted := at.Next, at.Counted().Next
 	partitions, err := s.Client.Partitions(s.Topics.DeliveryTable)
 	if err != nil {
 		return nil, fmt.Errorf("listing the partitions of %s: %w", s.Topics.DeliveryTable, err)
@@ -118,7 +119,7 @@ func (s *Source) recount(ctx context.Context, targets []int64, keepRows bool) (*
 	}
 	r := &Recounted{}
 	for p, target := range targets {
-		t, err := s.loadRows(ctx, int32(p), target)
+		t, err := s.loadRows(ctx, int32(p), target, target-counted[p])
 		if err != nil {
 			return nil, err
 		}
@@ -133,8 +134,9 @@ func (s *Source) recount(ctx context.Context, targets []int64, keepRows bool) (*
 }
 
 // loadRows returns a partition of the table at a position.
-func (s *Source) loadRows(ctx context.Context, p int32, target int64) (*DeliveryTable, error) {
+func (s *Source) loadRows(ctx context.Context, p int32, target, excess int64) (*DeliveryTable, error) {
 	t := NewDeliveryTable(target)
+	t.snapshot.Excess = excess
 	switch err := t.snapshot.Load(ctx, s.log(s.Topics.DeliveryTable, p)); {
 	case stayedBehind(err):
 		at := int64(-1)

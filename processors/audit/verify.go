@@ -75,11 +75,12 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 	if err != nil {
 		return nil, err
 	}
-	targets := make([]int64, len(published.Partitions))
+	at := codecs.Position{Next: make([]int64, len(published.Partitions))}
 	for p, known := range published.Partitions {
-		targets[p] = known.Position
+		at.Next[p] = known.Position
+		at.SetExcess(p, known.Excess)
 	}
-	rows, err := s.recount(attemptContext(ctx, attempt), targets, fromEvents)
+	rows, err := s.recount(attemptContext(ctx, attempt), at, fromEvents)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +90,7 @@ func (s *Source) tables(ctx context.Context, attempt int, fromEvents bool) (*Rep
 		}
 	}
 	r := &Report{
-		Deliveries: rows.Total().Deliveries(), Position: codecs.Position{Next: targets},
+		Deliveries: rows.Total().Deliveries(), Position: at,
 		Recounted: "rows of " + s.Topics.DeliveryTable,
 	}
 	r.add("totals of "+s.Topics.CountsTable+" against its contributions", published.CheckTotals())
@@ -181,7 +182,7 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 		if err != nil {
 			return nil, err
 		}
-		recount, err := s.recount(attemptContext(ctx, attempt), response.Position.Next, fromEvents)
+		recount, err := s.recount(attemptContext(ctx, attempt), response.Position, fromEvents)
 		if errors.Is(err, errMissed) && ctx.Err() == nil {
 			continue
 		}

@@ -34,6 +34,7 @@ type Config struct {
 	SourcesHash    uint64
 	Readings       replacement.Readings // of the table's input, and of the sources in this process
 	Now            func() time.Time
+	Processed      int64 // the first offset of the input that earlier assignments have not processed
 }
 
 // Monitor observes one partition during one assignment. Its state is committed with the checkpoint row and the
@@ -71,7 +72,7 @@ func (m *Monitor) Recover(cfg Config, row *codecs.Progress, resumed bool, missin
 		m.incidents.add(codecs.Incident{Cause: codecs.CauseRowsMissing, Partition: partition, Count: missingRows, At: now.UnixNano()})
 	}
 	if resumed {
-		m.incidents.add(Missed(m.cfg.Assignment, "", row.Position, now)...)
+		m.incidents.add(Missed(m.cfg.Assignment, "", cfg.Processed, now)...)
 	} else {
 		m.incidents.add(Replaced("", partition, now))
 	}
@@ -92,10 +93,10 @@ func (m *Monitor) future(now time.Time) int64 {
 	return counting.AddDuration(now.Add(clockTolerance).UnixNano(), min(m.cfg.Settings.MaxFuture, counting.FutureMargin))
 }
 
-// Observe inspects a record that was just processed; streamTime and position are from before it.
-// It returns the ticket for the dead letter, if that needs one.
-func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, change feed.Change, streamTime, position int64) *ledger.Ticket {
-	first := r.Offset >= position || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
+// Observe inspects a record that was just processed; streamTime and processed, the first offset
+// that was never processed, are from before it. It returns the ticket for the dead letter, if that needs one.
+func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verdict, change feed.Change, streamTime, processed int64) *ledger.Ticket {
+	first := r.Offset >= processed || m.incidents.covers(codecs.CauseOffsetReset, r) // not processed before
 	c := checkpointOf(r)
 	if c != nil {
 		m.readSourceCheckpoint(c, first)
@@ -109,7 +110,7 @@ func (m *Monitor) Observe(r *kafka.Record, in *records.Decoded, v *counting.Verd
 	if found, ok := in.Incident(r, "", m.cfg.Now); ok && first {
 		m.incidents.add(found)
 	}
-	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && !records.IsReread(r) && (r.Offset >= position || !m.incidents.covers(cause, r)) {
+	if cause := codecs.Cause(v.Reason); misplacement(v.Reason) && !records.IsReread(r) && (r.Offset >= processed || !m.incidents.covers(cause, r)) {
 		at := in.Record.Timestamp
 		if at == codecs.None {
 			at = m.cfg.Now().UnixNano()

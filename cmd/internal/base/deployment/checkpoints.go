@@ -29,7 +29,7 @@ func CountedOffsets(counts []codecs.PartitionCounts, topicID string, n int) []in
 	next := make([]int64, n)
 	for _, c := range counts {
 		if c.TopicID == topicID && int(c.Partition) < n {
-			next[c.Partition] = c.Position
+			next[c.Partition] = c.Position - c.Excess
 		}
 	}
 	return next

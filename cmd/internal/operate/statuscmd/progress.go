@@ -11,6 +11,8 @@ import (
 	"deliverystat/internal/health/warnings"
 	"deliverystat/internal/kafkaio/sourceprogress"
 	"deliverystat/internal/text/plural"
+	"deliverystat/processors/audit"
+	"deliverystat/processors/kafka"
 )
 
 // catchUpTime is far longer than healthy processors need for a record, apart from their commit intervals.
@@ -89,7 +91,41 @@ func (in *inspection) poll(ctx context.Context, w *watch) (err error) {
 	if err != nil {
 		return err
 	}
+	if err := in.findExcess(ctx, counted, w.backlog.Ranges); err != nil {
+		return err
+	}
 	return w.update(counted)
+}
+
+// findExcess corrects the partitions that are counted beyond the end of the input, whose new records would look processed.
+// Either no processor has noticed the loss yet, or an older release has, which records its offset only in the checkpoint row.
+func (in *inspection) findExcess(ctx context.Context, counted []codecs.PartitionCounts, ranges []sourceprogress.Range) error {
+	var rows []*codecs.Progress
+	for i := range counted[:min(len(counted), len(ranges))] {
+		c := &counted[i]
+		if c.Position-c.Excess <= ranges[i].End {
+			continue
+		}
+		// A range ends before transaction markers, and before the records that have arrived since.
+		end, err := (&kafka.Log{Client: in.cluster.Client, Topic: in.topics.Events, Partition: c.Partition}).End()
+		if err != nil {
+			return err
+		}
+		if c.Position-c.Excess <= end {
+			continue
+		}
+		if rows == nil {
+			rows, err = audit.Progress(ctx, in.cluster.Client, in.topics.DeliveryTable, int32(len(counted)))
+			if err != nil {
+				return err
+			}
+		}
+		c.Excess = c.Position // the partition will be read from the beginning
+		if row := rows[i]; !c.ExcessKnown && row != nil && row.Next <= end {
+			c.Excess -= row.Next
+		}
+	}
+	return nil
 }
 
 // checkProgress reports each topic.

@@ -59,7 +59,13 @@ func (t *Table) AwaitCounted(ctx context.Context, at codecs.Position, visit Visi
 func (t *Table) awaitRows(ctx context.Context, target []sourceprogress.Range, visit Visitor) error {
 	return t.await(ctx, t.Topics.DeliveryGroup, target, func() ([]int64, error) {
 		err := t.Advance(ctx, visit)
-		return t.Position().Next, err
+		next := t.Position().Next
+		for p, c := range t.checkpoints {
+			if c != nil && c.TopicID == t.topicID {
+				next[p] = c.Counted()
+			}
+		}
+		return next, err
 	})
 }
 

@@ -32,7 +32,7 @@ func (r *run) plan(ctx context.Context, topics ...string) (spans []brokers.Span,
 			switch skipped := r.accounts.incident(codecs.CauseOffsetReset, "", span.Partition); {
 			// The input is read only as far as the table was read, because a later event would look like a difference.
 			case isInput && r.collection != nil:
-				to = r.collection.rows[p].Position
+				to = r.collection.rows[p].Counted()
 			case !isInput || r.Topic == topic:
 			case skipped == nil:
 				continue

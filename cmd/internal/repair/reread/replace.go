@@ -138,7 +138,7 @@ func (r *run) replaceAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: max(start, row.Position), To: r.sent[p].End})
+		meanwhile = append(meanwhile, brokers.Span{Topic: r.accounts.input, Partition: int32(p), From: max(start, row.Counted()), To: r.sent[p].End})
 	}
 	if err := r.restoreOvertaken(ctx, r.records(ctx, meanwhile)); err != nil {
 		return err

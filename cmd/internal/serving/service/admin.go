@@ -106,6 +106,8 @@ type viewPosition struct {
 	Partition int   `json:"partition"`
 	Position  int64 `json:"position"`
 	Lag       int64 `json:"lag_records"` // -1 if not known yet
+
+	counted int64 // Position without its excess
 }
 
 // partitions describes the partitions that this replica owns or has a standby of, and the positions of
@@ -117,7 +119,7 @@ func (s *Service) partitions() any {
 		for _, p := range runtime.Status() {
 			lag := int64(-1)
 			if i := int(p.Partition); group == s.topics.DeliveryGroup && i < len(positions) && positions[i].Lag >= 0 {
-				lag = max(0, positions[i].Position+positions[i].Lag-p.Next)
+				lag = max(0, positions[i].counted+positions[i].Lag-p.Next)
 			}
 			owned = append(owned, partition{group, p.Partition, s.o.Name(), p.State, p.Next, lag, p.Remaining})
 		}
@@ -135,8 +137,9 @@ func (s *Service) viewPositions() []viewPosition {
 	positions := []viewPosition{}
 	if counts := s.views.Counts.Snapshot(); counts != nil && s.o.Has(config.RoleCounts) {
 		ends := s.views.Freshness.Ends(counts.Position)
+		counted := counts.Position.Counted()
 		for p, next := range counts.Position.Next {
-			v := viewPosition{p, next, -1}
+			v := viewPosition{p, next, -1, counted.Next[p]}
 			if p < len(ends) {
 				v.Lag = ends[p].Lag
 			}

@@ -1,0 +1,109 @@
+package processors_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"deliverystat/codecs"
+)
+
+// truncatedAfter returns a stage that has counted a rejected event and five deliveries, and whose input then keeps some records.
+func truncatedAfter(t *testing.T, kept int) *firstStage {
+	t.Helper()
+	f := run(t, shortSettings(), malformed("x"),
+		wire("a", "CREATED", 1), wire("b", "CREATED", 1), wire("c", "CREATED", 1), wire("d", "CREATED", 1), wire("e", "CREATED", 1))
+	f.input.records, f.replaced = f.input.records[:kept], true
+	f.assign()
+	f.replaced = false
+	return f
+}
+
+func malformed(id string) fakeRecord {
+	r := wire(id, "CREATED", 1)
+	r.value = []byte("{")
+	return r
+}
+
+// requireExcess checks the checkpoint row and the last tally.
+func requireExcess(t *testing.T, f *firstStage, position, excess int64) {
+	t.Helper()
+	row, tally := f.checkpointRow(), f.tallies()[len(f.tallies())-1]
+	require.Equal(t, []int64{position, excess}, []int64{row.Position, row.Excess})
+	require.Equal(t, []int64{position, excess}, []int64{tally.Position, tally.Excess})
+}
+
+func TestTheExcessSaysHowFarATruncatedInputIsCounted(t *testing.T) {
+	f := truncatedAfter(t, 2)
+	f.step(0)
+	requireExcess(t, f, 6, 6)
+	f.step(2)
+	requireExcess(t, f, 6, 4)
+
+	for _, id := range []string{"f", "g", "h", "i", "j"} {
+		f.input.records = append(f.input.records, wire(id, "CREATED", 2))
+	}
+	f.crash() // the log has outgrown the position, but the processor has not
+	f.step(1)
+	requireExcess(t, f, 6, 3)
+	f.step(4)
+	requireExcess(t, f, 7, 0)
+
+	f.reset(1)
+	f.assign()
+	f.step(1)
+	requireExcess(t, f, 7, 0) // a rewind reads only counted records
+}
+
+func TestAPositionThatAnOlderReleaseHasLeftBeyondTheLogGetsItsExcess(t *testing.T) {
+	f := truncatedAfter(t, 2)
+	f.step(2)
+	row := f.checkpointRow()
+	row.Excess, row.Processed = 0, 0
+	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
+
+	f.assign()
+	f.step(0)
+
+	requireExcess(t, f, 6, 4)
+}
+
+func TestATruncatedInputBooksEachRejectedEventOnce(t *testing.T) {
+	f := truncatedAfter(t, 2)
+	f.step(0)
+	f.input.records = append(f.input.records, malformed("y"))
+	f.crash()
+	f.drain()
+
+	require.Len(t, f.checkpointRow().Rejected, 1)
+	require.EqualValues(t, 2, f.checkpointRow().Rejected[0].Count, "x has survived, and y has an offset below the position")
+}
+
+func TestOffsetsThatAreSkippedBelowThePositionOfATruncatedInputAreReported(t *testing.T) {
+	f := truncatedAfter(t, 2)
+	f.drain()
+	f.input.records = append(f.input.records, wire("f", "CREATED", 2), wire("g", "CREATED", 2))
+
+	f.reset(4)
+	f.assign()
+	f.step(0)
+
+	require.Contains(t, f.incidents(), "offset_reset 2 in [2,4)")
+}
+
+func TestNewEventsOfATruncatedInputAreNoDrift(t *testing.T) {
+	before, after := tallyOf(0, 9, live("", 9)), tallyOf(0, 9, live("", 11))
+	before.Full, after.Full = true, true
+	after.Excess, after.ExcessKnown = 7, true
+	s := newSecondStage(t, 1)
+	s.feed(before, after)
+	s.assign()
+	s.step(2)
+
+	checkpoint, err := codecs.ReadCountsProgress(s.table[codecs.ProgressKey])
+	require.NoError(t, err)
+	require.Equal(t, map[string]int64{"": 11}, s.created())
+	require.EqualValues(t, 7, checkpoint.Partitions[0].Excess)
+	require.True(t, checkpoint.Partitions[0].ExcessKnown)
+	require.Empty(t, checkpoint.Partitions[0].Audit.Table)
+}
