@@ -3,10 +3,13 @@
 import { at, make, put, reveal } from "./dom.js";
 import { readable } from "./words.js";
 
-/** @typedef {import("./reasons.js").Delivery} Delivery */
+/**
+ * @typedef {import("./reasons.js").Delivery} Delivery
+ * @typedef {{attributes?: string[], closed_attributes?: string[], attribute_labels?: Record<string, Record<string, string>>}} Statuses
+ */
 
 /** The prefix of a filter, in the address as in the API. */
-const prefix = "attr.";
+export const prefix = "attr.";
 
 /** The attributes that a dispatcher needs most. They come first. */
 const leading = ["courier", "reason"];
@@ -28,8 +31,11 @@ const own = (object, name) => object && Object.hasOwn(object, name) ? object[nam
 /** @param {string[]} names */
 const inOrder = (names) => [...new Set([...leading.filter((name) => names.includes(name)), ...[...names].sort()])];
 
-/** @param {Delivery[]} deliveries */
-const namesIn = (deliveries) => inOrder(deliveries.flatMap((d) => Object.keys(d.attributes ?? {})));
+/**
+ * Leaves out a cleared attribute, which a replica of release 0.9.0 sends as an empty value.
+ * @param {Delivery[]} deliveries
+ */
+const namesIn = (deliveries) => inOrder(deliveries.flatMap((d) => Object.keys(d.attributes ?? {}).filter((name) => own(d.attributes, name))));
 
 export class Attributes {
   /** @param {import("./board.js").Board} board */
@@ -37,6 +43,8 @@ export class Attributes {
     this.board = board;
     /** @type {string[]} It never shrinks, because columns that come and go would move what the pointer is on. */
     this.names = [];
+    /** @type {string[]} Those of closed deliveries. A replica of release 0.9.0 sends none, and cannot filter by them. */
+    this.closedNames = [];
     /** @type {Record<string, Record<string, string>>} By name and language. */
     this.labels = {};
     /** @type {{name: string, value: string, total: number}[]} What the last search for a value has found. */
@@ -48,8 +56,10 @@ export class Attributes {
     for (const id of ["list", "attributes", "list-filter"]) element(id).addEventListener("click", (event) => {
       const button = /** @type {Element} */ (event.target).closest("button"), { attribute, remove } = button?.dataset ?? {};
       if (remove || attribute) element("counts").focus({ preventScroll: true }); // the button may disappear
-      if (remove) this.board.address.choose({ [remove]: null });
-      if (button && attribute) this.choose({ ...id === "list-filter" && this.cleared, [prefix + attribute]: button.value });
+      const { address, list } = this.board;
+      if (remove) address.choose({ [remove]: null, ...list.anyOutcome && list.toLive });
+      const otherMatch = id === "list-filter" && { ...this.cleared, ...list.anyOutcome && { show: "closed" } };
+      if (button && attribute) this.choose({ ...otherMatch, [prefix + attribute]: button.value });
     });
     element("columns").addEventListener("change", () => {
       const checked = Array.from(element("columns").querySelectorAll("input")).filter((box) => box.checked);
@@ -57,8 +67,9 @@ export class Attributes {
     });
   }
 
-  /** @param {{attributes?: string[], attribute_labels?: Record<string, Record<string, string>>}} statuses the response of /v1/statuses */
-  learn({ attributes = [], attribute_labels: labels = {} }) {
+  /** @param {Statuses} statuses */
+  learn({ attributes = [], closed_attributes: closed = [], attribute_labels: labels = {} }) {
+    this.closedNames = closed;
     this.names = inOrder([...this.names, ...attributes]);
     this.labels = labels;
   }
@@ -75,6 +86,12 @@ export class Attributes {
     return labels?.[w?.language] ?? labels?.en ?? (w?.has("attribute_" + name) ? w.text("attribute_" + name) : readable(name));
   }
 
+  /** @param {string[]} names */
+  labelsOf(names) { return inOrder(names).map((name) => this.label(name)).join(", "); }
+
+  /** The names that a search covers. */
+  get searchable() { return inOrder([...this.names, ...this.closedNames]); }
+
   /** The names of the columns that the list shows. */
   get columns() {
     const chosen = this.board.address.get("columns")?.split(",");
@@ -84,8 +101,8 @@ export class Attributes {
   /** The filters in the address, as parameters and their values. */
   get parameters() { return [...this.board.address.choices ?? []].filter(([name]) => name.startsWith(prefix)); }
 
-  /** The parameters that filter the list. Closed deliveries cannot be filtered. */
-  get filter() { return Object.fromEntries(this.board.list.closed ? [] : this.parameters); }
+  /** The parameters that filter the list. */
+  get filter() { return Object.fromEntries(this.parameters); }
 
   get filtering() { return Object.keys(this.filter).length > 0; }
 
@@ -98,7 +115,7 @@ export class Attributes {
    */
   choose(filters) {
     const { address, list, delivery } = this.board;
-    address.choose({ ...this.searched && this.cleared, ...filters, find: null, ...list.toLive, ...delivery.covers && { delivery: null } });
+    address.choose({ ...this.searched && this.cleared, ...list.toLive, ...filters, find: null, ...delivery.covers && { delivery: null } });
     reveal(element("list-card"));
   }
 
@@ -106,7 +123,21 @@ export class Attributes {
   get searched() { return this.matches.some(({ name, value }) => this.filter[prefix + name] === value); }
 
   /**
-   * Replaces a search that has found no ID by a filter, if live deliveries have the text as a whole value.
+   * Asks for the deliveries that have a text as a whole value, for each attribute and spelling. A failed request has no total.
+   * @param {string} typed
+   * @param {string[]} names
+   * @param {object} choices those that differ from the choices of the list
+   */
+  lookUp(typed, names, choices) {
+    const { board } = this, spellings = [...new Set([typed, typed.toUpperCase(), typed.toLowerCase()])];
+    return Promise.all(spellings.flatMap((value) => names.map(async (name) => {
+      const path = board.list.question(1, { ...choices, find: null, attributes: { ...this.filter, [prefix + name]: value } });
+      return { name, value, ...await board.get(path).catch(() => null) };
+    })));
+  }
+
+  /**
+   * Replaces a search that has found no ID by a filter, if live deliveries have the text as a whole value, or else closed ones.
    * @param {string} typed
    * @returns {Promise<Delivery | undefined>} the delivery, if only one was found
    */
@@ -115,18 +146,17 @@ export class Attributes {
     if (list.closed) return undefined;
     const statuses = await board.get("v1/statuses").catch(() => null); // the first value may have arrived after the page was opened
     if (statuses) this.learn(statuses);
-    const spellings = [...new Set([typed, typed.toUpperCase(), typed.toLowerCase()])];
-    const answers = await Promise.all(spellings.flatMap((value) => this.names.map(async (name) => {
-      const path = list.question(1, { find: null, attributes: { ...this.filter, [prefix + name]: value } });
-      return { name, value, ...await board.get(path).catch(() => null) };
-    })));
+    const answers = await this.lookUp(typed, this.names, {});
+    // After a failed request, a closed delivery could hide a live one with the same value.
+    const closed = list.searchesClosed && answers.every(({ total }) => total === 0);
+    if (closed) answers.push(...await this.lookUp(typed, this.closedNames, { closed: true, order: "closed_at" }));
     const matches = answers.filter(({ total }) => total > 0), [first] = matches;
     if (list.find !== typed) return undefined;
     this.matches = matches;
     this.missing = answers.length > 0 && answers.every(({ total }) => total === 0) ? typed : "";
     list.show();
     if (!first) return undefined;
-    board.address.choose({ find: null, [prefix + first.name]: first.value }, false);
+    board.address.choose({ find: null, [prefix + first.name]: first.value, ...closed && { show: "closed" } }, false);
     return matches.length === 1 && first.total === 1 ? first.deliveries[0] : undefined;
   }
 
@@ -138,7 +168,7 @@ export class Attributes {
    */
   sent(delivery, name) {
     const when = own(delivery.attribute_times, name);
-    return when && this.board.words?.minute(when, this.board.serverNow()) || "";
+    return when && own(delivery.attributes, name) && this.board.words?.minute(when, this.board.serverNow()) || "";
   }
 
   /**
@@ -149,7 +179,7 @@ export class Attributes {
    */
   value(delivery, name, inRow) {
     const { words: w } = this.board, value = own(delivery.attributes, name), time = this.sent(delivery, name);
-    if (value === undefined || !w) return [];
+    if (!value || !w) return [];
     const title = w.text("listWith", { label: this.label(name), value }), asOf = w.text("sentAt", { time });
     return [
       make("button", { type: "button", "data-attribute": name, value, title, tabindex: inRow && "-1" }, value),
@@ -205,7 +235,7 @@ export class Attributes {
     element("list-filter").hidden = active.length === 0;
     put(element("list-filter"), ...active, make("span", { class: "quiet" }, w.text("onlyTheList")), ...others);
 
-    if (this.names.includes("tracking_number")) element("find").setAttribute("placeholder", w.text("findHintTracking"));
+    if (this.searchable.includes("tracking_number")) element("find").setAttribute("placeholder", w.text("findHintTracking"));
     element("list").classList.toggle("with-attributes", columns.length > 0);
     element("columns").hidden = this.names.length === 0;
     put(element("columns"), make("legend", {}, w.text("listColumns")),

@@ -6,6 +6,7 @@ import { at, make, put } from "./dom.js";
 import { inTurns } from "./pool.js";
 
 /** @typedef {[method: string, path: string, body: object]} Change */
+/** @typedef {import("./reasons.js").Delivery} Listed */
 
 /**
  * @param {string} path of a delivery's claim
@@ -13,6 +14,17 @@ import { inTurns } from "./pool.js";
  * @returns {Change}
  */
 const releasing = (path, from) => ["DELETE", path + "?" + new URLSearchParams({ from }), {}];
+
+/**
+ * Returns the notes to save so that a claim has its former notes again, after a batch has written another note. An empty note
+ * withdraws that of the batch, and each further note keeps the one before it.
+ * @param {Listed} delivery as it was before the batch, with a claim
+ * @returns {string[]}
+ */
+function notesToRestore({ taken, past_claims: [past] = [] }) {
+  const replaced = past && past.by === taken?.by && past.at === taken.at;
+  return ["", ...replaced ? [past.note] : []];
+}
 
 /** @param {string} id */
 const element = (id) => /** @type {HTMLElement} */ (at(id));
@@ -29,8 +41,9 @@ export class Batch {
     this.progress = null;
     /** @type {Map<string, string>} Why a change was not saved, by delivery ID. */
     this.failures = new Map();
-    /** @type {Map<string, import("./reasons.js").Claim | undefined>} The claims that the last batch has replaced, by delivery ID. */
+    /** @type {Map<string, Listed | undefined>} The deliveries whose claims the last batch has replaced, as they were before, by ID. */
     this.replaced = new Map();
+    this.note = ""; // what that batch has written
   }
 
   listen() {
@@ -105,12 +118,16 @@ export class Batch {
 
   /** Gives the deliveries of the last batch the claims that they had before, with their notes and snoozes. */
   undo() {
-    const before = new Map(this.replaced);
+    const before = new Map(this.replaced), written = this.note;
     return this.send("undoneSome", (path, from, id) => {
-      const claim = before.get(id), ended = !claim || claim.by !== from || Date.parse(claim.until ?? "") < this.board.serverNow();
-      if (!ended) return [["PUT", path, { from, note: claim.note, until: claim.until ?? "" }]];
+      /** @type {(note: string, more?: object) => Change} */
+      const saving = (note, more) => ["PUT", path, { from, note, ...more }];
+      const delivery = before.get(id), claim = delivery?.taken;
       // A release keeps the note, so the note of the batch is taken back first.
-      return [["PUT", path, { from, note: claim?.by === from ? claim.note : "" }], releasing(path, from)];
+      if (!delivery || !claim || claim.by !== from) return [saving(""), releasing(path, from)];
+      const earlier = written && written !== claim.note ? notesToRestore(delivery).map((note) => saving(note)) : [];
+      if (Date.parse(claim.until ?? "") < this.board.serverNow()) return [...earlier, saving(claim.note), releasing(path, from)];
+      return [...earlier, saving(claim.note, { until: claim.until ?? "" })];
     }, [...before.keys()]);
   }
 
@@ -141,7 +158,8 @@ export class Batch {
     this.sending = true;
     this.failures.clear();
     this.replaced.clear();
-    const claims = new Map(ids.map((id) => [id, queue.lineup.find(id)?.delivery.taken]));
+    this.note = action === "releasedSome" ? "" : field("batch-note").value.trim();
+    const before = new Map(ids.map((id) => [id, queue.lineup.find(id)?.delivery]));
     if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
     queue.focus();
     this.show();
@@ -151,8 +169,8 @@ export class Batch {
         await this.attempt(changes(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
       if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
       else progress.saved++;
-      const undoable = action === "releasedSome" ? Boolean(claims.get(id)) : !["undoneSome", "tookOverSome"].includes(action);
-      if (!why && undoable) this.replaced.set(id, claims.get(id));
+      const undoable = action === "releasedSome" ? Boolean(before.get(id)?.taken) : !["undoneSome", "tookOverSome"].includes(action);
+      if (!why && undoable) this.replaced.set(id, before.get(id));
       if (!why || status === 404 || status === 409) selection.ids.delete(id);
       else stopped = true; // it stays selected, for another attempt
       selection.show();

@@ -34,6 +34,7 @@ export const english = {
   fewLive: "Ranked as if there were {n} live deliveries",
   find_region: "Find a region", find_service: "Find a service", find_store_id: "Find a store", noSuchValue: "No live delivery has a value that contains “{search}”.",
   tooManyValues: "This dimension has so many values that it probably holds an ID. The numbers are exact; tell the platform team.",
+  uniqueValues: "Almost every delivery has its own value, so this table is not refreshed automatically.", refreshOverview: "Refresh",
   others: { other: "{n} others" }, asOfTime: "at {time}", someOf: "{n} of {total}", showMore: "Show more", showFewer: "Show fewer",
 
   attention: "Needs attention", attentionList: "Needs attention", none_attention: "No delivery is stuck, overdue or at risk.",
@@ -50,7 +51,7 @@ export const english = {
   attribute_courier: "Courier", attribute_reason: "Reported reason", attribute_tracking_number: "Tracking number",
   sentAt: "as of {time}", sentColumn: "{label} as of", listColumns: "Columns of the list", listWith: "List the live deliveries with {label}: {value}",
   onlyTheList: "Filters only this list, not the figures above.", removeFilter: "Remove this filter", alsoFound: "Also found: {filter}",
-  findHintTracking: "ID or tracking number", noValueFound: "No live delivery has it as a whole value either ({labels}).",
+  findHintTracking: "ID or tracking number", noValueFound: "No delivery has it as a whole value either ({labels}).",
 
   colleagues: "Colleagues", colleaguesTitle: "List a colleague's deliveries", noColleagues: "Nobody else has claimed a delivery.", everybody: "Everybody",
   takeOverSelected: "Take over", takeOverSome: { one: "Take over {n} delivery?", other: "Take over {n} deliveries?" }, cancel: "Cancel",
@@ -121,6 +122,10 @@ export const english = {
   comparison_repaired: "{n} repaired",
   comparison_leftOut: "{n} left out",
   comparison_whyLeftOut: "Left out: deliveries that differ because they are abandoned, were closed or removed by hand, or have a final status",
+  comparison_attributes: "attributes: {result}",
+  comparison_compared: "Compared for live deliveries: {labels}",
+  comparison_disputed: "Not repaired, because most values differ: {labels}. Tell your platform team",
+  comparison_notCompared: "Not compared: {labels}",
   comparison_missed: "later comparisons are missing",
 
   details: "Details", forPlatform: "Send this to your platform team:", fromSource: " from {source}", moreWarnings: { one: "{n} more warning", other: "{n} more warnings" },

@@ -46,7 +46,7 @@ export class Head {
     at("last-event").title = last === null ? "" : w.time(last, now);
     put(at("rejected"), asOf?.rejected_events ? "· " + w.count("rejected", asOf.rejected_events) : "");
     at("rejected").title = (asOf?.rejected ?? []).map(({ source, reason, count }) => [source, reason, w.number(count)].filter(Boolean).join(" · ")).join("\n");
-    drawComparison(asOf ?? {}, w, now);
+    drawComparison(asOf ?? {}, w, now, this.board.attributes);
     put(at("clock"), w.minute(now));
     const news = [w.language, state, ...warnings.active.map(({ type, source, field }) => [type, source, field])].join();
     if (this.said !== news) { // each change of an age or a count would be too much to listen to

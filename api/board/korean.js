@@ -34,6 +34,7 @@ export const korean = {
   fewLive: "진행 중인 배달이 {n}건인 것으로 보고 순위를 매깁니다",
   find_region: "지역 찾기", find_service: "배달사 찾기", find_store_id: "매장 찾기", noSuchValue: "“{search}” 검색 결과에 진행 중인 배달이 없습니다.",
   tooManyValues: "값의 종류가 너무 많아 이 항목에 ID가 들어 있는 것으로 보입니다. 수치는 정확합니다. 플랫폼 팀에 알려 주세요.",
+  uniqueValues: "거의 모든 배달의 값이 서로 달라 이 표는 자동으로 갱신되지 않습니다.", refreshOverview: "새로 고침",
   others: { other: "그 외 {n}개" }, asOfTime: "{time} 기준", someOf: "{total}개 중 {n}개", showMore: "더 보기", showFewer: "접기",
 
   attention: "조치 필요", attentionList: "조치 필요", none_attention: "정체, 지연 또는 지연 위험인 배달이 없습니다.",
@@ -50,7 +51,7 @@ export const korean = {
   attribute_courier: "배달원", attribute_reason: "보고된 사유", attribute_tracking_number: "운송장 번호",
   sentAt: "{time} 기준", sentColumn: "{label} 기준 시각", listColumns: "목록의 열", listWith: "진행 중인 배달 보기({label}: {value})",
   onlyTheList: "이 목록에만 적용되며, 위의 수치에는 적용되지 않습니다.", removeFilter: "필터 해제", alsoFound: "다른 결과: {filter}",
-  findHintTracking: "ID 또는 운송장 번호", noValueFound: "값 전체가 일치하는 진행 중인 배달도 없습니다({labels}).",
+  findHintTracking: "ID 또는 운송장 번호", noValueFound: "값 전체가 일치하는 배달도 없습니다({labels}).",
 
   colleagues: "동료", colleaguesTitle: "동료의 배달 보기", noColleagues: "배달을 맡은 다른 담당자가 없습니다.", everybody: "모든 담당자",
   takeOverSelected: "넘겨받기", takeOverSome: { other: "배달 {n}건을 넘겨받을까요?" }, cancel: "취소",
@@ -120,6 +121,10 @@ export const korean = {
   comparison_repaired: "{n}건 보정",
   comparison_leftOut: "{n}건 제외",
   comparison_whyLeftOut: "제외: 오랫동안 이벤트가 없거나, 수동으로 종료 또는 삭제되었거나, 최종 상태여서 데이터베이스와 다른 배달",
+  comparison_attributes: "속성: {result}",
+  comparison_compared: "진행 중인 배달에서 비교한 속성: {labels}",
+  comparison_disputed: "값이 대부분 달라 보정하지 않은 속성: {labels}. 플랫폼 팀에 알려 주세요",
+  comparison_notCompared: "비교하지 않은 속성: {labels}",
   comparison_missed: "이후 비교 누락",
 
   details: "자세히", forPlatform: "아래 내용을 플랫폼 팀에 전달하세요.", fromSource: "{source}의 ", moreWarnings: { other: "그 외 경고 {n}건" },

@@ -70,11 +70,14 @@ export class List {
   /** late says whether the deliveries that have lowered the on-time rate are listed. */
   get late() { return this.board.address.get("show") === "late" && !this.status; }
 
-  /** closed says whether those are listed, or the chosen status is an outcome. */
-  get closed() { return this.late || this.board.statuses.some((s) => s.name === this.status && s.terminal); }
+  /** anyOutcome says whether all closed deliveries are listed until their eviction, as after a search for a value. */
+  get anyOutcome() { return this.board.address.get("show") === "closed" && !this.status; }
+
+  /** closed says whether either kind is listed, or the chosen status is an outcome. */
+  get closed() { return this.late || this.anyOutcome || this.board.statuses.some((s) => s.name === this.status && s.terminal); }
 
   /** toLive are the choices that leave a list of closed deliveries. */
-  get toLive() { return this.late ? { show: null } : this.closed ? { status: null } : {}; }
+  get toLive() { return this.late || this.anyOutcome ? { show: null } : this.closed ? { status: null } : {}; }
 
   /** colleague is the name of the other person whose deliveries are listed, or null. */
   get colleague() { return this.mine?.startsWith("@") && this.mine.slice(1) || null; }
@@ -115,7 +118,7 @@ export class List {
   question(limit, other = {}) {
     const { board, status, find, mine, attention, onlyStuck: stuck, promise, order } = this;
     const whose = mine === "nobody" ? "" : mine === "mine" ? board.desk.name : this.colleague;
-    const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: board.today.since };
+    const closed = this.closed && !("status" in other) && { closed: true, late: this.late, since: !this.anyOutcome && board.today.since };
     const filters = { filter: board.filters.value, attributes: board.attributes.filter };
     return question({ ...filters, status, find, whose, attention, stuck, promise, order, ...closed, ...other }, limit);
   }
@@ -123,9 +126,15 @@ export class List {
   /** answered is false while the rows are still those of the previous question. */
   get answered() { return this.question(0) === this.asked; }
 
+  /** searchesClosed says whether a search of the live deliveries has no filter that rules out the closed ones. */
+  get searchesClosed() {
+    const narrowed = this.status || this.mine || this.kind !== "all";
+    return Boolean(this.find) && !this.closed && !narrowed;
+  }
+
   /** questions are those of the list: a search also finds closed deliveries, after the live ones. */
   questions(limit) {
-    const all = this.find && !this.status && !this.mine && !this.late && !this.board.attributes.filtering && this.kind === "all";
+    const all = this.searchesClosed && !this.board.attributes.filtering;
     return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 

@@ -1,7 +1,9 @@
-// The overview: regions, services or stores by status. The service sorts and searches, so the page
+// The overview: regions, services, stores or the values of a named attribute by status. The service sorts and searches, so the page
 // fetches only the rows that it shows.
 
+import { prefix } from "./attributes.js";
 import { at, make, put } from "./dom.js";
+import { isUnique } from "./unique.js";
 
 /**
  * @typedef {Record<string, {median_seconds: number, p90_seconds: number} | undefined>} Durations
@@ -34,6 +36,8 @@ export class Overview {
     /** @type {{at: number, asOf: object} | null} */
     this.seen = null;
     this.turn = 0;
+    /** @type {Set<string | undefined>} The choices of by that have a value for each delivery. Only the reader asks for their groups. */
+    this.unique = new Set();
   }
 
   listen() {
@@ -47,19 +51,19 @@ export class Overview {
     onButton("overview-by", ({ by }) => {
       this.rows = firstRows;
       this.search = /** @type {HTMLInputElement} */ (element("overview-search")).value = "";
-      address.choose({ by });
+      address.choose({ by: by === this.by && this.board.dimensions.length === 0 ? null : by }); // no other button leads back
     });
     onButton("overview-view", ({ view }) => address.choose({ view }, false));
     onButton("overview-table", (data) => data.sort ? address.choose({ sort: data.sort }, false) : this.list(data));
     onButton("overview-end", ({ rows }) => {
       this.rows = Number(rows);
-      this.look();
+      this.ask();
     });
     element("overview-search").addEventListener("input", (event) => {
       clearTimeout(this.typing);
       this.typing = setTimeout(() => {
         this.search = /** @type {HTMLInputElement} */ (event.target).value.trim();
-        this.look();
+        this.ask();
       }, 250);
     });
   }
@@ -70,11 +74,16 @@ export class Overview {
     return chosen ? chosen === "1" : !wall.on && ["by", "view", "sort"].some((name) => address.has(name));
   }
 
-  /** @returns {string | undefined} the dimension of the rows */
-  get by() {
-    const { address, dimensions } = this.board;
-    return dimensions.find((/** @type {string} */ d) => d === address.get("by")) ?? dimensions[0];
-  }
+  /** @returns {string[]} the dimensions and the named attributes, as the API's parameter by names them */
+  get groupings() { return [...this.board.dimensions, ...this.board.attributes.names.map((name) => prefix + name)]; }
+
+  /** @returns {string | undefined} the grouping of the rows */
+  get by() { return this.groupings.find((by) => by === this.board.address.get("by")) ?? this.board.dimensions[0]; }
+
+  get byAttribute() { return this.by?.startsWith(prefix) === true; }
+
+  /** Whether the table has the columns of promised times, which the API does not count by named attributes. */
+  get promises() { return this.board.promises.used && !this.byAttribute; }
 
   get view() { return views.find((view) => view === this.board.address.get("view")) ?? "live"; }
 
@@ -84,17 +93,17 @@ export class Overview {
   /** @returns {string[]} the statuses that have a column */
   get columns() { return this.board.inOrder(this.statuses, Boolean(this.answer?.counts?.UNKNOWN) || this.sort === "UNKNOWN"); }
 
-  /** The sorted column: a status, or an order of the API. Among stores, a share of one in one would say little. */
+  /** The sorted column: a status, or an order of the API. Among stores or couriers, a share of one in one would say little. */
   get sort() {
-    const known = ["natural", "live", "stuck", "stuck_share", ...this.board.promises.used ? ["overdue"] : [], ...this.statuses];
-    return known.find((sort) => sort === this.board.address.get("sort")) ?? (this.by === "store_id" ? "stuck" : "stuck_share");
+    const known = ["natural", "live", "stuck", "stuck_share", ...this.promises ? ["overdue"] : [], ...this.statuses];
+    return known.find((sort) => sort === this.board.address.get("sort")) ?? (this.by === "store_id" || this.byAttribute ? "stuck" : "stuck_share");
   }
 
   /** The request. It ignores the filter on its own dimension, so that a chosen row stays among the others. */
   get path() {
     const { by, sort, view } = this, query = new URLSearchParams(this.board.filters.value);
     query.set("stuck", "true");
-    if (this.board.promises.used) query.set("promises", "true");
+    if (this.promises) query.set("promises", "true");
     if (view === "time") query.set("durations", "true");
     if (by) {
       const ofStatus = this.statuses.includes(sort);
@@ -120,11 +129,15 @@ export class Overview {
 
   chosen() {
     if (!this.open) Object.assign(this, { answer: null, seen: null, asked: "", wanted: "" });
-    else if (this.path !== this.wanted) this.look();
+    else if (this.path !== this.wanted) this.ask();
   }
 
   async look() {
-    const { board, path } = this;
+    if (!this.unique.has(this.by)) await this.ask();
+  }
+
+  async ask() {
+    const { board, path, by } = this;
     if (!this.open || board.statuses.length === 0) return;
     const turn = ++this.turn;
     this.wanted = path;
@@ -132,13 +145,37 @@ export class Overview {
       const answer = await board.get(path).catch((error) => { // a replica of an older release rejects min_live
         return error.status === 400 && path.includes("&min_live=") ? board.get(path.replace(/&min_live=\d+/, "")) : Promise.reject(error);
       });
+      const seen = { at: board.now(), asOf: answer.as_of };
+      if (by?.startsWith(prefix) && turn === this.turn && !this.search) await this.judgeValues(by, answer);
       if (turn !== this.turn || !this.open) return;
-      Object.assign(this, { asked: path, answer, why: "", seen: { at: board.now(), asOf: answer.as_of } });
+      Object.assign(this, { asked: path, answer, why: "", seen });
     } catch (error) {
       if (turn !== this.turn || path === this.asked && this.answer) return; // the rows stay, and are marked when they are old
       Object.assign(this, { asked: path, answer: null, seen: null, why: board.whyNot(/** @type {any} */ (error)) });
     }
     this.show();
+  }
+
+  /**
+   * Notes whether a named attribute has a value for each delivery.
+   * @param {string} by
+   * @param {Answer} answer
+   */
+  async judgeValues(by, answer) {
+    if (await isUnique(this.board, by, answer)) this.unique.add(by);
+    else this.unique.delete(by);
+  }
+
+  /**
+   * Returns the name of a grouping, or a text about it.
+   * @param {string} by
+   * @param {"" | "find_" | "without_"} [form]
+   * @returns {string}
+   */
+  label(by, form = "") {
+    if (!by.startsWith(prefix)) return this.text(form + by);
+    const label = this.board.attributes.label(by.slice(prefix.length));
+    return form ? this.text(form + "label", { label }) : label;
   }
 
   /**
@@ -157,17 +194,18 @@ export class Overview {
     if (!open) return;
     /** @type {(name: string, value: string, chosen: string | undefined, text: string) => Element} */
     const choice = (name, value, chosen, text) => make("button", { type: "button", ["data-" + name]: value, "aria-pressed": String(value === chosen) }, text);
-    element("overview-by").hidden = this.board.dimensions.length < 2;
-    put(element("overview-by"), ...this.board.dimensions.map((/** @type {string} */ d) => choice("by", d, by, this.text(d))));
+    element("overview-by").hidden = this.groupings.every((grouping) => grouping === this.board.dimensions[0]);
+    put(element("overview-by"), ...this.groupings.map((grouping) => choice("by", grouping, by, this.label(grouping))));
     put(element("overview-view"), ...views.map((v) => choice("view", v, view, this.text("view_" + v))));
     const notes = [
       view === "time" && (answer?.durations_last_week ? "timeWithLastWeek" : "timeLegend"),
       answer?.warnings?.some(({ type, reason }) => type === "too_many_values" && reason === by) && "tooManyValues",
+      this.unique.has(by) && "uniqueValues",
     ];
     put(element("overview-why"), notes.flatMap((note) => note ? [this.text(note)] : []).join(" "));
     const search = /** @type {HTMLInputElement} */ (element("overview-search"));
     search.hidden = total <= 2 * firstRows && !search.value && document.activeElement !== search;
-    search.placeholder = search.ariaLabel = by ? this.text("find_" + by) : "";
+    search.placeholder = search.ariaLabel = by ? this.label(by, "find_") : "";
     // Until the response arrives, the rows may be those of another dimension.
     const received = by ? answer?.groups?.filter((group) => by in group) ?? [] : [];
     const groups = received.length < total ? received.slice(0, -1) : received;
@@ -189,8 +227,8 @@ export class Overview {
 
   heads() {
     const { by } = this, summary = "number summary", columns = [
-      ["natural", this.text(by ?? "limitOf"), ""], ["live", this.text("live"), summary],
-      ...this.board.promises.used ? [["overdue", this.text("overdue"), summary], ["", this.text("at_risk"), summary]] : [],
+      ["natural", this.label(by ?? "limitOf"), ""], ["live", this.text("live"), summary],
+      ...this.promises ? [["overdue", this.text("overdue"), summary], ["", this.text("at_risk"), summary]] : [],
       ["stuck", this.text("stuck"), summary], ["stuck_share", this.text("stuckShare"), summary + " last"],
       ...this.columns.map((status) => [status, this.board.label(status), this.column(status)]),
     ];
@@ -215,12 +253,12 @@ export class Overview {
       const now = this.times(group.durations?.[status]), then = group.durations_last_week;
       return make("td", { class: this.column(status) }, now ? link("all", status, now) : "–", make("small", {}, then ? this.times(then[status]) || "–" : ""));
     });
-    const name = value === undefined ? this.text("total") : value || this.text("without_" + by);
+    const name = value === undefined ? this.text("total") : value || this.label(by ?? "", "without_");
     const few = value !== undefined && group.live < minLive;
-    const chosen = by !== undefined && value !== undefined && this.board.filters.value[by] === value;
+    const chosen = by !== undefined && value !== undefined && this.board.address.get(by) === value;
     return make("tr", { class: value === undefined ? "total" : chosen && "chosen" },
       make("th", { scope: "row" }, link("stuck", undefined, name), ...value === undefined ? this.asOf() : []), count(group.live, "all"),
-      ...this.board.promises.used ? [count(group.promises?.overdue, "overdue"), count(group.promises?.at_risk, "at_risk")] : [], count(group.stuck_total, "stuck"),
+      ...this.promises ? [count(group.promises?.overdue, "overdue"), count(group.promises?.at_risk, "at_risk")] : [], count(group.stuck_total, "stuck"),
       make("td", { class: "number summary last" + (few ? " none" : ""), title: few && this.text("fewLive", { n: minLive }) }, make("meter", { value: share.toFixed(3), "aria-hidden": "true" }), make("span", { class: "share" }, percent(share))), ...cells);
   }
 
@@ -240,7 +278,7 @@ export class Overview {
     /** @type {(of: (group: Group) => number | undefined) => number} */
     const rest = (of) => shown.reduce((left, group) => left - (of(group) ?? 0), of(all) ?? 0);
     const live = rest((g) => g.live), stuck = rest((g) => g.stuck_total), { view } = this;
-    const summary = [live, ...this.board.promises.used ? [rest((g) => g.promises?.overdue), rest((g) => g.promises?.at_risk)] : [], stuck];
+    const summary = [live, ...this.promises ? [rest((g) => g.promises?.overdue), rest((g) => g.promises?.at_risk)] : [], stuck];
     return make("tr", { class: "others" }, make("th", { scope: "row" }, this.board.words?.count("others", n)),
       ...summary.map((count) => make("td", { class: "number summary" }, this.number(count))),
       make("td", { class: "number summary last" }, percent(live > 0 ? stuck / live : 0)),
@@ -256,14 +294,16 @@ export class Overview {
    * @param {number} total
    */
   end(shown, total) {
-    if (this.why) return [this.text("notAsked", { why: this.why })];
-    if (this.search && total === 0) return [this.text("noSuchValue", { search: this.search })];
     /** @type {(rows: number, text: string) => (string | Element)[]} */
     const button = (rows, text) => [" ", make("button", { type: "button", "data-rows": rows }, this.text(text))];
+    const refresh = this.unique.has(this.by) ? button(this.rows, "refreshOverview") : [];
+    if (this.why) return [this.text("notAsked", { why: this.why }), ...refresh];
+    if (this.search && total === 0) return [this.text("noSuchValue", { search: this.search }), ...refresh];
     return [
       shown < total ? this.text("someOf", { n: this.number(shown), total: this.number(total) }) : "",
       ...(shown < Math.min(total, mostRows) ? button(Math.min(this.rows + moreRows, mostRows), "showMore") : []),
       ...(shown > firstRows + 1 ? button(firstRows, "showFewer") : []),
+      ...refresh,
     ];
   }
 }

@@ -66,7 +66,7 @@ export class Rows {
     if (search.closed) return [w.text("foundClosed", { id: search.closed })];
     const on = [...Object.entries(filters.value).map(([dimension, value]) => value || w.text("without_" + dimension)),
       status && this.board.label(status), kind !== "all" && w.text(kind), mine && this.whose(), ...Object.values(attributes.filter)].filter(Boolean);
-    const noValue = attributes.missing === this.list.find ? [" ", w.text("noValueFound", { labels: attributes.names.map((name) => attributes.label(name)).join(", ") })] : [];
+    const noValue = attributes.missing === this.list.find ? [" ", w.text("noValueFound", { labels: attributes.labelsOf(attributes.searchable) })] : [];
     if (on.length === 0) return [w.text("nothingFound", { window: w.span(numbers.answer?.closed_window_seconds ?? 86_400) }), ...noValue];
     return [w.text("notFoundHere", { filters: on.join(", ") }), " ", make("button", { type: "button", id: "everywhere" }, w.text("everywhere"))];
   }

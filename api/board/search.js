@@ -71,7 +71,7 @@ export class Search {
     if (found && this.board.list.find === id && !this.board.delivery.id) this.board.delivery.open(found.delivery_id, false);
   }
 
-  /** byValue lists the live deliveries with this value of an attribute. After Enter, it opens the only one. */
+  /** byValue lists the deliveries with this value of an attribute. After Enter, it opens the only one. */
   async byValue(typed) {
     const only = await this.board.attributes.search(typed);
     if (only && this.entered) this.board.delivery.open(only.delivery_id, false);

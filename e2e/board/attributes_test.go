@@ -18,7 +18,7 @@ import (
 
 const riderProfile = `name: parcels
 event: {delivery_id: parcel.no, status: parcel.state, occurred_at: at, promised_by: parcel.due, region: hub}
-attributes: {courier: rider.id, reason: failure.text, tracking_number: parcel.label}
+attributes: {courier: {path: rider.id, null_clears: true}, reason: failure.text, tracking_number: parcel.label}
 attribute_labels: {courier: {en: Rider, ko: 라이더}}
 `
 
@@ -52,6 +52,17 @@ func serveRiders(t *testing.T) riders {
 	return c
 }
 
+// lookAt saves a screenshot, and checks that the page is accessible, fits its width and has had no error.
+func lookAt(t *testing.T, page *browser.Page, name string) {
+	t.Helper()
+	require.NoError(t, page.Screenshot(name))
+	broken, err := page.Axe()
+	require.NoError(t, err)
+	require.Empty(t, broken, name)
+	waitValue(t, page, `document.documentElement.scrollWidth > innerWidth`, "false")
+	require.Empty(t, page.Problems())
+}
+
 // The steps are those of "how-to/work-the-desk.md".
 func TestADispatcherFollowsACourier(t *testing.T) {
 	t.Parallel()
@@ -63,14 +74,7 @@ func TestADispatcherFollowsACourier(t *testing.T) {
 				require.NoError(t, page.Size(size[0], size[1]))
 				waitValue(t, page, texts("#total, #list-title"), "5|Needs attention 5")
 			}
-			look := func(page *browser.Page, step string) {
-				require.NoError(t, page.Screenshot("courier-"+screen+"-"+step))
-				broken, err := page.Axe()
-				require.NoError(t, err)
-				require.Empty(t, broken, step)
-				waitValue(t, page, `document.documentElement.scrollWidth > innerWidth`, "false")
-				require.Empty(t, page.Problems())
-			}
+			look := func(page *browser.Page, step string) { lookAt(t, page, "courier-"+screen+"-"+step) }
 			waitValue(t, early, texts("#list [data-id=P-4] .attribute"), "R-4|=1+1 <b>flat tyre</b>")
 			waitText(t, early, "list-why", "stuck while at risk, then newly overdue")
 			exported := savedCSV(t, early)["P-4"]
@@ -135,7 +139,7 @@ func TestASearchForAValueIsRepeatedUntilItFinds(t *testing.T) {
 	page := openQueue(t, c.replica, "of-late")
 	waitText(t, page, "list-title", "Needs attention 5")
 	press(t, page, "/00340439DE\r")
-	waitText(t, page, "list-end", "No live delivery has it as a whole value either (Rider, Reported reason, Tracking number).")
+	waitText(t, page, "list-end", "No delivery has it as a whole value either (Rider, Reported reason, Tracking number).")
 
 	c.scan(9, "CREATED", -1, `,"failure":{"text":"R-17"}`)
 	waitText(t, page, "delivery-title", "P-9")

@@ -68,8 +68,23 @@ func TestTheComparisonOnTheBoard(t *testing.T) {
 		waitValue(t, page, "["+line+".checkVisibility(), "+amber+"]", "true,false")
 		waitValue(t, page, line+`.title.includes("abandoned")`, "true")
 		require.NoError(t, page.Screenshot("comparison-desk"))
-		do(t, page, `const now = Date.now; Date.now = () => now() + 3600e3`)
+		// After such a jump the page reconnects, and a response would set its clock right again.
+		do(t, page, `window.fetch = () => new Promise(() => {}); const now = Date.now; Date.now = () => now() + 3600e3`)
 		waitText(t, page, "comparison", "Compared with the database 1 h 1")
+	})
+	t.Run("attributes have their own figure, and are no warning", func(t *testing.T) {
+		attributes := object{"compared": []string{"courier", "tracking_number"}, "differences": 251, "repaired": 4, "disputed": []string{"courier"}}
+		open(t, "lang=en&theme=light", object{"differences": 0, "overdue": false, "attributes": attributes})
+		waitValue(t, page, header, "Current|Compared with the database 12 min ago: no differences · attributes: 251 differ, 4 repaired")
+		waitValue(t, page, line+".title", "Compared for live deliveries: Courier, Tracking number\n"+
+			"Not repaired, because most values differ: Courier. Tell your platform team")
+		require.NoError(t, page.Screenshot("comparison-attributes-desk"))
+
+		require.NoError(t, page.Size(390, 844))
+		open(t, "lang=ko", object{"differences": 0, "overdue": false, "attributes": attributes})
+		waitValue(t, page, texts("#comparison"), "12분 전 데이터베이스와 비교: 차이 없음 · 속성: 251건 불일치, 4건 보정")
+		waitValue(t, page, `document.documentElement.scrollWidth <= innerWidth`, "true")
+		require.NoError(t, page.Screenshot("comparison-attributes-phone"))
 	})
 	t.Run("missed runs turn the line amber, and are no warning", func(t *testing.T) {
 		require.NoError(t, page.Size(1920, 1080))
