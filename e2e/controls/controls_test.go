@@ -126,6 +126,11 @@ var controls = []control{
 		unbounded, "counts differ from the unbounded model",
 	},
 	{
+		"times decide the closing although sequences order the events",
+		[]edit{{rules + "sequence.go", "if s.OrderBy != BySequence {", "if true {"}},
+		unbounded, "counts differ from the unbounded model",
+	},
+	{
 		"an ending absorbs the removal of its delivery",
 		[]edit{{rules + "ending.go", " && !removed(merged)", ""}},
 		"TestRemoval", `expected: []string{"DELIVERED", "REOPENED"}`,

@@ -54,6 +54,10 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 			[]*codecs.Event{step(1, "ASSIGNED", 11), step(2, "PICKED_UP", 10), step(3, "PICKED_UP", 30)},
 			outline{"PICKED_UP", sec(10), sec(10)},
 		},
+		"the times stand in for a sequence that the row has dropped": { // see docs/reference/limits.md#order-by-sequence
+			[]*codecs.Event{step(3, "DELIVERED", 10), step(4, "DELIVERED", 30), step(2, "DELIVERING", 11)},
+			outline{"DELIVERED", sec(10), sec(30)},
+		},
 		"sequences restart twice, and the first closing is lost": {
 			[]*codecs.Event{step(7, "PICKED_UP", 1), step(1, "CREATED", 20), step(2, "DELIVERED", 21), step(1, "CREATED", 40)},
 			outline{"CREATED", sec(40), sec(40)},
