@@ -26,3 +26,6 @@ QUALIFY row_number() OVER (PARTITION BY delivery_id ORDER BY dt DESC, kafka_offs
     AND outcome <> 'REOPENED' AND closed_at::DATE BETWEEN since::DATE AND until::DATE;
 
 CREATE VIEW november AS FROM deliveries('2026-11-01', '2026-11-30');
+
+CREATE VIEW last_month AS
+FROM deliveries(date_trunc('month', current_date) - INTERVAL 1 MONTH, date_trunc('month', current_date) - INTERVAL 1 DAY);

@@ -17,6 +17,9 @@ import (
 	"deliverystat/e2e/guide"
 )
 
+// metadata lists what the next run of archive needs to know of each file.
+const metadata = "SELECT file_name, key::VARCHAR, value::VARCHAR FROM parquet_kv_metadata('archive/dt=*/*.parquet') ORDER BY ALL;"
+
 // example returns the SQL that is marked with name in docs/reference/archive.md.
 func example(t *testing.T, name string) string {
 	t.Helper()
@@ -49,7 +52,7 @@ func run(t *testing.T, folder, script string) string {
 }
 
 // goldenArchive copies these versions of the archive into one folder. Their content is defined in the golden tests of
-// package archive. Releases 0.2.0 and 0.3.0 write v1 and v2.
+// package archive. Releases 0.2.0 and 0.3.0 write v1 and v2. Only v4 has named attributes.
 func goldenArchive(t *testing.T, versions ...string) (folder string) {
 	t.Helper()
 	folder = t.TempDir()
@@ -136,17 +139,14 @@ func TestFilesOfAllVersionsAreQueriedTogether(t *testing.T) {
 // A person's deliveries are gone, all others are as they were, and so is what the next
 // run needs to know of each file.
 func TestAPersonsDeliveriesAreErased(t *testing.T) {
-	folder := goldenArchive(t, "v1", "v2", "v3")
-	const (
-		rows = "SELECT dt, delivery_id, outcome, closed_at, told_at, kafka_offset, timeline FROM read_parquet('archive/dt=*/*.parquet', union_by_name = true) WHERE %s ORDER BY dt, kafka_offset;"
-		meta = "SELECT file_name, key::VARCHAR, value::VARCHAR FROM parquet_kv_metadata('archive/dt=*/*.parquet') ORDER BY ALL;"
-	)
+	folder := goldenArchive(t, "v1", "v2", "v3", "v4")
+	const rows = "SELECT dt, delivery_id, outcome, closed_at, told_at, kafka_offset, timeline FROM read_parquet('archive/dt=*/*.parquet', union_by_name = true) WHERE %s ORDER BY dt, kafka_offset;"
 	others := run(t, folder, fmt.Sprintf(rows, "delivery_id IN ('D-3', 'D-4', 'D-5', 'D-7') OR delivery_id LIKE 'V%'"))
-	before := run(t, folder, meta)
+	before := run(t, folder, metadata)
 
 	run(t, folder, example(t, "erase"))
 
 	require.Equal(t, others, run(t, folder, fmt.Sprintf(rows, "true")))
-	require.Equal(t, 15, strings.Count(others, "\n"), "a title and what is left")
-	require.Equal(t, before, run(t, folder, meta))
+	require.Equal(t, 22, strings.Count(others, "\n"), "a title and what is left")
+	require.Equal(t, before, run(t, folder, metadata))
 }

@@ -1,6 +1,8 @@
 package archive_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -44,5 +46,41 @@ func TestOnlyADayWithNamedAttributesHasTheirColumn(t *testing.T) {
 	require.Equal(t, map[string]map[string]string{"D-3": {"courier": "김", "reason": "=1+1", "van": "007"}}, attributes)
 	for range 5 {
 		require.Equal(t, written, write(), "the order of a map must not change the bytes")
+	}
+}
+
+// produceVersion4 writes the summaries of the golden archive with named attributes. The queries in e2e/external/duckdb
+// depend on each line.
+func produceVersion4(l *log) {
+	for _, s := range []struct{ written, id, members string }{
+		{"34 10:00", "V4-1", `"delay_seconds":-60,"attributes":{"courier":"Kim","tracking_number":"001"}`},
+		{"34 10:01", "V4-2", `"delay_seconds":0,"attributes":{"courier":"Kim"}`},
+		{"34 10:02", "V4-3", `"delay_seconds":-5,"attributes":{"courier":"Kim"}`},
+		{"34 10:03", "V4-4", `"delay_seconds":-9,"attributes":{"courier":"Lee","reason":"Kim"}`},
+		{"34 10:04", "V4-5", `"attributes":{"courier":"Lee"}`},
+		{"35 10:00", "V4-3", `"delay_seconds":-5,"attributes":{"courier":"Lee"}`}, // a delayed event has changed the courier
+		{"35 10:01", "V4-6", `"delay_seconds":1,"attributes":{"courier":"Kim"}`},
+	} {
+		l.append(0, s.written, s.id, summaryOf(s.id, direct+","+s.members))
+	}
+}
+
+func TestTheArchiveWithNamedAttributesIsStillRead(t *testing.T) {
+	l, current, golden := newLog(t, 1), t.TempDir(), filepath.Join("testdata", "v4")
+	produceVersion4(l)
+	_, err := l.run(current, "36 12:00")
+	require.NoError(t, err)
+	if _, err := os.Stat(golden); os.IsNotExist(err) && *write {
+		require.NoError(t, os.CopyFS(golden, os.DirFS(current)))
+	}
+
+	for day, firstCourier := range map[string]string{"2026-12-04": "Kim", "2026-12-05": "Lee"} {
+		read := func(folder string) []archive.AttributedRow {
+			rows, err := parquet.ReadFile[archive.AttributedRow](filepath.Join(folder, "dt="+day, "delivery-summaries.parquet"))
+			require.NoError(t, err)
+			return rows
+		}
+		require.Equal(t, read(current), read(golden), day)
+		require.Equal(t, firstCourier, read(golden)[0].Attributes["courier"], day)
 	}
 }
