@@ -163,7 +163,7 @@ func TestGuideNotifyYourServices(t *testing.T) {
 
 	require.Len(t, requests, 2)
 	raised, cleared := <-requests, <-requests
-	require.Regexp(t, elidedOutput(strings.ReplaceAll(a.example("record"), "\n ", "")), raised+"\n")
+	require.True(t, guide.Shows(strings.ReplaceAll(a.example("record"), "\n ", ""), raised+"\n"), raised)
 	require.Equal(t, gjson.Get(raised, "id").String(), gjson.Get(cleared, "id").String())
 	require.Equal(t, "cleared", gjson.Get(cleared, "state").String())
 	a.follow("check")

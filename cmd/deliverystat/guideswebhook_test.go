@@ -53,7 +53,7 @@ func (w *webhookRun) await(more string) {
 	w.t.Helper()
 	w.printed += more
 	clitest.Eventually(w.t, "the webhook prints\n"+w.printed, func() (string, bool) {
-		return w.out.String() + w.log.String(), elidedOutput(w.printed).MatchString(w.out.String())
+		return w.out.String() + w.log.String(), guide.Shows(w.printed, w.out.String())
 	})
 }
 

@@ -113,11 +113,10 @@ func (r *reader) typeSession(name, block string, session []guide.Step) {
 	var pasted strings.Builder
 	for i, step := range session {
 		showsExitCode := i+1 < len(session) && session[i+1].Command == "echo $?"
-		want := elidedOutput(maskVolatile(step.Output))
 		var got string
 		attempt := func() (string, bool) {
 			got = r.run(step.Command, showsExitCode)
-			return got, want.MatchString(collapseSpaces(maskVolatile(got)))
+			return got, guide.Shows(maskVolatile(step.Output), maskVolatile(got))
 		}
 		// A replica learns of a command's effects a moment later, so a query is repeated.
 		if !*clitest.Update && isQuery(step.Command) {

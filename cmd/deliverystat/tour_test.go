@@ -57,12 +57,11 @@ func TestTourRunsAsPrinted(t *testing.T) {
 			webhook.await(printed)
 			continue
 		}
-		want := elidedOutput(printed)
 		clitest.Eventually(t, command+" prints\n"+printed, func() (string, bool) {
 			shell := exec.CommandContext(t.Context(), "sh", "-c", export+"\n"+localize.Replace(command))
 			shell.Env = []string{"PATH=" + os.Getenv("PATH"), "PROGRAM=" + self, asProgram + "=1"}
 			got, err := shell.CombinedOutput()
-			return string(got), err == nil && want.MatchString(collapseSpaces(string(got)))
+			return string(got), err == nil && guide.Shows(printed, string(got))
 		})
 	}
 	require.Positive(t, commands)
@@ -96,19 +95,6 @@ func startTourDemo(t *testing.T, flags ...string) (events io.Writer, export stri
 		return out.String(), export != ""
 	})
 	return keyboard, export
-}
-
-// elidedOutput returns a pattern for the complete output of a command, as the tour prints it.
-// "…" stands for any text within a line or, on a line of its own, for any lines.
-func elidedOutput(printed string) *regexp.Regexp {
-	pattern := regexp.QuoteMeta(collapseSpaces(printed))
-	pattern = regexp.MustCompile(`(?m)^…\n`).ReplaceAllLiteralString(pattern, `(?:.*\n)+`)
-	return regexp.MustCompile(`\A` + strings.ReplaceAll(pattern, "…", ".+") + `\z`)
-}
-
-// collapseSpaces removes the padding of columns, whose widths depend on the elided text.
-func collapseSpaces(s string) string {
-	return regexp.MustCompile(` +`).ReplaceAllString(s, " ")
 }
 
 // The functions and the dashboard panel that the tour names exist.
