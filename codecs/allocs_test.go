@@ -16,21 +16,27 @@ func TestTheHotPathAllocatesNothing(t *testing.T) { //nolint:paralleltest // All
 	record := &codecs.Record{Key: "D-20261130-000042", Value: []byte(nativeEvent)}
 	row := benchmarkRow(l)
 	wire := l.AppendRow(nil, row)
+	scans := codecs.History{Events: []codecs.OrderKey{row.Winner, row.Winner, row.Winner}}
+	withHistory := *row
+	withHistory.History = string(l.AppendHistory(nil, &scans))
+	longWire := l.AppendRow(nil, &withHistory)
 	var (
 		event  codecs.Decoded
 		buffer codecs.RowBuffer
 		room   = make([]byte, 0, 2048)
 	)
 	for name, do := range map[string]func(){
-		"decode an event": func() { d.Decode(record, &event) },
-		"read a row":      func() { _, _ = buffer.Read(l, wire) },
-		"append a row":    func() { room = l.AppendRow(room[:0], row) },
+		"decode an event":           func() { d.Decode(record, &event) },
+		"read a row":                func() { _, _ = buffer.Read(l, wire) },
+		"read a row with a history": func() { _, err = buffer.Read(l, longWire) },
+		"append a row":              func() { room = l.AppendRow(room[:0], row) },
 		"append a summary": func() {
 			room = l.AppendSummary(room[:0], record.Key, row, codecs.Closing{Status: row.Winner.Status, ClosedAt: row.Winner.OccurredAt + 1})
 		},
 	} {
 		require.Zero(t, testing.AllocsPerRun(100, do), name)
 	}
+	require.NoError(t, err)
 	require.Equal(t, codecs.IsEvent, event.Outcome)
 }
 

@@ -185,6 +185,7 @@ type RowBuffer struct {
 	repeats  []int64
 	schedule Schedule
 	keys     [NumAttributes]OrderKey
+	history  History
 }
 
 // Read is ReadRow without allocation. The row is valid until the next Read or Unpack, and its
@@ -193,7 +194,10 @@ func (buf *RowBuffer) Read(l *Lifecycle, b []byte) (*Row, error) {
 	buf.timeline = slices.Grow(buf.timeline[:0], l.Len())
 	buf.row = Row{}
 	buf.row.Timeline = buf.timeline
-	r := rowReader{Reader: wire.NewReader(b), lifecycle: l, keys: buf.keys[:0], times: buf.repeats[:0], schedule: buf.schedule[:0]}
+	r := rowReader{
+		Reader: wire.NewReader(b), lifecycle: l,
+		keys: buf.keys[:0], times: buf.repeats[:0], schedule: buf.schedule[:0], history: &buf.history,
+	}
 	if err := r.read(&buf.row); err != nil {
 		return nil, err
 	}
@@ -208,6 +212,7 @@ type rowReader struct {
 	keys      []OrderKey // preallocated attribute keys; more are allocated as needed
 	times     []int64    // preallocated for Row.Repeats
 	schedule  Schedule   // and for Row.Schedule
+	history   *History   // and for the validation of Row.History; may be nil
 }
 
 // read decodes into a row that is empty except for the capacity of its timeline.
@@ -278,7 +283,7 @@ func (r *rowReader) read(row *Row) error {
 		row.Schedule = r.schedule
 	}
 	if r.Err == nil && row.History != "" {
-		r.Err = r.lifecycle.ReadHistory(row.History, &History{})
+		r.Err = r.lifecycle.ReadHistory(row.History, cmp.Or(r.history, &History{}))
 	}
 	if err := r.Finish("row", version); err != nil {
 		return err

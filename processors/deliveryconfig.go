@@ -47,7 +47,7 @@ type LatestDeliveryConfig struct {
 	FullTallyEvery    time.Duration    // default 6h: a quarter of the retention of the tallies
 	DeletesPerEpoch   int              // maximum tombstones per partition; default 5,000
 	SummariesPerEpoch int              // maximum summaries of abandoned deliveries per partition; each may read a row; default 500
-	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB
+	CachedRows        int              // rows of live deliveries kept in memory by a process that owns every partition; default 400,000, which is about 100 MB; an eighth of that while twice as many are live
 	Now               func() time.Time // for audits, repeated tallies and metrics; default time.Now
 
 	settings *counting.Settings // Settings, as far as the topics support their semantics version

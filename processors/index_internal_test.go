@@ -210,6 +210,27 @@ func TestDirtyRowsLeaveTheCacheWhenTheEpochEnds(t *testing.T) {
 	require.Equal(t, 5+2, cached(), "the old generation and the young one")
 }
 
+// The full cache holds 160 rows.
+func TestTheRowCacheShrinksForManyLiveDeliveriesAndDoesNotSwing(t *testing.T) {
+	p := newPartition(DefaultSettings().rules(), 160, nil)
+	live := 0
+	for _, step := range []struct{ live, rows int }{{320, 160}, {321, 20}} {
+		for ; live < step.live; live++ {
+			event := codecs.Event{DeliveryID: fmt.Sprint(live), Status: 1, OccurredAt: codecs.MinEventTime}
+			_, err := p.process(&codecs.Record{Timestamp: codecs.MinEventTime}, &codecs.Decoded{Event: event}, false)
+			require.NoError(t, err)
+		}
+		_, err := p.endEpoch(0, 0)
+		require.NoError(t, err)
+		p.committed()
+		require.Equal(t, step.rows, 2*p.rows.limit, "%d live", live)
+	}
+	for _, step := range []struct{ live, rows int }{{319, 20}, {240, 20}, {239, 160}, {320, 160}} {
+		p.rows.adapt(int64(step.live))
+		require.Equal(t, step.rows, 2*p.rows.limit, "%d live", step.live)
+	}
+}
+
 func TestAbandonedRowsTakeNoPlaceInTheCache(t *testing.T) {
 	p := newPartition(DefaultSettings().rules(), 10, nil)
 	_, err := p.row(&entry{closed: true, row: codecs.PackedRow(nil).Pack(&codecs.Row{})})

@@ -324,6 +324,7 @@ func (p *partition) endEpoch(tombstones, summaries int) (*epoch, error) {
 		return nil, err
 	}
 	p.encodeDirty()
+	p.rows.adapt(p.tally.live())
 	p.committing = p.running
 	p.running, p.spare = p.spare, nil
 	if p.running == nil {

@@ -7,6 +7,7 @@ import "deliverystat/codecs"
 // zero value drops nothing.
 type rowCache struct {
 	limit      int // rows per generation
+	fullLimit  int // the limit, unless the partition has outgrown the cache
 	room       int // bytes by which a row can grow where it is
 	generation uint32
 	young, old []*entry
@@ -18,7 +19,21 @@ const typicalGrowth = 96
 
 // newRowCache returns a cache for about limit rows.
 func newRowCache(limit int) rowCache {
-	return rowCache{limit: max(1, limit/2), room: typicalGrowth, generation: 1}
+	half := max(1, limit/2)
+	return rowCache{limit: half, fullLimit: half, room: typicalGrowth, generation: 1}
+}
+
+// adapt shrinks the cache to an eighth once the partition has twice the live deliveries that the full cache holds. Most
+// rows are then dropped before their next event, so the memory would save few reads. The cache grows again only well
+// below that number, because a cache that changes its size loses its rows each time.
+func (c *rowCache) adapt(live int64) {
+	capacity := 2 * int64(c.fullLimit)
+	switch {
+	case live > 2*capacity:
+		c.limit = (c.fullLimit + 7) / 8
+	case 2*live < 3*capacity:
+		c.limit = c.fullLimit
+	}
 }
 
 // keep caches the row of e, and reports whether it did. It overwrites the previous row, and with it

@@ -46,8 +46,11 @@ func databaseOptions(readOnly bool) *opt.Options {
 		WriteBuffer: 2 << 20, // the largest table of a batch; see writeBuffer
 		// Tables are merged into one level for all but the largest partitions.
 		CompactionL0Trigger: maxTables,
-		CompactionTableSize: 8 << 20,
 		CompactionTotalSize: 256 << 20,
+		// LevelDB's pool gives a filter or index of over 32 KiB the buffer in which a table was written, for as long as
+		// its own table is open. Those of a table of 2 MiB are smaller.
+		CompactionTableSize:    2 << 20,
+		OpenFilesCacheCapacity: 2000, // 4 GiB of tables
 		// Rotating the manifest would lose the sequence number of a transaction. Each start writes a new one.
 		MaxManifestFileSize: math.MaxInt64,
 		// Writers do not wait for compaction. LevelDB would keep its lock if that failed.

@@ -47,6 +47,7 @@ func (s *Stores) SetLarge(table string) {
 func largeOptions(readOnly bool) *opt.Options {
 	o := databaseOptions(readOnly)
 	o.WriteBuffer = 1 << 20
+	o.CompactionTableSize = 8 << 20
 	o.CompactionL0Trigger = 4 * largeTables // a restore of about seven million rows ends without a compaction
 	o.OpenFilesCacheCapacity = 8 * largeTables
 	// A lookup that hits decompresses one block. The others end at the filters, which take 1.25 bytes of memory per row.

@@ -6,6 +6,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"github.com/syndtr/goleveldb/leveldb/storage"
+	"github.com/syndtr/goleveldb/leveldb/util"
+
+	"deliverystat/internal/testtier"
 )
 
 // oneOf120 returns an open store of a large table with 120 partitions.
@@ -54,4 +58,32 @@ func TestABatchUpToTheFullBufferIsOneTable(t *testing.T) {
 func TestTheFlushLimitIsBoundedWhateverTheShare(t *testing.T) {
 	require.Equal(t, 2<<20, newLargeStores(t).Get("rows", 0).store.pendingLimit, "a sole store")
 	require.Equal(t, 256<<10, oneOf120(t).store.pendingLimit)
+}
+
+func TestCompactedTablesKeepNoWriteBuffers(t *testing.T) {
+	testtier.Slow(t)
+	const rows = 160_000 // 40 MB
+	dir := t.TempDir()
+	files, err := storage.OpenFile(dir, false)
+	require.NoError(t, err)
+	d, err := openDatabase(dir, files, false, nil, 2<<20)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, d.close()) })
+	keyOf := func(n int) string { return fmt.Sprintf("%036d", n*7919%rows) }
+	for first := 0; first < rows; first += 4000 {
+		batch := make([]Change, 4000)
+		for i := range batch {
+			batch[i] = Change{keyOf(first + i), make([]byte, 200)}
+		}
+		require.NoError(t, d.write(batch, []byte("m"), true))
+	}
+	before := liveHeap()
+
+	require.NoError(t, d.level.CompactRange(util.Range{}))
+	for n := 0; n < rows; n += 100 {
+		_, err := d.get(keyOf(n))
+		require.NoError(t, err)
+	}
+
+	require.Less(t, liveHeap()-before, int64(4<<20))
 }
