@@ -1,6 +1,7 @@
 package comparison
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -28,9 +29,10 @@ type Batch struct {
 	times    map[int64]bool // of those rows, and of the rows that may continue the batch
 }
 
-// update is what a statement has set: a status, or values that the table lacks.
+// update is what a statement has set: the status of a known or of a new delivery, or values that the table lacks.
 type update struct {
 	status     string
+	isNew      bool
 	addsValues bool
 }
 
@@ -38,7 +40,7 @@ func (c *Change) update() update {
 	if c.LacksStart {
 		return update{addsValues: true}
 	}
-	return update{status: c.To}
+	return update{status: c.To, isNew: c.From == ""}
 }
 
 // newBatch returns the batch that a sorted burst contains.
@@ -66,9 +68,7 @@ func (l *Limit) refuseBatches(changes []Change) (found bool) {
 		for _, b := range l.findBatches(group, steps) {
 			found = true
 			for _, c := range all {
-				if c.Batch == nil && b.mayInclude(c, l.RefusedBefore) {
-					c.Batch, c.Refused = b, true
-				}
+				b.claim(c, l.RefusedBefore)
 			}
 		}
 	}
@@ -117,24 +117,32 @@ func (b *Batch) isNear(at time.Time) bool {
 
 func (b *Batch) overlaps(from, to time.Time) bool { return !from.After(b.to) && !to.Before(b.from) }
 
-func (b *Batch) mayInclude(c *Change, refusedBefore bool) bool {
-	at := c.RowAt()
+// claim refuses a change whose row may belong to the batch.
+func (b *Batch) claim(c *Change, refusedBefore bool) {
 	switch {
-	case at.IsZero():
-		return b.updates[c.update()]
-	case b.times[at.UnixNano()], b.IsScript && b.overlaps(at, at):
-		return true
-	case b.updates[c.update()]:
-		return b.overlaps(c.differsSince(), at)
+	case b.hasTimeOf(c):
+	case b.mayHaveSet(c, refusedBefore):
+		c.MayBeTouched = true
+	default:
+		return
 	}
-	hasWaited := refusedBefore && c.Confirmed
-	return hasWaited && !c.WasApart && b.overlaps(c.differsSince(), at)
+	c.Batch, c.Refused = cmp.Or(c.Batch, b), true
 }
 
-// differsSince returns the earliest time at which the row can have got its status.
-func (c *Change) differsSince() time.Time {
-	if c.WasApart {
-		return c.RowAt()
+func (b *Batch) hasTimeOf(c *Change) bool {
+	at := c.RowAt()
+	if at.IsZero() {
+		return b.updates[c.update()]
 	}
-	return later(c.EventAt, c.AgreedAt)
+	return b.times[at.UnixNano()] || b.IsScript && b.overlaps(at, at)
+}
+
+// mayHaveSet reports whether the batch may have changed a row whose time a later update has moved.
+func (b *Batch) mayHaveSet(c *Change, refusedBefore bool) bool {
+	if c.IsDated || c.RowAt().IsZero() || !b.overlaps(later(c.EventAt, c.AgreedAt), c.RowAt()) {
+		return false
+	}
+	// A row with another status must have waited before. No event dates the difference of a new delivery.
+	hasWaited := refusedBefore && c.Confirmed && !c.update().isNew
+	return b.updates[c.update()] || hasWaited
 }

@@ -18,15 +18,15 @@ func each(changes []comparison.Change, set func(*comparison.Change)) []compariso
 	return changes
 }
 
-// apart marks changes that the previous run has found outside every batch.
-func apart(changes []comparison.Change) []comparison.Change {
-	return each(changes, func(c *comparison.Change) { c.WasApart = true })
+// dated marks changes whose times the previous run has not doubted.
+func dated(changes []comparison.Change) []comparison.Change {
+	return each(changes, func(c *comparison.Change) { c.IsDated = true })
 }
 
 func TestOnlyTheRowsThatMayBelongToABatchWait(t *testing.T) {
 	const minute, second = time.Minute, time.Second
 	var (
-		loss      = apart(stepsTo("DELIVERED", 80, 0, 20*minute))
+		loss      = dated(stepsTo("DELIVERED", 80, 0, 20*minute))
 		statement = stepsTo("CANCELLED", 50, -2*time.Hour+second, 0)
 		script    = stepsTo("CANCELLED", 60, -2*time.Hour, 4*minute)
 		later     = stepsTo("CANCELLED", 3, 0, 20*minute)
@@ -34,6 +34,7 @@ func TestOnlyTheRowsThatMayBelongToABatchWait(t *testing.T) {
 	)
 	agreed := func(c *comparison.Change) { c.AgreedAt, c.Confirmed = limitNoon.Add(-15*minute), false }
 	withoutStep := func(c *comparison.Change) { c.StepAt = time.Time{} }
+	isNew := func(c *comparison.Change) { c.From, c.EventAt = "", time.Time{} }
 	addsValues := func(c *comparison.Change) { c.LacksStart = true }
 	for name, c := range map[string]struct {
 		waiting, others []comparison.Change
@@ -47,30 +48,31 @@ func TestOnlyTheRowsThatMayBelongToABatchWait(t *testing.T) {
 			slices.Concat(loss, stepsTo("DELIVERED", 10, minute, 0)), stepsTo("AT_DEPOT", 8, second, 20*minute), rush,
 		},
 
-		"a short tail":         {slices.Concat(script, apart(stepsTo("CANCELLED", 4, -100*minute, 80*minute))), loss, nil},
-		"a slow start":         {slices.Concat(script, apart(stepsTo("CANCELLED", 3, -200*minute, 80*minute))), loss, nil},
-		"the last chunk":       {slices.Concat(statement, apart(stepsTo("CANCELLED", 1, -90*minute, 0))), loss, nil},
-		"a chunk after a rest": {slices.Concat(statement, apart(stepsTo("CANCELLED", 2, second, 0))), loss, nil},
-		"a script that rests":  {slices.Concat(script, apart(stepsTo("CANCELLED", 1, second, 0))), loss, nil},
+		"a short tail":         {slices.Concat(script, dated(stepsTo("CANCELLED", 4, -100*minute, 80*minute))), loss, nil},
+		"a slow start":         {slices.Concat(script, dated(stepsTo("CANCELLED", 3, -200*minute, 80*minute))), loss, nil},
+		"the last chunk":       {slices.Concat(statement, dated(stepsTo("CANCELLED", 1, -90*minute, 0))), loss, nil},
+		"a chunk after a rest": {slices.Concat(statement, dated(stepsTo("CANCELLED", 2, second, 0))), loss, nil},
+		"a script that rests":  {slices.Concat(script, dated(stepsTo("CANCELLED", 1, second, 0))), loss, nil},
 		"a loss after a script": {
-			script, each(apart(later), func(c *comparison.Change) { c.EventAt = limitNoon.Add(-time.Hour) }), nil,
+			script, each(dated(later), func(c *comparison.Change) { c.EventAt = limitNoon.Add(-time.Hour) }), nil,
 		},
 
-		"another status of a statement": {slices.Concat(statement, apart(stepsTo("AT_DEPOT", 2, -2*time.Hour+second, 0))), loss, nil},
-		"another status of a script":    {slices.Concat(script, apart(stepsTo("AT_DEPOT", 3, -119*minute+second, minute))), loss, nil},
+		"another status of a statement": {slices.Concat(statement, dated(stepsTo("AT_DEPOT", 2, -2*time.Hour+second, 0))), loss, nil},
+		"another status of a script":    {slices.Concat(script, dated(stepsTo("AT_DEPOT", 3, -119*minute+second, minute))), loss, nil},
 		"a loss between two statements": {
-			slices.Concat(statement, stepsTo("CANCELLED", 50, -110*minute, 0)), apart(stepsTo("AT_DEPOT", 3, -115*minute, minute)), nil,
+			slices.Concat(statement, stepsTo("CANCELLED", 50, -110*minute, 0)), dated(stepsTo("AT_DEPOT", 3, -115*minute, minute)), nil,
 		},
 
 		"touched rows":                    {slices.Concat(statement, later), nil, nil},
 		"a touched row of another status": {slices.Concat(statement, otherOne), nil, refusedBefore},
 		"a loss before the first refusal": {statement, otherOne, nil},
-		"a loss that was found apart":     {statement, apart(slices.Concat(later, stepsTo("AT_DEPOT", 1, second, 0))), refusedBefore},
+		"a loss that was dated":           {statement, dated(slices.Concat(later, stepsTo("AT_DEPOT", 1, second, 0))), refusedBefore},
+		"new orders":                      {statement, each(slices.Concat(later, stepsTo("CREATED", 1, second, 0)), isNew), refusedBefore},
 		"a loss after an agreeing export": {statement, each(later, agreed), refusedBefore},
 
 		"a row without a time": {slices.Concat(statement, each(later, withoutStep)), loss, nil},
 		"a filled column": {
-			each(slices.Concat(statement, each(otherOne, withoutStep)), addsValues), apart(later), nil,
+			each(slices.Concat(statement, each(otherOne, withoutStep)), addsValues), dated(later), nil,
 		},
 	} {
 		l, changes := carrier(), slices.Concat(c.waiting, c.others)
@@ -111,4 +113,17 @@ func TestRowsThatShowNoStepAreCountedByDay(t *testing.T) {
 
 		require.Equal(t, refused, changes[0].Refused, "%d days", days)
 	}
+}
+
+func TestARecordDatesOnlyTheNewestRows(t *testing.T) {
+	run := &comparison.Run{}
+	for i := range uint32(1001) {
+		run.Dated = append(run.Dated, 5000-i)
+	}
+
+	record := comparison.Next(nil, run)
+
+	require.True(t, record.Dates(5000))
+	require.True(t, record.Dates(4001))
+	require.False(t, record.Dates(4000))
 }

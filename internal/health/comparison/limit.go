@@ -49,12 +49,15 @@ type Change struct {
 	Confirmed bool
 	// AgreedAt is the time of the newest export that is known to have agreed with the delivery, or zero.
 	AgreedAt time.Time
-	// WasApart means that the previous run has found this very row outside every batch.
-	WasApart bool
+	// IsDated means that the previous run has found this very row, and had no reason to doubt its time.
+	IsDated bool
 
-	// Refused and Batch are the results of [Limit.Apply]. Batch is nil unless the row may belong to a batch.
+	// The remaining fields are the results of [Limit.Apply].
 	Refused bool
-	Batch   *Batch
+	// Batch is nil unless the row may belong to a batch.
+	Batch *Batch
+	// MayBeTouched means that the row may belong to an earlier batch than its time says.
+	MayBeTouched bool
 }
 
 // RowAt returns the time by which a row can belong to a batch, or zero.

@@ -20,8 +20,8 @@ type Record struct {
 	Result
 	// Sample has the smallest keys of the differences, in ascending order. The next run looks for them.
 	Sample []uint32 `json:"sample,omitempty"`
-	// Apart has the smallest of [Run.Apart], in ascending order.
-	Apart []uint32 `json:"apart,omitempty"`
+	// Dated has the first keys of [Run.Dated], in ascending order.
+	Dated []uint32 `json:"dated,omitempty"`
 
 	// CleanAt is the time of the newest export that had no difference, or none that outlasted the next run.
 	CleanAt time.Time `json:"clean_at,omitzero"`

@@ -1,7 +1,6 @@
 package comparison
 
 import (
-	"maps"
 	"slices"
 	"time"
 )
@@ -24,9 +23,9 @@ type Run struct {
 	Result
 	// Keys has the differences, by cause. Two runs have the same key for a delivery that differs in the same way.
 	Keys map[string][]uint32
-	// Apart identifies the rows that a scheduled repair has left, and found outside every batch. The next run could not
-	// otherwise tell a lost step from a row of a batch that another update has touched.
-	Apart []uint32
+	// Dated identifies the rows that a scheduled repair has left and whose times it does not doubt, the newest first. The
+	// next run could not otherwise tell a lost step from a row of a batch that another update has touched.
+	Dated []uint32
 	// Contradicted has the IDs of the live deliveries that a row without a time contradicts, and then those of Keys.
 	Contradicted []string
 	// ContradictedLive has those of Contradicted that are live in the table.
@@ -78,8 +77,8 @@ func Next(previous *Record, run *Run) *Record {
 	case second, run.Saved.After(previous.RecordedAt):
 		next.RecordedAt = run.Now
 	}
-	next.Result, next.Refusal = run.Result, nil
-	next.Sample, next.Apart = smallest(slices.Concat(slices.Collect(maps.Values(run.Keys))...)), smallest(run.Apart)
+	next.Result, next.Sample, next.Refusal = run.Result, run.sample(), nil
+	next.Dated = slices.Sorted(slices.Values(run.Dated[:min(len(run.Dated), maxSample)]))
 	next.Agreement = run.agreement()
 	next.Contradictions = run.contradictions()
 	// A large share may be a fault that goes on, and affects other deliveries in each run.
@@ -197,9 +196,13 @@ func (run *Run) lasting(previous *Record) map[string]int64 {
 	return lasting
 }
 
-func smallest(keys []uint32) []uint32 {
-	sorted := slices.Sorted(slices.Values(keys))
-	return slices.Clone(sorted[:min(len(sorted), maxSample)])
+func (run *Run) sample() []uint32 {
+	var all []uint32
+	for _, keys := range run.Keys {
+		all = append(all, keys...)
+	}
+	slices.Sort(all)
+	return slices.Clone(all[:min(len(all), maxSample)])
 }
 
 // Disproved returns what two successive records disprove: the faults of that coverage which happened before a time. One
@@ -223,11 +226,11 @@ func (r *Record) Confirms(run *Run, key uint32, since time.Time) bool {
 	return found || isBeyondSample && !since.IsZero() && since.Before(r.ComparedAt)
 }
 
-// FoundApart reports whether the record lists a key of [Run.Apart]. It is false for nil.
-func (r *Record) FoundApart(key uint32) bool {
+// Dates reports whether the record lists a key of [Run.Dated]. It is false for nil.
+func (r *Record) Dates(key uint32) bool {
 	if r == nil {
 		return false
 	}
-	_, found := slices.BinarySearch(r.Apart, key)
+	_, found := slices.BinarySearch(r.Dated, key)
 	return found
 }

@@ -9,7 +9,7 @@ const Refunded = "REFUNDED"
 type Habits struct {
 	// Lockers get their deliveries every two hours, and a courier closes all deliveries of a locker at one time.
 	Lockers float64
-	// Trucks reach the depot every four hours, and all parcels of a truck are scanned within ScanLength.
+	// Trucks reach the depot every eight hours, and all parcels of a truck are scanned within scanLength.
 	Trucks float64
 	// Unpaid deliveries never leave their first status. At 03:00, one statement cancels them, without events.
 	Unpaid float64
@@ -21,10 +21,10 @@ type Habits struct {
 
 // The timetable of the habits. Lockers and trucks are counted from midnight.
 const (
-	LockerInterval   = 2 * time.Hour
-	SecondLockerLag  = 7 * time.Minute
-	TruckInterval    = 4 * time.Hour
-	ScanLength       = 3 * time.Minute
+	lockerInterval   = 2 * time.Hour
+	secondLockerLag  = 7 * time.Minute
+	truckInterval    = 8 * time.Hour
+	scanLength       = 3 * time.Minute
 	NightlyStatement = 3 * time.Hour
 )
 
@@ -41,9 +41,9 @@ func (w *World) nextVisit(after time.Time, interval time.Duration) time.Time {
 func (w *World) batched(status string, at time.Time) time.Time {
 	switch {
 	case status == w.Terminal[0] && w.follows(w.Options.Lockers):
-		return w.nextVisit(at, LockerInterval).Add(time.Duration(w.random.IntN(2)) * SecondLockerLag)
+		return w.nextVisit(at, lockerInterval).Add(time.Duration(w.random.IntN(2)) * secondLockerLag)
 	case status == w.unloaded && w.follows(w.Options.Trucks):
-		return w.nextVisit(at, TruckInterval).Add(Between(w.random, 0, ScanLength))
+		return w.nextVisit(at, truckInterval).Add(Between(w.random, 0, scanLength))
 	}
 	return at
 }

@@ -21,10 +21,24 @@ func (c *comparer) limitJob(r *Report, previous *comparison.Record) {
 		case !changes[i].Confirmed:
 			d.left = leftUnconfirmed
 		}
-		if d.left != "" && changes[i].Batch == nil {
-			r.apart = append(r.apart, rowKey(d, &changes[i]))
+	}
+	r.dated = datedRows(differences, changes)
+}
+
+// datedRows returns [comparison.Run.Dated].
+func datedRows(differences []*Difference, changes []comparison.Change) []uint32 {
+	var dated []int
+	for i, d := range differences {
+		if d.left != "" && !changes[i].MayBeTouched {
+			dated = append(dated, i)
 		}
 	}
+	slices.SortFunc(dated, func(a, b int) int { return changes[b].RowAt().Compare(changes[a].RowAt()) })
+	keys := make([]uint32, len(dated))
+	for n, i := range dated {
+		keys[n] = rowKey(differences[i], &changes[i])
+	}
+	return keys
 }
 
 // judge applies the limit to the correctable differences, and returns the result for each.
@@ -47,7 +61,7 @@ func (c *comparer) judge(r *Report, previous *comparison.Record) ([]*Difference,
 			since = change.EventAt
 		}
 		change.Confirmed = previous.Confirms(run, d.key(), since)
-		change.AgreedAt, change.WasApart = previous.AgreedAt(d.ID), previous.FoundApart(rowKey(d, &change))
+		change.AgreedAt, change.IsDated = previous.AgreedAt(d.ID), previous.Dates(rowKey(d, &change))
 		changes[i] = change
 	}
 	limit.Apply(changes)

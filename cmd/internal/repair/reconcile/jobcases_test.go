@@ -64,6 +64,8 @@ type jobCase struct {
 	happen      func(m *mishap)
 	// mayCopy is how many wrong rows of one export the job cannot tell from a loss, according to the manual.
 	mayCopy int
+	// mayNeedAPerson means that chance can make the rest of the loss look like a batch, in one of five seeds.
+	mayNeedAPerson bool
 	// mayWait selects the lost steps that the manual leaves to a person. nil selects none.
 	mayWait func(m *mishap, lost companytest.Step) bool
 }
@@ -92,7 +94,7 @@ func (m *mishap) loseFrom(timeOfDay, length time.Duration) {
 // outcome counts what a job has made of a mishap.
 type outcome struct {
 	copied     int
-	mostCopied int                         // by one run
+	mostCopied int                         // by one run, of the rows that still have the time of the mistake
 	warnings   int                         // occurrences, each of which needs its own acknowledgment
 	left       map[string]companytest.Step // the lost steps that are still missing, by ID
 }
@@ -104,19 +106,28 @@ func (m *mishap) runJob(from, until time.Duration) outcome {
 	for now := m.at(from); !now.After(m.at(until)); now = now.Add(jobInterval) {
 		m.deliver(now)
 		rows, mistaken := m.faultyExport(now)
-		before := len(copied)
+		var steps int
 		m.reconcile(now, rows, true, func(d *Difference, _ bool) bool {
 			if mistaken[d.ID] {
 				copied[d.ID] = true
 			}
+			if mistaken[d.ID] && !m.isTouched(d) {
+				steps++
+			}
 			return true
 		})
-		most = max(most, len(copied)-before)
+		most = max(most, steps)
 		if m.verdict.Warning != nil {
 			warnings[m.verdict.Warning.Since] = true
 		}
 	}
 	return outcome{len(copied), most, len(warnings), m.stillLost(m.at(until), copied)}
+}
+
+func (m *mishap) isTouched(d *Difference) bool {
+	return slices.ContainsFunc(m.Deliveries, func(touched *companytest.Delivery) bool {
+		return touched.ID == d.ID && touched.TouchedAt.Equal(time.Unix(0, d.exportTime))
+	})
 }
 
 func (j *jobMonth) repairByHand(now time.Time) {
@@ -157,7 +168,7 @@ func (m *mishap) stillLost(now time.Time, copied map[string]bool) map[string]com
 	_, mistaken := m.faultyExport(now)
 	left := map[string]companytest.Step{}
 	for _, d := range m.Deliveries {
-		step, _ := d.Steps.At(now)
+		step, _ := d.Steps.At(now.Add(inFlight))
 		hadTime := now.Sub(step.At) >= runsToHeal*jobInterval
 		if wrong[d.ID] != "" && hadTime && !copied[d.ID] && !mistaken[d.ID] {
 			left[d.ID] = step
@@ -175,6 +186,7 @@ func TestTheJobCopiesNoMistakeAndLeavesNoLoss(t *testing.T) {
 			t.Parallel()
 			var copied, left, warnings []int
 			var unexpected []string
+			var forAPerson uint64
 			for seed := range *caseSeeds {
 				m := newMishap(t, c.business, seed)
 				c.happen(m)
@@ -183,10 +195,15 @@ func TestTheJobCopiesNoMistakeAndLeavesNoLoss(t *testing.T) {
 
 				copied, left = append(copied, result.copied), append(left, len(result.left))
 				warnings = append(warnings, result.warnings)
+				if c.mayNeedAPerson && m.verdict.Suspect && m.verdict.Warning != nil && len(result.left) > 0 {
+					forAPerson++
+					result.left = nil
+				}
 				unexpected = append(unexpected, c.unexpectedIn(m, result)...)
 			}
 			t.Logf("%s: copied %v, left %v, warnings %v", c.name, copied, left, warnings)
 			require.Empty(t, unexpected)
+			require.LessOrEqual(t, forAPerson, *caseSeeds/5)
 		})
 	}
 }

@@ -90,7 +90,10 @@ var mistakeCases = []jobCase{
 
 var lossCases = []jobCase{
 	lossOf("20 minutes of the rush", takeaway, dinner, 20*aMinute),
-	lossOf("20 minutes of a larger rush", chain, dinner, 20*aMinute),
+	{
+		name: "20 minutes of a larger rush", business: chain, from: 19 * anHour, until: 21 * anHour,
+		happen: func(m *mishap) { m.loseFrom(dinner, 20*aMinute) }, mayNeedAPerson: true,
+	},
 	lossOf("5 minutes of the rush", chain, dinner, 5*aMinute),
 	lossOf("20 minutes at closing time", chain, 23*anHour, 20*aMinute),
 	lossOf("20 minutes beside a week of refunds", takeaway.with(companytest.Habits{Refunds: 0.01}), dinner, 20*aMinute),
@@ -117,19 +120,20 @@ var lossCases = []jobCase{
 		},
 		mayWait: func(m *mishap, lost companytest.Step) bool {
 			isNear := lost.At.Sub(m.at(8*anHour)).Abs() <= 30*aMinute
-			return isNear && lost.Status == "DELIVERED" || m.sharesTimeWithAClosing(lost)
+			return isNear && lost.Status == "DELIVERED" || m.sharesTime(lost, "DELIVERED")
 		},
 	},
 	{
 		name: "10 minutes with a truck's scan, and 20 minutes later on", business: carrier.with(companytest.Habits{Trucks: 1}),
-		from: 11*anHour + 45*aMinute, until: 15*anHour + 45*aMinute,
+		from: 15*anHour + 45*aMinute, until: 19*anHour + 45*aMinute,
 		happen: func(m *mishap) {
-			m.loseFrom(11*anHour+56*aMinute, 10*aMinute)
-			m.loseFrom(afternoon, 20*aMinute)
+			m.loseFrom(15*anHour+56*aMinute, 10*aMinute)
+			m.loseFrom(18*anHour+4*aMinute, 20*aMinute)
 		},
 		mayWait: func(m *mishap, lost companytest.Step) bool {
-			sinceArrival := lost.At.Sub(m.at(12 * anHour))
-			return sinceArrival >= 0 && sinceArrival <= companytest.ScanLength
+			// Single parcels reach the depot right after the truck, and so may continue its scan.
+			isDuringScan := !lost.At.Before(m.at(16*anHour)) && lost.At.Before(m.at(16*anHour+6*aMinute))
+			return isDuringScan || lost.Status == "AT_DEPOT" || m.sharesTime(lost, "AT_DEPOT")
 		},
 	},
 	{
@@ -146,7 +150,7 @@ var lossCases = []jobCase{
 			m.loseFrom(dinner, 20*aMinute)
 			m.update(m.live(dinner+5*aMinute, "")[:60], to("CANCELLED_BY_GUEST"), m.within(dinner+5*aMinute, 0))
 		},
-		mayCopy: underTen,
+		mayCopy: underTen, mayNeedAPerson: true,
 	},
 }
 
@@ -166,18 +170,19 @@ func lossOf(name string, b business, start, length time.Duration) jobCase {
 	return jobCase{name: name, business: b, from: from, until: from + 2*anHour, happen: func(m *mishap) { m.loseFrom(start, length) }}
 }
 
-func (m *mishap) sharesTimeWithAClosing(lost companytest.Step) bool {
-	var sharing, closings int
+// sharesTime reports whether several steps have the time of a step, and one of them has a status.
+func (m *mishap) sharesTime(lost companytest.Step, status string) bool {
+	var sharing, withStatus int
 	for _, d := range m.Deliveries {
 		step, _ := d.Steps.At(lost.At)
 		if step.At.Equal(lost.At) {
 			sharing++
-			if step.Status == m.Terminal[0] {
-				closings++
+			if step.Status == status {
+				withStatus++
 			}
 		}
 	}
-	return sharing > 1 && closings > 0
+	return sharing > 1 && withStatus > 0
 }
 
 // live returns the live rows of a status, or all of them, in a random order.

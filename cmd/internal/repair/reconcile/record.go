@@ -51,7 +51,7 @@ func (r *Report) verdict() *comparison.Run {
 	run := &comparison.Run{Keys: map[string][]uint32{}, Result: comparison.Result{
 		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
 	}}
-	run.NewestRow, run.Stall, run.Apart = r.newestRow, r.stall, r.apart
+	run.NewestRow, run.Stall, run.Dated = r.newestRow, r.stall, r.dated
 	run.ContradictedLive = slices.Clone(r.timelessLive)
 	for _, d := range r.timelessLive {
 		run.Contradicted = append(run.Contradicted, d.ID)

@@ -42,7 +42,7 @@ type Report struct {
 	coverage comparison.Coverage
 
 	timelessLive []comparison.LiveDelivery // the live deliveries that a row without a usable time contradicts
-	apart        []uint32                  // see [comparison.Run.Apart]
+	dated        []uint32                  // see [comparison.Run.Dated]
 
 	asOf         time.Time
 	newestRow    time.Time
