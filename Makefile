@@ -221,6 +221,10 @@ bench-notify: ## CPU time, latency and failover of notifications, with a million
 bench-join: bin/$(PREVIOUS) ## How stale a replica gets while another joins with an empty disk, beside the last release, with a million live parcels
 	$(call E2E,1) -v -run TestTheStalenessWhileAReplicaJoins ./e2e/service -join-beside=$(abspath $<)
 
+.PHONY: bench-memory
+bench-memory: bin/$(PREVIOUS) ## Memory and CPU time for a million and for 100,000 live parcels, beside the last release and Kafka Streams
+	$(call E2E,1) -v -run TestTheMemoryOfLiveParcels ./e2e/service -memory-beside=$(abspath $<)
+
 .PHONY: bench-demo
 bench-demo: ## Time and memory of demo --topic beside demo --events, for 500,000 records (BENCHFLAGS)
 	go run ./e2e/bench/demo $(BENCHFLAGS)

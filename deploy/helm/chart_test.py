@@ -343,7 +343,7 @@ class ChartTest(unittest.TestCase):
     def test_the_sizes_of_the_manual_reach_the_replicas(self):
         for example, memory, gomemlimit, disk in (
             ("small-shop", "640Mi", "256MiB", "1Gi"),
-            ("default", "2Gi", "1843MiB", "4Gi"),
+            ("default", "2Gi", "1400MiB", "4Gi"),
             ("carrier", "8Gi", "7372MiB", "8Gi"),
         ):
             with self.subTest(example):
@@ -355,6 +355,20 @@ class ChartTest(unittest.TestCase):
                 self.assertEqual(memory, container["resources"]["limits"]["memory"])
                 self.assertEqual([gomemlimit], [v["value"] for v in container["env"] if v["name"] == "GOMEMLIMIT"])
                 self.assertEqual(disk, spec["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"])
+
+    def test_only_large_replicas_leave_room_for_commands(self):
+        for memory, of_replica, of_job in (
+            ("2047Mi", "1842MiB", "1842MiB"),
+            ("2Gi", "1400MiB", "1843MiB"),
+            ("3Gi", "2424MiB", "2764MiB"),
+            ("8Gi", "7372MiB", "7372MiB"),
+        ):
+            resources = {"requests": {"cpu": "500m", "memory": "1Gi"}, "limits": {"memory": memory}}
+            objects = render(PLATFORM, resources=resources, archive={"resources": resources}, api={"separate": True, "resources": resources})
+            for kind, pod in pods(objects).items():
+                with self.subTest(memory=memory, kind=kind):
+                    values = [v["value"] for v in pod["spec"]["containers"][0]["env"] if v["name"] == "GOMEMLIMIT"]
+                    self.assertEqual([of_job if kind in ("Pod", "CronJob") else of_replica], values)
 
     def test_every_pod_can_reach_kafka(self):
         objects = render(PLATFORM, api={"separate": True})

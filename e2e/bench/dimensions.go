@@ -140,7 +140,7 @@ func (t *trickle) inspect(ctx context.Context, r *service, in *population) error
 		return err
 	}
 	t.rss = float64(rss)
-	if t.heap, err = liveHeap(ctx, r.Replica); err != nil {
+	if t.heap, err = r.LiveHeap(ctx); err != nil {
 		return err
 	}
 	if r.stage.profiles != "" { // the heap profile of the trickle is as old as its last garbage collection
@@ -168,7 +168,7 @@ func (t *trickle) inspectCountsRole(ctx context.Context, r *service, in *populat
 		return err
 	}
 	if err = in.awaitExact(ctx, &service{Replica: one, stage: r.stage, prefix: r.prefix}); err == nil {
-		t.countsHeap, err = liveHeap(ctx, one)
+		t.countsHeap, err = one.LiveHeap(ctx)
 	}
 	return errors.Join(err, one.Kill())
 }

@@ -263,7 +263,7 @@ func (b *endingsBench) heap(ctx context.Context, of *service) (heap float64, err
 	if err := errors.Join(b.awaitCommitted(ctx, r.Process(), of.group(), b.in.topic, 1), awaitIdle(ctx, r)); err != nil {
 		return 0, err
 	}
-	return liveHeap(ctx, r)
+	return r.LiveHeap(ctx)
 }
 
 // bytesOf returns the size of the state stores of a topic.

@@ -218,7 +218,7 @@ func (b *notifyBench) memory(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		live, err := liveHeap(ctx, r.Replica)
+		live, err := r.LiveHeap(ctx)
 		if err != nil {
 			return err
 		}

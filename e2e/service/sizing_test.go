@@ -35,14 +35,7 @@ func TestASmallShopFitsItsChartValues(t *testing.T) {
 
 	p.start()
 	peak := p.requireFits("a backlog of five weeks", shop.live())
-	for _, command := range [][]string{{"status"}, {"verify"}, {"verify", "--from=events"}, {"reread"}} {
-		run := shop.d.Launch(command)
-		own, err := run.AwaitPeakRSS(t.Context())
-		require.NoError(t, err)
-		t.Logf("%s: peak RSS %d MiB", strings.Join(command, " "), own>>20)
-		require.Zero(t, run.ExitCode(), run.Output())
-		require.Less(t, peak+own, p.memory, "%v shares the memory limit with the replica", command)
-	}
+	p.requireRoomFor(peak, []string{"status"}, []string{"verify"}, []string{"verify", "--from=events"}, []string{"reread"})
 
 	p.stopAndWipe()
 	p.start()
@@ -69,14 +62,25 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 	p.start()
 	p.requireFits("a start with an empty disk", factor*sample.live())
 
-	sample.scanAgain(0, 110*sample.deliveries()) // more parcels than the processors' cache holds
-	p.requireFits("a backlog of scans", factor*sample.live())
+	sample.scanAgain(0, scannedSamples*sample.deliveries()) // more parcels than the processors' cache holds
+	peak := p.requireFits("a backlog of scans", factor*sample.live())
+	require.Less(t, peak, values.memory-600<<20, "the room for commands")
+	p.requireRoomFor(peak, []string{"verify"}, []string{"explain", trafficID(sample.deliveries() - 1)})
 }
 
 // podValues are the chart's values that decide the size of a pod.
 type podValues struct {
 	memory, disk int64    // the limits, in bytes
 	env          []string // of extraEnv
+}
+
+// heapLimit is the chart's GOMEMLIMIT for a replica, which chart_test.py checks.
+func (v podValues) heapLimit() int64 {
+	limit := v.memory * 9 / 10
+	if v.memory >= 2<<30 {
+		limit = min(limit, v.memory-648<<20)
+	}
+	return limit
 }
 
 func readPodValues(t *testing.T, file string) podValues {
@@ -111,7 +115,7 @@ type pod struct {
 func newPod(d *harness.Deployment, values podValues, flags ...string) *pod {
 	d.Env = append([]string{
 		"DELIVERYSTAT_NOTIFY=true", "DELIVERYSTAT_DIMENSIONS=region", "DELIVERYSTAT_ALLOW_UNSAFE=true",
-		fmt.Sprintf("GOMEMLIMIT=%dMiB", values.memory>>20*9/10), // chart_test.py checks that share
+		fmt.Sprintf("GOMEMLIMIT=%dMiB", values.heapLimit()>>20),
 	}, values.env...) // the last value of a name applies
 	return &pod{d.NewReplicaWith(replica.Options{Name: "one", Flags: slices.Concat(d.Flags, flags)}), values, d}
 }
@@ -171,6 +175,19 @@ func (p *pod) requireFits(after string, live int) int64 {
 	require.Less(t, usage.PeakRSS, p.memory, "memory after %s", after)
 	require.Less(t, disk, p.disk, "disk after %s", after)
 	return usage.PeakRSS
+}
+
+// requireRoomFor runs commands beside the replica, whose peak RSS shares the memory limit with each command.
+func (p *pod) requireRoomFor(peak int64, commands ...[]string) {
+	t := p.d.T
+	for _, command := range commands {
+		run := p.d.Launch(command)
+		own, err := run.AwaitPeakRSS(t.Context())
+		require.NoError(t, err)
+		t.Logf("%s: peak RSS %d MiB, and %d MiB with the replica", strings.Join(command, " "), own>>20, (peak+own)>>20)
+		require.Zero(t, run.ExitCode(), run.Output())
+		require.Less(t, peak+own, p.memory, "%v", command)
+	}
 }
 
 // await returns the first successful response to a request.

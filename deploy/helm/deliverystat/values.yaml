@@ -139,7 +139,7 @@ persistence:
   storageClass: ""
 
 # -- Resources of the StatefulSet pods. The defaults hold a million live deliveries; see `examples/small-shop.yaml` and `examples/carrier.yaml`.
-# GOMEMLIMIT is 90% of the memory limit. There is no CPU limit, because throttling looks like a slow broker.
+# GOMEMLIMIT is 90% of the memory limit; from 2Gi on, it also leaves 600 MiB for commands. There is no CPU limit, because throttling looks like a slow broker.
 resources:
   requests: {cpu: 500m, memory: 1Gi}
   limits: {memory: 2Gi}

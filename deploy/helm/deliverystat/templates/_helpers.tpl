@@ -67,11 +67,15 @@ and shortens the retention. Neither can be undone, and a topic with another name
 {{- ternary "https" "http" (ne .Values.api.tlsSecret "") -}}
 {{- end }}
 
-{{- /* GOMEMLIMIT is 90% of the memory limit. The rest is for memory outside the Go heap. */ -}}
+{{- /* GOMEMLIMIT is 90% of the memory limit of "resources". The rest is for memory outside the Go heap.
+A "replica" of at least 2 GiB leaves at least 648 MiB, because the commands of the runbooks need 600 MiB of its pod. */ -}}
 {{- define "deliverystat.gomemlimit" -}}
-{{- $mib := trimSuffix "Mi" . | int -}}
-{{- if hasSuffix "Gi" . }}{{ $mib = mul 1024 (trimSuffix "Gi" . | int) }}{{ end -}}
-{{ div (mul $mib 9) 10 }}MiB
+{{- $limit := .resources.limits.memory -}}
+{{- $mib := trimSuffix "Mi" $limit | int -}}
+{{- if hasSuffix "Gi" $limit }}{{ $mib = mul 1024 (trimSuffix "Gi" $limit | int) }}{{ end -}}
+{{- $heap := div (mul $mib 9) 10 -}}
+{{- if and .replica (ge $mib 2048) }}{{ $heap = min $heap (sub $mib 648) }}{{ end -}}
+{{ $heap }}MiB
 {{- end }}
 
 {{- /* The settings as the file that --config names. */ -}}
@@ -187,7 +191,7 @@ affinity:
 {{- end }}
 
 {{- /* Environment variables: "root", "resources" and optionally "own", a map that overrides extraEnv,
-and "reserved", a name that the caller defines.
+"reserved", a name that the caller defines, and "replica", which is true for serve.
 Each name appears once, because server-side apply rejects duplicates. */ -}}
 {{- define "deliverystat.env" -}}
 {{- $own := .own | default dict -}}
@@ -198,7 +202,7 @@ Each name appears once, because server-side apply rejects duplicates. */ -}}
 {{- end }}
 {{- range $name, $value := $own }}{{ $env = append $env (dict "name" $name "value" $value) }}{{ end }}
 {{- if not (has "GOMEMLIMIT" $names) }}
-{{- $env = prepend $env (dict "name" "GOMEMLIMIT" "value" (include "deliverystat.gomemlimit" .resources.limits.memory)) }}
+{{- $env = prepend $env (dict "name" "GOMEMLIMIT" "value" (include "deliverystat.gomemlimit" .)) }}
 {{- end }}
 {{- toYaml $env -}}
 {{- end }}
@@ -325,7 +329,7 @@ spec:
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         {{- /* With the variable, `kubectl exec` runs a command as a warning prints it. */}}
         {{- $own := dict "DELIVERYSTAT_CONFIG" "/etc/deliverystat/config/deliverystat.yaml" }}
-        {{- include "deliverystat.env" (dict "root" . "resources" $.resources "own" $own "reserved" "POD_NAME") | nindent 8 }}
+        {{- include "deliverystat.env" (dict "root" . "resources" $.resources "own" $own "reserved" "POD_NAME" "replica" true) | nindent 8 }}
       {{- with .Values.extraEnvFrom }}
       envFrom: {{- toYaml . | nindent 8 }}
       {{- end }}
