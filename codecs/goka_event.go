@@ -23,7 +23,7 @@ type NativeEvent struct {
 	PromisedBy time.Time // zero if there is none; at most [MaxScheduleDistance] from OccurredAt
 	StartsAt   time.Time // likewise, and at most [MaxStartAhead] after OccurredAt
 
-	Attributes NamedAttributes // see [NewNamedAttributes]
+	Attributes NamedAttributes // see [NewNamedAttributes] and [ClearNamedAttributes]
 }
 
 // EventCodec is the goka.Codec of the native event, the value of delivery-events. Its values are

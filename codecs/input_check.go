@@ -62,7 +62,7 @@ func (d *Decoder) check(r *Record, f *fields, out *Decoded) {
 	if f.mapping != nil && f.mapping.closings != nil && d.lifecycle.Terminal(status) && !f.deleted {
 		d.dateClosing(r, f, out)
 	}
-	hasNamed := d.attributes != nil || f.namedFields.count > 0 || f.namedFields.dropped
+	hasNamed := d.attributes != nil || !f.namedFields.isEmpty()
 	if hasNamed && !f.deleted && f.mark == nil { // the columns of a deleted row may be invented
 		d.checkNamed(r, f, out)
 	}

@@ -19,8 +19,12 @@ const namedPrefix = "deliverystat_attr_"
 type namedFields struct {
 	all     [named.Max]namedField // the first ones by name, in that order
 	count   int
-	dropped bool // a name was invalid, or beyond the limit
+	dropped bool            // a name was invalid, or beyond the limit
+	cleared jsonvalue.Value // see memberClear
 }
+
+// isEmpty reports whether the event has no member about named attributes.
+func (n *namedFields) isEmpty() bool { return n.count == 0 && !n.dropped && n.cleared.Absent() }
 
 type namedField struct {
 	name  string
@@ -62,15 +66,23 @@ func (n *namedFields) set(name string, v jsonvalue.Value) {
 // override replaces the attributes of n by those that inner has.
 func (n *namedFields) override(inner *namedFields) {
 	n.dropped = n.dropped || inner.dropped
+	if !inner.cleared.Absent() {
+		n.cleared = inner.cleared
+	}
 	for _, field := range inner.all[:inner.count] {
 		n.set(field.name, field.value)
 	}
 }
 
 // checkNamed gives an accepted event its named attributes. Invalid values are trimmed or dropped.
+// A terminal status clears nothing: many systems release the courier then, and the summary needs that courier.
 func (d *Decoder) checkNamed(r *Record, f *fields, out *Decoded) {
+	mayClear := !d.lifecycle.Terminal(out.Event.Status)
 	if d.attributes != nil {
-		(&scope{d: d, f: f, r: r}).resolveNamed()
+		(&scope{d: d, f: f, r: r}).resolveNamed(mayClear)
+	}
+	if mayClear && !f.namedFields.cleared.Absent() {
+		f.clearListed()
 	}
 	if f.namedFields.dropped {
 		out.Repairs |= namedDropped
@@ -78,7 +90,8 @@ func (d *Decoder) checkNamed(r *Record, f *fields, out *Decoded) {
 	valid := make([]named.Value, 0, named.Max)
 	for i := range f.namedFields.count {
 		field := &f.namedFields.all[i]
-		if text := f.namedText(field.value.AsText(), out); text != "" {
+		text := f.namedText(field.value.AsText(), out)
+		if text != "" || field.value.Note == jsonvalue.SentNull {
 			valid = append(valid, named.Value{Name: field.name, Text: text})
 		}
 	}
@@ -107,15 +120,19 @@ func (f *fields) isUnset(v jsonvalue.Value) bool {
 
 // resolveNamed sets the attributes that the profile names, without the values that an update may have invented;
 // see [scope.dropFilledColumns].
-func (s *scope) resolveNamed() {
+func (s *scope) resolveNamed(mayClear bool) {
 	var previous *scope
 	if c := s.f.change; c != nil && c.Op == changeevent.Update && c.FillsUpdate() {
 		previous = &scope{d: s.d, f: s.versionAlone(c.Before), r: &Record{}}
 	}
 	for i := range s.d.attributes {
 		rule := &s.d.attributes[i]
-		if v := s.namedValue(rule); previous == nil || previous.namedValue(rule).Text != v.Text {
+		v := s.namedValue(rule)
+		if previous == nil || previous.namedValue(rule).Text != v.Text {
 			s.f.namedFields.set(rule.field, v)
+		}
+		if rule.nullClears && mayClear && v.Absent() && s.sendsNull(rule) {
+			s.f.clear(rule.field)
 		}
 	}
 }

@@ -131,8 +131,13 @@ func FuzzNamedAttributes(f *testing.F) {
 		f.Add(value)
 	}
 	f.Add(namedStart + `,"deliverystat_attr_courier":"\ud800\t","why":[1]}`)
-	native, mapped := namedSource(f, ""), namedSource(f, namedMapping+namedPaths)
-	pairs := map[*codecs.Decoder]*codecs.Decoder{namedSource(f, namedPaths): native, mapped: namedSource(f, namedMapping)}
+	f.Add(namedStart + `,"deliverystat_clear":["van"],"deliverystat_attr_van":null}`)
+	for members := range clearingRecords() {
+		f.Add(namedStart + members + "}")
+	}
+	const paths = "attributes: {reason: [why, failure.text], courier: {path: rider.name, null_clears: true}, van: {join: [hub, van], null_clears: true}}\n"
+	native, mapped := namedSource(f, ""), namedSource(f, namedMapping+paths)
+	pairs := map[*codecs.Decoder]*codecs.Decoder{namedSource(f, paths): native, mapped: namedSource(f, namedMapping)}
 	f.Fuzz(func(t *testing.T, value string) {
 		var projected codecs.Decoded
 		if mapped.Projector().DecodeJSON(&codecs.Record{Key: "D-1", Value: []byte(value)}, &projected) {

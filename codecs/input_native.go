@@ -215,6 +215,8 @@ func (f *fields) named(key string) *jsonvalue.Value {
 		return &f.reportedIn
 	case memberUnmarked:
 		return &f.unmarkedFlag
+	case memberClear:
+		return &f.namedFields.cleared
 	case "__deleted":
 		return &f.deletedFlag
 	}

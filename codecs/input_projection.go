@@ -121,6 +121,14 @@ func (p *Projector) reset() {
 
 // find returns the value at a path of the profile. A rooted path finds nothing, as in an object.
 func (p *Projector) find(path jsonpath.Path) jsonvalue.Value {
+	if v := p.reach(path); !v.Absent() {
+		return v
+	}
+	return jsonvalue.Value{}
+}
+
+// reach is find, but a null at the path or above it has the note [jsonvalue.SentNull].
+func (p *Projector) reach(path jsonpath.Path) jsonvalue.Value {
 	if isRooted(path) {
 		return jsonvalue.Value{}
 	}

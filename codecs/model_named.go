@@ -32,6 +32,26 @@ func NewNamedAttributes(values map[string]string) (NamedAttributes, error) {
 	return named.Of(all...), nil
 }
 
+// ClearNamedAttributes returns attributes with which an event also clears the values of some names, as when a delivery
+// loses its courier. A name that attributes has is cleared too.
+func ClearNamedAttributes(attributes NamedAttributes, names ...string) (NamedAttributes, error) {
+	texts := map[string]string{}
+	for v := range named.Stored(attributes) {
+		texts[v.Name] = v.Text
+	}
+	for _, name := range names {
+		texts[name] = ""
+	}
+	if _, err := NewNamedAttributes(texts); err != nil {
+		return "", err
+	}
+	var all []named.Value
+	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		all = append(all, named.Value{Name: name, Text: texts[name]})
+	}
+	return named.Of(all...), nil
+}
+
 // CurrentNamed returns the named attributes of the current delivery, without those of earlier deliveries of the ID.
 func (r *Row) CurrentNamed() NamedAttributes {
 	if r.Named == "" {

@@ -1,6 +1,10 @@
 package codecs
 
-import "strconv"
+import (
+	"strconv"
+
+	"deliverystat/internal/formats/named"
+)
 
 // EncodeNative returns e as the JSON of a native event. Decoding it gives e
 // again, its hash included. The time is written in UTC.
@@ -26,10 +30,7 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 			b = appendMember(b, Attribute(a).String(), v)
 		}
 	}
-	for v := range e.Named.All() {
-		b = append(append(b, `"`+namedPrefix...), v.Name...)
-		b = appendValue(b, v.Text)
-	}
+	b = appendNamed(b, e.Named)
 	b = times.appendOptional(times.appendOptional(b, "promised_by", e.PromisedBy), "starts_at", e.StartsAt)
 	if e.ReportedAt != 0 {
 		b = times.appendMember(b, memberReportedAt, e.ReportedAt)
@@ -39,5 +40,22 @@ func AppendNative(b []byte, e *Event, l *Lifecycle) []byte {
 		b = append(b, `"`+memberUnmarked+`":true,`...)
 	}
 	b[len(b)-1] = '}' // in place of the last comma
+	return b
+}
+
+// appendNamed appends the members of the named attributes, each with a comma.
+func appendNamed(b []byte, values NamedAttributes) []byte {
+	clears := false
+	for v := range named.Stored(values) {
+		if v.Text == "" {
+			clears = true
+			continue
+		}
+		b = append(append(b, `"`+namedPrefix...), v.Name...)
+		b = appendValue(b, v.Text)
+	}
+	if clears {
+		b = appendCleared(b, values)
+	}
 	return b
 }

@@ -45,7 +45,7 @@ func (t *avroType) projectingField(p *codecs.Projection) transcoder {
 	case t == nil:
 		return nil
 	case t.kind == nullKind:
-		return func(*conversion) {}
+		return func(*conversion) { p.SetJSON("null") }
 	case t.kind == unionKind:
 		return transcodeUnion(t.parts, func(branch *avroType) transcoder { return branch.projectingField(p) })
 	case !p.IsLeaf():

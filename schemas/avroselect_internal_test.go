@@ -77,6 +77,7 @@ func selectionDecoders(t testing.TB) (all []*codecs.Decoder) {
 		"{" + columns + ", deleted: remove, only: {source.table: [deliveries]}}",
 		"{" + columns + ", promised_by: {date: due}, closed_at: due, zone: $event}", "{closed_at: {DELIVERED: changed}}",
 		"{" + columns + ", events: list}",
+		"{" + columns + "}\nattributes: {floor: {path: to.floor, null_clears: true}, due: {path: [due, fee], null_clears: true}}",
 		"{" + columns + ", except: {$key: [D-1]}}",
 		"{" + columns + ", only: {kind: [parcel]}, except: {$value.to.floor: [4]}, promised_by: [due, $value.changed], service: fee, sequence: to.floor}",
 		"{delivery_id: [payload.id, id], status: [$value.payload.state, state], occurred_at: [occurredAt, changed], order_id: [$cloudevent.id, $key]}",

@@ -42,9 +42,12 @@ func SameNamed(a, b *codecs.Row) bool {
 func (r *Replacement) namedAfter(row, next *codecs.Row) named.Values {
 	var kept []named.Value
 	if row != nil {
-		for v := range row.Named.All() {
+		for v := range named.Stored(row.Named) {
 			_, retracted := slices.BinarySearch(r.Retract, v.At)
-			hasName := func(e codecs.Event) bool { return e.Named.Get(v.Name) != "" }
+			hasName := func(e codecs.Event) bool {
+				_, found := named.Find(e.Named, v.Name)
+				return found
+			}
 			hasTime := func(e codecs.Event) bool { return e.OccurredAt == v.At }
 			switch {
 			case retracted && slices.ContainsFunc(r.Add, hasName):

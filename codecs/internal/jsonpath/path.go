@@ -163,6 +163,22 @@ func (p Path) FindIndexed(x *jsonvalue.Index, o jsonvalue.Object) (v jsonvalue.V
 // Exists reports whether v has a member at p, even if that is null.
 func (p Path) Exists(x *jsonvalue.Index, v gjson.Result) bool { return p.walk(x, v, true).Exists() }
 
+// Reach returns the last value that v has on the way to p: the value at p, or else its innermost parent. A null has the
+// note [jsonvalue.SentNull]. The result is zero if v lacks even the first member.
+func (p Path) Reach(x *jsonvalue.Index, v gjson.Result) (last jsonvalue.Value) {
+	for i := range p {
+		v = p[i:i+1].walk(x, v, true)
+		switch {
+		case !v.Exists():
+			return last
+		case v.Type == gjson.Null:
+			return jsonvalue.Value{Note: jsonvalue.SentNull}
+		}
+		last = jsonvalue.Of(v)
+	}
+	return last
+}
+
 func (p Path) find(x *jsonvalue.Index, v gjson.Result, inStrings bool) jsonvalue.Value {
 	return jsonvalue.Of(p.walk(x, v, inStrings))
 }

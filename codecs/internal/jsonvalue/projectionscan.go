@@ -8,8 +8,9 @@ import "strings"
 type ProjectionScanner struct {
 	Root Projection
 
-	last  []byte // a copy of the last parsed document; empty if there is none
-	holes []hole // its values, in their order
+	last  []byte        // a copy of the last parsed document; empty if there is none
+	holes []hole        // its values, in their order
+	nulls []*Projection // its nulls above the leaves
 }
 
 // hole is a value that any other can replace without changing the structure: a leaf, an array or a scalar.
@@ -29,10 +30,13 @@ func (s *ProjectionScanner) Scan(text string) bool {
 		return false
 	}
 	if s.match(text) {
+		for _, p := range s.nulls {
+			p.setNull()
+		}
 		return true
 	}
 	// The leaves that match has set precede the first difference, so they get the same values again.
-	s.last, s.holes = s.last[:0], s.holes[:0]
+	s.last, s.holes, s.nulls = s.last[:0], s.holes[:0], s.nulls[:0]
 	i := SkipSpace(text, 0)
 	if i == len(text) || text[i] != '{' {
 		return false
@@ -116,6 +120,8 @@ func (s *ProjectionScanner) parseValue(p *Projection, text string, i, depth int)
 	case p == nil:
 		end = skipValue(text, i, depth)
 	case strings.HasPrefix(text[i:], "null"): // no hole, because an object here has leaves
+		p.setNull()
+		s.nulls = append(s.nulls, p)
 		return i + len("null")
 	default:
 		return -1
@@ -126,6 +132,9 @@ func (s *ProjectionScanner) parseValue(p *Projection, text string, i, depth int)
 
 func (p *Projection) scanLeaf(text string, i, depth int) (end int) {
 	if p.Value, end = ScanValue(text, i); end >= 0 && (p.Value.Note == PrintableASCII || text[i] != '"') {
+		if p.Value.Absent() {
+			p.Value.Note = SentNull
+		}
 		return end
 	}
 	if end = skipValue(text, i, depth); end >= 0 {

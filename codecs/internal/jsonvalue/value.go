@@ -24,6 +24,7 @@ const (
 	BinaryDecimal                  // a string that is a base64-encoded decimal
 	WallClock                      // a numeric time that is local time, encoded as if it were UTC
 	Escaped                        // a string whose first character is an escaped ASCII letter or digit
+	SentNull                       // a null that is not a missing member; only the lookups for clearing set it
 )
 
 // Of converts a gjson result.

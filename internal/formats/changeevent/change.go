@@ -167,6 +167,15 @@ func (c *Change) FillsUpdate() bool {
 	return Columns(c.Before, func(_ string, value gjson.Result) bool { return value.Raw == `""` }) != "{}"
 }
 
+// MayFillNulls reports whether an update may have null in place of an unchanged column that the log lacks. The previous
+// row then has null too. That happens if Oracle does not log all columns, and AWS DMS does not name its source.
+func (c *Change) MayFillNulls() bool {
+	if c.Op != Update {
+		return false
+	}
+	return c.Tool == DMS || c.Tool == Debezium && gjson.Get(c.Source, "connector").Str == "oracle"
+}
+
 // Columns returns an object with the members of row that keep selects.
 func Columns(row string, keep func(name string, value gjson.Result) bool) string {
 	var kept []string

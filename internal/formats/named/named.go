@@ -11,7 +11,9 @@ import (
 	"cmp"
 	"encoding/binary"
 	"iter"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -52,6 +54,21 @@ func (s Stamp) compare(other Stamp) int {
 		return cmp.Compare(s.At, other.At)
 	}
 	return cmp.Or(cmp.Compare(s.Sequence, other.Sequence), cmp.Compare(s.Rank, other.Rank))
+}
+
+// Above returns the least stamp that outranks both a and b. It has the later of their times, so every event with a later
+// time outranks the result.
+func Above(a, b Stamp) Stamp {
+	if a.compare(b) < 0 {
+		a = b
+	}
+	switch {
+	case a.Rank < math.MaxUint8:
+		a.Rank++
+	case a.Sequence < math.MaxInt64:
+		a.Sequence, a.Rank = a.Sequence+1, 0
+	}
+	return a
 }
 
 // Value is one attribute. In a row, Stamp is that of the latest event with the attribute. In an event, Stamp is zero.
@@ -211,4 +228,25 @@ func (all Values) With(event Values, stamp Stamp) Values {
 		slices.SortFunc(merged, func(a, b Value) int { return strings.Compare(a.Name, b.Name) })
 	}
 	return Of(merged...)
+}
+
+// Merge returns the values of a row after values that have their own stamps, by the rules of [Values.With].
+func Merge(row, stamped Values) Values {
+	for v := range Stored(stamped) {
+		row = row.With(Of(v), v.Stamp)
+	}
+	return row
+}
+
+// Describe returns the attributes for a person, as in `courier cleared, reason="rain"`.
+func Describe(all Values) string {
+	var parts []string
+	for v := range Stored(all) {
+		if v.Text == "" {
+			parts = append(parts, v.Name+" cleared")
+		} else {
+			parts = append(parts, v.Name+"="+strconv.Quote(v.Text))
+		}
+	}
+	return strings.Join(parts, ", ")
 }
