@@ -63,7 +63,9 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	in.change.SetStep(known, merged.Row, l.settings.Lifecycle)
 	switch {
 	case merged.Row == known:
-		l.updateNamed(ctx, old, in.event)
+		if old != nil { // the ending of an evicted delivery keeps no named attributes
+			l.updateNamed(ctx, old, counting.NamedAfter(old.row, in.event))
+		}
 	case old == nil && known != nil && l.settings.Absorbs(known, merged.Row):
 		l.updateEnding(ctx, in, known, merged.Row)
 	default:
@@ -76,13 +78,8 @@ func (l *latestDelivery) onEvent(ctx goka.Context, msg any) {
 	}
 }
 
-// updateNamed stores the named attributes of an event that adds nothing else. No count changes. old is nil for an
-// evicted delivery, whose ending keeps no named attributes.
-func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, e *codecs.Event) {
-	if old == nil {
-		return
-	}
-	values := counting.NamedAfter(old.row, e)
+// updateNamed stores the named attributes after a record that adds nothing else. No count changes.
+func (l *latestDelivery) updateNamed(ctx goka.Context, old *delivery, values codecs.NamedAttributes) {
 	if values == old.row.Named {
 		return
 	}

@@ -13,6 +13,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
+	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/testtier"
 	"deliverystat/processors"
 )
@@ -22,6 +24,19 @@ const courierMember = "deliverystat_attr_courier"
 // carriedBy returns an event of delivery a with a courier.
 func carriedBy(courier, status string, at float64) fakeRecord {
 	return wire("a", status, at, courierMember, courier)
+}
+
+// withdrawn returns an event of delivery a that clears the courier.
+func withdrawn(status string, at float64) fakeRecord {
+	return wire("a", status, at, "deliverystat_clear", "courier")
+}
+
+// repairing returns a repair that arrives at a second. Its stamp is above that of an ASSIGNED event at the same second.
+func repairing(id, name, text string, at float64) fakeRecord {
+	assigned, _ := codecs.BuiltinLifecycle().Parse("ASSIGNED")
+	stamp := named.Above(named.Stamp{}, named.Stamp{At: sec(at), Rank: uint8(assigned)})
+	r := replacement.Repair{DeliveryID: id, Values: named.Of(named.Value{Name: name, Text: text, Stamp: stamp})}
+	return fakeRecord{key: id, value: r.Encode()}.arriving(at)
 }
 
 func TestTheCourierOfADelivery(t *testing.T) {
@@ -37,11 +52,24 @@ func TestTheCourierOfADelivery(t *testing.T) {
 		want       string
 		summarized []string
 	}{
-		"stays without a new value": {after: []fakeRecord{wire("a", "PICKED_UP", 11), carriedBy("", "DELIVERING", 12)}, want: "Kim"},
-		"outlasts a full history":   {after: attempts, want: "Kim"},
-		"ignores an older event":    {after: []fakeRecord{carriedBy("Lee", "CREATED", 9)}, want: "Kim"},
-		"follows the later status":  {after: []fakeRecord{carriedBy("Ahn", "PICKED_UP", 10)}, want: "Ahn"},
-		"survives a correction":     {after: []fakeRecord{closedByHand}, want: "Kim", summarized: []string{"Kim"}},
+		"stays without a new value":   {after: []fakeRecord{wire("a", "PICKED_UP", 11), carriedBy("", "DELIVERING", 12)}, want: "Kim"},
+		"outlasts a full history":     {after: attempts, want: "Kim"},
+		"ignores an older event":      {after: []fakeRecord{carriedBy("Lee", "CREATED", 9)}, want: "Kim"},
+		"follows the later status":    {after: []fakeRecord{carriedBy("Ahn", "PICKED_UP", 10)}, want: "Ahn"},
+		"is cleared":                  {after: []fakeRecord{withdrawn("CREATED", 12)}},
+		"stays cleared":               {after: []fakeRecord{withdrawn("CREATED", 12), carriedBy("Lee", "PICKED_UP", 11)}},
+		"is in no summary if cleared": {after: []fakeRecord{withdrawn("CREATED", 12), wire("a", "CANCELLED", 13)}, summarized: []string{"none"}},
+		"is not cleared by a closing": {after: []fakeRecord{withdrawn("DELIVERED", 12)}, want: "Kim", summarized: []string{"Kim"}},
+		"stays cleared in a replacement": {
+			after: []fakeRecord{withdrawn("CREATED", 12), replacing([]float64{10}, carriedBy("Kim", "PICKED_UP", 10))},
+		},
+		"is repaired for good":        {after: []fakeRecord{repairing("a", "courier", "Ahn", 10), carriedBy("Kim", "ASSIGNED", 10)}, want: "Ahn"},
+		"is cleared by a repair":      {after: []fakeRecord{repairing("a", "courier", "", 10)}},
+		"ignores an overtaken repair": {after: []fakeRecord{carriedBy("Ahn", "ASSIGNED", 11), repairing("a", "courier", "Lee", 10)}, want: "Ahn"},
+		"is not repaired once closed": {
+			after: []fakeRecord{wire("a", "DELIVERED", 11), repairing("a", "courier", "Lee", 11)}, want: "Kim", summarized: []string{"Kim"},
+		},
+		"survives a correction": {after: []fakeRecord{closedByHand}, want: "Kim", summarized: []string{"Kim"}},
 		"renews the summary once": {
 			after: []fakeRecord{wire("a", "DELIVERED", 11), carriedBy("Lee", "DELIVERED", 11), carriedBy("Lee", "DELIVERED", 11)},
 			want:  "Lee", summarized: []string{"Kim", "Lee"},
@@ -71,7 +99,11 @@ func TestTheCourierOfADelivery(t *testing.T) {
 			require.Equal(t, c.want, f.deliveries()["a"].Named.Get("courier"))
 			var summarized []string
 			for _, summary := range f.summaries()["a"] {
-				summarized = append(summarized, gjson.Get(summary, "attributes.courier").Str)
+				courier := "none"
+				if attributes := gjson.Get(summary, "attributes"); attributes.Exists() {
+					courier = attributes.Get("courier").Str
+				}
+				summarized = append(summarized, courier)
 			}
 			require.Equal(t, c.summarized, summarized)
 		})
@@ -86,13 +118,14 @@ func replayNative(t *rapid.T, s *processors.Settings) (*processors.Replay, func(
 	return replay, func(r fakeRecord) processors.Verdict {
 		record, decoded := &codecs.Record{Key: r.key, Value: r.value, Timestamp: r.timestamp.UnixNano()}, &codecs.Decoded{}
 		decoder.Decode(record, decoded)
-		require.Equal(t, codecs.IsEvent, decoded.Outcome)
+		require.NotEqual(t, codecs.IsRefused, decoded.Outcome)
 		return replay.Apply(record, decoded, false)
 	}
 }
 
 // A release that skips named attributes has the same verdicts, counts and endings, and otherwise the same rows.
 func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
+	couriers := rapid.SampledFrom([]string{"", "Kim", "Lee"})
 	testtier.Check(t, func(t *rapid.T) {
 		s := rememberingSettings()
 		s.AbandonAfter = 3 * s.Lateness
@@ -104,10 +137,16 @@ func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 			id := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "id")
 			status := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERED", "CANCELLED"}).Draw(t, "status")
 			at, sequence := float64(2*i-rapid.IntRange(0, 30).Draw(t, "delay")), strconv.Itoa(rapid.IntRange(0, 3).Draw(t, "sequence"))
-			for _, courier := range rapid.SliceOfN(rapid.SampledFrom([]string{"", "Kim", "Lee"}), 1, 2).Draw(t, "copies") {
+			for _, courier := range rapid.SliceOfN(couriers, 1, 2).Draw(t, "copies") {
+				cleared := rapid.SampledFrom([]string{"", "courier"}).Draw(t, "cleared")
 				require.Equal(t,
 					applyWithout(wire(id, status, at, "sequence", sequence)),
-					applyWith(wire(id, status, at, "sequence", sequence, courierMember, courier)))
+					applyWith(wire(id, status, at, "sequence", sequence, courierMember, courier, "deliverystat_clear", cleared)))
+			}
+			if s.HasEndings() && rapid.Bool().Draw(t, "repairs") {
+				repair := repairing(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "repaired"), "courier", couriers.Draw(t, "exported"), at)
+				repair.timestamp = wire(id, status, at).timestamp // the record timestamps start the eviction
+				require.Equal(t, processors.Duplicate, applyWith(repair).Result)
 			}
 			require.Equal(t, without.Tally(), with.Tally())
 			require.Equal(t, without.StreamTime(), with.StreamTime())
@@ -127,6 +166,7 @@ func TestPropertyNamedAttributesAreEqualInAnyOrder(t *testing.T) {
 		for _, name := range rapid.SliceOfN(rapid.IntRange(0, 11), 1, 9).Draw(t, "names") {
 			members = append(members, fmt.Sprint("deliverystat_attr_n", name), strconv.Itoa(rapid.IntRange(0, 2).Draw(t, "value")))
 		}
+		members = append(members, "deliverystat_clear", fmt.Sprint("n", rapid.IntRange(0, 11).Draw(t, "cleared")))
 		status := rapid.SampledFrom([]string{"CREATED", "ASSIGNED", "DELIVERED"}).Draw(t, "status")
 		return wire("a", status, float64(rapid.IntRange(0, 3).Draw(t, "at")), members...)
 	})
@@ -141,5 +181,31 @@ func TestPropertyNamedAttributesAreEqualInAnyOrder(t *testing.T) {
 		events := rapid.SliceOfN(event, 2, 10).Draw(t, "events")
 		require.NotEmpty(t, after(events))
 		require.Equal(t, after(events), after(rapid.Permutation(slices.Concat(events, events)).Draw(t, "arrival")))
+	})
+}
+
+// The courier of a live delivery is that of the record with the latest time, be it a value, a clear or a repair.
+func TestPropertyTheLatestCourierWinsInAnyOrder(t *testing.T) {
+	testtier.Check(t, func(t *rapid.T) {
+		var records []fakeRecord
+		var want string
+		for i := range rapid.IntRange(1, 8).Draw(t, "changes") {
+			at := float64(1 + i)
+			want = rapid.SampledFrom([]string{"", "Ahn", "Kim", "Lee"}).Draw(t, "courier")
+			switch {
+			case rapid.Bool().Draw(t, "repaired"):
+				records = append(records, carriedBy("Wrong", "ASSIGNED", at), repairing("a", "courier", want, at))
+			case want == "":
+				records = append(records, withdrawn("CREATED", at))
+			default:
+				records = append(records, carriedBy(want, "ASSIGNED", at))
+			}
+		}
+		replay, apply := replayNative(t, rememberingSettings())
+		apply(wire("a", "CREATED", 0)) // reconcile repairs only a delivery that the table has
+		for _, r := range rapid.Permutation(slices.Concat(records, records)).Draw(t, "arrival") {
+			apply(r)
+		}
+		require.Equal(t, want, replay.Row("a").CurrentNamed().Get("courier"))
 	})
 }

@@ -5,6 +5,8 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
+	"deliverystat/internal/formats/replacement"
 )
 
 // replacementMessage is the message of [latestDelivery.onReplace].
@@ -52,6 +54,9 @@ func (l *latestDelivery) onReplace(ctx goka.Context, msg any) {
 
 // replace is [partition.process] for a replacement. Its key is not checked: it goes to the partition of the row.
 func (p *partition) replace(rec *codecs.Record) (counting.Verdict, error) {
+	if replacement.IsRepair(rec.Value) {
+		return p.repair(rec)
+	}
 	r, err := p.replacements.Decode(rec.Value)
 	if err != nil {
 		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
@@ -80,4 +85,29 @@ func (p *partition) replace(rec *codecs.Record) (counting.Verdict, error) {
 	}
 	p.running.stats.durations = p.running.stats.durations[:durations] // no status has ended just now
 	return counting.Verdict{}, p.expire()
+}
+
+// onRepair merges stamped values into the named attributes of a live delivery. Nothing else changes.
+func (l *latestDelivery) onRepair(ctx goka.Context, msg any) {
+	old := ctx.Value().(*delivery)
+	l.updateNamed(ctx, old, named.Merge(old.row.Named, msg.(*replacement.Repair).Values))
+}
+
+// repair is [partition.replace] for a repair of named attributes. The verdict and the expiry are those of a replacement
+// that changes nothing, which is what release 0.9.0 takes the record for. A delivery that has closed since the
+// comparison keeps its values, because its summary has them.
+func (p *partition) repair(rec *codecs.Record) (counting.Verdict, error) {
+	r, err := replacement.DecodeRepair(rec.Value)
+	if err != nil {
+		return counting.Verdict{Result: counting.Refused, Reason: codecs.Unreadable, Detail: err.Error()}, nil //nolint:nilerr // no record may stop the stream
+	}
+	unchanged := counting.Verdict{Result: counting.Duplicate}
+	if err := p.expire(); err != nil || !p.IsLive(r.DeliveryID) {
+		return unchanged, err
+	}
+	key, e, row, err := p.load(r.DeliveryID)
+	if err == nil {
+		_, err = p.call(p.onRepair, key, e, row, r)
+	}
+	return unchanged, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/formats/replacement"
 	"deliverystat/internal/table"
 	"deliverystat/processors"
@@ -23,7 +24,7 @@ type retraction struct {
 
 // replacementIn returns the replacement in a record of the input, or nil unless it has a valid one.
 func replacementIn(r *kafka.Record, codec replacement.Codec) *replacement.Record {
-	if !replacement.Is(r.Value) {
+	if !replacement.Is(r.Value) || replacement.IsRepair(r.Value) {
 		return nil
 	}
 	record, _ := codec.Decode(r.Value) // the replay reports an invalid one
@@ -73,5 +74,21 @@ func (x *Explanation) addReplacement(step Step, r *codecs.Record, verdict proces
 	}
 	step.What, step.Why = "replaced", fmt.Sprintf("reread retracts the events at [%s] and adds [%s]; it was %s, and is now %s",
 		strings.Join(retracted, ", "), strings.Join(added, ", "), was, describe(x.replay.Row(x.ID)))
+	x.Steps = append(x.Steps, step)
+}
+
+// addRepair adds the step of a repair of the delivery's named attributes.
+func (x *Explanation) addRepair(step Step, r *codecs.Record, verdict processors.Verdict) {
+	repair, err := replacement.DecodeRepair(r.Value)
+	if err != nil || verdict.Reason != "" {
+		step.What, step.Why = "refused", verdict.Detail
+		x.Steps = append(x.Steps, step)
+		return
+	}
+	step.What, step.Why = "repaired", fmt.Sprintf("reconcile by %s has found %s in the export as of %s; a later event wins",
+		repair.By, named.Describe(repair.Values), counting.FormatTime(repair.AsOf.UnixNano()))
+	if d, known := x.Delivery(); !known || d.Closed {
+		step.What, step.Why = "ignored", "a repair of attributes applies only to a live delivery"
+	}
 	x.Steps = append(x.Steps, step)
 }

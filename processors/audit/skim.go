@@ -44,7 +44,8 @@ func (s *skimmed) keepLater(other skimmed, at int64) {
 
 // record is [Explanation.Record]. d is r as the explanation's decoder reads it.
 func (s *skimmer) record(offset int64, r *codecs.Record, d *codecs.Decoded, misplaced bool) {
-	dependsOnRow := replacement.Is(r.Value) || d.Outcome == codecs.IsEvent && s.rules.DependsOnRow(&d.Event)
+	replaces := replacement.Is(r.Value) && !replacement.IsRepair(r.Value)
+	dependsOnRow := replaces || d.Outcome == codecs.IsEvent && s.rules.DependsOnRow(&d.Event)
 	s.failed = s.failed || dependsOnRow
 	if s.x.isOwn(r, d) {
 		s.beginReplay()

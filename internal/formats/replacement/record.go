@@ -1,5 +1,6 @@
 // Package replacement has the formats with which reread corrects what an earlier profile has counted: the record of the
-// input that holds a [counting.Replacement], and the [Readings] that tell one profile from another.
+// input that holds a [counting.Replacement], and the [Readings] that tell one profile from another. The
+// [Repair] with which reconcile corrects named attributes travels as such a record too.
 package replacement
 
 import (
@@ -18,12 +19,16 @@ import (
 // under any profile. A [codecs.Decoder] of semantics version 4 knows it too, and ignores the record.
 const prefix = `{"deliverystat_correction":{"kind":"replace"},`
 
-// Is reports whether the value of a record is meant as a replacement.
+// Is reports whether the value of a record is meant as a replacement, or as a [Repair].
 func Is(value []byte) bool { return len(value) > len(prefix) && string(value[:len(prefix)]) == prefix }
 
-// DeliveryID returns the ID of a replacement, or "" if it has no valid one.
+// DeliveryID returns the ID of a replacement or of a [Repair], or "" if it has no valid one.
 func DeliveryID(value []byte) string {
-	if id := gjson.GetBytes(value, "delivery_id"); id.Type == gjson.String && codecs.ValidID(id.Str) {
+	member := "delivery_id"
+	if IsRepair(value) {
+		member = repairedMember
+	}
+	if id := gjson.GetBytes(value, member); id.Type == gjson.String && codecs.ValidID(id.Str) {
 		return id.Str
 	}
 	return ""
@@ -59,7 +64,7 @@ func (c Codec) DecodeEvent(value []byte) (codecs.Event, error) {
 	return d.Event, nil
 }
 
-// Decode decodes a value for which [Is] is true.
+// Decode decodes a value for which [Is] is true, and [IsRepair] is false.
 func (c Codec) Decode(value []byte) (*Record, error) {
 	text := string(value)
 	r := &Record{Replacement: counting.Replacement{DeliveryID: DeliveryID(value), Summarize: gjson.Get(text, "summarize").Bool()}}

@@ -11,6 +11,7 @@ import (
 
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
 	"deliverystat/processors/audit"
 )
 
@@ -89,6 +90,9 @@ func printStep(w io.Writer, lifecycle *codecs.Lifecycle, s *audit.Step) {
 			status += " (" + e.RawStatus + ")"
 		}
 		event = cmp.Or(e.EventID, event)
+		if e.Named != "" {
+			why += "; with " + named.Describe(e.Named)
+		}
 		if c := e.Correction; c != nil {
 			why = fmt.Sprintf("published with %s by %s (%s); %s", c.Kind, c.By, c.Reason, why)
 		}
@@ -136,6 +140,9 @@ func printRow(b *bytes.Buffer, x *audit.DeliveryReport) {
 	}
 	if len(attributes) > 0 {
 		fmt.Fprintf(b, "  attributes: %s\n", strings.Join(attributes, ", "))
+	}
+	if d.Named != "" {
+		fmt.Fprintf(b, "  named attributes: %s\n", named.Describe(d.Named))
 	}
 }
 

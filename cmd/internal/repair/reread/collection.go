@@ -93,6 +93,9 @@ func (c *collection) phaseOf(r *kafka.Record) (_ *table.Phase[*counting.Settings
 // addOld adds the old reading of an input record, decoded with the settings of that time, and returns the outcome of
 // that decoding. first is where the event was first read. current is as in [entry].
 func (c *collection) addOld(r *kafka.Record, first origin, current bool) codecs.Outcome {
+	if replacement.IsRepair(r.Value) { // it neither retracts nor adds an event
+		return codecs.IsIgnored
+	}
 	then, earlier := c.phaseOf(r)
 	e := entry{kind: oldEntry, origin: first, timestamp: r.Timestamp.UnixMilli(), earlier: earlier, key: r.Key, value: r.Value}
 	if replacement.Is(r.Value) {

@@ -171,7 +171,7 @@ func (r *run) read(ctx context.Context, in *rereadRecord) error {
 
 func (r *run) readSource(ctx context.Context, in *rereadRecord) error {
 	record := in.Record
-	if in.leftOut && replacement.Is(record.Value) {
+	if replacement.IsRepair(record.Value) || in.leftOut && replacement.Is(record.Value) {
 		return nil
 	}
 	if r.collection != nil && replacement.Is(record.Value) { // the source is a former input

@@ -124,6 +124,7 @@ func (s *selector) reads(o origin) bool {
 
 func (s *selector) addNewReading(ctx context.Context, record *kafka.Record) error {
 	switch {
+	case replacement.IsRepair(record.Value):
 	case replacement.Is(record.Value):
 		s.selected.add(replacement.DeliveryID(record.Value))
 	case record.Topic == s.run.accounts.input:
