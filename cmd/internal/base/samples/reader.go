@@ -228,6 +228,14 @@ func (r *Reader) HasHeader() bool {
 	return isTable
 }
 
+// Columns returns the names in the header row of a table, or nil for any other file. The caller must not change them.
+func (r *Reader) Columns() []string {
+	if t, isTable := r.records.(*table); isTable {
+		return t.names
+	}
+	return nil
+}
+
 // TimeIsUpdatedAt reports whether the event times are those of a table's column updated_at.
 func (r *Reader) TimeIsUpdatedAt() bool {
 	t, ok := r.records.(*table)

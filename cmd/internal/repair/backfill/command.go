@@ -38,6 +38,7 @@ func (c *Command) Run(ctx context.Context, p *command.Process) error {
 		if err != nil {
 			return err
 		}
+		file.Attributes.UseProfiles(&c.Deployment, &c.FileFlags)
 		if file.Invalid.Count > 0 && !c.SkipInvalid {
 			return exit.With(exit.Usage, fmt.Errorf("the file has %s, so nothing was written: fix the causes above, or add --skip-invalid", plural.Count(file.Invalid.Count, "invalid row")))
 		}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/processors"
 )
@@ -43,7 +42,7 @@ func (p *plan) decideWithEndings(d *delivery, at, after processors.StreamTime, a
 		return
 	}
 	n := len(d.rows)
-	d.rows = slices.CompactFunc(d.rows, func(a, b corrections.Row) bool { return a.Event() == b.Event() })
+	d.rows = slices.CompactFunc(d.rows, isSameRow)
 	r.Redundant += n - len(d.rows)
 	for i := range d.rows {
 		r.noteStatus(&d.rows[i])

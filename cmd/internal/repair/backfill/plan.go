@@ -12,6 +12,7 @@ import (
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/counting"
+	"deliverystat/internal/formats/named"
 	"deliverystat/processors"
 )
 
@@ -22,6 +23,8 @@ type plan struct {
 	index      *corrections.Index
 	texts      *corrections.TextCheck
 	spellings  corrections.ValueSpellings
+	named      corrections.Attributes
+	names      []string // of the named attributes that are published
 	absent     absentDeliveries
 	report     Report
 }
@@ -56,7 +59,7 @@ func newPlan(s *processors.Settings, file *corrections.File) *plan {
 		keyA, keyB := keyOf(&a), keyOf(&b)
 		return cmp.Or(s.Compare(&keyA, &keyB), cmp.Compare(a.Line, b.Line))
 	})
-	p := &plan{settings: s, report: Report{
+	p := &plan{settings: s, named: file.Attributes, report: Report{
 		Rows: len(file.Rows) + file.Ignored + file.Invalid.Count, Ignored: file.Ignored, Invalid: file.Invalid.Count,
 		settings: s,
 	}}
@@ -90,9 +93,12 @@ func keyOf(r *corrections.Row) codecs.OrderKey {
 	return codecs.OrderKey{OccurredAt: r.OccurredAt, Status: r.Status, Sequence: r.Sequence, ZeroSequence: r.Sequenced && r.Sequence == 0}
 }
 
+func isSameRow(a, b corrections.Row) bool { return a.Event() == b.Event() && a.Named() == b.Named() }
+
 // visit implements corrections.Visitor.
 func (p *plan) visit(id string, _ int32, row *codecs.Row) {
 	p.spellings.Add(row)
+	p.named.Visit(p.settings.Lifecycle, id, row)
 	i, found := p.texts.Find(id, row)
 	switch {
 	case found:
@@ -117,7 +123,7 @@ func keep(row *codecs.Row) *codecs.Row {
 	kept := *row
 	kept.Timeline, kept.Repeats, kept.Winner.EventID = slices.Clone(row.Timeline), slices.Clone(row.Repeats), strings.Clone(row.Winner.EventID)
 	kept.History, kept.Schedule = strings.Clone(row.History), slices.Clone(row.Schedule)
-	kept.Attributes, kept.RawStatus = [codecs.NumAttributes]codecs.AttributeValue{}, ""
+	kept.Attributes, kept.RawStatus, kept.Named = [codecs.NumAttributes]codecs.AttributeValue{}, "", ""
 	kept.Corrections = codecs.Corrections(strings.Clone(string(row.Corrections)))
 	return &kept
 }
@@ -169,7 +175,7 @@ func (p *plan) fold(d *delivery, at processors.StreamTime, acceptLate bool) *cod
 			r.late = append(r.late, each)
 			continue
 		}
-		if len(kept) > 0 && kept[len(kept)-1].Event() == each.Event() {
+		if len(kept) > 0 && isSameRow(kept[len(kept)-1], each) {
 			r.Redundant++
 			continue
 		}
@@ -237,6 +243,7 @@ func (p *plan) records(mark *codecs.Correction, accept bool) iter.Seq[*correctio
 				mayBeLate := p.settings.OrderTime(row.OccurredAt, row.Status) <= d.mayBeLate
 				r := &corrections.Record{Event: row.Event(), AcceptLate: accept && mayBeLate && (d.hasNewer || d.retained)}
 				p.spellings.Restore(&r.Event)
+				r.Named = named.Of(p.named.Of(&row, p.names)...)
 				if r.Correction = mark; !yield(r) {
 					return
 				}

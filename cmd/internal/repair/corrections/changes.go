@@ -40,16 +40,8 @@ func (t *Table) ChangedSince(
 	ctx context.Context, since time.Time, ids []string, decoders []*codecs.Decoder,
 ) (Arrivals, error) {
 	tail := &logTails{client: t.Client, since: since, decoders: decoders, first: map[topicPartition]int64{}}
-	wanted := map[int32]map[string]bool{}
-	for _, id := range ids {
-		p := t.PartitionOf(id)
-		if wanted[p] == nil {
-			wanted[p] = map[string]bool{}
-		}
-		wanted[p][id] = true
-	}
 	changed := Arrivals{}
-	for p, ids := range wanted {
+	for p, ids := range t.setsByPartition(ids) {
 		written := map[string]string{} // IDs by their key in the input
 		err := tail.read(ctx, topicPartition{t.Topics.DeliveryTable, p}, func(r *kafka.Record) error {
 			if ids[string(r.Key)] {
@@ -65,6 +57,38 @@ func (t *Table) ChangedSince(
 		}
 	}
 	return changed, nil
+}
+
+// RepairsSince calls visit for each repair of the named attributes of some deliveries that has reached Kafka after a time.
+func (t *Table) RepairsSince(ctx context.Context, since time.Time, ids []string, visit func(*replacement.Repair)) error {
+	tail := &logTails{client: t.Client, since: since, first: map[topicPartition]int64{}}
+	for p, ids := range t.setsByPartition(ids) {
+		err := tail.read(ctx, topicPartition{t.Topics.Events, p}, func(r *kafka.Record) error {
+			if !replacement.IsRepair(r.Value) || !ids[replacement.DeliveryID(r.Value)] {
+				return nil
+			}
+			if repair, err := replacement.DecodeRepair(r.Value); err == nil { // the processors reject an invalid one
+				visit(repair)
+			}
+			return nil
+		})
+		if err != nil {
+			return fmt.Errorf("looking for repairs after the export: %w", err)
+		}
+	}
+	return nil
+}
+
+func (t *Table) setsByPartition(ids []string) map[int32]map[string]bool {
+	all := map[int32]map[string]bool{}
+	for _, id := range ids {
+		p := t.PartitionOf(id)
+		if all[p] == nil {
+			all[p] = map[string]bool{}
+		}
+		all[p][id] = true
+	}
+	return all
 }
 
 type topicPartition struct {

@@ -50,6 +50,8 @@ type columns struct {
 	object gjson.Result
 	values [numColumns]gjson.Result
 	exact  [numColumns]bool // the row has the field under its native name
+
+	attributes []attributeCell // the named ones, also if they are null
 }
 
 // meaning is what the name of a field says.
@@ -58,6 +60,7 @@ type meaning struct {
 	column    column // -1 for other fields
 	anyStatus bool   // see timeName
 	subject   string
+	attribute string // see attributeOf
 }
 
 func newColumns() columns { return columns{names: columnNames(), byName: map[string]meaning{}} }
@@ -65,11 +68,16 @@ func newColumns() columns { return columns{names: columnNames(), byName: map[str
 // read replaces the row. A null is like an absent field. numbers makes text of numeric attributes, which a native event drops.
 func (c *columns) read(value []byte, numbers bool) {
 	c.object, c.values, c.exact = gjson.ParseBytes(value), [numColumns]gjson.Result{}, [numColumns]bool{}
+	c.attributes = c.attributes[:0]
 	if !c.object.IsObject() {
 		return
 	}
 	for name, v := range c.object.ForEach {
-		if i := c.named(name.Str).column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
+		found := c.named(name.Str)
+		if found.attribute != "" {
+			c.attributes = append(c.attributes, attributeCell{found.attribute, v})
+		}
+		if i := found.column; i >= 0 && v.Type != gjson.Null && !c.exact[i] {
 			c.values[i], c.exact[i] = v, name.Str == c.names[i]
 			if numbers && v.Type == gjson.Number && columnAttributes <= i && i < columnUpdatedAt {
 				c.values[i], c.exact[i] = gjson.Parse(`"`+v.Raw+`"`), false
@@ -84,7 +92,7 @@ func (c *columns) named(name string) meaning {
 	if known {
 		return found
 	}
-	found.folded = samples.Fold(strings.Clone(name))
+	found.folded, found.attribute = samples.Fold(strings.Clone(name)), attributeOf(name)
 	found.column = column(slices.IndexFunc(c.names[:], func(native string) bool { return samples.Fold(native) == found.folded }))
 	if m := timeName.FindStringSubmatch(found.folded); m != nil && found.folded != "status" && found.folded != "state" {
 		found.anyStatus, found.subject = m[1] != "", m[2]

@@ -40,6 +40,8 @@ type File struct {
 	// LoneOccurredAt means that only the name occurred_at dates the statuses. Without another time beside it, that
 	// column may be a renamed updated_at.
 	LoneOccurredAt bool
+	// Attributes describes the columns of named attributes.
+	Attributes Attributes
 
 	damaged map[string]int32 // see TextCheck
 }
@@ -76,6 +78,7 @@ func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *proce
 	var decoding sync.WaitGroup
 	decoding.Go(func() {
 		for b := range batches {
+			reader.readHeader(b.header)
 			for i := range b.records {
 				reader.add(&b.records[i], b.aliased)
 			}
@@ -93,7 +96,8 @@ func ReadFile(ctx context.Context, from *samples.Reader, format Format, s *proce
 
 type batch struct {
 	records []samples.Record
-	aliased bool // occurred_at is a copy of the column updated_at
+	aliased bool     // occurred_at is a copy of the column updated_at
+	header  []string // nil unless the file is a table
 }
 
 func readBatches(ctx context.Context, from *samples.Reader, to chan<- batch, progress *terminal.Progress, budget *memory.Budget) error {
@@ -108,7 +112,7 @@ func readBatches(ctx context.Context, from *samples.Reader, to chan<- batch, pro
 			records = records[:len(records)+1]
 			switch err := from.Read(&records[len(records)-1]); {
 			case errors.Is(err, io.EOF):
-				to <- batch{records[:len(records)-1], from.TimeIsUpdatedAt()}
+				to <- batch{records[:len(records)-1], from.TimeIsUpdatedAt(), from.Columns()}
 				return nil
 			case err != nil:
 				return err
@@ -117,7 +121,7 @@ func readBatches(ctx context.Context, from *samples.Reader, to chan<- batch, pro
 			}
 			size += len(records[len(records)-1].Value)
 		}
-		to <- batch{records, from.TimeIsUpdatedAt()}
+		to <- batch{records, from.TimeIsUpdatedAt(), from.Columns()}
 	}
 	return ctx.Err()
 }

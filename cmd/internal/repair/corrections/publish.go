@@ -29,6 +29,8 @@ type Record struct {
 	AcceptLate bool
 	// Timestamp is that of the record; zero means now. See [RecordTime].
 	Timestamp time.Time
+	// Value, if not nil, is published in place of the event, which then gives only the key and the kind of correction.
+	Value []byte
 }
 
 // input is the topic that corrections are published to.
@@ -87,9 +89,13 @@ func (in *input) publish(ctx context.Context, records iter.Seq[*Record], progres
 }
 
 func (in *input) message(r *Record) *sarama.ProducerMessage {
+	value := r.Value
+	if value == nil {
+		value = codecs.EncodeNative(&r.Event, in.lifecycle)
+	}
 	m := &sarama.ProducerMessage{
 		Topic: in.topic, Key: sarama.ByteEncoder(in.keys.key(r.DeliveryID)), Timestamp: r.Timestamp,
-		Value:   sarama.ByteEncoder(codecs.EncodeNative(&r.Event, in.lifecycle)),
+		Value:   sarama.ByteEncoder(value),
 		Headers: []sarama.RecordHeader{{Key: []byte(HeaderCorrection), Value: []byte(r.Correction.Kind)}},
 	}
 	if r.AcceptLate {

@@ -9,7 +9,7 @@ import (
 
 // Row is a valid row of a file. It is a third of the size of a codecs.Event.
 type Row struct {
-	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule and the time of the report, if it has one of them
+	text       string // delivery ID, event ID, raw status and attributes, separated by NUL; then the schedule, the time of the report and the named attributes, up to the last that it has
 	OccurredAt int64
 	ClosedAt   int64 // the column closed_at, if the status is terminal; 0 if there is none. It is not after OccurredAt
 	Sequence   int64
@@ -30,13 +30,14 @@ func NewRow(block *strings.Builder, e *codecs.Event, line int64) Row {
 			block.WriteString(part)
 		}
 	}
-	if e.PromisedBy != 0 || e.StartsAt != 0 || e.ReportedAt != 0 { // in the text, so that other rows need no memory for them
+	if e.PromisedBy != 0 || e.StartsAt != 0 || e.ReportedAt != 0 || e.Named != "" { // in the text, so that other rows need no memory for them
 		var buffer [1 + 3*8]byte
 		times := binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(buffer[:1], uint64(e.PromisedBy)), uint64(e.StartsAt))
-		if e.ReportedAt != 0 {
+		if e.ReportedAt != 0 || e.Named != "" {
 			times = binary.LittleEndian.AppendUint64(times, uint64(e.ReportedAt))
 		}
 		block.Write(times)
+		block.WriteString(string(e.Named))
 	}
 	return Row{text: block.String()[start:], OccurredAt: e.OccurredAt, Sequence: e.Sequence, Line: int32(line), Status: e.Status, Sequenced: e.Sequenced}
 }
@@ -51,11 +52,27 @@ func (r *Row) ID() string {
 func (r *Row) DropPromise() {
 	if e := r.Event(); e.PromisedBy != 0 {
 		e.PromisedBy = 0
-		r.text = NewRow(new(strings.Builder), &e, 0).text
+		r.setTexts(&e)
 	}
 }
 
-// Event returns the event of the row, without a hash.
+// setTexts replaces the texts and the schedule by those of e, which is a changed [Row.Event].
+func (r *Row) setTexts(e *codecs.Event) {
+	e.Named = r.Named()
+	r.text = NewRow(new(strings.Builder), e, 0).text
+}
+
+// Named returns the cells of all columns that are named like attributes; see [Attributes.Of].
+func (r *Row) Named() codecs.NamedAttributes {
+	const texts, timesSize = 3 + int(codecs.NumAttributes), 3 * 8
+	rest := r.text
+	for range texts {
+		_, rest, _ = strings.Cut(rest, "\x00")
+	}
+	return codecs.NamedAttributes(rest[min(len(rest), timesSize):])
+}
+
+// Event returns the event of the row, without a hash and without named attributes.
 func (r *Row) Event() codecs.Event {
 	rest := r.text
 	next := func() (part string) {
@@ -73,7 +90,7 @@ func (r *Row) Event() codecs.Event {
 		e.PromisedBy, e.StartsAt = int64(binary.LittleEndian.Uint64([]byte(rest[:8]))), int64(binary.LittleEndian.Uint64([]byte(rest[8:16])))
 	}
 	if len(rest) > 16 {
-		e.ReportedAt = int64(binary.LittleEndian.Uint64([]byte(rest[16:])))
+		e.ReportedAt = int64(binary.LittleEndian.Uint64([]byte(rest[16:24])))
 	}
 	return e
 }

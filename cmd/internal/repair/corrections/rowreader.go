@@ -38,6 +38,8 @@ type rowReader struct {
 	reopened map[codecs.Status]int // live rows that have a closed_at
 	unused   int                   // rows with a schedule that the table cannot keep
 
+	headerAttributes []string // the named attributes among the columns of a table
+
 	timeless     timelessRows
 	zone         *time.Location // of times without one; nil unless it has a name
 	hasAmbiguous bool           // a time is in a repeated hour of that zone
@@ -166,6 +168,7 @@ func (f *rowReader) add(r *samples.Record, aliased bool) {
 				updated = !f.takeStatusTime(&d.Event, aliased)
 			}
 			f.LoneOccurredAt = f.LoneOccurredAt && f.hasOnlyOccurredAt(native)
+			d.Event.Named = f.readAttributes(r) // the paths of a profile describe events, and may mean other things in a file
 			f.keep(d, r.Place.Line(), updated, completed)
 		}
 	})
@@ -213,7 +216,7 @@ func (f *rowReader) preferMapped() {
 					e.Attributes[a] = ""
 				}
 			}
-			f.Rows[i].text = NewRow(new(strings.Builder), &e, 0).text
+			f.Rows[i].setTexts(&e)
 		}
 	}
 }
@@ -386,7 +389,7 @@ func (f *rowReader) checkOptional(d *codecs.Decoded, row *Row) {
 	for i := range has {
 		f.readable[i] = f.readable[i] || has[i]
 	}
-	for field, action := range (d.Repairs &^ codecs.NamedRepairs).All() { // named attributes are not compared
+	for field, action := range (d.Repairs &^ codecs.NamedRepairs).All() { // named attributes have their own columns
 		if i := f.columns.named(field).column; action == "dropped" && i != columnEventID && !has[i] {
 			f.noteUnread(row, i, cmp.Or(d.Detail, "the value is no text"))
 		}

@@ -185,6 +185,7 @@ func (c *Command) compare(
 	if err != nil {
 		return nil, err
 	}
+	export.Attributes.UseProfiles(&c.Deployment, &c.FileFlags)
 	if err := o.Overrides.Check(checkFuture(export)); err != nil {
 		return nil, &refusedError{err, cmp.Or(o.AsOf, o.Saved)}
 	}

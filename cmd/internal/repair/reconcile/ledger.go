@@ -38,6 +38,9 @@ type ledger struct {
 	loneOccurredAt bool            // likewise
 	ignored        corrections.IgnoredStatuses
 
+	named           corrections.Attributes
+	tableAttributes []tableAttributes // by the index in exported; nil unless the export has a column of a named attribute
+
 	spellings corrections.ValueSpellings
 	groups    map[group]*groupState
 	columns   [codecs.NumAttributes]bool // the export has a value
@@ -106,7 +109,7 @@ func newLedger(s *processors.Settings, file *corrections.File) *ledger {
 		newest: codecs.None, oldestClosed: codecs.None, inputStart: codecs.None, outcomes: make([]bool, s.Lifecycle.Len()),
 		zone: time.UTC, limits: &codecs.Limits{}, spellings: corrections.ValueSpellings{},
 		timeless: map[string]timelessRow{}, ambiguous: file.Ambiguous, loneOccurredAt: file.LoneOccurredAt,
-		ignored: file.IgnoredStatuses,
+		ignored: file.IgnoredStatuses, named: file.Attributes,
 	}
 	for id, status := range file.Timeless {
 		l.timeless[id] = timelessRow{status: status}
@@ -186,6 +189,7 @@ func (l *ledger) configure(o *Options) {
 // visit implements corrections.Visitor.
 func (l *ledger) visit(id string, partition int32, row *codecs.Row) {
 	l.spellings.Add(row)
+	l.named.Visit(l.settings.Lifecycle, id, row)
 	if t, found := l.timeless[id]; found {
 		t.agrees = row != nil && row.Winner.Status == t.status
 		t.live = row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status)
@@ -252,6 +256,7 @@ func (l *ledger) needsEnding(i int32) bool {
 // set records the table's state of an exported delivery.
 func (l *ledger) set(i, partition int32, row *codecs.Row) {
 	delete(l.attributes, i)
+	l.setAttributes(i, row)
 	l.tableRow[i] = tableRow{}
 	if row == nil {
 		return

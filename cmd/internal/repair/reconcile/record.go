@@ -52,6 +52,7 @@ func (r *Report) verdict() *comparison.Run {
 		ComparedAt: r.asOf.UTC(), Live: int64(max(r.live, r.exportedLive)), Causes: map[string]int64{}, NotProved: r.unproved, Coverage: r.coverage,
 	}}
 	run.NewestRow, run.Stall, run.Dated = r.newestRow, r.stall, r.dated
+	run.Attributes = r.Attributes.verdict()
 	run.ContradictedLive = slices.Clone(r.timelessLive)
 	for _, d := range r.timelessLive {
 		run.Contradicted = append(run.Contradicted, d.ID)

@@ -118,6 +118,7 @@ func (c *comparer) admit(r *Report, o *Options) error {
 		return err
 	}
 	r.leaveAll(leftByGuard)
+	r.refused = true
 	r.Notes = append(r.Notes, err.Error())
 	return nil
 }

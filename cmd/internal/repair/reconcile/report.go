@@ -37,6 +37,10 @@ type Report struct {
 	Notes       []string     `json:"notes"`
 	Differences []Difference `json:"-"` // ordered by ID
 
+	// Attributes is nil unless the export has a column of a named attribute. No other field includes its differences.
+	Attributes *AttributeReport `json:"attributes,omitempty"`
+	refused    bool             // a guard has refused the corrections of a job
+
 	harmless []Difference // the closing times that change no count
 	unproved []string     // the names of the counts in NotProved
 	coverage comparison.Coverage

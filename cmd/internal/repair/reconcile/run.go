@@ -126,9 +126,10 @@ func Run(ctx context.Context, table *corrections.Table, export *corrections.File
 	}
 	if !o.Apply && !o.Repair {
 		c.showBatches(report, o.Previous)
-		return report, nil
+	} else if err := r.apply(ctx, report); err != nil {
+		return report, err
 	}
-	return report, r.apply(ctx, report)
+	return report, r.reconcileAttributes(ctx, report)
 }
 
 // catchUp brings the ledger up to date.

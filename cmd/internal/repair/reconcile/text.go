@@ -72,6 +72,7 @@ func (r *Report) writeSummary(w io.Writer) error {
 	for _, note := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", note)
 	}
+	r.Attributes.print(&b)
 	r.printCounts(&b)
 	r.printDifferences(&b)
 	printCount(&b, "%d may have changed after the export's query began, and are left to the next run\n", r.TooRecent)

@@ -1,0 +1,217 @@
+package corrections
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/codecs"
+	"deliverystat/internal/formats/named"
+	"deliverystat/internal/text/plural"
+)
+
+// maxAttributeColumns is the number of bits in a set of columns.
+const maxAttributeColumns = 64
+
+// Attributes decides which columns of a file are read as named attributes: those whose name a profile or a live
+// delivery has. So a mistyped or forgotten column stores no personal data. The zero value has no columns.
+type Attributes struct {
+	columns    []string // the names without their prefix, valid or not, in the order of the file
+	unreadable map[string]*Problems
+	unended    unendedValue
+
+	clears    map[string]bool   // by the names that the profiles have: a null clears the attribute
+	holders   map[uint64]uint64 // by the hash of a live delivery's ID: its columns that no profile has, as bits
+	seen      map[string]bool   // the names in the table's live rows, also in those that have closed since
+	spellings map[named.Value]string
+}
+
+// unendedValue is the last cell of a file that has no final line break, and may be cut off.
+type unendedValue struct {
+	line int32
+	text string
+}
+
+// addColumn notes a column, and reports whether its values are kept.
+func (a *Attributes) addColumn(name string) bool {
+	if !slices.Contains(a.columns, name) {
+		if len(a.columns) == maxAttributeColumns {
+			return false
+		}
+		a.columns = append(a.columns, name)
+	}
+	return named.ValidName(name)
+}
+
+func (a *Attributes) noteUnreadable(name string, line int64, problem string) {
+	if a.unreadable == nil {
+		a.unreadable = map[string]*Problems{}
+	}
+	if a.unreadable[name] == nil {
+		a.unreadable[name] = &Problems{}
+	}
+	a.unreadable[name].Add(line, "%s", problem)
+}
+
+// HasColumns reports whether the file has any column that is named like an attribute.
+func (a *Attributes) HasColumns() bool { return len(a.columns) > 0 }
+
+// UseProfiles adds the attributes of the profiles of a deployment and of a file. It must precede [Attributes.Visit].
+func (a *Attributes) UseProfiles(d *config.Deployment, file *FileFlags) {
+	names := []string{d.Profile, cmp.Or(file.FileProfile, d.Profile)}
+	for _, source := range d.SourceList() {
+		names = append(names, cmp.Or(source.Profile, d.Profile))
+	}
+	for _, name := range names {
+		if profile, err := config.ReadProfile(name); err == nil { // the checks of the flags report an invalid one
+			a.AddProfile(profile)
+		}
+	}
+}
+
+// AddProfile adds the attributes of one profile.
+func (a *Attributes) AddProfile(p *codecs.Profile) {
+	if a.clears == nil {
+		a.clears = map[string]bool{}
+	}
+	for _, name := range p.Attributes() {
+		a.clears[name] = a.clears[name] || p.NullClears(name)
+	}
+}
+
+// Visit notes the attributes of a row of the table. row is nil for a tombstone.
+func (a *Attributes) Visit(l *codecs.Lifecycle, id string, row *codecs.Row) {
+	var held uint64
+	isLive := row != nil && !l.Terminal(row.Winner.Status) && row.Summarized == codecs.Closing{}
+	if isLive && row.Named != "" {
+		if a.seen == nil {
+			a.seen, a.holders, a.spellings = map[string]bool{}, map[uint64]uint64{}, map[named.Value]string{}
+		}
+		for v := range named.Stored(row.CurrentNamed()) {
+			held |= a.visitValue(v)
+		}
+	}
+	switch {
+	case held != 0:
+		a.holders[xxhash.Sum64String(id)] = held
+	case len(a.holders) > 0:
+		delete(a.holders, xxhash.Sum64String(id))
+	}
+}
+
+// visitValue returns the bit of the value's column, or 0 if the file lacks the column or a profile has its name.
+func (a *Attributes) visitValue(v named.Value) uint64 {
+	if !a.seen[v.Name] {
+		a.seen[strings.Clone(v.Name)] = true
+	}
+	i := slices.Index(a.columns, v.Name)
+	if i < 0 {
+		return 0
+	}
+	if plain := PlainValue(v.Text); plain != v.Text {
+		a.spellings[named.Value{Name: a.columns[i], Text: strings.Clone(plain)}] = strings.Clone(v.Text)
+	}
+	if _, inProfile := a.clears[v.Name]; inProfile {
+		return 0
+	}
+	return 1 << i
+}
+
+// Names returns the attributes that are read, in alphabetical order. A delivery has at most [named.Max], so those of
+// the profiles come first.
+func (a *Attributes) Names() []string {
+	var held uint64
+	for _, columns := range a.holders {
+		held |= columns
+	}
+	var inProfile, inTable []string
+	for i, name := range a.columns {
+		if _, found := a.clears[name]; found {
+			inProfile = append(inProfile, name)
+		} else if held&(1<<i) != 0 {
+			inTable = append(inTable, name)
+		}
+	}
+	names := slices.Concat(inProfile, inTable)
+	return slices.Sorted(slices.Values(names[:min(len(names), named.Max)]))
+}
+
+// Of returns what a row says about some attributes. An empty cell says nothing, unless a profile clears the attribute.
+// A value has the spelling of the table, where that differs in blanks or in the form of accents.
+func (a *Attributes) Of(row *Row, names []string) (values []named.Value) {
+	for v := range named.Stored(row.Named()) {
+		if !slices.Contains(names, v.Name) || v.Text == "" && !a.clears[v.Name] {
+			continue
+		}
+		if len(a.spellings) > 0 && v.Text != "" {
+			v.Text = cmp.Or(a.spellings[named.Value{Name: v.Name, Text: PlainValue(v.Text)}], v.Text)
+		}
+		values = append(values, v)
+	}
+	return values
+}
+
+// Agrees reports whether the text of a row is the stored text, or what saving the file has made of that text.
+func (a *Attributes) Agrees(row *Row, text, stored string) bool {
+	switch {
+	case text == stored:
+		return true
+	case text == "" || stored == "":
+		return false
+	case a.unended == unendedValue{row.Line, text} && strings.HasPrefix(stored, text):
+		return true
+	case !strings.ContainsFunc(text+stored, unicode.IsLetter): // a spreadsheet drops zeros, and formats numbers
+		return string(appendFolded(nil, text)) == string(appendFolded(nil, stored))
+	}
+	return PlainValue(text) == PlainValue(stored) || text == strings.Map(asciiOrQuestionMark, stored)
+}
+
+// asciiOrQuestionMark is what a client makes of a character that its character set lacks.
+func asciiOrQuestionMark(r rune) rune {
+	if r > unicode.MaxASCII {
+		return '?'
+	}
+	return r
+}
+
+// Notes describes the columns and the values that were not read. names is the result of [Attributes.Names].
+func (a *Attributes) Notes(names []string) (notes []string) {
+	var others []string
+	for _, name := range a.columns {
+		if !slices.Contains(names, name) {
+			others = append(others, fmt.Sprintf("%.48q", attributePrefix+name))
+		}
+	}
+	if len(others) > 0 {
+		why := "neither a profile nor a live delivery has such an attribute: check the name, and pass the profiles of serve"
+		if len(names) == named.Max {
+			why = fmt.Sprintf("a delivery has at most %d attributes", named.Max)
+		}
+		notes = append(notes, fmt.Sprintf("the column %s was not read, because %s", strings.Join(others, ", "), why))
+	}
+	for _, name := range names {
+		if p := a.unreadable[name]; p != nil {
+			notes = append(notes, fmt.Sprintf("%s%s was ignored in %s, such as %s",
+				attributePrefix, name, plural.Count(p.Count, "row"), strings.TrimSpace(p.first[0])))
+		}
+	}
+	return notes
+}
+
+// Lacking returns the columns that the file would need for all attributes of the deployment, in alphabetical order.
+func (a *Attributes) Lacking() (columns []string) {
+	names := slices.Concat(slices.Collect(maps.Keys(a.clears)), slices.Collect(maps.Keys(a.seen)))
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		if !slices.Contains(a.columns, name) {
+			columns = append(columns, attributePrefix+name)
+		}
+	}
+	return columns
+}

@@ -1,0 +1,100 @@
+package reconcile
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"deliverystat/internal/formats/named"
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/text/plural"
+)
+
+// attributePolicy decides which differences of named attributes a run repairs. A person's run repairs all. The job
+// fills a missing value at once, because that loses nothing, and replaces a value only if the previous run agrees.
+type attributePolicy struct {
+	report     *AttributeReport
+	previous   *comparison.Record // may be nil
+	comparedAt time.Time
+	scheduled  bool
+	left       string // why the run repairs nothing; "" if it may repair
+
+	toRepair int // deliveries
+}
+
+// decide completes the report as if no repair had been published yet.
+func (p *attributePolicy) decide(c *attributeComparer) {
+	r := p.report
+	if p.left == "" && !p.scheduled { // a person vouches for the export
+		for i := range r.Columns {
+			r.Columns[i].Disputed = false
+		}
+	}
+	unconfirmed := 0
+	for d, findings := range c.all() {
+		if p.repairs(d, findings) != "" {
+			p.toRepair++
+		}
+		for i := range findings {
+			f := &findings[i]
+			if f.verdict == valueContradicted && !r.column(f).Disputed && !p.allows(d, f) {
+				r.keys = append(r.keys, f.key(d.id))
+				unconfirmed++
+			}
+		}
+	}
+	for _, column := range r.Columns {
+		if column.Disputed {
+			r.Advice = append(r.Advice, column.describeDispute())
+		}
+	}
+	switch {
+	case p.left != "" && r.Differences > 0:
+		r.Advice = append(r.Advice, p.left)
+	case unconfirmed > 0:
+		r.Advice = append(r.Advice, fmt.Sprintf("left %s (%s): %s", plural.Count(unconfirmed, "value"), leftUnconfirmed, leftUnconfirmed.advice()))
+	}
+}
+
+// allows reports whether the run repairs a finding. A disputed column fills no values either: they would be as doubtful,
+// and would then pass for agreement in later runs.
+func (p *attributePolicy) allows(d *delivery, f *finding) bool {
+	switch {
+	case !f.verdict.differs(), p.left != "", p.report.column(f).Disputed:
+		return false
+	case !p.scheduled, f.verdict == valueMissing:
+		return true
+	}
+	since := time.Unix(0, max(f.stored.At, d.export.OccurredAt))
+	return p.previous.ConfirmsAttribute(p.comparedAt, f.exported.Name, f.key(d.id), since)
+}
+
+// repairs returns the stamped values that the run writes for a delivery.
+func (p *attributePolicy) repairs(d *delivery, findings []finding) named.Values {
+	values := make([]named.Value, 0, named.Max)
+	for i := range findings {
+		if p.allows(d, &findings[i]) {
+			values = append(values, findings[i].exported)
+		}
+	}
+	return named.Of(values...)
+}
+
+// recount updates the report after the table has processed the repairs.
+func (p *attributePolicy) recount(c *attributeComparer) {
+	remaining, ignored := 0, 0
+	for d, findings := range c.all() {
+		if slices.ContainsFunc(findings, func(f finding) bool { return f.verdict.differs() }) {
+			remaining++
+		}
+		if p.repairs(d, findings) != "" {
+			ignored++
+		}
+	}
+	r := p.report
+	r.Differences, r.Repaired = remaining, min(p.toRepair, max(0, r.Differences-remaining))
+	if ignored > 0 {
+		r.Advice = append(r.Advice, fmt.Sprintf("%s still differ after the repair: if a replica runs release 0.9.0 or older, "+
+			"finish the upgrade; then run the command again", plural.Count(ignored, "delivery")))
+	}
+}

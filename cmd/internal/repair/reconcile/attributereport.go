@@ -1,0 +1,129 @@
+package reconcile
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"deliverystat/internal/health/comparison"
+	"deliverystat/internal/text/plural"
+)
+
+// maxExamples is how many deliveries a report names for each attribute.
+const maxExamples = 3
+
+// AttributeReport is the result of comparing the named attributes of live deliveries. It has no values, because they can be
+// personal data, and the output of a job is logged.
+type AttributeReport struct {
+	// Differences counts the deliveries in which an attribute still differs, and Repaired the further ones in which
+	// none differs any more.
+	Differences int `json:"differences"`
+	Repaired    int `json:"repaired"`
+	// Columns is ordered by name. Its counts are from before any repair.
+	Columns []AttributeCount `json:"columns"`
+	// Advice says why differences remain, and what repairs them.
+	Advice []string `json:"advice"`
+
+	keys []uint32 // of the contradictions that the next run may confirm
+}
+
+// AttributeCount counts the values of one attribute.
+type AttributeCount struct {
+	Name         string `json:"name"`
+	Equal        int    `json:"equal"`
+	Missing      int    `json:"missing"`
+	Contradicted int    `json:"contradicted"`
+	TooRecent    int    `json:"too_recent"`
+	// Disputed means that the column was left, because it contradicts most values.
+	Disputed bool `json:"disputed"`
+	// Examples has the IDs of some deliveries that differ, beginning with the contradicted ones.
+	Examples []string `json:"examples"`
+}
+
+func (c *attributeComparer) report() *AttributeReport {
+	r := &AttributeReport{Advice: []string{}}
+	for _, name := range c.names {
+		r.Columns = append(r.Columns, AttributeCount{Name: name, Examples: []string{}})
+	}
+	for d, findings := range c.all() {
+		differs := false
+		for i := range findings {
+			r.column(&findings[i]).add(d.id, findings[i].verdict)
+			differs = differs || findings[i].verdict.differs()
+		}
+		if differs {
+			r.Differences++
+		}
+	}
+	for i := range r.Columns {
+		column := &r.Columns[i]
+		column.Disputed = comparison.Disputed(column.Contradicted, column.Equal+column.Contradicted)
+	}
+	return r
+}
+
+func (r *AttributeReport) column(f *finding) *AttributeCount {
+	return &r.Columns[slices.IndexFunc(r.Columns, func(c AttributeCount) bool { return c.Name == f.exported.Name })]
+}
+
+func (c *AttributeCount) add(id string, v valueVerdict) {
+	switch v {
+	case valueEqual:
+		c.Equal++
+	case valueTooRecent:
+		c.TooRecent++
+	case valueMissing:
+		c.Missing++
+		c.Examples = append(c.Examples, id)
+	case valueContradicted:
+		c.Examples = slices.Insert(c.Examples, min(c.Contradicted, len(c.Examples)), id)
+		c.Contradicted++
+	}
+	c.Examples = c.Examples[:min(len(c.Examples), maxExamples)]
+}
+
+func (c *AttributeCount) describeDispute() string {
+	return fmt.Sprintf("the export contradicts %d of %d values of %s, so the job leaves that attribute; "+
+		"check that attr_%[3]s has what the events have, such as a name and not an ID; if the export is right, run --repair without --record",
+		c.Contradicted, c.Equal+c.Contradicted, c.Name)
+}
+
+// verdict returns the figures to record. It returns nil for nil.
+func (r *AttributeReport) verdict() *comparison.Attributes {
+	if r == nil {
+		return nil
+	}
+	a := &comparison.Attributes{Differences: int64(r.Differences), Repaired: int64(r.Repaired)}
+	for _, column := range r.Columns {
+		a.Compared = append(a.Compared, column.Name)
+		if column.Disputed {
+			a.Disputed = append(a.Disputed, column.Name)
+		}
+	}
+	a.SetSample(r.keys)
+	return a
+}
+
+// print prints nothing for nil.
+func (r *AttributeReport) print(b *strings.Builder) {
+	if r == nil {
+		return
+	}
+	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0) // fails only where b does
+	_, _ = fmt.Fprintln(table, "\nATTRIBUTE\tEQUAL\tMISSING\tCONTRADICTED\tTOO RECENT\tSUCH AS")
+	for _, c := range r.Columns {
+		examples := "-"
+		if len(c.Examples) > 0 {
+			examples = strings.Join(c.Examples, ", ")
+		}
+		_, _ = fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%s\n", c.Name, c.Equal, c.Missing, c.Contradicted, c.TooRecent, examples)
+	}
+	_ = table.Flush()
+	fmt.Fprintf(b, "attributes differ in %s", plural.Count(r.Differences, "live delivery"))
+	printCount(b, ", and were repaired in %d", r.Repaired)
+	b.WriteString("\n")
+	for _, line := range r.Advice {
+		fmt.Fprintf(b, "  %s\n", line)
+	}
+}

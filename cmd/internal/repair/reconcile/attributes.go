@@ -1,0 +1,158 @@
+package reconcile
+
+import (
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/cespare/xxhash/v2"
+
+	"deliverystat/cmd/internal/repair/corrections"
+	"deliverystat/codecs"
+	"deliverystat/internal/formats/named"
+)
+
+// This file compares the named attributes of live deliveries. The comparison runs after that of the counts, and feeds
+// nothing back into it.
+
+// tableAttributes is what the comparison of named attributes needs of a live row.
+type tableAttributes struct {
+	values   named.Values
+	openedAt int64
+}
+
+// setAttributes records the named attributes of an exported delivery. row may be nil.
+func (l *ledger) setAttributes(i int32, row *codecs.Row) {
+	if !l.named.HasColumns() {
+		return
+	}
+	if l.tableAttributes == nil {
+		l.tableAttributes = make([]tableAttributes, len(l.exported))
+	}
+	l.tableAttributes[i] = tableAttributes{}
+	if row != nil && !l.settings.Lifecycle.Terminal(row.Winner.Status) {
+		l.tableAttributes[i] = tableAttributes{named.Values(strings.Clone(string(row.CurrentNamed()))), row.OpenedAt()}
+	}
+}
+
+// valueVerdict is the result of comparing one attribute of one delivery.
+type valueVerdict uint8
+
+const (
+	valueEqual        valueVerdict = iota
+	valueTooRecent                 // the table's value may be newer than the export
+	valueMissing                   // the first of the verdicts that are differences
+	valueContradicted              // the export has another value, or none
+)
+
+func (v valueVerdict) differs() bool { return v >= valueMissing }
+
+// finding is an attribute of a delivery that has a value on at least one side.
+type finding struct {
+	verdict  valueVerdict
+	exported named.Value // with the stamp of its repair
+	stored   named.Value // zero if no event has carried the attribute
+}
+
+// key identifies a contradiction across runs.
+func (f *finding) key(id string) uint32 {
+	return uint32(xxhash.Sum64String(id + "\x00" + f.exported.Name + "\x00" + f.exported.Text + "\x00" + f.stored.Text))
+}
+
+// attributeOf is an attribute of a delivery.
+type attributeOf struct{ id, name string }
+
+// attributeComparer compares the named attributes at one position of the table.
+type attributeComparer struct {
+	*comparer
+	names []string
+	later laterValues
+}
+
+// laterValues says which values have reached Kafka after the export may have been read.
+type laterValues struct {
+	afterExport, afterNewest corrections.Arrivals // as in ledger
+	repaired                 map[attributeOf]bool // from a newer export
+}
+
+// all yields the findings of each delivery that is live on both sides. The findings are valid until the next delivery.
+func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
+	return func(yield func(*delivery, []finding) bool) {
+		var findings []finding
+		var d delivery
+		for i := range c.tableAttributes {
+			d = c.at(int32(i))
+			if !c.liveOnBothSides(&d) {
+				continue
+			}
+			findings = findings[:0]
+			for _, exported := range c.named.Of(d.export, c.names) {
+				f := finding{exported: exported}
+				f.stored, _ = named.Find(c.tableAttributes[i].values, exported.Name)
+				if f.stored.Text == "" && exported.Text == "" {
+					continue
+				}
+				f.verdict = c.judge(&d, &f)
+				f.exported.Stamp = named.Above(f.stored.Stamp, latestExported(&d, c.tableAttributes[i].openedAt))
+				findings = append(findings, f)
+			}
+			if !yield(&d, findings) {
+				return
+			}
+		}
+	}
+}
+
+func (c *attributeComparer) liveOnBothSides(d *delivery) bool {
+	if d.export == nil || c.settings.Lifecycle.Terminal(d.export.Status) {
+		return false
+	}
+	st := c.state(&d.tableRow)
+	return !st.Forgotten && !st.Closed
+}
+
+func (c *attributeComparer) judge(d *delivery, f *finding) valueVerdict {
+	wasCarried := f.stored.Name != ""
+	switch {
+	case c.named.Agrees(d.export, f.exported.Text, f.stored.Text):
+		return valueEqual
+	case !wasCarried && d.opened > d.export.OccurredAt+c.tolerance() && !c.reflects(d, d.opened):
+		return valueTooRecent // the row may be that of an earlier delivery with this ID
+	case !wasCarried:
+		return valueMissing
+	case !c.reflects(d, f.stored.At), c.later.repaired[attributeOf{d.id, f.stored.Name}]:
+		return valueTooRecent
+	case f.stored.Text == "" && f.stored.At < d.export.OccurredAt:
+		return valueMissing
+	}
+	return valueContradicted
+}
+
+// reflects reports whether the database had seen a delivery's event with the time at when it was exported. The time of
+// the export cannot show that, because a read replica may have stopped. The export's newest row can.
+//
+// Example: the newest row is from 12:00. A courier of 12:30 stays. So does a courier of 11:50 that has reached Kafka at
+// 12:30. A courier of 11:50 that has arrived at once is replaced, even if an UPDATE has left the row's time at 11:00.
+func (c *attributeComparer) reflects(d *delivery, at int64) bool {
+	if at > c.asOf || c.later.afterExport.Include(d.id, at) {
+		return false
+	}
+	ahead := at - d.export.OccurredAt
+	isEventOfRow := 0 <= ahead && ahead < int64(min(c.precision, time.Second))
+	switch {
+	case isEventOfRow, c.overridden(corrections.GuardAge):
+		return true
+	case c.later.afterNewest.Include(d.id, at):
+		return false
+	}
+	return ahead < 0 || at+c.tolerance() < c.newest
+}
+
+// latestExported returns the stamp of a delivery's latest event, but no later time than that of the exported row. A
+// repair is stamped just above that. The time of the export would outrank an event that a phone sends late.
+func latestExported(d *delivery, openedAt int64) named.Stamp {
+	if d.occurredAt > d.export.OccurredAt+int64(time.Second) {
+		return named.Stamp{At: max(d.export.OccurredAt, openedAt)} // an earlier value would belong to a former delivery
+	}
+	return named.Stamp{At: d.occurredAt, Sequence: d.sequence, Rank: uint8(d.status)}
+}
