@@ -26,6 +26,14 @@ func (o *order) namedAt(i int) codecs.NamedAttributes {
 	return named.Of(values...)
 }
 
+// withClear returns the JSON of a step's event, which clears the courier if that courier has dropped the order.
+func (o *order) withClear(i int, event []byte) []byte {
+	if i == 0 || o.steps[i].courier > 0 || o.steps[i-1].courier == 0 {
+		return event
+	}
+	return append(event[:len(event)-len("}")], `,"deliverystat_clear":"courier"}`...)
+}
+
 // courierAfter returns which of an order's couriers has the order after these stays, counting from 1, or 0 for none.
 func courierAfter(route []stay) (n uint64) {
 	if route[len(route)-1].status == "CREATED" {

@@ -108,7 +108,7 @@ func (m *Market) send(ctx context.Context, to Sender, due *dueRecord) error {
 		return nil
 	}
 	r := simulator.Record{Key: due.order.id, Kind: due.kind, Event: due.order.event(due.step)}
-	r.Value = simulator.Encode(&r.Event, m.lifecycle)
+	r.Value = due.order.withClear(due.step, simulator.Encode(&r.Event, m.lifecycle))
 	if r.Kind == simulator.IsMalformed {
 		r.Value = r.Value[:len(r.Value)/2]
 	}
