@@ -64,12 +64,12 @@ func (a *Attributes) HasColumns() bool { return len(a.columns) > 0 }
 
 // UseProfiles adds the attributes of the profiles of a deployment and of a file. It must precede [Attributes.Visit].
 func (a *Attributes) UseProfiles(d *config.Deployment, file *FileFlags) {
-	names := []string{d.Profile, cmp.Or(file.FileProfile, d.Profile)}
+	names := []string{d.Profile, file.FileProfile}
 	for _, source := range d.SourceList() {
-		names = append(names, cmp.Or(source.Profile, d.Profile))
+		names = append(names, source.Profile)
 	}
 	for _, name := range names {
-		if profile, err := config.ReadProfile(name); err == nil { // the checks of the flags report an invalid one
+		if profile, err := d.ProfileNamed(name); err == nil { // the checks of the flags report an invalid one
 			a.AddProfile(profile)
 		}
 	}
