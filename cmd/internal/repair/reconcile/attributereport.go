@@ -120,6 +120,9 @@ func (r *AttributeReport) print(b *strings.Builder) {
 		_, _ = fmt.Fprintf(table, "%s\t%d\t%d\t%d\t%d\t%s\n", c.Name, c.Equal, c.Missing, c.Contradicted, c.TooRecent, examples)
 	}
 	_ = table.Flush()
+	if slices.ContainsFunc(r.Columns, func(c AttributeCount) bool { return c.TooRecent > 0 }) {
+		b.WriteString("TOO RECENT: values that may be newer than the export, which a later export decides.\n")
+	}
 	fmt.Fprintf(b, "attributes differ in %s", plural.Count(r.Differences, "live delivery"))
 	printCount(b, ", and were repaired in %d", r.Repaired)
 	b.WriteString("\n")
