@@ -217,8 +217,9 @@ func (c *jobCase) unexpectedIn(m *mishap, result outcome) (all []string) {
 		if !isLeft || m.isSecondAttempt(d, step) {
 			continue
 		}
-		// While a batch waits, so does a step that follows its event too closely to show a loss.
-		mayWait := c.mayWait != nil && (c.mayWait(m, step) || step.At.Sub(stepBefore(d, step).At) <= time.Minute)
+		// While a batch waits, so does a row that shows no lost step, or whose time another update has moved.
+		isUndated := step.At.Sub(stepBefore(d, step).At) <= time.Minute || d.TouchedAt.After(step.At) && d.TouchedAt.Before(m.at(c.until))
+		mayWait := c.mayWait != nil && (c.mayWait(m, step) || isUndated)
 		if !mayWait {
 			all = append(all, fmt.Sprintf("seed %d: %s still lacks %v", m.Options.Seed, d.ID, step))
 		}
