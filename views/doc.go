@@ -21,7 +21,8 @@
 // rebalances and broker outages, and report their age.
 //
 // Positions are monotonic on one replica for one input topic ID, even across another recovery. A
-// recreated topic has a new ID, and a view never returns to an earlier ID.
+// recreated topic has a new ID, and a view never returns to an earlier ID. After a truncation of the
+// input, a position stands still, and its excess shrinks; freshness and Wait subtract the excess.
 //
 // A staleness of s means that the result reflects everything that read_committed consumers could
 // read s ago. It is measured on this process's clock from the moment the request for the end

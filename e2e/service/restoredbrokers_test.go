@@ -38,8 +38,13 @@ func TestFollowersRecoverFromARestoreOfSeveralBrokers(t *testing.T) {
 	create(0, 100)
 	await(100)
 	require.NoError(t, brokers.Backup())
-	moveToOtherNode(d, d.Topic("count-per-status-table"), 0)
-	moveToOtherNode(d, d.Topic("latest-delivery-table"), 3)
+	for range 7 { // the start of the restored brokers raises the epochs too, but by less
+		moveToOtherNode(d, d.Topic("count-per-status-table"), 0)
+		moveToOtherNode(d, d.Topic("latest-delivery-table"), 3)
+	}
+	// A running client would learn the new epochs within a minute. A new client has them at once.
+	require.NoError(t, reader.Kill())
+	require.NoError(t, reader.Start())
 	create(100, 300)
 	await(300)
 
