@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Warnings returns a sentence for each setting of p that can have no effect. They are not errors,
-// because a deployment with such a profile may count correctly and has to start.
+// Warnings returns a sentence for each setting of p that can have no effect, or that reads one event of a list for
+// all of them. They are not errors, because a deployment with such a profile may count correctly and has to start.
 func (p *Profile) Warnings() []string {
 	warnings := slices.Collect(strings.FieldsFuncSeq(p.warnings, func(r rune) bool { return r == '\n' }))
 	m := p.mapping
@@ -26,7 +26,7 @@ func (p *Profile) Warnings() []string {
 			warnings = append(warnings, fmt.Sprintf("deleted has no effect, because the filter on %s excludes deletes", filter.path))
 		}
 	}
-	return warnings
+	return append(warnings, p.batchWarnings()...)
 }
 
 // SourceWarnings returns the warnings of p as the profile of a source of a deployment, which has
