@@ -104,34 +104,63 @@ func (s *Summary) UnknownStatuses() int { return len(s.unknown) }
 // WriteTo implements io.WriterTo. It lists the most frequent findings first.
 func (s *Summary) WriteTo(w io.Writer) (int64, error) {
 	var b strings.Builder
-	for _, reason := range byCount(s.rejected) {
-		c := s.rejected[reason]
-		fmt.Fprintf(&b, "    %s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
-		if reason == codecs.Future {
-			b.WriteString("; if these are local times, set zone in the profile. But zone never overrides a Z or an offset: " +
-				"if that is wrong, correct the producer, or use the record timestamps with occurred_at: $record")
-		}
-		b.WriteString("\n")
+	for _, rejection := range s.rejections() {
+		b.WriteString("    " + rejection + "\n")
 	}
-	if len(s.unknown) > 0 {
-		fmt.Fprintf(&b, "Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):\n",
-			codecs.UnknownName, len(s.unknown))
-		const maxListed = 20
-		names := byCount(s.unknown)
-		for _, name := range names[:min(len(names), maxListed)] {
-			fmt.Fprintf(&b, "    %q: %d, the first in %s\n", name, s.unknown[name].n, s.unknown[name].first)
-		}
+	if heading, statuses := s.unknownStatuses(); len(statuses) > 0 {
+		b.WriteString(heading + "\n    " + strings.Join(statuses, "\n    ") + "\n")
 	}
-	for _, what := range byCount(s.repaired) {
-		c := s.repaired[what]
-		fmt.Fprintf(&b, "Note: %s in %s, the first in %s: %s.\n", what, plural.Count(c.n, "event"), c.first, c.detail)
-	}
-	if c := s.shortened; c.n > 0 {
-		fmt.Fprintf(&b, "Warning: the delivery IDs of %s were shortened by a spreadsheet, the first in %s to %q. Different deliveries with the same short ID are counted as one. %s.\n",
-			plural.Count(c.n, "event"), c.first, c.detail, UnshortenAdvice)
+	for _, note := range s.notes() {
+		b.WriteString(note + "\n")
 	}
 	n, err := io.WriteString(w, b.String())
 	return int64(n), err
+}
+
+// Findings returns what WriteTo lists, as texts that can each be read alone.
+func (s *Summary) Findings() (all []string) {
+	for _, rejection := range s.rejections() {
+		all = append(all, "Records are rejected as "+rejection)
+	}
+	if heading, statuses := s.unknownStatuses(); len(statuses) > 0 {
+		all = append(all, heading+" "+strings.Join(statuses, "; "))
+	}
+	return append(all, s.notes()...)
+}
+
+func (s *Summary) rejections() (all []string) {
+	for _, reason := range byCount(s.rejected) {
+		c := s.rejected[reason]
+		text := fmt.Sprintf("%s: %d, the first in %s: %s", reason, c.n, c.first, c.detail)
+		if reason == codecs.Future {
+			text += "; if these are local times, set zone in the profile. But zone never overrides a Z or an offset: " +
+				"if that is wrong, correct the producer, or use the record timestamps with occurred_at: $record"
+		}
+		all = append(all, text)
+	}
+	return all
+}
+
+func (s *Summary) unknownStatuses() (heading string, statuses []string) {
+	const maxListed = 20
+	names := byCount(s.unknown)
+	for _, name := range names[:min(len(names), maxListed)] {
+		statuses = append(statuses, fmt.Sprintf("%q: %d, the first in %s", name, s.unknown[name].n, s.unknown[name].first))
+	}
+	return fmt.Sprintf("Unrecognized statuses are counted as %s (%d of them); map them in a profile (--profile, see profile propose):",
+		codecs.UnknownName, len(s.unknown)), statuses
+}
+
+func (s *Summary) notes() (all []string) {
+	for _, what := range byCount(s.repaired) {
+		c := s.repaired[what]
+		all = append(all, fmt.Sprintf("Note: %s in %s, the first in %s: %s.", what, plural.Count(c.n, "event"), c.first, c.detail))
+	}
+	if c := s.shortened; c.n > 0 {
+		all = append(all, fmt.Sprintf("Warning: the delivery IDs of %s were shortened by a spreadsheet, the first in %s to %q. "+
+			"Different deliveries with the same short ID are counted as one. %s.", plural.Count(c.n, "event"), c.first, c.detail, UnshortenAdvice))
+	}
+	return all
 }
 
 func byCount[K cmp.Ordered](counts map[K]*count) []K {
