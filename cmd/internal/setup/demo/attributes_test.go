@@ -31,5 +31,5 @@ func TestTheDemoShowsAttributesThatASavedProfileOnlyOffers(t *testing.T) {
 	require.Equal(t, "collecté", c.get("statuses").Get(`statuses.#(name=="COLLECTE").labels.en`).Str)
 	require.JSONEq(t, `{"courier":"2","reason":"fermé","tracking_number":"A11"}`, c.get("deliveries/P11").Get("@dig:attributes|0").Raw)
 	saved := clitest.Invoke(t, printedCommand(t, out.String(), "profile propose")...).Stdout
-	require.Contains(t, saved, "\n# attributes:\n#   courier: rider.id\n")
+	require.Contains(t, saved, "\n# attributes:\n#   courier: {path: rider.id, null_clears: true}\n")
 }

@@ -140,7 +140,7 @@ func (w *writer) dimensionLabels() {
 		switch {
 		case !given.sets(dimension) || given.text(dimension) == labels:
 		case slices.ContainsFunc(s.fields, isItsField):
-			s.noteDropped("label "+given.entry(dimension), "it names another field")
+			w.askLast(droppedQuestion("label "+given.entry(dimension), "it names another field"))
 		default:
 			labels = given.text(dimension)
 		}

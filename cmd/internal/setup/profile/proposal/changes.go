@@ -327,7 +327,7 @@ func (w *writer) doubtStream() {
 		w.line("  # The changes have no commit time, so the connector's clock orders them, and the row's time dates them. To have it sent, see docs/reference/change-streams.md.")
 	}
 	if s.truncated {
-		w.ask("A table was truncated. If it is this one, its former rows are still counted, and responses will have a warning.")
+		w.ask("A table was truncated. If it is that of the deliveries, its former rows are still counted, and responses will have a warning.")
 	}
 	if r.updates == 0 {
 		w.ask("The sample has no update. Does the table have one row per delivery? If it is a history, set deleted: ignore, and remove $commit.")

@@ -56,7 +56,7 @@ func (w *writer) closings(readings []*timeReading) []*timeReading {
 		w.needs(c.format)
 		doubtful := !c.own || 2*c.premature > len(c.delays)
 		if !c.named && doubtful {
-			w.ask("Is it the time at which a delivery became %s? If so, add closed_at: {%s}", name, entry)
+			w.ask("Is %s the time at which a delivery became %s? If so, add closed_at: {%s}", w.path(c.path), name, entry)
 			continue
 		}
 		w.doubtClosing(name, c, all)
@@ -73,16 +73,17 @@ func (w *writer) closings(readings []*timeReading) []*timeReading {
 // was read as UTC, it asks about the field and the time zone. Otherwise it asks only if the field is not named after
 // the status. It also offers the other candidates that fit equally well.
 func (w *writer) doubtClosing(status string, c *closingCandidate, all []*closingCandidate) {
-	const question = "Is it the time at which a delivery became %s%s? If not, remove %[1]s from closed_at."
+	const question = "Is %s the time at which a delivery became %s%s? If not, remove %[2]s from closed_at."
 	if c.delays[0] > time.Hour-5*time.Minute || 2*c.overtaken > len(c.delays) { // signs of a wrong zone
-		w.ask(question, status, ", and in the right time zone")
+		w.ask(question, w.path(c.path), status, ", and in the right time zone")
 	} else if !c.named {
-		w.ask(question, status, "")
+		w.ask(question, w.path(c.path), status, "")
 	}
 	for _, other := range all[:min(len(all), maxAlternatives)] {
 		isRival := other != c && other.own && other.named == c.named
 		if isRival && !w.sample.equal(c.field, other.field) {
-			w.ask("Or is it %s? Then set that path for %s in closed_at.", w.path(other.path), status)
+			w.ask("Did a delivery become %s at %s instead of %s? If so, set that path for %[1]s in closed_at.",
+				status, w.path(other.path), w.path(c.path))
 		}
 	}
 }
@@ -119,7 +120,8 @@ func (s *Sample) closingOf(r *roles, x *timeReading, status string, reports [][]
 	day := &timeReading{field: x.field, form: asDay} // as closed_at reads it
 	whileLive, _ := s.probe(r, x, x.format, live[:min(len(live), maxProbed)])
 	end, step := stageOf(status), stageOf(x.name)
-	c := &closingCandidate{timeReading: x, own: countSet(whileLive) == 0 || x.inList}
+	inList := x.inList || r.isTimeOfBatch(s, x.field)
+	c := &closingCandidate{timeReading: x, own: countSet(whileLive) == 0 || inList}
 	namedLikeStatus := strings.Contains(x.words(), words(status)) || end.terminal && step == end
 	c.named = countSet(whileLive) == 0 && namedLikeStatus
 	// If the report is the first record of its delivery, no earlier record shows that the value is new. The value then
@@ -156,7 +158,7 @@ func (s *Sample) closingOf(r *roles, x *timeReading, status string, reports [][]
 	}
 	slices.Sort(c.delays)
 	usual := c.earlier > 0 && 2*len(c.delays) >= len(reports) && 10*later <= len(c.delays)
-	namedLikeLiveStep := step.known() && !step.terminal && !x.inList
+	namedLikeLiveStep := step.known() && !step.terminal && !inList
 	nearlyAlwaysOvertaken := !c.own && 10*c.overtaken > 9*len(c.delays)
 	ofEarlierStep := namedLikeLiveStep || nearlyAlwaysOvertaken
 	mayBeInOtherZone := later > 0 && x.format.zone != ""

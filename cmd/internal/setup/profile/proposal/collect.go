@@ -2,6 +2,7 @@ package proposal
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -21,6 +22,8 @@ type place struct {
 	names  []string
 	inList bool
 	outer  bool
+	around bool   // beside the list of a batch
+	batch  string // the name of the list of a batch, for a value in one of its events
 }
 
 func (p place) to(name string) place {
@@ -47,6 +50,8 @@ func (s *Sample) collect(v gjson.Result, at place, to *[]value) {
 	case v.Type != gjson.JSON, v.IsArray() && isCalendar(v):
 		s.note(at, v.Raw, v.Type, to)
 	case len(at.names) >= maxNesting:
+	case v.IsArray() && at.around && at.path() == s.batch:
+		s.elements = v
 	case v.IsArray():
 		for _, index := range s.indexes[at.path()] {
 			if all := v.Array(); -len(all) <= index && index < len(all) {
@@ -163,6 +168,7 @@ func (s *Sample) note(at place, text string, kind gjson.Type, to *[]value) {
 		f = newField(at, len(s.fields))
 		s.fields, s.byPath[f.path] = append(s.fields, f), f
 	}
+	f.around = f.around && at.around // one path reads a name that both an event and its batch have
 	*to = append(*to, value{field: f, text: text, kind: kind})
 }
 
@@ -185,8 +191,8 @@ func newField(at place, index int) *field {
 	if isTypeTag(at.path()) && len(names) > 0 {
 		names = names[:len(names)-1]
 	}
-	names = append([]string{"", at.root}, names...)
-	f := &field{index: index, path: at.path(), inList: at.inList, outer: at.outer, values: map[string]int{}}
+	names = append([]string{"", cmp.Or(at.root, at.batch)}, names...)
+	f := &field{index: index, path: at.path(), inList: at.inList, outer: at.outer, around: at.around, values: map[string]int{}}
 	f.name, f.parent = words(names[len(names)-1]), words(names[len(names)-2])
 	f.previous = slices.ContainsFunc(names[:len(names)-1], func(name string) bool {
 		return vocabulary().oldRow.MatchString(words(name))

@@ -2,7 +2,7 @@
 // delivery ID, the status and the times, and which statuses end a delivery.
 //
 // Where the evidence is weak, the proposal counts the event and asks: a wrong count is visible, but an ignored event is
-// not. A further rule needs an input in the tests that goes wrong without it.
+// not. A further rule needs a real input that is silently wrong without it.
 //
 // The package uses these terms:
 //
@@ -17,7 +17,7 @@
 // the hash of their IDs (sampleids.go), and adds the records with rare values (samplerare.go).
 //
 // A [Sample] (sample.go) holds the values of every field (fields.go) of the events, their envelopes and their records.
-// collect.go and envelopes.go extract the values. The decisions follow:
+// collect.go and envelopes.go extract the values, and batches.go splits lists of events. The decisions follow:
 //
 //   - roles.go and times.go pick the delivery ID, the status and the event time by how the values behave: a status has
 //     few values and changes within a delivery, and the event time advances.
@@ -29,15 +29,16 @@
 //     delivery. rank.go orders the statuses.
 //   - changes.go finds the kind of table behind a change stream, and removals.go the records that remove a delivery.
 //   - attributes.go finds the dimensions and the order ID, and namedattributes.go offers the other attributes.
+//     couriers.go finds the courier.
 //   - readings.go finds the readings of the other times. closings.go and schedule.go decide which readings are the
 //     closing time, the promise and the start. promises.go counts the sample with each candidate for the promise.
 //
 // The field names and status names in words.go only suggest a decision. write.go, writetimes.go and writestatuses.go
 // write each decision with its evidence or with a question, and replay.go counts the sample with the resulting profile.
-// doubts.go asks about paths.
+// doubts.go asks about paths, and meanings.go about statuses.
 //
 // given.go and section.go read the given profile, and givenfields.go finds its paths in the sample. keep.go,
-// keepfilters.go and keepstatuses.go keep its answers.
+// keepfilters.go and keepstatuses.go keep its answers. stored.go has the comments that are read back.
 //
 // # Evidence
 //

@@ -21,14 +21,18 @@ func (r *roles) keepPlausible(s *Sample) {
 }
 
 // addEarlierTimes adds an alternative for each time that the chosen time seems to report late. Only names have decided
-// between such times, and a name such as timestamp fits the sending of a webhook as well as a scan.
+// between such times, and a name such as timestamp fits the sending of a webhook as well as a scan. If the chosen time
+// is that of a batch, any other time of its events is an alternative.
 func (r *roles) addEarlierTimes(s *Sample) {
 	if r.time.field == nil || r.time.given || r.kind == deliveryTable {
 		return
 	}
 	for _, c := range r.advancing {
 		isOffered := c.field == r.time.field || slices.ContainsFunc(r.time.others, func(f *field) bool { return s.equal(f, c.field) })
-		if !isOffered && len(r.time.others) < maxAlternatives && r.reportsLate(s, c.field) {
+		if isOffered || len(r.time.others) >= maxAlternatives {
+			continue
+		}
+		if r.isTimeOfBatch(s, c.field) && r.differsFromEventTime(s, c.field) || r.reportsLate(s, c.field) {
 			r.time.others = append(r.time.others, c.field)
 		}
 	}
@@ -65,6 +69,9 @@ func (r *roles) reportsLate(s *Sample, f *field) bool {
 	return 3*delayed > 2*len(swapped) // an unrelated time has about as many of either kind
 }
 
+// maxSecondIDs bounds the length of the question about them.
+const maxSecondIDs = 8
+
 // addSecondIDs adds the IDs that correspond one to one to the chosen ID to its alternatives. They give the same counts,
 // but the user's database may know a delivery by any of them.
 func (r *roles) addSecondIDs(s *Sample) {
@@ -78,7 +85,7 @@ func (r *roles) addSecondIDs(s *Sample) {
 		offered = append(offered, s.copiesOf(f)...)
 	}
 	for _, c := range all {
-		if len(r.delivery.others) >= maxAlternatives || c.isOneOf(offered...) || len(c.values) < minPairs {
+		if len(r.delivery.others) >= maxSecondIDs || c.isOneOf(offered...) || len(c.values) < minPairs {
 			continue
 		}
 		if looksLikeID(c.field) && s.standsFor(r.delivery.field, c.field) {
@@ -120,9 +127,11 @@ func (r *roles) mayBeOtherStatus(s *Sample, f *field) bool {
 
 func (r *roles) mayBeOtherTime(s *Sample, f *field) bool {
 	hints := vocabulary().time
-	if f.n == 0 || f.score(hints) < min(1, r.time.score(hints)) {
-		return false
-	}
+	isNamedAlike := f.score(hints) >= min(1, r.time.score(hints))
+	return f.n > 0 && isNamedAlike && r.differsFromEventTime(s, f)
+}
+
+func (r *roles) differsFromEventTime(s *Sample, f *field) bool {
 	times, _ := s.read(f, s.formatOf(f, r.inRows))
 	for i, at := range times {
 		if at != 0 && r.eventTimes[i].Sub(time.Unix(0, at)).Abs() >= significant {
@@ -149,35 +158,66 @@ func (w *writer) askPath(key, format string, args ...any) {
 // reasons for that: the sample speaks against the ID or the status, or an alternative would change the counts.
 func (w *writer) stopIf(reason bool) { w.inDoubt = w.inDoubt || reason }
 
-// askAlternatives writes a question if the field for a key is only a guess, and a question for each other field that
-// may be the right one.
+// askAlternatives writes a question if the field for a key is only a guess, and asks about the other fields that may be
+// the right one.
 func (w *writer) askAlternatives(key string, c choice) {
 	s, r := w.sample, w.roles
 	if c.given && key == keyID {
-		w.repeatOtherIDs()
+		w.repeatDivision()
 	}
 	if c.unsure {
 		w.stopIf(key == keyID && !r.behavesLikeID(s))
 		w.stopIf(key == keyStatus && !r.behavesLikeStatus(s))
-		w.askPath(key, "No field clearly holds %s, so this is a guess. The fields are %s%s. If the guess is wrong, set another path.", key, s.names(), s.exportHint())
+		w.askPath(key, "No field clearly holds %s, so %s is a guess. The fields are %s%s. If the guess is wrong, set another path as %[1]s.",
+			key, w.path(c.path), s.names(), s.exportHint())
 	}
+	var equivalent []*field
 	for _, other := range c.others {
-		path, hint := w.path(other.path), ""
-		switch key {
-		case keyID:
-			path = strings.TrimSuffix(path, ".-1") // each element of a list is a delivery
-			if s.standsFor(c.field, other) {
-				hint = " Both name the same deliveries, but a comparison needs the ID of your database."
-			}
-			w.stopIf(hint == "")
-		case keyStatus:
-			if len(r.suspectKinds(s, other)) > 0 {
-				continue // see doubtKinds
-			}
+		path := w.path(other.path)
+		switch {
+		case key == keyID && s.standsFor(c.field, other):
+			equivalent = append(equivalent, other)
+			continue
+		case key == keyID:
+			path = strings.TrimSuffix(other.path, ".-1") // each element of a list is a delivery; see namesSeveral
+			w.inDoubt = true
+		case key == keyStatus && len(r.suspectKinds(s, other)) > 0:
+			continue // see doubtKinds
+		case key == keyStatus:
 			w.stopIf(!r.endsAlike(s, other))
 		}
-		w.askPath(key, "Or is it %s, such as %s? If so, set that path as %s.%s", path, examples(other), key, hint)
+		question := fmt.Sprintf("Should %s be %s, such as %s, instead of %s? If so, set that path.", key, path, examples(other), w.path(c.path))
+		if slices.Contains([]string{keyID, keyStatus, keyTime, "sequence"}, key) {
+			w.askPath(key, "%s", question)
+		} else {
+			w.askLast(question)
+		}
 	}
+	w.askEquivalentIDs(equivalent)
+}
+
+// askEquivalentIDs offers the IDs that name the same deliveries as the chosen ID in one question. A comparison needs the
+// ID of the user's database, which is no link.
+func (w *writer) askEquivalentIDs(ids []*field) {
+	chosen := w.roles.delivery
+	var paths []string
+	ending := ""
+	for _, f := range ids {
+		if strings.Contains(f.order[0], "://") {
+			continue
+		}
+		paths = append(paths, strings.TrimSuffix(w.path(f.path), ".-1"))
+		if f.filled() < chosen.filled() { // the events without that ID would need a filter
+			ending = " " + rerun
+		}
+	}
+	if len(paths) == 0 {
+		return
+	}
+	question := fmt.Sprintf("Does your database know a delivery by %s instead of %s? If so, set that path as delivery_id.%s",
+		strings.Join(paths, " or "), w.path(chosen.path), ending)
+	w.first = append(w.first, oneLine(question)) // the next proposal takes the ID as confirmed
+	w.askLast(question)
 }
 
 // doubtID writes a question if the chosen ID may identify something other than a delivery, such as an order or an
@@ -201,15 +241,15 @@ func (w *writer) doubtID(repeats bool) {
 		w.askPath(keyID, "The first records suggested another ID, so the sample may lack events of its deliveries. "+
 			"Does %s identify the delivery? If not, set the path of the delivery's ID.", path)
 	case r.divided != nil:
-		w.askPath(keyID, "One %s can have several values of %s, each with its own steps. Is each a delivery? "+
-			"If not, set delivery_id: %[1]s.", w.path(r.divided.path), path)
+		w.askPath(keyID, dividedQuestion, w.path(r.divided.path), path)
 	case strings.HasPrefix(r.delivery.path, "$key"):
 		w.stopIf(!r.behavesLikeID(s))
 		w.askPath(keyID, "Is the record key the ID of the delivery, and not that of an order with several deliveries? If not, set the path of that ID.")
 	case !repeats && r.delivery.name != "_delivery_id_":
 		// A table, or a compacted topic, also has each delivery once, but in various statuses.
 		w.stopIf(isVagueID(r.delivery.field) || len(r.status.values) == 1 || len(s.topics) > 0)
-		w.askPath(keyID, "Each value occurs in only one event. Does it identify the delivery rather than the event? If not, set the path of the delivery's ID.")
+		w.askPath(keyID, "Each value of %s occurs in only one event. Does that field identify the delivery rather than the event? "+
+			"If not, set the path of the delivery's ID.", path)
 	case r.delivery.unsure: // a guess already has its question
 	case isVagueID(r.delivery.field) && r.reusedIDs(s) > max(2, len(r.groups)/10):
 		w.inDoubt = true

@@ -84,7 +84,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"an end with the word of a step": {ends("shipped_and_delivered"), []string{"closed: SHIPPED_AND_DELIVERED 4", "# 5 reached, 4 moved on, 1 still here", "? Does shipped_and_delivered end"}},
 		"collected":                      {ends("collected_by_customer"), []string{"closed: COLLECTED_BY_CUSTOMER 4", "? Does collected_by_customer end"}},
 		"an end in no word list":         {ends("signed"), []string{"closed: SIGNED 4", "? Does signed end"}},
-		"an end that time suggests":      {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Does signed end", "? Is signed an outcome", "? Is delivered an outcome"}},
+		"an end that time suggests":      {journeys(repeat(9, "created signed", "created assigned picked_up in_transit delivered"), event), []string{"SIGNED 9", "? Does signed end", "did not want, set successful: false", "? Is delivered an outcome"}},
 		"an end that deliveries leave": {
 			journeys(repeat(5, "created undeliverable", "created undeliverable in_transit delivered"), event), []string{"live: UNDELIVERABLE 5;", "? Does undeliverable end a delivery? 1 of 6 moved on"},
 		},
@@ -107,7 +107,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"two layouts":     {journeys(usual, `{"new":{"parcel_id":#D,"state":"#S","at":"#T"}}`, `{"now":{"parcel_id":#D,"state":"#S","at":"#T"}}`), []string{counts, "delivery_id: [now.parcel_id, new.parcel_id]"}},
 		"day first":       {journeys(usual, `{"parcel_id":#D,"status":"#S","at":"#L +0100"}`), []string{counts, "dates: day-first"}},
 		"month first":     {journeys(usual, `{"parcel_id":#D,"status":"#S","at":"#M UTC"}`), []string{counts, "dates: month-first"}},
-		"either order":    {strings.ReplaceAll(journeys(usual, `{"parcel_id":#D,"status":"#S","at":"#L Z"}`), "24/03", "03/03"), []string{counts, "? Day and month are ambiguous"}},
+		"either order":    {strings.ReplaceAll(journeys(usual, `{"parcel_id":#D,"status":"#S","at":"#L Z"}`), "24/03", "03/03"), []string{counts, "? Day and month of the event times are ambiguous"}},
 		"an order's ID":   {journeys(usual, `{"id":#D,"order_id":#O,"status":"#S","updated_at":"#T"}`), []string{counts, "delivery_id: id\n", "order_id: order_id\n", "occurred_at: updated_at\n"}},
 		"a nested order":  {journeys(usual, "#O\t"+`{"parcel":{"no":#D,"state":"#S","at":"#T"},"order":{"no":#O}}`), []string{counts, "delivery_id: parcel.no\n", "order_id: order.no\n"}},
 		"an order number": {journeys(usual, `{"uuid":"u#D","orderNo":"#O","status":"#S","at":"#T"}`), []string{counts, "delivery_id: uuid\n", "order_id: orderNo\n"}},
@@ -142,7 +142,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 		"parcels of a manifest": {
 			journeys(usual[1:3], `{"manifest_id":"m#D","parcels":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"live: PICKED_UP 2; closed: DELIVERED 2", "delivery_id: parcels\n"},
 		},
-		"a nameless list": {journeys(usual[1:3], `{"manifest_id":"m#D","colli":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"? Or is it colli, such as"}},
+		"a nameless list": {journeys(usual[1:3], `{"manifest_id":"m#D","colli":["a#D","b#D"],"status":"#S","at":"#T"}`), []string{"? Should delivery_id be colli, such as"}},
 		"a time is no ID": {journeys(usual, `{"sendung":"s#D","status":"#S","zeit":"#B","at":"#T"}`), []string{counts, "delivery_id: sendung\n", "? sendung is not named like the ID of a delivery"}},
 		"a numeric code": {
 			journeys(repeat(9, "10 30", "10 20 21 22 23 30", "10 20"), `{"parcel_id":#D,"code":#S,"at":"#T"}`), []string{"live: STATUS_20 1; closed: STATUS_30 10", "? Does 30 end"},
@@ -151,7 +151,7 @@ func TestDecisionsHaveEvidenceOrAQuestion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, asked := proposeForFile(t, c.file), 0
-			if strings.Contains(text, "? Each value occurs in only one event") || strings.Contains(text, "? No field clearly holds status") {
+			if strings.Contains(text, "? Each value of parcel_id occurs in only one event") || strings.Contains(text, "? No field clearly holds status") {
 				text = proposeAgain(t, c.file, text) // the paths are right
 			}
 			for _, want := range append(c.want, " 0 rejected") {

@@ -27,6 +27,7 @@ type field struct {
 	parent string   // the name before the last, in the same form
 	inList bool
 	outer  bool // the field is in the envelope, the key, a header or the topic, and not in the event
+	around bool // the field is beside the list of a batch, so all events of the record share its value
 
 	previous bool // the field is in an object such as before or old_image, which holds a row's former values
 

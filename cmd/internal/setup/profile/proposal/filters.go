@@ -1,6 +1,7 @@
 package proposal
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 )
@@ -16,9 +17,13 @@ type filter struct {
 	given  string // the entry as the given profile has it; "" for a derived filter
 
 	promise *field // a future time in ignored records without a status; may be a promise that is lost
+	courier string // the question about a courier that only ignored records name; see lostCourier
 }
 
 func (f *filter) drops(r *row) bool { return slices.Contains(f.listed, r.text(f.field)) == f.except }
+
+// ignores is like drops, but follows the decoder, which counts an event that lacks the field of only.
+func (f *filter) ignores(r *row) bool { return f.drops(r) && (f.except || r.text(f.field) != "") }
 
 // narrow drops the rows that are not status changes. It returns the filters that ignore such records, and the roles
 // (which field is the ID, the status and so on) in the remaining rows. The roles are chosen again after each filter,
@@ -32,14 +37,7 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		s.fields = slices.DeleteFunc(s.fields, func(f *field) bool { return f == r.delivery.field })
 		r = s.findRoles()
 	}
-	if r.found() && r.namesSeveral(s) {
-		// The sample has only one element of each list so far. Collect it again, with a row for each element.
-		all := &Sample{given: s.given, origin: s.origin, each: r.delivery.path[:strings.LastIndex(r.delivery.path, ".-1")]}
-		for i := range s.examined {
-			all.Add(&s.examined[i])
-		}
-		all.records, all.examined = s.records, s.examined
-		*s = *all
+	if r.found() && s.splitLists(r) {
 		s.correctCommits()
 		s.findTopics()
 		s.unitedStatus = s.uniteStatuses()
@@ -58,7 +56,7 @@ func (s *Sample) narrow() (r *roles, filters []filter) {
 		if !slices.ContainsFunc(s.rows, isKeptEvent) || slices.ContainsFunc(filters, isSameFilter) {
 			return
 		}
-		f.promise = s.lostPromise(r, f)
+		f.promise, f.courier = s.lostPromise(r, f), s.lostCourier(r, f)
 		s.drop(f.drops)
 		if len(s.removals) == 0 { // the rows of removals are dropped too, but the profile needs their paths
 			s.unwiden()
@@ -105,12 +103,14 @@ func (s *Sample) lostPromise(r *roles, f *filter) *field {
 }
 
 // namesSeveral reports whether the delivery ID is in a list, so that one record can name several deliveries. A path
-// from the user's profile, such as parcels.0.id, may select a single element instead.
+// from the user's profile, such as parcels.0.id, may select a single element instead, unless the path answers a
+// proposal in doubt, which offers the ID of each element in that form.
 func (r *roles) namesSeveral(s *Sample) bool {
 	if !r.delivery.inList {
 		return false
 	}
-	return !r.delivery.given || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1")
+	meansEach := s.given.stopped || s.given.has("events") || strings.HasSuffix(r.delivery.path, ".-1")
+	return !r.delivery.given || meansEach
 }
 
 // repeatsKey reports whether the list that was chosen as the delivery ID only repeats the record key and a column.
@@ -141,7 +141,8 @@ func (s *Sample) otherTables(r *roles) *filter {
 		})
 		if len(f.values) > 1 && len(named) > 0 && !s.isLifecycleTopic(f) {
 			table := slices.MinFunc(named, func(a, b string) int { return len(a) - len(b) })
-			return &filter{field: f, listed: []string{table}, unsure: true, why: "Are the deliveries only in this table? The sample has " + examples(f) + ". List each that has some."}
+			why := fmt.Sprintf("Are the deliveries only in the table %.60q? The sample has %s. Under only, list each table that has some.", table, examples(f))
+			return &filter{field: f, listed: []string{table}, unsure: true, why: why}
 		}
 	}
 	return nil
@@ -157,24 +158,29 @@ func isUpdate(name string) bool { return vocabulary().update.MatchString(words(n
 
 // otherStatuses returns a filter that ignores the records without a status, and the statuses that are named like noise.
 // A name such as SLOT_UPDATED is noise only if the status also behaves like a ping. Behavior alone is not enough, because
-// a parcel also enters AT_HUB repeatedly: see [writer.doubtPing]. A built-in status is never ignored.
+// a parcel also enters AT_HUB repeatedly: see [writer.mayBePing]. A built-in status is never ignored.
 //
 // The filter uses except rather than only, so that a status which the sample lacks is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
-	found := &filter{field: r.status.field, except: true, unsure: true, why: "Is it right to ignore these records, as no steps of a delivery? If not, remove them from the list, and add them to the lifecycle."}
+	found := &filter{field: r.status.field, except: true, unsure: true}
+	var ignored []string
+	var evidence string
 	for _, one := range s.statusesOf(r) {
 		if one.isNoise() {
 			found.listed = append(found.listed, one.sent)
-			found.why += " " + one.occurrences()
+			ignored = append(ignored, fmt.Sprintf("with the status %.60q", one.sent))
+			evidence += " " + one.occurrences()
 		}
 	}
 	if slices.ContainsFunc(s.rows, func(one row) bool { return one.text(r.status.field) == "" && !one.sparse }) {
-		found.listed, found.why = append(found.listed, ""), found.why+" null stands for those without a status."
+		found.listed = append(found.listed, "")
+		ignored = append(ignored, "without a status")
+		evidence += " null stands for those without a status."
 	}
+	found.why = "Is it right to ignore the records " + strings.Join(ignored, " or ") + ", as no steps of a delivery? " +
+		"If not, remove them from except, and add them to the lifecycle." + evidence
 	return found
 }
-
-const withoutIDQuestion = "Is it right to ignore the records without a delivery ID? If not, remove this filter, and list their path in delivery_id."
 
 // withoutID returns a filter that ignores the records without a delivery ID, or nil.
 func (s *Sample) withoutID(r *roles) *filter {

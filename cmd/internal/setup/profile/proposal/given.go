@@ -21,18 +21,6 @@ const (
 	keyTime   = "occurred_at"
 )
 
-// rerun ends each question whose answer changes other decisions.
-const rerun = "Then run profile propose again, with --profile and this file."
-
-// A proposal is recognized by these beginnings of its comments, which all releases write.
-const (
-	proposalHeading = "# Proposed for "
-	doubtHeading    = "# The delivery ID or the status is in doubt"
-)
-
-// defaultName is the name of a proposed profile.
-const defaultName = "proposed"
-
 // Given is the profile that the user passes with --profile, usually an earlier proposal with answers. The zero value
 // is no profile.
 type Given struct {

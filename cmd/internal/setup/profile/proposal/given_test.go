@@ -17,7 +17,7 @@ func twoStatuses() string {
 
 func TestTheStatusIsAskedAboutFirstAndItsAnswerIsKept(t *testing.T) {
 	first := proposeForFile(t, twoStatuses())
-	require.Equal(t, []string{`# ? Or is it what, such as "entered", "released", "packed"? If so, set that path as status. ` +
+	require.Equal(t, []string{`# ? Should status be what, such as "entered", "released", "packed", instead of lock_status? If so, set that path. ` +
 		"Then run profile propose again, with --profile and this file."}, questionsOf(first))
 
 	second := proposeAgain(t, twoStatuses(), strings.Replace(first, "status: lock_status", "status: what", 1))

@@ -28,7 +28,7 @@ func (g *Given) listIndexes() map[string][]int {
 
 // fieldAt returns the field of the sample that a path of the given profile names, or nil.
 func (s *Sample) fieldAt(path string) *field {
-	for _, at := range []string{s.given.value("events") + ".-1." + path, path, path + ".-1"} {
+	for _, at := range []string{s.given.value("events") + ".-1." + path, path, path + ".-1", s.withinElement(path)} {
 		if f := s.byPath[at]; f != nil && f.n > 0 {
 			return f
 		}
@@ -56,6 +56,9 @@ func (s *Sample) givenField(key string) *field {
 		return nil
 	case !s.given.hasParts(key):
 		for _, other := range fields[1:] {
+			if other == fields[0] { // as id and scans.-1.id are in a batch
+				continue
+			}
 			if other.path == topicPath {
 				s.fallBackToTopic(fields[0])
 			} else {

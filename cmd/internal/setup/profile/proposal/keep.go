@@ -3,7 +3,6 @@ package proposal
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,7 +13,11 @@ import (
 
 // noteDropped remembers a part of the given profile that the proposal lacks, for a question at its top.
 func (s *Sample) noteDropped(part, because string) {
-	s.dropped = append(s.dropped, oneLine(fmt.Sprintf("The given %s was not kept, because %s. Do you still need it?", part, because)))
+	s.dropped = append(s.dropped, droppedQuestion(part, because))
+}
+
+func droppedQuestion(part, because string) string {
+	return oneLine(fmt.Sprintf("The given %s was not kept, because %s. Do you still need it?", part, because))
 }
 
 // accepts reports whether a profile with a part of the given profile is valid. Otherwise it notes the part as dropped.
@@ -30,14 +33,14 @@ func (w *writer) accepts(profile, part string) bool {
 // questions. That text stays if the given profile has the same value, an invalid value, or no answer. A different
 // given value replaces the text.
 func (w *writer) keep(key string, derive func()) {
-	s, before, format := w.sample, w.String(), w.format
+	s, before, format, last := w.sample, w.String(), w.format, w.last
 	w.written = append(w.written, key)
 	derive()
 	proposed := w.String()
 	derived := parseSection(proposed[len(before):])
 	if derived.sets(key) && w.isDeclined(key) {
 		w.replace(before)
-		w.format = format
+		w.format, w.last = format, last
 		w.line("  # Left out, as in the given profile. The sample suggests %s", oneLine(derived.entry(key)))
 	}
 	if !s.given.sets(key) || derived.text(key) == s.given.text(key) {
@@ -49,7 +52,7 @@ func (w *writer) keep(key string, derive func()) {
 		w.replace(proposed)
 		return
 	}
-	w.format = format
+	w.format, w.last = format, last
 	for _, f := range s.givenFields(key) {
 		if !slices.Contains([]string{"closed_at", "promised_by", "starts_at"}, key) || !w.roles.found() {
 			break
@@ -134,23 +137,14 @@ func (w *writer) keepOutcomes(key string) {
 	}
 }
 
-// otherID matches a question that offers another path for the delivery ID.
-var otherID = regexp.MustCompile(`^ *# \? (Or is it (.+?), such as .* as delivery_id\..*|One .* set delivery_id: (.+?)\. Then .*)`)
-
-// repeatOtherIDs repeats the offers of other IDs in the given proposal, unless the user has taken one. They cannot be
-// derived again, because a given ID has no alternatives.
-func (w *writer) repeatOtherIDs() {
+// repeatDivision repeats the question whether the parts of an order are the deliveries, unless the user has taken the
+// offered ID. The question cannot be derived again, because a given ID has no alternatives.
+func (w *writer) repeatDivision() {
 	g := &w.sample.given
-	var questions []string
 	for _, line := range g.lines {
-		if offer := otherID.FindStringSubmatch(line); offer != nil && g.proposed {
-			if slices.Contains(g.paths(keyID), offer[2]+offer[3]) {
-				return
-			}
-			questions = append(questions, strings.TrimSpace(offer[1]))
+		offer := dividedLine.FindStringSubmatch(line)
+		if offer != nil && g.proposed && !slices.Contains(g.paths(keyID), offer[2]) {
+			w.ask("%s", strings.TrimSpace(offer[1]))
 		}
-	}
-	for _, question := range questions {
-		w.ask("%s", question)
 	}
 }

@@ -1,6 +1,7 @@
 package proposal_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -62,7 +63,8 @@ func TestProposingAgainRepeatsOpenQuestions(t *testing.T) {
 	for _, file := range []string{lockerParcels(), fixture(t, "recurring-step"), fixture(t, "coarse-status"), fixture(t, "item-id")} {
 		first := usable(t, file)
 		require.NotEmpty(t, first.Questions)
-		require.Equal(t, first.YAML, proposeAgain(t, file, first.YAML))
+		confirmed := regexp.MustCompile(`# \? Does your database know .*\n`).ReplaceAllString(first.YAML, "")
+		require.Equal(t, confirmed, proposeAgain(t, file, first.YAML))
 	}
 }
 
@@ -74,7 +76,7 @@ func TestAnOpenQuestionOutlastsItsEvidence(t *testing.T) {
 		}
 		return journeys(paths, parcelEvent)
 	}
-	const ends, succeeds = "# ? Does signed end a delivery?", "# ? Is signed an outcome"
+	const ends, succeeds = "# ? Does signed end a delivery?", "did not want, set successful: false"
 	first := usable(t, fileWith("delivered", "delivered", "signed")).YAML
 	answered := edited(t, first, `\{name: SIGNED.*\}`, "{name: SIGNED}")
 
@@ -90,7 +92,7 @@ func TestProposingAgainAddsNewStatuses(t *testing.T) {
 	again := proposeAgain(t, lockerParcels(repeat(3, "created/new shipped/away douané/away signed/delivered")...), answeredLockerProfile(t))
 	require.Regexp(t, `\{name: SHIPPED\}.*\n  - \{name: DOUANE, labels: \{en: douané\}\} # new`, again)
 	require.Contains(t, again, "live: IN_REVIEW 1, IN_LOCKER 4; closed: DELIVERED 6, RTO_DELIVERED 3, SIGNED 3\n")
-	require.Contains(t, again, "? Is signed an outcome")
+	require.Regexp(t, `\? Does signed end .* set successful: false`, again)
 
 	usual := repeat(4, "created in_transit delivered", "created in_transit")
 	builtin := usable(t, journeys(usual, parcelEvent)).YAML
@@ -110,8 +112,9 @@ func TestAChangedPathDropsOnlyWhatItOutdates(t *testing.T) {
 		require.Contains(t, again, "\n"+kept+"\n")
 	}
 	require.Contains(t, again, "successful: true, labels: {de: Da}}")
+	require.Regexp(t, `\? The statuses were derived again, .* \{name: IN_LOCKER\}`, again)
 	for _, dropped := range []string{
-		"status {name: IN_LOCKER}", "final: [RTO_DELIVERED]", "except: {status: [ping]}", "aliases: {fort: SHIPPED}", "deleted: LOST",
+		"final: [RTO_DELIVERED]", "except: {status: [ping]}", "aliases: {fort: SHIPPED}", "deleted: LOST",
 		"label store_id: {en: Depot, ko: 영업소}",
 	} {
 		require.Contains(t, again, "? The given "+dropped+" was not kept")

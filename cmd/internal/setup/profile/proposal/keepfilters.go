@@ -28,11 +28,11 @@ func (s *Sample) givenFilters(r *roles) (all []filter) {
 				continue
 			}
 			if s.statusChanged && f.field == r.status.field {
-				f.why, f.unsure = "This field is now the status. Does the filter ignore steps of a delivery? If so, remove it.", true
+				f.why, f.unsure = f.path+" is now the status. Does the filter on that field ignore steps of a delivery? If so, remove the filter.", true
 			}
 			s.unlistAnsweredKinds(r, &f)
 			s.doubtIgnoredKinds(r, &f)
-			f.promise = s.lostPromise(r, &f)
+			f.promise, f.courier = s.lostPromise(r, &f), s.lostCourier(r, &f)
 			if len(f.listed) > 0 {
 				all = append(all, f)
 			}
@@ -73,7 +73,7 @@ func (s *Sample) whyOutdated(r *roles, f *filter) string {
 	switch {
 	case f.field == s.formerStatus:
 		return "that field is no longer the status"
-	case s.statusChanged && f.field == r.status.field && strings.Contains(strings.ToLower(f.why), "the kind"):
+	case s.statusChanged && f.field == r.status.field && strings.Contains(strings.ToLower(f.why), kindWords):
 		return "that field is now the status"
 	case f.why == withoutIDQuestion && (f.field != r.delivery.field || len(f.also) > 0):
 		return "the delivery ID has another path"
@@ -122,8 +122,7 @@ func (s *Sample) dropByGiven(r *roles, filters []filter) *roles {
 			if r.found() && f.field != nil && one.text(f.field) == "" && slices.Contains(r.status.also, f.path) {
 				f.field = r.status.field // into which the value was merged
 			}
-			// An event that lacks the field of only still counts.
-			return f.field != nil && f.drops(one) && (f.except || one.text(f.field) != "")
+			return f.field != nil && f.ignores(one)
 		})
 	}
 	if n := s.rowsWhere(dropped); n == 0 || n == len(s.rows) { // Sample.replay reports that no record is counted

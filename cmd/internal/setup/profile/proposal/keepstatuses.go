@@ -3,7 +3,6 @@ package proposal
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -71,18 +70,18 @@ func (one *keptStatus) String() string {
 	return describeStatus(&one.StatusInfo, one.Terminal && byName)
 }
 
-// givenStatuses returns the statuses of the given profile that are not outdated. It returns nil if the lifecycle has to
-// be derived.
-func (w *writer) givenStatuses() (kept []*keptStatus) {
+// givenStatuses returns the statuses of the given profile that are kept, and those that another path of the status has
+// outdated. If none is kept, the lifecycle has to be derived.
+func (w *writer) givenStatuses() (kept, outdated []*keptStatus) {
 	s, g := w.sample, &w.sample.given
 	if g.statuses == nil {
-		return nil
+		return nil, nil
 	}
 	if !g.top.sets("lifecycle") {
 		known, unknown := g.coverage(w.roles.status.field)
 		usesBuiltin := g.proposed || slices.ContainsFunc([]string{"extends", "aliases", "final", "successful"}, g.top.sets)
 		if !usesBuiltin || known < unknown || s.statusChanged {
-			return nil
+			return nil, nil
 		}
 	}
 	for i := g.statuses.First(); i < g.statuses.Abandoned(); i++ {
@@ -93,10 +92,10 @@ func (w *writer) givenStatuses() (kept []*keptStatus) {
 		if !s.statusChanged || isShared {
 			kept = append(kept, one)
 		} else {
-			s.noteDropped("status "+one.String(), "the status has another path")
+			outdated = append(outdated, one)
 		}
 	}
-	return kept
+	return kept, outdated
 }
 
 // keepStatuses writes the given statuses and those that are new in the sample, and returns the aliases that they need.
@@ -179,46 +178,36 @@ func (w *writer) keptValues(one *keptStatus, values []*status) {
 }
 
 // keptValue writes the evidence for a value of a status, and the questions that the sample raises. A meaning that
-// differs from the derived one is an answer, unless the given profile still asks whether to change that meaning.
+// differs from the derived one is an answer, unless the given profile still asks about that meaning or has only guessed it.
 func (w *writer) keptValue(one *keptStatus, derived *status, begin string) {
 	g, v := &w.sample.given, *derived
 	if one.isNew {
 		begin += " new:"
 	}
-	if v.terminal != one.Terminal {
+	isContradicted := v.terminal != one.Terminal
+	if isContradicted {
 		v.terminal, v.doubt = one.Terminal, ""
-		begin += " as given; the sample suggests otherwise:"
+		begin += " " + asGiven
 	}
-	if g.hasLine(endQuestion(v.sent), endAdvice(v.terminal)) {
+	if isContradicted && g.isGuess(one, v.sent) || g.openEndDoubt(v.sent, v.terminal) != "" {
 		v.doubt = v.endDoubt()
 	}
-	w.status(&v, begin)
-	if one.Successful && (one.isNew || slices.Contains(unprovenSuccesses(w.all), derived)) {
-		w.ask(successQuestion, v.sent)
-	}
+	isUnproven := one.isNew || slices.Contains(unprovenSuccesses(w.all), derived) || g.doubtsSuccess(v.sent)
+	w.status(&v, begin, one.Successful && isUnproven)
 }
 
-// meaningQuestion matches a question about the meaning of a status. Its groups are the first sentence, and the sent
-// status of either question.
-var meaningQuestion = regexp.MustCompile(`# \? ((?:Is (.+) an outcome that the customer wanted|Does (.+) end a delivery)\?).*`)
-
-// repeatOpenQuestions repeats the unanswered questions of the given profile about a status, unless the sample has just
-// raised them again. A later sample may lack the status, or the rival that made its success uncertain.
-func (w *writer) repeatOpenQuestions(one *keptStatus) {
-	g := &w.sample.given
-	for _, line := range g.lines {
-		match := meaningQuestion.FindStringSubmatch(strings.TrimSpace(line))
-		if match == nil || strings.Contains(w.String(), match[1]) {
-			continue
+// noteOutdated asks about the outdated statuses of the given profile, except those that l has with the same settings.
+func (s *Sample) noteOutdated(outdated []*keptStatus, l *codecs.Lifecycle) {
+	var lost []string
+	for _, one := range outdated {
+		status, exists := l.Lookup(one.Name)
+		if !exists || describeStatus(new(l.Info(status)), false) != describeStatus(&one.StatusInfo, false) {
+			lost = append(lost, one.String())
 		}
-		sent := match[2] + match[3]
-		if resolve(g.statuses, sent) != one.Name || slices.Contains(g.paths("except"), sent) {
-			continue
-		}
-		isAboutSuccess := match[2] != ""
-		if isAboutSuccess && one.Successful || strings.HasSuffix(match[0], endAdvice(one.Terminal)) {
-			w.line("  %s", oneLine(match[0]))
-		}
+	}
+	if len(lost) > 0 {
+		s.dropped = append(s.dropped, oneLine("The statuses were derived again, because the status has another path. "+
+			"Do you still need the given "+strings.Join(lost, ", ")+"?"))
 	}
 }
 

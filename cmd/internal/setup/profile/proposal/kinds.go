@@ -62,12 +62,6 @@ func (r *roles) countKinds(s *Sample, f *field) map[string]kindCounts {
 	return counts
 }
 
-// The next proposal recognizes the filter of otherKinds by these comments.
-const (
-	kindQuestion      = "Do the records of the kind %.60q change a status?"
-	idleKindsEvidence = "do not change the status of a delivery in the sample."
-)
-
 // otherKinds returns a filter that ignores the kinds of records that have no ID, have no status, or are named like
 // noise, such as the event_type location_updated. It returns nil if there is no such kind.
 //
@@ -84,21 +78,21 @@ func (s *Sample) otherKinds(r *roles) *filter {
 				continue // see dropMisfits
 			case n.named == 0 && r.mayBeStep(s, f, kind):
 				questions = append(questions, fmt.Sprintf("Is it right to ignore the kind %.60q? Its records have no %s. "+
-					"If not, remove the kind from the list, and list the path of their ID in delivery_id. %s",
+					"If not, remove the kind from except, and list the path of their ID in delivery_id. %s",
 					kind, r.delivery.path, rerun))
 			case n.named == 0, isIdleUpdate:
 			case n.stated == 0 && (!isNoise(kind) || namesStep(kind)):
 				questions = append(questions, fmt.Sprintf(kindQuestion+" They name a delivery, "+
-					"but have no status. If so, remove the kind from the list, and set status: [%s, %s]. %s",
+					"but have no status. If so, remove the kind from except, and set status: [%s, %s]. %s",
 					kind, scalar(r.status.path), scalar(f.path), rerun))
 			case !isNoise(kind):
 				continue
 			case n.stated > 0 && !n.mostlyRepeat():
 				questions = append(questions, fmt.Sprintf("Is it right to ignore the kind %.60q? %d of its records have a new status. "+
-					"If not, remove it from the list.", kind, n.changed))
+					"If not, remove it from except.", kind, n.changed))
 			case namesStep(kind):
 				questions = append(questions, fmt.Sprintf("Is the kind %.60q a step of a delivery? "+
-					"If so, remove it from the list, and set status: %s. %s", kind, scalar(f.path), rerun))
+					"If so, remove it from except, and set status: %s. %s", kind, scalar(f.path), rerun))
 			}
 			found.listed = append(found.listed, kind)
 		}
@@ -153,7 +147,7 @@ func (w *writer) doubtKinds() {
 		}
 		w.ask("Records of the kinds %.60q are counted, but rarely or never change the status. Are they pings? Then ignore them with %s",
 			suspects, w.exceptWith(f, suspects...))
-		w.askPath(keyStatus, "Or does %s have the steps, such as %s? If so, set status: %s.",
-			w.path(f.path), examples(f), w.paths(f.path))
+		w.askPath(keyStatus, "Does %s have the steps of a delivery, such as %s, instead of %s? If so, set status: %s.",
+			w.path(f.path), examples(f), w.path(r.status.path), w.paths(f.path))
 	}
 }

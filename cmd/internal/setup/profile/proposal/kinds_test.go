@@ -103,7 +103,7 @@ func TestTheProposalCountsItsSample(t *testing.T) {
 		"nor a middle step":     {story(event+"\n#1"+later+`"status":"sorted"}`, "new", "scan_done", "delivered"), []string{"live: NEW 1, SORTED 1; closed: DELIVERED 2", "{name: SCAN_DONE} # 3 reached, 3 moved on, 0 still here"}},
 		"a constant status":     {plain(`{"invoiceNo":"40#D","firstDetail":{"kind":"CREATED"},"lastDetail":{"kind":"#S","time":"#T"}}`), []string{counts, "status: lastDetail.kind"}},
 		"beside a payload":      {plain(`{"payload":"{\"a\":1}","meta":{"aggregate-id":"#D","event-type":"#S","DATE":"#T"}}`), []string{counts, "status: meta.event-type"}},
-		"names without a hint":  {story(`{"a":"x#D","b":"#S","c":"#T"}`, "Q", "R", "S"), []string{"? No field clearly holds delivery_id, so this is a guess. The fields are a, b, c.", "? No field clearly holds status"}},
+		"names without a hint":  {story(`{"a":"x#D","b":"#S","c":"#T"}`, "Q", "R", "S"), []string{"? No field clearly holds delivery_id, so a is a guess. The fields are a, b, c.", "? No field clearly holds status"}},
 		"SNS":                   {plain(fmt.Sprintf(`{"Type":"Notification","Message":%q}`, event)), []string{counts, "status: Message.status"}},
 		"two tables":            {plain(maxwell("deliveries", "#S", "#T") + "\n#0" + maxwell("payments", "FAILED", "#U")), []string{counts, "table: [deliveries]"}},
 		"a table of items":      {plain(maxwell("shipment_items", "CANCELLED", "#U") + "\n" + maxwell("shipments", "#S", "#T")), []string{counts, "table: [shipments]"}},
@@ -141,7 +141,7 @@ func TestARareStatusIsFoundInALongFile(t *testing.T) {
 
 func TestLocalTimesAreComparedWithRecordTimestamps(t *testing.T) {
 	for hour, want := range map[string][]string{
-		"10": {"0 rejected", `zone: "+01:00"`, "? The record timestamps prove this offset. Does it change"},
+		"10": {"0 rejected", `zone: "+01:00"`, "? The record timestamps prove the offset +01:00 for the event times. Does it change"},
 		"04": {"0 rejected", `zone: "-05:00"`},
 		"18": {"0 rejected", `zone: "+09:00"`, "# The record timestamps prove this offset."},
 	} {

@@ -187,11 +187,11 @@ func TestAQuestionThatChangesNoCountDoesNotStop(t *testing.T) {
 	const tracked = `t {"orderId":#D,"trackingNumber":"TR#D","status":"#S","at":"#T"}`
 	untracked := func(value string) string { return strings.Replace(tracked, `"TR#D"`, value, 1) }
 	requireRightAtOnce(t, map[string]layout{
-		"two IDs":          {asks: "Or is it trackingCode", records: []string{`t {"shipmentId":#D,"trackingCode":"TR#D","status":"#S","at":"#T"}`}},
+		"two IDs":          {asks: "by trackingCode instead of shipmentId", records: []string{`t {"shipmentId":#D,"trackingCode":"TR#D","status":"#S","at":"#T"}`}},
 		"from and to":      {assumes: "status: toStatus", records: []string{`t {"shipmentId":#D,"fromStatus":#P,"toStatus":"#S","at":"#T"}`}},
 		"misleading names": {records: []string{`t {"shipmentId":#D,"status":#P,"target":"#S","at":"#T"}`}},
 		"an empty tracking number": {
-			assumes: "delivery_id: orderId", asks: "Or is it trackingNumber", records: []string{untracked(`""`), untracked(`""`), tracked},
+			assumes: "delivery_id: orderId", asks: "by trackingNumber instead of orderId", records: []string{untracked(`""`), untracked(`""`), tracked},
 		},
 		"a placeholder":          {assumes: "delivery_id: orderId", records: []string{untracked(`"N/A"`), tracked}},
 		"a null tracking number": {assumes: "delivery_id: orderId", records: []string{untracked("null"), tracked}},
@@ -258,7 +258,7 @@ func TestOnlyNativeEventsLeaveARareStatusUnknown(t *testing.T) {
 		p := proposeForTopics(t, records, nil)
 
 		require.Equal(t, native, p.Native, p.YAML)
-		require.Contains(t, p.YAML, map[bool]string{true: `? "AT_CUSTOMS": 1`, false: "{name: AT_CUSTOMS}"}[native])
+		require.Contains(t, p.YAML, map[bool]string{true: `profile propose): "AT_CUSTOMS": 1`, false: "{name: AT_CUSTOMS}"}[native])
 	}
 }
 

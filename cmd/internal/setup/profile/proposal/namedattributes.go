@@ -23,12 +23,12 @@ func newAttributeRules() []attributeRule {
 	const courier = `_(courier|driver|rider|dasher|delivery_(agent|person)|기사|라이더|배달원)_?`
 	const name, id = `((full_|display_)?name|명|이름)_$`, `(id|uuid|code)_$`
 	return []attributeRule{
-		{"courier", hints(`_(to|for|from|by|has|is|with)_`, 0.0, courier+name, 3.0, courier+`$`, 2.0, courier+id, 1.0), true},
+		{attributeCourier, hints(`_(to|for|from|by|has|is|with)_`, 0.0, courier+name, 3.0, courier+`$`, 2.0, courier+id, 1.0), true},
 		{"reason", hints(
 			`(_reason|사유)_$|_(reason|failure|exception)_(text|description|message|name)_$`, 2.0, `_(reason|failure|exception)_code_$`, 1.0,
 		), true},
 		{"tracking_number", hints(`_(tracking|waybill|awb|운송장|송장)_?(number|num|no|code|id|번호)_$|_(waybill|awb)_$`, 1.0), true},
-		{"courier_phone", hints(courier+`(phone|mobile)_((number|no)_)?$`, 1.0), false},
+		{attributeCourierPhone, hints(courier+`(phone|mobile)_((number|no)_)?$`, 1.0), false},
 		{"vehicle", hints(`_(vehicle|truck)_((id|no|number|plate)_)?$|_licen[cs]e_plate_$`, 1.0), false},
 		{"route", hints(`_(route|tour)_((id|no|number|code|name)_)?$`, 1.0), false},
 		{"customer", hints(`_(customer|recipient)_`+name, 2.0, `_(customer|recipient)_`+id, 1.0), false},
@@ -71,22 +71,43 @@ func (w *writer) offerAttributes() {
 	heading := "# To see these fields with each delivery, uncomment them. Their values are stored, and may be personal data.\n" +
 		"# " + keyAttributes + ":\n"
 	free := w.freeFields()
+	found := w.roles.findCouriers(w.sample, free)
+	if len(found.passengers) > 0 {
+		w.line("# %s is not offered as the courier, because a rider beside a driver is usually the passenger.", oneLine(w.pathsOf(found.passengers)))
+	}
+	clears := w.roles.repeatsCourier(w.sample, found.named)
+	if clears {
+		w.line("# The events repeat the courier, so a null means that the delivery has none (null_clears).")
+	}
 	for _, rule := range vocabulary().attributes {
 		fields := rule.choose(free)
+		switch rule.name {
+		case attributeCourier:
+			fields = found.named
+		case attributeCourierPhone:
+			fields = rule.choose(found.fields)
+		}
 		if len(fields) == 0 {
 			continue
 		}
-		var paths []string
-		for _, f := range fields {
-			paths = append(paths, f.path)
+		entry := rule.name + ": " + w.pathsOf(fields)
+		if rule.name == attributeCourier && clears {
+			entry = rule.name + ": {path: " + w.pathsOf(fields) + ", null_clears: true}"
 		}
-		entry := rule.name + ": " + w.paths(paths...)
 		w.line("%s#   %s", heading, oneLine(entry))
 		heading = ""
 		if rule.inDemo && !slices.ContainsFunc(fields, rule.mayHoldContacts) {
 			w.demoAttributes = append(w.demoAttributes, entry)
 		}
 	}
+}
+
+func (w *writer) pathsOf(fields []*field) string {
+	var paths []string
+	for _, f := range fields {
+		paths = append(paths, f.path)
+	}
+	return w.paths(paths...)
 }
 
 // freeFields returns the fields of the events that are neither the ID nor the status nor a dimension.
@@ -100,7 +121,9 @@ func (w *writer) freeFields() []*field {
 	}
 	return slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
 		isRead := f.isOneOf(used...) || strings.HasPrefix(f.path, "deliverystat_")
-		return isRead || f.outer || f.previous || f.filled() == 0 || !f.onlyTextsAndNumbers()
+		isUnreachable := s.isInElement(f) && w.list == "" // a vendor's profile does not split the list
+		isElsewhere := f.outer || f.previous || isUnreachable
+		return isRead || isElsewhere || f.filled() == 0 || !f.onlyTextsAndNumbers()
 	})
 }
 

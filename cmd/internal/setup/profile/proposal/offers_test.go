@@ -16,17 +16,6 @@ func parcelsWith(members string) string {
 		strings.Replace(parcelEvent, "}", ","+members+"}", 1))
 }
 
-func TestASecondIDIsOfferedUntilItIsChosen(t *testing.T) {
-	file := parcelsWith(`"shipment":{"ref":"R#D"},"copy_id":#D,"batch_no":#O`)
-
-	first := usable(t, file)
-
-	require.Len(t, first.Questions, 1)
-	require.Contains(t, first.Questions[0], "Or is it shipment.ref")
-	require.Equal(t, questionsOf(first.YAML), questionsOf(proposeAgain(t, file, first.YAML)))
-	require.Empty(t, questionsOf(proposeAgain(t, file, edited(t, first.YAML, "delivery_id: parcel_id", "delivery_id: shipment.ref"))))
-}
-
 func TestAnItemIsAParcelOnlyIfItTravelsAlone(t *testing.T) {
 	const counts = "live: CREATED 11, PICKED_UP 11, DELIVERING 16;"
 	file := fixture(t, "item-id")
@@ -59,7 +48,7 @@ func TestAttributesAreOfferedAsComments(t *testing.T) {
 	p := usable(t, file)
 	require.Empty(t, p.Profile.Attributes())
 	before, offer, _ := strings.Cut(p.YAML, "# attributes:")
-	const want = "attributes:\n  courier: rider.name\n  reason: failure.text\n  tracking_number: awb\n  courier_phone: rider.phone\n"
+	const want = "attributes:\n  courier: {path: rider.name, null_clears: true}\n  reason: failure.text\n  tracking_number: awb\n  courier_phone: rider.phone\n"
 	require.Equal(t, want, "attributes:"+strings.ReplaceAll(offer, "# ", ""))
 
 	again := proposeAgain(t, file, before+want+"attribute_labels: {courier: {en: Rider}}\n")

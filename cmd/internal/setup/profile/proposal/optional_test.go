@@ -61,7 +61,7 @@ func TestSuccessfulOutcomesAreProposed(t *testing.T) {
 	for status, marks := range map[string]string{"DROPPED_OFF": ", successful: true", "SIGNED": ", successful: true", "LOST": "", "CANCELLED": ""} {
 		require.Contains(t, text, fmt.Sprintf("{name: %s, terminal: true%s}", status, marks))
 	}
-	require.Contains(t, text, "? Is signed an outcome that the customer wanted?")
+	require.Regexp(t, `\? .* signed .* set successful: false`, text)
 }
 
 func TestDuplicatesDoNotMakeAnEventIDTheDeliveryID(t *testing.T) {

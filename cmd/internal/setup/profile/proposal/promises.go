@@ -159,11 +159,11 @@ func (w *writer) measureField(x *timeReading) (all []*promise) {
 	}
 	x.unread = unread
 	asDays, share := s.midnights(r, x)
-	if before, after, inList := strings.Cut(x.path, ".-1."); inList { // either end of the list may hold the promise
+	if before, after, inList := strings.Cut(w.inEvent(x.path), ".-1."); inList { // either end of the list may hold the promise
 		if share == 1 {
 			x = asDays
 		}
-		return append(all, w.measure(x, x.written(scalar(before+".0."+after), "")), w.measure(x, x.written(scalar(x.path), "")))
+		return append(all, w.measure(x, x.written(scalar(before+".0."+after), "")), w.measure(x, x.written(scalar(before+".-1."+after), "")))
 	}
 	plain := w.measure(x, w.value(x))
 	if share == 0 {

@@ -197,18 +197,18 @@ func TestAPromiseIsChosenWhereNameAndEvidenceAgree(t *testing.T) {
 	for members, wants := range map[string][]string{ // those with a ? are all of the questions
 		`"promised_by":+115`:                        {"no profile is needed", "on time: 6, late: 2"},
 		`"promised_by":+65,"eta":+115`:              {"no profile is needed", "on time: 1, late: 7", "6 of 8 (75%) with eta"},
-		`"promised_by":+30,"limit":+115`:            {"? Is promised_by the time", "? Or is it limit? Then set promised_by: limit"},
+		`"promised_by":+30,"limit":+115`:            {"? Is promised_by the time", "? Is limit the promised time instead of promised_by? If so, set promised_by: limit"},
 		`"promised_at":+115,"expires":+50000`:       {"\n  promised_by: promised_at", "8 of 8 (100%) with expires"},
 		`"promised_at":+115,"eta":+105`:             {"\n  promised_by: promised_at"},
-		`"promised_at":+115,"limit":+105`:           {"\n  promised_by: promised_at", "? Or is it limit?"},
+		`"promised_at":+115,"limit":+105`:           {"\n  promised_by: promised_at", "? Is limit the promised time instead of"},
 		`"promised_at":+75`:                         {"on time: 2, late: 6", "? Is promised_at the time"},
 		`"promised_packing":+15`:                    {"closed: DELIVERED 8\n", "? No delivery met promised_packing"},
 		`"promised_packing":+15,"limit":+115`:       {"closed: DELIVERED 8\n", "? Is limit the time by which the customer was promised the delivery? If so, add promised_by: limit"},
 		`"estimated_arrival":+115,"ordered":+0`:     {"no profile is needed", "0 of 8 (0%) with ordered", "add promised_by: estimated_arrival"},
-		`"promised_at":+75,"cancel_deadline":+200`:  {"\n  promised_by: promised_at", "? Is promised_at the time", "? Or is it cancel_deadline?"},
+		`"promised_at":+75,"cancel_deadline":+200`:  {"\n  promised_by: promised_at", "? Is promised_at the time", "? Is cancel_deadline the promised time instead of"},
 		`"refund_deadline":+200`:                    {"? Is refund_deadline the time"},
 		`"order_date":"2026-03-24"`:                 {"no profile is needed"},
-		`"window":{"begin":+105,"finish":+115}`:     {"\n  promised_by: window.finish", "? Or is it window.begin?"},
+		`"window":{"begin":+105,"finish":+115}`:     {"\n  promised_by: window.finish", "? Is window.begin the promised time instead of"},
 		`"promised_date":"46105"`:                   {"? promised_date, such as \"46105\", is no date or time"},
 		`"expires":+50000`:                          {"no profile is needed"},
 		`"window":{"starts_at":+55,"ends_at":+115}`: {"\n  promised_by: window.ends_at", "window.starts_at is not mapped as starts_at, because work began before it in 9 of 9"},
@@ -263,7 +263,7 @@ func TestAClosingIsDatedByItsOwnField(t *testing.T) {
 	for i, event := range events {
 		shifted[i] = regexp.MustCompile(`("delivered_at":"[^"]+)Z`).ReplaceAllString(event, "$1+05:00")
 	}
-	require.Contains(t, propose(t, shifted), "? Is it the time at which a delivery became DELIVERED, and in the right time zone?")
+	require.Contains(t, propose(t, shifted), "? Is delivered_at the time at which a delivery became DELIVERED, and in the right time zone?")
 }
 
 func TestATimeOfDayThatCannotBeReadIsAskedAbout(t *testing.T) {
@@ -291,7 +291,7 @@ func TestAnExportWithOneRowPerOrder(t *testing.T) {
 	require.Contains(t, text, "occurred_at: [at_customer, handed_to_carrier, bought]")
 	require.Contains(t, text, "42 of 56 (75%) with {date: estimated_arrival}")
 	require.Contains(t, text, "If so, add promised_by: {date: estimated_arrival}")
-	require.Contains(t, text, "? Does midnight stand for the day that begins then? If it is the deadline itself, 28 of 56 are on time: then set promised_by: estimated_arrival")
+	require.Contains(t, text, "? Does midnight in estimated_arrival stand for the day that begins then? If it is the deadline itself, 28 of 56 are on time: then set promised_by: estimated_arrival")
 }
 
 func TestALateClosingWithoutAStepIsNoWaitAtAPickupPoint(t *testing.T) {

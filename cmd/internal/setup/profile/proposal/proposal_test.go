@@ -94,7 +94,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"event_id":"e-N","event_type":"dapi.status_changed","event_time":UNIX,"meta":{"external_order_id":"ORDER","courier_trip_id":"ID","status":"STATUS"}}`,
 			[]string{"SCHEDULED", "EN_ROUTE_TO_PICKUP", "ARRIVED_AT_PICKUP", "EN_ROUTE_TO_DROPOFF"},
 			[]string{"COMPLETED", "FAILED"},
-			[]string{"status: meta.status", "occurred_at: event_time", "event_id: event_id", "Or is it meta."},
+			[]string{"status: meta.status", "occurred_at: event_time", "event_id: event_id", "know a delivery by meta."},
 			"COMPLETED FAILED",
 		},
 		"Grubhub Connect": {
@@ -136,7 +136,7 @@ func TestPayloadsOfDeliveryServices(t *testing.T) {
 			`{"배달번호":"ID","주문번호":"ORDER","상태":"STATUS","변경일시":"LOCAL","지역":"서울 SHOP","배달서비스":"바로배달 SHOP"}`,
 			[]string{"배달생성", "배차완료", "픽업준비요청", "픽업완료"},
 			[]string{"전달완료", "취소"},
-			[]string{"delivery_id: 배달번호", "status: 상태", "occurred_at: 변경일시", `zone: "Asia/Seoul"`, "? These times have no time zone", "order_id: 주문번호", "region: 지역", "service: 배달서비스"},
+			[]string{"delivery_id: 배달번호", "status: 상태", "occurred_at: 변경일시", `zone: "Asia/Seoul"`, "? The event times have no time zone", "order_id: 주문번호", "region: 지역", "service: 배달서비스"},
 			"CANCELLED DELIVERED FAILED RETURNED", // the built-in ones
 		},
 		"a Korean parcel service, statuses of its own": {
@@ -225,8 +225,8 @@ func TestAPlausibleAlternativeIsMentioned(t *testing.T) {
 		[]string{"NEW", "SENT"}, []string{"GONE"}), "\n")
 	questions := questionsOf(proposeForFile(t, file))
 	require.Len(t, questions, 2, "the other status and the other time would count the same")
-	require.Contains(t, questions[1], "? Does GONE end a delivery?")
-	require.Contains(t, questions[0], "? Or is it shipment_no, such as")
+	require.Contains(t, questions[0], "? Does GONE end a delivery?")
+	require.Contains(t, questions[1], "by shipment_no instead of delivery_no?")
 }
 
 // A delivery's events are ordered by time, not by line. The lines break ties, from whichever end the file

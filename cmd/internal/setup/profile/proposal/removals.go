@@ -287,7 +287,7 @@ func (w *writer) removed() {
 			questions = append(questions, fmt.Sprintf("%s Does such a record take its delivery out of the counts? If so, add removed: {%s}", found.evidence, entry))
 			continue
 		case found.unsure:
-			w.line("%s    # ? %s Does such a record take its delivery out of the counts? If not, remove this entry.", header, oneLine(found.evidence))
+			w.line("%s    # ? %s Does such a record take its delivery out of the counts? If not, delete %s from removed.", header, oneLine(found.evidence), oneLine(entry))
 		default:
 			w.line("%s    # %s", header, oneLine(found.evidence))
 		}

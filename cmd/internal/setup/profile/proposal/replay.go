@@ -109,9 +109,7 @@ func (s *Sample) replayWith(p *codecs.Profile, settings *processors.Settings, or
 		}
 		return true
 	})
-	var findings strings.Builder
-	_, _ = summary.WriteTo(&findings) // a strings.Builder does not fail
-	questions := append(strings.Split(findings.String(), "\n"), counted.Findings()...)
+	questions := append(summary.Findings(), counted.Findings()...)
 	if events == 0 {
 		questions = append(questions, "No record is counted. Are the paths and filters right?")
 	}

@@ -116,13 +116,14 @@ func (s *Sample) completeRoles(r *roles) *roles {
 		// An event ID differs in each event, except in duplicates.
 		isUnique := len(f.values) >= min(f.n, maxValues)*9/10
 		hasEvidence := f.n >= 5 || f.name != "_id_"
-		inNearlyAllEvents := !f.outer && s.share(f) >= 0.9
+		inNearlyAllEvents := !f.outer && !f.around && s.share(f) >= 0.9
 		return hasEvidence && inNearlyAllEvents && isUnique
 	}), 0.6)
 	r.sequence = s.pick(s.named(n.sequence, used, func(f *field) bool {
 		changed, of := r.changes(s, f, r.status.field)
 		advances := 10*changed >= 9*of && (len(f.values) > 1 || f.n == 1)
-		return f.texts == 0 && s.share(f) >= 0.9 && advances
+		mayBeIndex := s.isInElement(f) // the position in a batch also changes with the status
+		return f.texts == 0 && s.share(f) >= 0.9 && advances && !mayBeIndex
 	}), 0.8)
 	r.findAttributes(s, append(used, r.event.field))
 	return r
@@ -244,13 +245,13 @@ func (r *roles) changes(s *Sample, f, by *field) (changed, of int) {
 }
 
 // depth returns a penalty for the place of f, which decides between fields of the same name. Nesting costs little. A
-// place in the envelope, in an object in a list, or in the previous row of an update costs more.
+// place in the envelope, around a batch, in an object in a list, or in the previous row of an update costs more.
 func depth(f *field) float64 {
 	d := -0.05 * float64(strings.Count(f.path, "."))
 	if f.inList && !strings.HasSuffix(f.path, ".-1") {
 		d -= 0.8
 	}
-	if f.outer { // the event's own field comes first
+	if f.outer || f.around { // the event's own field comes first
 		d -= 0.25
 	}
 	if f.previous {

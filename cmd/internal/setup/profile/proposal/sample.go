@@ -59,8 +59,12 @@ type Sample struct {
 	removals []*removal
 	invented invention
 
-	each      string // the path of the list that gives a row for each element
+	each      string // the path of a list of delivery IDs, which gives a row for each element
 	nth, size int    // the element that is being collected, and the length of that list
+
+	batch    string       // the path of the list of events; see batches.go
+	elements gjson.Result // that list in the record that is being collected
+	arrays   bool         // some record is itself a list of events
 }
 
 // origin says how a sample was taken from its source.
@@ -118,13 +122,38 @@ func (s *Sample) add(record *samples.Record, afterGap bool) {
 func (s *Sample) rowsOf(record *samples.Record) (rows []row) {
 	around := row{sent: record.Time, key: string(record.Key), topic: record.Topic}
 	s.collectRecord(record, &around)
-	for _, object := range s.unwrap(record.Value, &around) {
-		for s.nth, s.size = 0, 1; object.IsObject() && s.nth < s.size && len(rows)*len(record.Value) <= maxKept; s.nth++ {
-			r := around
-			r.values = slices.Clone(around.values)
-			s.collect(object, place{}, &r.values)
-			rows = append(rows, r)
+	limit := maxKept / max(1, len(record.Value)) // each row may repeat most of the record
+	for _, event := range s.unwrap(record.Value, &around) {
+		if !event.IsArray() {
+			rows = append(rows, s.rowsOfObject(event, around, limit-len(rows))...)
+			continue
 		}
+		for _, element := range event.Array() { // the reader of a file makes a record of each element
+			inner := around
+			inner.values = slices.Clone(around.values)
+			for _, object := range s.unwrap([]byte(element.Raw), &inner) {
+				rows = append(rows, s.rowsOfObject(object, inner, limit-len(rows))...)
+			}
+		}
+		s.arrays = s.arrays || len(rows) > 0
+	}
+	return rows
+}
+
+// rowsOfObject returns a row for each event of an object, and stops after more than limit rows. record has the values
+// of the envelopes.
+func (s *Sample) rowsOfObject(object gjson.Result, record row, limit int) (rows []row) {
+	switch {
+	case !object.IsObject() || limit < 0:
+		return nil
+	case s.batch != "":
+		return s.rowsOfBatch(object, record, limit)
+	}
+	for s.nth, s.size = 0, 1; s.nth < s.size && len(rows) <= limit; s.nth++ {
+		r := record
+		r.values = slices.Clone(record.values)
+		s.collect(object, place{}, &r.values)
+		rows = append(rows, r)
 	}
 	return rows
 }

@@ -91,7 +91,7 @@ func (w *writer) doubtChoice(p *promise, others []*promise) {
 	})
 	for _, other := range rivals[:min(len(rivals), maxAlternatives)] {
 		w.needs(other.format)
-		w.ask("Or is it %s? Then set promised_by: %[1]s", other.value)
+		w.ask("Is %s the promised time instead of %s? If so, set promised_by: %[1]s", other.value, p.value)
 	}
 }
 
@@ -102,13 +102,14 @@ func (w *writer) doubtForm(p *promise) {
 		w.ask("The offset of the event times changes within %d deliveries, and the first one counts. Are all promises in one zone? If so, set its name as zone.", p.revised-changed)
 	}
 	if other := p.atMidnight; other != nil {
-		w.ask("Does midnight stand for the day that begins then? If it is the deadline itself, %d of %d are on time: then set promised_by: %s", other.met, other.judged, other.value)
+		w.ask("Does midnight in %s stand for the day that begins then? If it is the deadline itself, %d of %d are on time: then set promised_by: %s",
+			w.path(p.path), other.met, other.judged, other.value)
 	}
 	if p.unread != nil {
 		w.ask("The promise lasts for its whole day. Is %s, such as %s, its time of day? Then send that as 16:00 or 14:00-16:00.", w.path(p.unread.path), examples(p.unread))
 	}
 	if m := hyphenated.FindStringSubmatch(p.order[0]); m != nil && p.form == asSlot && !slices.ContainsFunc(p.order, func(text string) bool { return !strings.HasSuffix(text, m[2]) }) {
-		w.ask("Does each slot end at %s? If that is a UTC offset, set promised_by: %s", m[2], w.paths(p.paths()...))
+		w.ask("Does each slot in %s end at %s? If that is a UTC offset, set promised_by: %s", w.path(p.path), m[2], w.paths(p.paths()...))
 	}
 }
 

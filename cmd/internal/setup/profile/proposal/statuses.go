@@ -134,7 +134,7 @@ func isBrief(all []*status) bool {
 // success. In a brief sample (see isBrief), deliveries rest in every status, so only a name can show a further end.
 func (one *status) judge(gaps, succeeds, brief bool) {
 	moved := one.reached - one.rest
-	stops, stays := one.arrived >= 3 && 20*moved < one.reached, one.outlasted >= 8 && !gaps
+	stops, stays := one.arrived >= 3 && hardlyMove(moved, one.reached), one.outlasted >= 8 && !gaps
 	switch {
 	case one.builtin != "" && (moved <= one.rest || one.passed < 3):
 		one.terminal = endsIn(one.builtin)
@@ -167,17 +167,11 @@ func (one *status) judge(gaps, succeeds, brief bool) {
 	}
 }
 
+// hardlyMove reports whether so few deliveries have moved on from a status that it behaves like an end.
+func hardlyMove(moved, reached int) bool { return 20*moved < reached }
+
 func (one *status) endDoubt() string {
 	return fmt.Sprintf("%s %d of %d moved on from it. %s", endQuestion(one.sent), one.reached-one.rest, one.reached, endAdvice(one.terminal))
-}
-
-func endQuestion(sent string) string { return "Does " + sent + " end a delivery?" }
-
-func endAdvice(terminal bool) string {
-	if terminal {
-		return "If not, remove terminal and successful from it."
-	}
-	return "If so, add terminal: true, and successful: true for a wanted outcome."
 }
 
 // stageOf returns the stage that the words of a status suggest. An unknown status ranks among the middle live steps.

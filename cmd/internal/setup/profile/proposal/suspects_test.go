@@ -162,7 +162,7 @@ func TestEachDoubtfulSuccessIsAskedAbout(t *testing.T) {
 		"":                             ends("dropped_off", "lost"),
 	} {
 		var asked []string
-		for _, match := range regexp.MustCompile(`\? Is (\S+) an outcome`).FindAllStringSubmatch(usable(t, file).YAML, -1) {
+		for _, match := range regexp.MustCompile(`\? (?:Is|Does) (\S+) .* set successful: false`).FindAllStringSubmatch(usable(t, file).YAML, -1) {
 			asked = append(asked, match[1])
 		}
 		require.ElementsMatch(t, strings.Fields(want), asked)

@@ -121,7 +121,7 @@ func TestValuesThatLeaveTheCountsOpenStopTheProposal(t *testing.T) {
 	const loop = `scans {"parcelNo":#D,"code":"IN","at":"#T"}` + "\n" + `scans {"parcelNo":#D,"code":"OUT","at":"#T"}`
 	for question, records := range map[string][]string{
 		"set delivery_id: barcode":                       {`t {"shipment_id":#O,"barcode":"C#D","status":"#S","at":"#T"}`},
-		"Or is it tracking_number":                       lateTracking(`"B#O"`),
+		"Should delivery_id be tracking_number":          lateTracking(`"B#O"`),
 		"booking is not named like the ID of a delivery": lateTracking("#D"),
 		"topic scans have no parcelNo":                   {created, shortID, shortID, ended},
 		"Or is the status of that topic in code":         {created, loop, loop, ended},

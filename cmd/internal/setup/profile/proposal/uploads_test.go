@@ -43,7 +43,7 @@ func TestALateUploadRaisesTheQuestionOfTheEventTime(t *testing.T) {
 		t.Run(path, func(t *testing.T) {
 			file := uploads(template, true)
 			first := proposeForFile(t, file)
-			require.Contains(t, first, "# ? Or is it "+path+", such as")
+			require.Contains(t, first, "# ? Should occurred_at be "+path+", such as")
 
 			answer := strings.NewReplacer("occurred_at: date_time", "occurred_at: "+path, "occurred_at: timestamp", "occurred_at: "+path)
 			require.Contains(t, proposeAgain(t, file, answer.Replace(first)), "live: TAKEN_BY_COURIER 2; closed: DELIVERED 10\n")

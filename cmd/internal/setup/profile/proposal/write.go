@@ -51,7 +51,7 @@ func (s *Sample) write() (*writer, error) {
 	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
 		name, vendor = s.builtin(!r.found())
 		// The given base stays, even if it lacks some statuses of the sample.
-		readsNative := r.found() && isNative(r.delivery.field, keyID) && isNative(r.status.field, keyStatus) &&
+		readsNative := r.found() && s.batch == "" && isNative(r.delivery.field, keyID) && isNative(r.status.field, keyStatus) &&
 			r.time.field != nil && isNative(r.time.field, keyTime) && r.times.lines() == ""
 		if base, ok := codecs.BuiltinProfile(s.given.top.value("extends")); ok && (base.Maps() || readsNative) {
 			name, vendor, plain = s.given.top.value("extends"), base.Maps(), !needsSettings
@@ -78,8 +78,12 @@ func (s *Sample) write() (*writer, error) {
 		w.event()
 		w.optionalKeys()
 	}
+	if s.arrays {
+		w.line("  # A record is a list of events, %s", needsSources)
+	}
 	w.keepSections()
 	w.keepRest()
+	w.rest += w.last
 	w.writeRest(w.offerAttributes)
 	return w, nil
 }
@@ -101,6 +105,7 @@ func (w *writer) finish() *Proposal {
 		counted.comments = "# ? " + oneLine(err.Error()) + "\n"
 	} else {
 		counted = s.replay(profile, r.kind != historyTable || r.updates == 0)
+		counted.comments += doubtEventPaths(profile)
 	}
 	if !p.InDoubt {
 		p.Settings = counted.settings
@@ -186,6 +191,7 @@ type writer struct {
 
 	written []string // the keys that are decided, of the section event and of the top level
 	first   []string // the questions about the ID and the status
+	last    string   // see askLast
 	inDoubt bool     // the counts depend on one of those questions
 
 	lacksStatuses  bool     // the base of a profile for native events lacks statuses of the sample
@@ -269,26 +275,6 @@ func (w *writer) optionalKeys() {
 	w.otherTimes()
 }
 
-// events handles records whose status or delivery ID is in a list. If each element is an event, it writes the key
-// events. Otherwise it explains how the list is read, or asks if the sample does not show the order of the list.
-func (w *writer) events() {
-	path, _, inList := strings.Cut(w.roles.status.path, ".-1.")
-	path = cmp.Or(w.sample.each, path)
-	switch l := cmp.Or(w.sample.lists[path], &list{}); {
-	case !inList && w.sample.each == "", strings.HasPrefix(path, "$"):
-	case w.roles.delivery.path == path+".-1":
-		w.line("  # A record names a list of deliveries, so its topic has to be read with --sources.")
-		w.roles.delivery.path = path
-	case w.sample.each != "", w.sample.given.value("events") == path, l.notFirst > 0 && l.notLast > 0:
-		w.line("  # A record holds a list of events, so its topic has to be read with --sources.\n  events: %s", w.paths(path))
-		w.list = path
-	case l.timed == 0:
-		w.ask("%s is a list whose order the sample does not show: its last element is used. Or is each element an event (events: %s)?", path, scalar(path))
-	default:
-		w.line("  # %s is a history. Its times show at which end the newest element is.", oneLine(path))
-	}
-}
-
 // filter writes the entries of only or except.
 func (w *writer) filter(key string, except bool) {
 	for i, f := range slices.DeleteFunc(slices.Clone(w.filters), func(f filter) bool { return f.except != except }) {
@@ -296,6 +282,9 @@ func (w *writer) filter(key string, except bool) {
 			w.line("  %s:", key)
 		}
 		w.line("    # %s%s\n    %s", map[bool]string{true: "? "}[f.unsure], oneLine(f.why), w.entry(&f))
+		if f.courier != "" {
+			w.askLast(f.courier)
+		}
 		if f.promise != nil {
 			w.ask("%s may be a promised time, but cannot be read from a record without a status. Send it with the delivery's current status, or in its next event.", w.path(f.promise.path))
 		}

@@ -14,51 +14,32 @@ const (
 	lifecycleHeading = "# Statuses in the order in which deliveries pass through them. Unlisted statuses are counted as " +
 		codecs.UnknownName + ".\nlifecycle:"
 
-	noEndQuestion   = "No status here ends a delivery. Which ones do? Add them with terminal: true."
-	successQuestion = "Is %s an outcome that the customer wanted? If not, set successful: false."
+	noEndQuestion = "No status of the profile ends a delivery. Which ones do? Add them to lifecycle with terminal: true."
 )
 
 // evidence writes, for a profile without a lifecycle, a comment for each status with the numbers of its deliveries.
 func (w *writer) evidence() {
 	w.line(builtinHeading)
 	for _, one := range w.all {
-		w.status(one, "# "+oneLine(one.sent)+":")
+		w.status(one, "# "+oneLine(one.sent)+":", false)
 	}
 }
 
-func (w *writer) status(one *status, begin string) {
-	w.line("  %s %d reached, %d moved on, %d still here", begin, one.reached, one.reached-one.rest, one.rest)
-	if one.doubt != "" {
-		w.ask("%s", one.doubt)
-	}
-	w.doubtPing(one)
+// status writes the evidence for a status after begin, and the questions about the status.
+func (w *writer) status(one *status, begin string, doubtsSuccess bool) {
+	w.line("  %s "+statusEvidence, begin, one.reached, one.reached-one.rest, one.rest)
+	w.askMeaning(one, doubtsSuccess)
 	if one.terminal && one.unexplained > 0 {
 		w.ask("%d deliveries first appear in an update that has %s, and count as closed by it. Can a closed row be updated, as by a rating? Then have the tool send the previous row.", one.unexplained, one.sent)
 	}
-}
-
-// doubtPing offers a filter for a status with an unknown name that behaves like a ping. A status that is named like
-// noise gets here only if the given profile does not ignore it, which is an answer if that profile lists the status.
-func (w *writer) doubtPing(one *status) {
-	isSuspect := !one.stage.known() && (one.wanders || 2*one.afterSuccess > one.reached)
-	if l := w.sample.given.statuses; l != nil && one.isNoise() {
-		isSuspect = resolve(l, one.sent) == ""
-	}
-	if !isSuspect {
-		return
-	}
-	evidence := one.occurrences()
-	if one.afterSuccess > 0 {
-		evidence += fmt.Sprintf(" It follows %d closings, and replaces them.", one.afterSuccess)
-	}
-	w.ask("%s Is it a step of a delivery? If not, ignore it under event with %s", evidence, w.exceptWith(w.roles.status.field, one.sent))
 }
 
 // statuses writes the lifecycle and the aliases.
 func (w *writer) statuses() {
 	w.written = append(w.written, "lifecycle", "aliases")
 	aliases := map[string]string{}
-	switch kept := w.givenStatuses(); {
+	kept, outdated := w.givenStatuses()
+	switch {
 	case len(kept) > 0:
 		aliases = w.keepStatuses(kept)
 	case w.native && !w.lacksStatuses:
@@ -67,6 +48,7 @@ func (w *writer) statuses() {
 		aliases = w.deriveStatuses()
 	}
 	if l := w.writtenLifecycle(); l != nil {
+		w.sample.noteOutdated(outdated, l)
 		w.keepAliases(aliases, l)
 	}
 	if len(aliases) > 0 {
@@ -151,10 +133,7 @@ func (w *writer) lifecycle() {
 	}
 	unproven := unprovenSuccesses(all)
 	for _, one := range all {
-		w.status(one, "- "+describeStatus(new(one.info()), false)+" #")
-		if slices.Contains(unproven, one) {
-			w.ask(successQuestion, one.sent)
-		}
+		w.status(one, "- "+describeStatus(new(one.info()), false)+" #", slices.Contains(unproven, one))
 	}
 	if !slices.ContainsFunc(all, func(one *status) bool { return one.terminal }) {
 		w.ask(noEndQuestion)

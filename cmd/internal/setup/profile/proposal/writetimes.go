@@ -42,14 +42,15 @@ func (w *writer) time() {
 	switch t := r.times; {
 	case t.zone == "", t.answered:
 	case !t.proven:
-		w.ask("These times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
+		w.ask("The event times have no time zone. Which zone are they in? Set a name such as Asia/Seoul, or a UTC offset.")
 	case t.offset == 0 || t.offset > 3*time.Hour && t.offset <= 9*time.Hour: // no daylight saving time there
 		w.line("  # The record timestamps prove this offset.")
 	case !strings.Contains(t.zone, "/"):
-		w.ask("The record timestamps prove this offset. Does it change with daylight saving time? Then set the name of the zone.")
+		w.ask("The record timestamps prove the offset %s for the event times. Does it change with daylight saving time? "+
+			"Then set the name of the zone.", t.zone)
 	}
 	if r.times.ambiguous {
-		w.ask("Day and month are ambiguous. If the month comes first, set dates: month-first")
+		w.ask("Day and month of the event times are ambiguous. If the month comes first, set dates: month-first")
 	}
 }
 
@@ -101,7 +102,8 @@ func (w *writer) timeField(first []string) {
 	hasClearName := r.time.name == "_occurred_at_" || r.time.name == "_updated_at_"
 	isInferred := first == nil && !r.time.given
 	if len(r.steps) > 0 {
-		w.askPath(keyTime, "Each delivery has one row with several times. Are these the times of its steps, last step first? If not, reorder them, and remove those that are none.")
+		w.askPath(keyTime, "Each delivery has one row with several times. Does occurred_at: %s list the times of its steps, last step first? "+
+			"If not, reorder them, and remove those that are none.", value)
 	} else if of == 0 && !hasClearName && isInferred {
 		w.askPath(keyTime, "The sample cannot show whether %s advances. Is it the time of the status? If not, set the path of that time.", w.path(r.time.path))
 	}

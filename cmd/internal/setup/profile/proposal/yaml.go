@@ -17,6 +17,9 @@ func (w *writer) ask(format string, args ...any) {
 	w.line("  # ? %s", oneLine(fmt.Sprintf(format, args...)))
 }
 
+// askLast asks a question whose answer changes no count of a status. Such questions end the proposal.
+func (w *writer) askLast(question string) { w.last += "# ? " + oneLine(question) + "\n" }
+
 // oneLine replaces unprintable characters by spaces, so that a line break in a sample value cannot end a YAML comment.
 func oneLine(text string) string {
 	return strings.Map(func(r rune) rune {
@@ -28,17 +31,25 @@ func oneLine(text string) string {
 }
 
 // path converts the path of a field to the form in the profile. In a field's path, the index -1 stands for the newest
-// element of a list. If the list has its newest element first, scans.-1.status becomes scans.0.status. If the elements
-// of the list are the events (events: scans), the path becomes status.
+// element of a list. If the list has its newest element first, scans.-1.status becomes scans.0.status.
 func (w *writer) path(path string) string {
-	for i := strings.LastIndex(path, ".-1"); i >= 0; i = strings.LastIndex(path[:i], ".-1") {
-		if l := w.sample.lists[path[:i]]; path[:i] == w.list {
-			return cmp.Or(strings.TrimPrefix(path[i+len(".-1"):], "."), path) // no path names the element itself
-		} else if l != nil && l.notLast > 0 && l.notFirst == 0 {
-			path = path[:i] + ".0" + path[i+len(".-1"):]
+	own := w.inEvent(path)
+	prefix := strings.TrimSuffix(path, own)
+	for i := strings.LastIndex(own, ".-1"); i >= 0; i = strings.LastIndex(own[:i], ".-1") {
+		if l := w.sample.lists[prefix+own[:i]]; l != nil && l.notLast > 0 && l.notFirst == 0 {
+			own = own[:i] + ".0" + own[i+len(".-1"):]
 		}
 	}
-	return path
+	return own
+}
+
+// inEvent returns the path of a field within its event. If the elements of a history are the events (events: scans),
+// scans.-1.status becomes status. The paths of a batch already start at the event.
+func (w *writer) inEvent(path string) string {
+	if w.list == "" || w.sample.batch != "" {
+		return path
+	}
+	return strings.TrimPrefix(path, w.list+".-1.")
 }
 
 // paths returns one path as a YAML scalar, or several paths as a YAML list. The decoder uses the first path of a list
