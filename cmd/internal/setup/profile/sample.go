@@ -2,6 +2,7 @@ package profile
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,6 +13,7 @@ import (
 	"deliverystat/cmd/internal/base/samples"
 	"deliverystat/cmd/internal/setup/trial"
 	"deliverystat/codecs"
+	"deliverystat/internal/formats/named"
 	"deliverystat/internal/table"
 	"deliverystat/internal/text/plural"
 	"deliverystat/processors"
@@ -190,6 +192,9 @@ func describeDecoded(out *codecs.Decoded, l *codecs.Lifecycle) string {
 	}
 	for a, value := range e.Attributes {
 		add(codecs.Attribute(a).String(), value)
+	}
+	for v := range named.Stored(e.Named) {
+		add("attribute "+v.Name, cmp.Or(v.Text, "(cleared)"))
 	}
 	for i, at := range []int64{e.PromisedBy, e.StartsAt} {
 		if at != 0 {
