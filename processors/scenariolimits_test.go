@@ -55,13 +55,29 @@ type arrivals struct {
 	rules      *referencemodel.Rules
 	streamTime int64 // with the next event
 	known      []codecs.Event
-	kept       []codecs.Event // without those that a replaced ending may have lost
-	dropped    []codecs.Event // those whose sequences a row may have dropped
+	kept       []codecs.Event   // without those that a replaced ending may have lost
+	keptLast   []codecs.Event   // those of the latest delivery
+	keptOnce   [][]codecs.Event // earlier values of kept with the later events, in case no ending was replaced since
+	dropped    []codecs.Event   // those whose sequences a row may have dropped
 }
 
 func (a *arrivals) add(e *codecs.Event) {
-	a.known, a.kept = withEvent(a.known, e), withEvent(a.remembered(), e)
-	current := a.lastDelivery(a.known)
+	kept := a.remembered()
+	if len(kept) == len(a.kept) && slices.Contains(kept, *e) {
+		return // most arrivals are duplicates, and the model is slow
+	}
+	if len(kept) < len(a.kept) && len(a.kept) < len(a.known) {
+		a.keptOnce = append(a.keptOnce, a.kept)
+	}
+	for i := range a.keptOnce {
+		a.keptOnce[i] = withEvent(a.keptOnce[i], e)
+	}
+	a.known, a.kept = withEvent(a.known, e), withEvent(kept, e)
+	a.keptLast = a.lastDelivery(a.kept)
+	current := a.keptLast
+	if len(a.kept) < len(a.known) {
+		current = a.lastDelivery(a.known)
+	}
 	if a.hasHistory(current) {
 		return
 	}
@@ -85,9 +101,6 @@ func (a *arrivals) hasHistory(events []codecs.Event) bool {
 
 // lastDelivery returns the events from the start of the latest delivery.
 func (a *arrivals) lastDelivery(events []codecs.Event) []codecs.Event {
-	if len(events) == 0 {
-		return nil
-	}
 	starts := a.rules.Starts(modelOf(a.rules, events).Events(events[0].DeliveryID)) // an event that yields starts none
 	if len(starts) == 0 {
 		return events
@@ -99,13 +112,12 @@ func (a *arrivals) lastDelivery(events []codecs.Event) []codecs.Event {
 // remembered returns the events that the row and the ending are sure to reflect. The ending of a reused ID replaces that
 // of its earlier deliveries.
 func (a *arrivals) remembered() []codecs.Event {
-	last := a.lastDelivery(a.kept)
-	if len(last) == len(a.kept) {
+	if len(a.keptLast) == len(a.kept) {
 		return a.kept
 	}
 	d := deliveryOf(a.rules, a.kept)
 	if d.Closed && d.ClosedAt+int64(a.rules.Lateness) < a.streamTime {
-		return last
+		return a.keptLast
 	}
 	return a.kept
 }
@@ -140,13 +152,19 @@ func (a *arrivals) splitsTie(e *codecs.Event) bool {
 }
 
 // contradictsDroppedSequence reports whether e is delayed, and its time contradicts a sequence that the row has dropped.
-// An event that is not delayed follows all known events, so their sequences are not needed.
+// The same holds for the events of an earlier delivery that e joins to the row. An event that is not delayed follows
+// all known events, so their sequences are not needed.
 func (a *arrivals) contradictsDroppedSequence(e *codecs.Event) bool {
 	delayed := slices.ContainsFunc(a.known, func(o codecs.Event) bool { return o.Sequence > e.Sequence })
 	if !a.rules.BySequence || !delayed || slices.Contains(a.known, *e) {
 		return false
 	}
-	return slices.ContainsFunc(a.dropped, func(o codecs.Event) bool { return clockIsWrong(e, &o) || clockIsWrong(&o, e) })
+	contradicts := func(added codecs.Event) bool {
+		return slices.ContainsFunc(a.dropped, func(o codecs.Event) bool { return clockIsWrong(&added, &o) || clockIsWrong(&o, &added) })
+	}
+	before := a.lastDelivery(a.known)
+	joinsAndContradicts := func(o codecs.Event) bool { return !slices.Contains(before, o) && contradicts(o) }
+	return contradicts(*e) || slices.ContainsFunc(a.lastDelivery(withEvent(a.known, e)), joinsAndContradicts)
 }
 
 // correctsDroppedTie reports whether the effect of a correction depends on a dropped sequence, which orders two events
@@ -178,7 +196,15 @@ func (a *arrivals) contradictsDelete(e *codecs.Event) bool {
 
 // needsForgottenDelivery reports whether e has another effect without the earlier deliveries of its ID.
 func (a *arrivals) needsForgottenDelivery(e *codecs.Event) bool {
-	all, kept := withEvent(a.known, e), withEvent(a.remembered(), e)
+	all := withEvent(a.known, e)
+	differs := func(kept []codecs.Event) bool { return a.countsDiffer(all, withEvent(kept, e)) }
+	remembered := a.remembered()
+	forgetsNow := len(remembered) < len(a.kept)
+	return differs(remembered) || forgetsNow && differs(a.kept) || slices.ContainsFunc(a.keptOnce, differs)
+}
+
+// countsDiffer reports whether a part of the events of an ID gives other counts than all of them.
+func (a *arrivals) countsDiffer(all, kept []codecs.Event) bool {
 	if len(kept) == len(all) {
 		return false
 	}

@@ -97,21 +97,21 @@ func (r *Rules) isGuess(e *codecs.Event) bool {
 	return c != nil && c.Kind == codecs.CorrectionReconcile && r.Lifecycle.Terminal(e.Status) && (c.ClosedAt.IsZero() || c.Estimated)
 }
 
-// byDelivery returns sorted events, with those of the delivery that precedes a guess last. The times decide to which
-// delivery of an ID an event belongs, even against its sequence.
-func (r *Rules) byDelivery(all []codecs.Event, guess *codecs.Event) []codecs.Event {
-	start := r.start(slices.DeleteFunc(slices.Clone(all), func(e codecs.Event) bool {
+// leadingTo returns sorted events, so that those before a guess are in the order in which they happened. With BySequence,
+// the sequences alone do not give that order: the times decide to which delivery of an ID an event belongs, and a
+// final status wins a tie.
+func (r *Rules) leadingTo(guess *codecs.Event, all []codecs.Event) []codecs.Event {
+	if !r.BySequence {
+		return all
+	}
+	delivery := r.current(slices.DeleteFunc(slices.Clone(all), func(e codecs.Event) bool {
 		return e.OccurredAt > guess.OccurredAt || e.Hash == guess.Hash || e.Correction.FromStream()
 	}))
-	var earlier, later []codecs.Event
-	for _, e := range all {
-		if r.BySequence && r.orderTime(&e) < start {
-			earlier = append(earlier, e)
-		} else {
-			later = append(later, e)
-		}
-	}
-	return append(earlier, later...)
+	slices.SortFunc(delivery, func(a, b codecs.Event) int { return cmp.Or(cmp.Compare(a.OccurredAt, b.OccurredAt), r.compare(&a, &b)) })
+	last := r.inSequence(keysOf(delivery))
+	return slices.SortedStableFunc(slices.Values(all), func(a, b codecs.Event) int {
+		return cmp.Compare(slices.Index(last, keyOf(&a)), slices.Index(last, keyOf(&b)))
+	})
 }
 
 // refuted reports whether the row was deleted before the export of a guess, or a real event had already given the delivery its
@@ -122,7 +122,7 @@ func (r *Rules) refuted(guess *codecs.Event, all []codecs.Event) bool {
 		known = changed
 	}
 	var closing codecs.Event
-	for _, e := range r.byDelivery(all, guess) {
+	for _, e := range r.leadingTo(guess, all) {
 		tiesWithClosing := closed && e.OccurredAt == closing.OccurredAt
 		switch {
 		case e.Correction.FromStream():
