@@ -93,7 +93,7 @@ type Counting struct {
 	OrderBy         string        `help:"Order of a delivery's events: event-time or sequence. With sequence, an event without a sequence number is rejected." default:"event-time" oneof:"event-time,sequence" group:"Counting"`
 	MaxFuture       time.Duration `help:"Reject an event whose event time is more than this far ahead of its Kafka record timestamp." default:"10m" group:"Counting"`
 	TerminalSkew    time.Duration `help:"Order terminal events as if they had happened this much later. For a producer whose clock is slow." default:"0s" group:"Counting"`
-	Dimensions      []string      `help:"Attributes to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
+	Dimensions      []string      `help:"Fields to count by, comma-separated: region, service, store_id." placeholder:"NAME" group:"Counting"`
 }
 
 // CheckUnless adds the problems of the settings. Without allowUnsafe, values that suit only tests are
