@@ -67,13 +67,20 @@ func TestOrdinaryCompaniesFollowTheREADMEAndFirstDay(t *testing.T) {
 // fillDatabase starts PostgreSQL with the company's table.
 func fillDatabase(t *testing.T, c *scenario.Company) *outbox {
 	t.Helper()
-	server, err := database.PostgreSQL(t.Context(), c.Dir)
+	o := openDatabase(t, c.Deployment)
+	o.replaceRows(t, c.World, c.World.Options.End)
+	return o
+}
+
+// openDatabase starts PostgreSQL with an empty table that has the columns of First day's export.
+func openDatabase(t *testing.T, d *harness.Deployment) *outbox {
+	t.Helper()
+	server, err := database.PostgreSQL(t.Context(), d.Dir)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, server.Close()) })
-	o := &outbox{Deployment: c.Deployment, dialect: "postgres", database: server}
+	o := &outbox{Deployment: d, dialect: "postgres", database: server}
 	o.sql(t, `CREATE TABLE deliveries (delivery_id text PRIMARY KEY, status text, region text, store_id text,
 		occurred_at timestamptz, updated_at timestamptz, closed_at timestamptz, promised_by timestamptz,
-		starts_at timestamptz, deleted_at timestamptz);`)
-	o.replaceRows(t, c.World, c.World.Options.End)
+		starts_at timestamptz, deleted_at timestamptz, courier text);`)
 	return o
 }

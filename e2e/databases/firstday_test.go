@@ -156,7 +156,8 @@ func (o *outbox) fillShop(t *testing.T, topic string, topicAge time.Duration) {
 		timestamp, names = "datetime", "SET NAMES utf8mb4;"
 	}
 	o.sql(t, fmt.Sprintf("%s DROP TABLE deliveries; CREATE TABLE deliveries (delivery_id varchar(99) PRIMARY KEY, status varchar(99), region varchar(99), "+
-		"updated_at %[2]s, closed_at %[2]s, deleted_at %[2]s, promised_by %[2]s, starts_at %[2]s); INSERT INTO deliveries VALUES %s;", names, timestamp, strings.Join(rows, ",\n")))
+		"updated_at %[2]s, closed_at %[2]s, deleted_at %[2]s, promised_by %[2]s, starts_at %[2]s); INSERT INTO deliveries VALUES %s;"+
+		"ALTER TABLE deliveries ADD courier varchar(99);", names, timestamp, strings.Join(rows, ",\n")))
 	require.NoError(t, os.WriteFile(filepath.Join(o.Dir, "history.csv"), []byte(history), 0o600))
 	slices.SortFunc(records, func(a, b kafka.Record) int { return a.Timestamp.Compare(b.Timestamp) })
 	require.NoError(t, o.Client.CreateTopics(t.Context(), kafka.Topic{Name: topic, Partitions: 3}))

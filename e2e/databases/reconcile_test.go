@@ -28,7 +28,7 @@ import (
 // application moves a random live delivery one step on, or creates one. While faults has a row, it drops one
 // event in a hundred.
 const application = `
-ALTER TABLE deliveries ADD region text, ADD deleted_at timestamptz, ADD promised_by timestamptz, ADD starts_at timestamptz;
+ALTER TABLE deliveries ADD region text, ADD deleted_at timestamptz, ADD promised_by timestamptz, ADD starts_at timestamptz, ADD courier text;
 CREATE TABLE faults (dropping boolean);
 CREATE SEQUENCE numbers;
 CREATE SEQUENCE changes;

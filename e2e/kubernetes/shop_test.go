@@ -50,7 +50,7 @@ func openShop(t *testing.T, dir string) *shop {
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, s.database.Close()) })
 	s.sql(`CREATE TABLE deliveries (delivery_id text PRIMARY KEY, status text, region text, status_changed_at timestamptz, updated_at timestamptz,
-		closed_at timestamptz, promised_by timestamptz, starts_at timestamptz, deleted_at timestamptz);
+		closed_at timestamptz, promised_by timestamptz, starts_at timestamptz, deleted_at timestamptz, courier text);
 		CREATE USER deliverystat; GRANT SELECT ON deliveries TO deliverystat;`)
 	forward(t, nodeIP+":5432", fmt.Sprint("127.0.0.1:", s.database.Port))
 	return s
