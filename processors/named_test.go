@@ -209,3 +209,17 @@ func TestPropertyTheLatestCourierWinsInAnyOrder(t *testing.T) {
 		require.Equal(t, want, replay.Row("a").CurrentNamed().Get("courier"))
 	})
 }
+
+// A rebuild reads the former input as a source, and must send a repair to the partition of its delivery.
+func TestASourcePassesRepairsOn(t *testing.T) {
+	record := repairing("a", "courier", "Lee", 1)
+	record.key = `"a"`
+	s := newSource(t, record)
+	s.cfg.Decoder = s.cfg.Decoder.Under(codecs.Rules4)
+
+	s.assign()
+	s.drain()
+
+	require.Len(t, s.events(), 1)
+	require.Equal(t, []any{"a", record.value}, []any{s.events()[0].Key, s.events()[0].Value})
+}
