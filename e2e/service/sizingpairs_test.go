@@ -38,7 +38,7 @@ func benchmarkOfMemory(t *testing.T) {
 
 func TestTheMemoryOfLiveParcels(t *testing.T) {
 	benchmarkOfMemory(t)
-	for name, factor := range map[string]int{"a million": 250, "100,000": 25} {
+	for name, factor := range map[string]int{"a million": 250, "a tenth": 25} {
 		t.Run(name, func(t *testing.T) { measureParcels(t, factor) })
 	}
 }
@@ -110,7 +110,10 @@ func TestTheMemoryOfLiveParcelsInKafkaStreams(t *testing.T) {
 	scan := func(n int, status string) {
 		var events []kafka.Record
 		for i := range n {
-			if events = append(events, d.RecordInRegion(trafficID(i), status, "seoul", time.Now())); len(events) == trafficBatch {
+			id := []byte(trafficID(i))
+			value := fmt.Appendf(nil, `{"status":%q,"occurred_at":%q}`, status, time.Now().UTC().Format(time.RFC3339Nano))
+			events = append(events, kafka.Record{Topic: d.Events(), Partition: kafka.JavaPartition(id, harness.Partitions), Key: id, Value: value})
+			if len(events) == trafficBatch {
 				d.Produce(events...)
 				events = nil
 			}
@@ -121,6 +124,7 @@ func TestTheMemoryOfLiveParcelsInKafkaStreams(t *testing.T) {
 
 	streams, counts := startKafkaStreams(d)
 	harness.Eventually(t, "Kafka Streams has counted the backlog", func() (string, bool) {
+		require.True(t, streams.Running())
 		pickedUp, _ := counts.Get("PICKED_UP") // an error leaves the count empty
 		delivering, _ := counts.Get("DELIVERING")
 		got := fmt.Sprintf("%s %s", pickedUp, delivering)
