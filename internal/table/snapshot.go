@@ -122,6 +122,9 @@ func (s *Snapshot) endEpoch(checkpoint *codecs.Progress) {
 		s.beyond = true // the pending rows belong to that position
 		return
 	}
+	if s.Excess != 0 && s.Reached() && checkpoint.Excess != s.Excess {
+		return // the rows stay pending, because a second truncation can lead to the same excess again
+	}
 	s.Checkpoint = checkpoint
 	s.pending.MoveTo(s.Rows)
 }

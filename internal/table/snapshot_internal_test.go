@@ -21,6 +21,30 @@ func TestASnapshotHoldsOnlyTheTombstonesOfItsRows(t *testing.T) {
 	require.Equal(t, Epoch{"stored": nil}, s.pending)
 }
 
+// The table is read to its end, so it usually has later epochs than the counts. All of them have one position.
+func TestASnapshotOfATruncatedInputStaysAtItsExcess(t *testing.T) {
+	s := NewSnapshot(100)
+	s.Excess = 70
+	for _, epoch := range []struct {
+		excess     int64
+		row, shown string
+		reached    bool
+	}{
+		{0, "before the truncation", "before the truncation", false},
+		{76, "earlier", "earlier", false},
+		{70, "counted", "counted", true},
+		{64, "later", "counted", true},
+		{90, "truncated again", "counted", true},
+		{70, "counted again", "counted again", true},
+	} {
+		s.addRow([]byte("D-1"), []byte(epoch.row))
+		s.endEpoch(&codecs.Progress{Position: 100, Excess: epoch.excess})
+
+		require.Equal(t, epoch.reached, s.Reached(), epoch.row)
+		require.Equal(t, epoch.shown, string(s.Rows["D-1"]))
+	}
+}
+
 func FuzzUpToPosition(f *testing.F) {
 	f.Add("topic", int64(7))
 	f.Add("\xff", int64(0))
