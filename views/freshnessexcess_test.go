@@ -129,3 +129,19 @@ func TestATruncationThatNoProcessorHasNoticedIsNeverFresh(t *testing.T) {
 		})
 	}
 }
+
+// Without the rows, only an earlier excess tells the position of an older release from a rollback of Kafka.
+func TestCountsStayFreshWhenAnOlderReleaseTakesATruncatedPartition(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newTruncatedReplica(t, 24)
+		withExcess := func(p *codecs.PartitionCounts) { p.Excess, p.ExcessKnown = keptPosition-24, true }
+		r.counts.write(0, total("", live("CREATED", 24)), countsCheckpointOf(withExcess, topicA, keptPosition))
+		start(t, r.Freshness.Run)
+		pass(3 * interval)
+
+		r.counts.write(0, total("", live("CREATED", 24)), countsCheckpointOf(func(*codecs.PartitionCounts) {}, topicA, keptPosition))
+		pass(time.Minute)
+
+		require.Equal(t, seen{0, 0, true}, of(r.Freshness, r.Counts.Snapshot().Position))
+	})
+}

@@ -69,6 +69,12 @@ func TestSequencesDecideTheClosing(t *testing.T) {
 	}
 }
 
+func TestASequenceCorrectsAClockErrorOfExactlyTheAllowedLateness(t *testing.T) {
+	arrivals := []*codecs.Event{step(1, "CREATED", 1), step(2, "DELIVERING", 15), step(3, "DELIVERED", 10), step(4, "DELIVERED", 30)}
+
+	require.Equal(t, outline{"DELIVERED", sec(1), sec(10)}, foldInOrderOf(counting.BySequence, arrivals))
+}
+
 func TestSequencesDecideWhetherAnEstimateFollowsARealClosing(t *testing.T) {
 	estimated := func(e *codecs.Event) {
 		at := time.Unix(0, e.OccurredAt)

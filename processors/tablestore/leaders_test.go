@@ -18,13 +18,13 @@ import (
 	"deliverystat/processors/kafka"
 )
 
-// outage makes the broker of a ledger report partition 1 as offline, with a high leader epoch.
+// outage makes the broker of a ledger report partition 1 with a high leader epoch, and optionally as offline.
 type outage struct {
 	ended   atomic.Bool
 	lookups atomic.Int64
 }
 
-func (l *ledger) beginOutage(t *testing.T) *outage {
+func (l *ledger) beginOutage(t *testing.T, isOffline bool) *outage {
 	t.Helper()
 	client, err := kgo.NewClient(kgo.SeedBrokers(l.ListenAddrs()...))
 	require.NoError(t, err)
@@ -32,8 +32,11 @@ func (l *ledger) beginOutage(t *testing.T) *outage {
 	healthy, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), client)
 	require.NoError(t, err)
 	partitions := healthy.Topics[0].Partitions
-	offline := &partitions[slices.IndexFunc(partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Partition == 1 })]
-	offline.Leader, offline.LeaderEpoch, offline.ErrorCode = -1, 7, int16(sarama.ErrLeaderNotAvailable)
+	affected := &partitions[slices.IndexFunc(partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Partition == 1 })]
+	affected.LeaderEpoch = 7
+	if isOffline {
+		affected.Leader, affected.ErrorCode = -1, int16(sarama.ErrLeaderNotAvailable)
+	}
 	o := &outage{}
 	l.ControlKey(kmsg.Metadata.Int16(), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		l.KeepControl()
@@ -52,7 +55,7 @@ func TestAFollowerReconnectsOnlyOnceTheLeaderEpochHasGoneBack(t *testing.T) {
 	testtier.Slow(t)
 	l := newLedger(t)
 	l.write(t, 2)
-	o := l.beginOutage(t)
+	o := l.beginOutage(t, true)
 	var clients atomic.Int64
 	logger := slog.New(slog.NewTextHandler(t.Output(), nil))
 	stores := NewStores(t.TempDir(), time.Millisecond, logger)
@@ -89,4 +92,22 @@ func TestAFollowerReconnectsOnlyOnceTheLeaderEpochHasGoneBack(t *testing.T) {
 	l.write(t, 2)
 
 	l.requirePublished(t, f, a)
+}
+
+// The client has never seen the partition offline, so only its cached epoch shows the restore.
+func TestTheSecondCheckReportsALowerLeaderEpoch(t *testing.T) {
+	l := newLedger(t)
+	o := l.beginOutage(t, false)
+	config := kafka.ClientConfig{Brokers: l.ListenAddrs(), ClientID: "test"}
+	client, err := kafka.Connect(config.Brokers, config.Sarama(), "ledger")
+	require.NoError(t, err)
+	defer func() { require.NoError(t, client.Close()) }()
+	check := leaderCheck{table: "ledger", copies: []*Copy{{}, {}}}
+	require.NoError(t, check.run(client))
+	require.NoError(t, check.run(client))
+
+	o.ended.Store(true)
+
+	require.NoError(t, check.run(client), "an election may explain one difference")
+	require.ErrorContains(t, check.run(client), "partition 1 has gone back to 0")
 }
