@@ -105,6 +105,8 @@ type Warning struct {
 	Since time.Time `json:"since"`
 	// Lasting counts the differences that had raised the warning at that time and still remain, by cause. It is empty if refusals had.
 	Lasting map[string]int64 `json:"lasting,omitempty"`
+	// Calm counts the latest runs in a row in which no difference has lasted.
+	Calm int `json:"calm,omitempty"`
 }
 
 // Differences returns the number of deliveries that differ.

@@ -14,6 +14,9 @@ const (
 	minLargeShare     = 10
 	largeSharePercent = 5
 
+	// calmRuns without a lasting difference show that the new ones are merely late, and no steady loss.
+	calmRuns = 4
+
 	// maxSample bounds a record to about 44 kB.
 	maxSample = 1000
 )
@@ -95,7 +98,7 @@ func Next(previous *Record, run *Run) *Record {
 	case run.Differences() < run.Threshold(), second && run.hasHealed(previous):
 		next.Warning = nil
 	case second:
-		next.warnAbout(run.lasting(previous), run)
+		next.warnAbout(run.lasting(previous), run.calm(previous), run)
 	}
 	return &next
 }
@@ -104,18 +107,31 @@ func Next(previous *Record, run *Run) *Record {
 // events that are merely late, which would keep the warning of a healed loss.
 //
 // The differences of a steady loss vary around the threshold, and each return of the warning voids its acknowledgment.
-// So the differences must have halved, just as they must double to raise the warning anew.
+// So the ended differences must outnumber the present ones, or none may have lasted for calmRuns.
 func (run *Run) hasHealed(previous *Record) bool {
-	remaining := max(sum(run.lasting(previous)), run.stillDiffering(previous))
+	w, remaining := previous.Warning, run.remaining(previous)
 	switch {
-	case previous.Warning == nil, run.Suspect, run.LargeShare(), remaining >= run.Threshold():
+	case w == nil, run.Suspect, run.LargeShare(), remaining >= run.Threshold():
 		return false
-	case run.Repaired >= run.Threshold():
+	case run.Repaired >= run.Threshold(), len(w.Lasting) == 0: // the latter if refusals have raised the warning
 		return true
 	case isLargeShare(2*run.Differences(), run.Live): // a fault that affects each delivery only briefly
 		return false
 	}
-	return remaining == 0 || sum(previous.Warning.Lasting) >= 2*remaining+run.Threshold()
+	return sum(w.Lasting)-remaining > run.Differences() || run.calm(previous) >= calmRuns
+}
+
+// remaining counts the deliveries that have differed in the previous run too.
+func (run *Run) remaining(previous *Record) int64 {
+	return max(sum(run.lasting(previous)), run.stillDiffering(previous))
+}
+
+// calm returns [Warning.Calm] after this run.
+func (run *Run) calm(previous *Record) int {
+	if previous.Warning == nil || run.remaining(previous) > 0 {
+		return 0
+	}
+	return previous.Warning.Calm + 1
 }
 
 // stillDiffering counts the deliveries that have differed in the previous run too, in any way. A wrong delivery that
@@ -158,7 +174,7 @@ func (r *Record) refuse(run *Run) {
 
 // warnAbout raises the warning if enough differences last. It raises the warning anew if those of a cause have more than doubled,
 // so that an acknowledgment does not cover a new fault.
-func (r *Record) warnAbout(lasting map[string]int64, run *Run) {
+func (r *Record) warnAbout(lasting map[string]int64, calm int, run *Run) {
 	raise := r.Warning == nil || len(r.Warning.Lasting) == 0
 	for cause, n := range lasting {
 		raise = raise || n >= 2*r.Warning.Lasting[cause]+run.Threshold()
@@ -171,7 +187,7 @@ func (r *Record) warnAbout(lasting map[string]int64, run *Run) {
 		for cause, n := range r.Warning.Lasting {
 			remaining[cause] = min(n, run.Causes[cause])
 		}
-		r.Warning = &Warning{Since: r.Warning.Since, Lasting: remaining}
+		r.Warning = &Warning{Since: r.Warning.Since, Lasting: remaining, Calm: calm}
 	}
 }
 

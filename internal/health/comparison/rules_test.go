@@ -73,7 +73,8 @@ func TestTheWarningEndsWhenItsDifferencesHaveEnded(t *testing.T) {
 	}{
 		"one lasts, and three are new": {first: 19, differences: 4, repaired: 19},
 		"somebody else has ended them": {first: 19, differences: 4},
-		"all have ended":               {first: 20, differences: 24},
+		"all have ended":               {first: 20, differences: 19},
+		"as many are new":              {first: 20, differences: 20, wantWarning: true},
 		"three last":                   {first: 17, differences: 4, repaired: 17, wantWarning: true},
 		"corrections were refused":     {first: 19, differences: 4, repaired: 19, suspect: true, wantWarning: true},
 		"a large share is new":         {first: 19, differences: 50, repaired: 19, wantWarning: true},
@@ -103,11 +104,11 @@ func TestRowsWithoutATimeKeepNoWarning(t *testing.T) {
 	require.Nil(t, after(runs...).Warning)
 }
 
-// Each run has six differences, of which one to four have lasted.
+// Each run has six differences, of which up to four have lasted.
 func TestASteadyLossKeepsOneWarning(t *testing.T) {
 	record := after(run(0, 1000, 0, 6), run(15, 1000, 2, 6))
 	first := int64(2)
-	for i, lasting := range []int64{2, 3, 1, 4, 2, 1, 3} {
+	for i, lasting := range []int64{2, 0, 3, 1, 0, 0, 0, 4, 2, 0, 1, 3} {
 		first += 6 - lasting
 
 		record = comparison.Next(record, run(30+15*i, 1000, first, 6))
@@ -217,4 +218,17 @@ func TestOnlyThePreviousRunConfirmsADifference(t *testing.T) {
 	require.False(t, after(first).Confirms(next, keys[1], time.Time{}))
 	require.False(t, after(first, refused(15)).Confirms(next, keys[0], time.Time{}))
 	require.False(t, after().Confirms(next, keys[0], time.Time{}))
+}
+
+func TestASmallWarningEndsOnceFourRunsHaveFoundOnlyLateEvents(t *testing.T) {
+	record := after(run(0, 1000, 0, 3), run(15, 1000, 0, 3))
+	for i, wantWarning := range []bool{true, true, true, false} {
+		record = comparison.Next(record, run(30+15*i, 1000, int64(10+10*i), 4))
+
+		require.Equal(t, wantWarning, record.Warning != nil, "run %d", i)
+	}
+}
+
+func TestLateEventsKeepNoWarningAboutRefusals(t *testing.T) {
+	require.Nil(t, after(refused(0), refused(15), run(30, 1000, 0, 4)).Warning)
 }
