@@ -49,7 +49,7 @@ func runCommands(ctx context.Context, args []string) (err error) {
 		return err
 	}
 	defer b.close()
-	b.env = []string{"GOMEMLIMIT=1843MiB"} // as in the chart
+	b.env = []string{"GOMEMLIMIT=1843MiB"} // as in the chart's jobs
 	fmt.Printf("\n%d deliveries a day, %s, load average %s.\n", *perDay, cpuModel(), load())
 	err = b.confine(*cgroup)
 	if err == nil {

@@ -21,7 +21,7 @@ const (
 	scrapeInterval = 15 * time.Second
 
 	// chartMemoryLimit is what the Helm chart sets by default.
-	chartMemoryLimit = "GOMEMLIMIT=1843MiB"
+	chartMemoryLimit = "GOMEMLIMIT=1400MiB"
 )
 
 // trickle is what a replica costs at a few events per second, with one dimension.

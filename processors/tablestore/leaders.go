@@ -28,7 +28,8 @@ func (c *leaderCheck) run(clients ...sarama.Client) error {
 		if !slices.ContainsFunc(clients, func(client sarama.Client) bool { return c.isOutdated(client, p) }) {
 			continue
 		}
-		if c.suspect = c.copies[p.ID]; c.suspect == previous {
+		c.suspect = c.copies[p.ID]
+		if c.suspect == previous {
 			return fmt.Errorf("the leader epoch of partition %d has gone back to %d, as after a restore of Kafka", p.ID, p.LeaderEpoch)
 		}
 		break // each further lookup could take seconds
