@@ -191,7 +191,7 @@ spec:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: GOMEMLIMIT
-              value: 1843MiB
+              value: 1400MiB
             - name: DELIVERYSTAT_CONFIG
               value: /etc/deliverystat/config/deliverystat.yaml
           ports:
