@@ -68,7 +68,10 @@ func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDe
 
 // noteTakenOver reports whether the note of a claim is by an earlier holder. A takeover copies the note and the delivery's status.
 func noteTakenOver(t *desk.Taken) bool {
-	return t.Previous != nil && t.Previous.Note == t.Note && t.Previous.Since.Equal(t.Since)
+	if t.Previous == nil || t.Previous.Released {
+		return false
+	}
+	return t.Previous.Note == t.Note && t.Previous.Since.Equal(t.Since)
 }
 
 func showPastClaim(t *desk.Taken) pastClaim {
@@ -78,10 +81,7 @@ func showPastClaim(t *desk.Taken) pastClaim {
 // notesOf returns the notes about d. A note that takeovers have kept appears once, with its author.
 func notesOf(latest *desk.Taken, d *codecs.Delivery) (notes []pastClaim) {
 	for t := latest; t != nil && !precedes(t, d); t = t.Previous {
-		if n := len(notes); n > 0 && notes[n-1].Note == t.Note {
-			notes = notes[:n-1]
-		}
-		if t.Note != "" {
+		if t.Note != "" && !noteTakenOver(t) {
 			notes = append(notes, showPastClaim(t))
 		}
 	}

@@ -122,6 +122,29 @@ func TestANoteHasItsAuthorAfterAHandoverAndBack(t *testing.T) {
 	require.Equal(t, `[`+notes+`]`, shown("notes"))
 }
 
+func TestEqualNotesOfSeveralPeopleKeepTheirAuthors(t *testing.T) {
+	loadValidator()
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := deskWorld(t)
+		a, row := w.api(t), rowOf("D")
+		row.Since = time.Now().UnixNano()
+		row.Timeline = []codecs.StatusTimes{{Status: row.Status, First: row.Since, Last: row.Since}}
+		w.deliveries.set(at(-1, -1, 17), row)
+		for _, by := range []string{"early", "late", "night"} {
+			until := time.Now().Add(time.Hour).Format(time.RFC3339)
+			body := `{"by":"` + by + `","note":"no answer","until":"` + until + `"}`
+			require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", body).StatusCode)
+			<-time.After(2 * time.Hour)
+		}
+		const want = `[["night","no answer"],["late","no answer"],["early","no answer"]]`
+
+		require.JSONEq(t, want, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "past_claims.#.[by,note]").Raw)
+		row.Closed, row.ClosedAt = true, row.Since
+		w.deliveries.set(at(-1, -1, 18), row)
+		require.JSONEq(t, want, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "notes.#.[by,note]").Raw)
+	})
+}
+
 func TestAClosedDeliveryHasNoNotesOfAnEarlierDeliveryWithItsID(t *testing.T) {
 	loadValidator()
 	synctest.Test(t, func(t *testing.T) {

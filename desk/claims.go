@@ -34,7 +34,7 @@ type Taken struct {
 	TopicID  string    `json:"topic_id"`
 
 	// Released marks a claim that was given back. Its Until is in the past, because that is how
-	// release 0.5.0 recognizes an ended claim.
+	// release 0.5.0 recognizes an ended claim. In Previous, it marks every claim that nobody took over.
 	Released bool `json:"released,omitempty"`
 	// Replaced marks an earlier note of the claim that follows it in the record.
 	Replaced bool   `json:"replaced,omitempty"`
@@ -117,7 +117,7 @@ func (s *State) Take(request *Taking, now time.Time, lookup Standings) ([]Record
 	} else if d.Stale {
 		return nil, ErrStale
 	}
-	earlier := existing.beforeClaim(&t)
+	earlier := existing.beforeClaim(&t, holds)
 	if holds && existing.By == request.By {
 		t.At, earlier = existing.At, existing.beforeNote(t.Note)
 	}

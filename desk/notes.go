@@ -13,12 +13,16 @@ func (t *Taken) chain() (claims earlierClaims) {
 	return claims
 }
 
-// beforeClaim returns the claims that precede next, a new claim that follows t.
-func (t *Taken) beforeClaim(next *Taken) earlierClaims {
+// beforeClaim returns the claims that precede next, a new claim that follows t. holds means that t has not ended.
+func (t *Taken) beforeClaim(next *Taken, holds bool) earlierClaims {
 	if t.By == next.By && t.Note == next.Note { // as when a release is undone
 		return t.Previous.chain()
 	}
-	return t.chain()
+	claims := t.chain().withOwnNotes()
+	if len(claims) > 0 && !holds { // two people may both write "no answer", and the second note is then no copy
+		claims[0].Released = true
+	}
+	return claims
 }
 
 // beforeNote returns the claims that precede t once its holder has saved a note.
@@ -47,16 +51,25 @@ func (claims earlierClaims) withoutReplacedNote(holder string) earlierClaims {
 	return claims
 }
 
-// linked returns the chain to store: at most maxPrevious claims, each with a note by its own author.
-func (claims earlierClaims) linked() (latest *Taken) {
-	var kept earlierClaims
+// withOwnNotes returns the claims that have a note by their own author.
+func (claims earlierClaims) withOwnNotes() (kept earlierClaims) {
 	for i, t := range claims {
-		// A takeover copies the note and the delivery's status from the claim before it.
-		copied := i+1 < len(claims) && claims[i+1].Note == t.Note && claims[i+1].Since.Equal(t.Since)
+		copied := i+1 < len(claims) && t.copiesNoteOf(&claims[i+1])
 		if t.Note != "" && !copied {
 			kept = append(kept, t)
 		}
 	}
+	return kept
+}
+
+// copiesNoteOf reports whether t has taken over an earlier claim, which copies the note and the delivery's status.
+func (t *Taken) copiesNoteOf(earlier *Taken) bool {
+	return !earlier.Released && earlier.Note == t.Note && earlier.Since.Equal(t.Since)
+}
+
+// linked returns the chain to store: at most maxPrevious claims, each with a note by its own author.
+func (claims earlierClaims) linked() (latest *Taken) {
+	kept := claims.withOwnNotes()
 	for len(kept) > maxPrevious {
 		i := kept.mostDispensable()
 		kept = slices.Delete(kept, i, i+1)
