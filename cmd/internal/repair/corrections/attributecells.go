@@ -71,6 +71,7 @@ func (f *rowReader) readAttributes(r *samples.Record) named.Values {
 		if text != "" && text == r.UnendedCell {
 			f.Attributes.unended = unendedValue{int32(r.Place.Line()), strings.Clone(text)}
 		}
+		f.Attributes.noteSpelling(cell.name, text)
 		values = append(values, named.Value{Name: cell.name, Text: text})
 	}
 	return named.Of(values...)

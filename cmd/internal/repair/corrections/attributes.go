@@ -26,9 +26,13 @@ type Attributes struct {
 	unreadable map[string]*Problems
 	unended    unendedValue
 
-	clears    map[string]bool   // by the names that the profiles have: a null clears the attribute
-	holders   map[uint64]uint64 // by the hash of a live delivery's ID: its columns that no profile has, as bits
-	seen      map[string]bool   // the names in the table's live rows, also in those that have closed since
+	clears  map[string]bool   // by the names that the profiles have: a null clears the attribute
+	holders map[uint64]uint64 // by the hash of a live delivery's ID: its columns that no profile has, as bits
+	seen    map[string]bool   // the names in the table's live rows, also in those that have closed since
+	cleared uint64            // the columns that are cleared in such a row, as bits
+
+	// spellings has the table's text by the [PlainValue], if the table or the file spells the value in another way.
+	// The text is "" until the table has the value.
 	spellings map[named.Value]string
 }
 
@@ -57,6 +61,20 @@ func (a *Attributes) noteUnreadable(name string, line int64, problem string) {
 		a.unreadable[name] = &Problems{}
 	}
 	a.unreadable[name].Add(line, "%s", problem)
+}
+
+// noteSpelling makes [Attributes.Visit] look for the table's spelling of a value of the file.
+func (a *Attributes) noteSpelling(name, text string) {
+	if plain := PlainValue(text); plain != text {
+		a.setSpelling(name, plain, "")
+	}
+}
+
+func (a *Attributes) setSpelling(name, plain, text string) {
+	if a.spellings == nil {
+		a.spellings = map[named.Value]string{}
+	}
+	a.spellings[named.Value{Name: name, Text: strings.Clone(plain)}] = strings.Clone(text)
 }
 
 // HasColumns reports whether the file has any column that is named like an attribute.
@@ -91,7 +109,7 @@ func (a *Attributes) Visit(l *codecs.Lifecycle, id string, row *codecs.Row) {
 	isLive := row != nil && !l.Terminal(row.Winner.Status) && row.Summarized == codecs.Closing{}
 	if isLive && row.Named != "" {
 		if a.seen == nil {
-			a.seen, a.holders, a.spellings = map[string]bool{}, map[uint64]uint64{}, map[named.Value]string{}
+			a.seen, a.holders = map[string]bool{}, map[uint64]uint64{}
 		}
 		for v := range named.Stored(row.CurrentNamed()) {
 			held |= a.visitValue(v)
@@ -114,8 +132,12 @@ func (a *Attributes) visitValue(v named.Value) uint64 {
 	if i < 0 {
 		return 0
 	}
-	if plain := PlainValue(v.Text); plain != v.Text {
-		a.spellings[named.Value{Name: a.columns[i], Text: strings.Clone(plain)}] = strings.Clone(v.Text)
+	if v.Text == "" {
+		a.cleared |= 1 << i
+	}
+	plain := PlainValue(v.Text)
+	if _, wanted := a.spellings[named.Value{Name: v.Name, Text: plain}]; wanted || plain != v.Text {
+		a.setSpelling(a.columns[i], plain, v.Text)
 	}
 	if _, inProfile := a.clears[v.Name]; inProfile {
 		return 0
@@ -196,6 +218,10 @@ func (a *Attributes) Notes(names []string) (notes []string) {
 		notes = append(notes, fmt.Sprintf("the column %s was not read, because %s", strings.Join(others, ", "), why))
 	}
 	for _, name := range names {
+		if a.cleared&(1<<slices.Index(a.columns, name)) != 0 && !a.clears[name] {
+			notes = append(notes, fmt.Sprintf("the empty cells of %s%s were ignored, although events clear that attribute: "+
+				"pass the profiles of serve, or for native events a profile with null_clears", attributePrefix, name))
+		}
 		if p := a.unreadable[name]; p != nil {
 			notes = append(notes, fmt.Sprintf("%s%s was ignored in %s, such as %s",
 				attributePrefix, name, plural.Count(p.Count, "row"), strings.TrimSpace(p.first[0])))

@@ -145,6 +145,46 @@ func TestAnExportOfAStoppedReplicaReplacesNoNewerAttribute(t *testing.T) {
 	f.awaitCouriers(map[string]string{"later": "Lee", "cleared": "", "offline": "Lee", "repaired": "Lee", "untouched": "Ahn"})
 }
 
+// The phone has sent its event after the export, and the ID of the other delivery was used again.
+func TestAnExportGivesNoAttributeToWhatHasArrivedSince(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	offline := f.event("offline", "ASSIGNED", 20, "Lee")
+	offline.Ago = time.Since(f.at(70))
+	clitest.Send(t, f.Address, f.event("offline", "ASSIGNED", 1, "Kim"), f.event("reused", "CREATED", 60, ""), offline)
+	export := fleetHeader + f.row("offline", "ASSIGNED", 30, "Kim") + f.row("reused", "CREATED", 1, "Kim")
+
+	got := f.Reconcile(t, export, f.profile, "--as-of="+f.at(40).Format(time.RFC3339), "--override=age", "--repair", "--output=json")
+
+	require.Equal(t, "[0,0,[0,0,0,2]]", figures(gjson.Parse(got.Stdout)), got.Stderr)
+}
+
+func TestTheJobReplacesAnAttributeOnlyIfTwoExportsAgree(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, "Kim"))
+	f.job(fleetHeader + f.row("a", "ASSIGNED", 9, "Lee"))
+
+	require.Equal(t, "[1,0,[0,0,1,0]]", figures(f.job(fleetHeader+f.row("a", "ASSIGNED", 9, "Ahn"))))
+	require.Equal(t, "[0,1,[0,0,1,0]]", figures(f.job(fleetHeader+f.row("a", "ASSIGNED", 9, "Ahn"))))
+}
+
+func TestAJobThatAGuardRefusesFillsNoAttribute(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, ""), f.event("b", "ASSIGNED", 1, ""), f.event("c", "ASSIGNED", 1, ""))
+	cutOff := fleetHeader + f.row("a", "ASSIGNED", 1, "Kim")
+
+	got := f.Reconcile(t, cutOff, f.profile, "--as-of=now", "--repair", "--record=15m", "--remove-missing", "--output=json")
+
+	report := gjson.Parse(got.Stdout)
+	require.Equal(t, "[1,0,[0,1,0,0]]", figures(report), got.Stdout+got.Stderr)
+	require.Contains(t, report.Get("attributes.advice.0").Str, "a guard has refused")
+}
+
 func TestTheJobLeavesAColumnThatContradictsMostValues(t *testing.T) {
 	testtier.Slow(t)
 	t.Parallel()
@@ -209,6 +249,39 @@ func TestOnlyTheColumnsOfKnownAttributesAreRead(t *testing.T) {
 	f.reconcile(rows, "--repair", "--partial")
 	awaitMember(t, f.Served, "/v1/deliveries/a", "attributes", `{"label":"7","reason":"rain"}`)
 	f.awaitCouriers(map[string]string{"b": "Kim  "})
+}
+
+// Another spelling would split the courier's list.
+func TestARepairedValueHasTheSpellingOfTheEvents(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	const composed, decomposed = "Zo\u00eb", "Zoe\u0308"
+	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, composed), f.event("b", "ASSIGNED", 1, "Kim"),
+		f.event("accent", "ASSIGNED", 1, ""), f.event("padded", "ASSIGNED", 1, ""))
+	row := func(id, courier string) string {
+		return fmt.Sprintf(`{"delivery_id":%q,"status":"ASSIGNED","updated_at":%q,"attr_courier":"%s"}`+"\n", id, f.at(1).Format(time.RFC3339), courier)
+	}
+
+	f.reconcile(row("a", decomposed)+row("accent", decomposed)+row("b", "Kim  ")+row("padded", "Kim  "), "--repair")
+
+	f.awaitCouriers(map[string]string{"accent": composed, "padded": "Kim"})
+}
+
+// Without the note, a former courier would pass for no difference.
+func TestANoteAsksForTheProfileThatClearsAnAttribute(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("returned", "CREATED", 1, "-"), f.event("withdrawn", "ASSIGNED", 1, "Kim"))
+	export := fleetHeader + f.row("returned", "CREATED", 1, "") + f.row("withdrawn", "ASSIGNED", 9, "")
+
+	got := f.Reconcile(t, export, "--as-of=now")
+
+	require.Contains(t, got.Stdout, "the empty cells of attr_courier were ignored, although events clear that attribute")
+	report := f.reconcile(export)
+	require.Equal(t, "[1,0,[0,0,1,0]]", figures(report))
+	require.JSONEq(t, "[]", report.Get(`notes.#(%"*empty cells*")#`).Raw)
 }
 
 func TestImportReadsAttributes(t *testing.T) {
