@@ -126,6 +126,7 @@ func (w *writer) events() {
 	switch {
 	case s.batch != "":
 		w.eventsAt(s.batch)
+		w.doubtOuterLists()
 	case r.delivery.path == s.each+".-1" && !r.delivery.outer:
 		w.line("  # A record names a list of deliveries, %s", needsSources)
 		r.delivery.path = s.each
@@ -142,6 +143,18 @@ func (w *writer) events() {
 func (w *writer) eventsAt(path string) {
 	w.line("  # A record holds a list of events, %s\n  events: %s", needsSources, w.paths(path))
 	w.list = path
+}
+
+// doubtOuterLists asks about each list that holds several batches, as routes does for routes.-1.stops. A path reads
+// only one of them, so the events of the others are lost.
+func (w *writer) doubtOuterLists() {
+	s := w.sample
+	for _, path := range slices.Sorted(maps.Keys(s.lists)) {
+		if s.lists[path].several && strings.HasPrefix(s.batch, path+".-1") {
+			w.ask("Some records have several elements in %s, but only the events of one element are counted. "+
+				"Can the producer send a record for each element?", w.path(path))
+		}
+	}
 }
 
 // doubtEventPaths returns the warnings of a profile with a list of events as questions. A given path is kept even if it

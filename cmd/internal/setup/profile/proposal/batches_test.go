@@ -185,3 +185,21 @@ func TestAKindOfEventInABatchIsFiltered(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, decoder.Describe(), `except with "location" at type`)
 }
+
+func TestAListOfSeveralBatchesGetsAQuestion(t *testing.T) {
+	const question = "# ? Some records have several elements in routes, but only the events of one element are counted."
+	for envelope, asks := range map[string]bool{
+		`{"routes":[{"stops":[#L]}]}`:                false,
+		`{"routes":[{"stops":[#L]},{"stops":[#L]}]}`: true,
+	} {
+		var file strings.Builder
+		for _, record := range batched(envelope, scans(richScan)) {
+			file.WriteString(string(record.Value) + "\n")
+		}
+
+		p := usable(t, file.String())
+
+		require.Contains(t, p.YAML, "  events: routes.-1.stops\n")
+		require.Equal(t, asks, strings.Contains(p.YAML, question), p.YAML)
+	}
+}

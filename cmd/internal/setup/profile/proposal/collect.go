@@ -97,6 +97,9 @@ func (s *Sample) newest(elements gjson.Result, path string) (newest gjson.Result
 	if s.lists[path] == nil && len(s.lists) < maxFields {
 		s.lists[path] = &list{}
 	}
+	if l := s.lists[path]; l != nil && elements.Get("1").Exists() {
+		l.several = true
+	}
 	if l := s.lists[path]; l != nil && (first < latest || last < latest) {
 		l.timed++
 		if first < latest {

@@ -18,7 +18,7 @@ var (
 	riderWord  = regexp.MustCompile(`_rider`)
 	driverWord = regexp.MustCompile(`_driver`)
 	// driverIdentity matches the words of a driver's name or ID, but not those of a tip or a license.
-	driverIdentity = regexp.MustCompile(`_drivers?_?((info|details|profile|user)_)?((full|display|first|last)_?)?` +
+	driverIdentity = regexp.MustCompile(`_drivers?_?((info|details|profile|user)_)?((full|display|first|last|user|nick)_?)?` +
 		`(name|id|uuid|code|no|number|ref|key)_$`)
 )
 
@@ -38,12 +38,8 @@ func (r *roles) findCouriers(s *Sample, fields []*field) couriers {
 	if len(riders) == 0 {
 		return couriers{fields: fields, named: rule.choose(fields)}
 	}
-	isNoPerson := func(f *field) bool {
-		return driverWord.MatchString(f.words()) && !isOfRider(f) && !namesDriver(f, riders[0])
-	}
-	drivers := slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool {
-		return !driverWord.MatchString(f.words()) || isOfRider(f) || isNoPerson(f) || f.previous
-	})
+	isNoPerson := func(f *field) bool { return isOfDriver(f) && !namesDriver(f, riders[0]) }
+	drivers := slices.DeleteFunc(slices.Clone(s.fields), func(f *field) bool { return !isOfDriver(f) || isNoPerson(f) || f.previous })
 	if !r.occurTogether(s, riders, drivers) { // some deliveries go by bicycle, and others by van
 		return couriers{fields: fields, named: rule.choose(slices.DeleteFunc(slices.Clone(fields), isNoPerson))}
 	}
@@ -61,10 +57,12 @@ func courierRule() *attributeRule {
 
 func isOfRider(f *field) bool { return riderWord.MatchString(f.words()) }
 
+func isOfDriver(f *field) bool { return driverWord.MatchString(words(f.path)) && !isOfRider(f) }
+
 // namesDriver reports whether f is the name or the ID of a driver. A field that is only called driver must stand in the
 // same object as the rider or at the top, unlike tip.driver. So must one such as assigned_driver, which also needs texts.
 func namesDriver(f, rider *field) bool {
-	if driverIdentity.MatchString(f.words()) {
+	if driverIdentity.MatchString(words(f.path)) {
 		return true
 	}
 	if !strings.HasSuffix(f.name, "_driver_") || !f.onlyTextsAndNumbers() || isFractional(f) {

@@ -34,6 +34,8 @@ func TestARiderBesideADriverIsThePassenger(t *testing.T) {
 		{`"riderName":"P #D"`, `"riderName":"P #D","driver_id":#O`, "driver_id", "riderName"},
 		{`"rider":{"name":"P #D","phone":"1"}`, `"driver":{"id":#O}`, "driver.id", "rider.name"},
 		{`"trip":{"rider_id":"p#O"}`, `"trip":{"rider_id":"p#O"},"driver":{"first_name":"D #O"}`, "driver.first_name", "trip.rider_id"},
+		{`"rider":{"name":"P #D"}`, `"driver":{"profile":{"name":"D #O"}}`, "driver.profile.name", "rider.name"},
+		{`"rider_name":"P #D"`, `"rider_name":"P #D","driver_username":"d#O"`, "driver_username", "rider_name"},
 		{`"rider":"P #O"`, `"rider":"P #O","driver":"D #O"`, "driver", "rider"},
 		{`"rider_id":"p#O"`, `"rider_id":"p#O","assigned_driver":"D #O"`, "assigned_driver", "rider_id"},
 		{`"rider_id":"p#O"`, `"rider_id":"p#O","driver_id":#O,"tip":{"driver":200}`, "driver_id", "rider_id"},

@@ -96,6 +96,23 @@ func TestProposingAgainAsksAboutAGuessThatTheSampleContradicts(t *testing.T) {
 	require.Empty(t, questionsOf(proposeAgain(t, paidParcels(), edited(t, second, `^  # \? Does partial.*\n`, ""))), "the user has dismissed it")
 }
 
+func TestAConfirmedGuessIsNotAskedAboutInALaterSample(t *testing.T) {
+	const given = `name: proposed
+event: {delivery_id: parcel_id, status: status}
+lifecycle:
+  - {name: CREATED}
+  - {name: SORTED}
+  - {name: FAILED} # as given; the sample suggests otherwise: 2 reached, 1 moved on, 1 still here
+  - {name: DELIVERED, terminal: true, successful: true}
+`
+	file := journeys(repeat(9, "created sorted delivered", repeat(5, "created sorted failed", "created sorted sorted sorted sorted")...), parcelEvent)
+
+	again := proposeAgain(t, file, given)
+
+	require.Contains(t, again, "as given; the sample suggests otherwise: 5 reached, 0 moved on")
+	require.Empty(t, questionsOf(again))
+}
+
 func TestProposingAgainAsksAboutAnEndThatDeliveriesNowPass(t *testing.T) {
 	for _, step := range []string{"picked_up", "sorted"} { // with the built-in statuses, and with a lifecycle
 		early := repeat(5, "created "+step+" failed", repeat(5, "created "+step+" delivered", "created "+step+" "+step+" "+step+" "+step)...)

@@ -81,7 +81,10 @@ type origin struct {
 
 // list shows the order of a list in the records. notFirst counts the records in which the first element was older than
 // the newest element, and notLast does the same for the last element. timed counts the records of either kind.
-type list struct{ timed, notFirst, notLast int }
+type list struct {
+	timed, notFirst, notLast int
+	several                  bool // some record has more than one element
+}
 
 // Add adds a record to the sample.
 func (s *Sample) Add(record *samples.Record) { s.add(record, false) }
