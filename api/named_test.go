@@ -80,6 +80,28 @@ func TestAnAttributeFiltersClosedDeliveries(t *testing.T) {
 	require.Equal(t, []any{"tracking_number"}, get(t, a, "/v1/statuses").object(t)["closed_attributes"])
 }
 
+// onlyClosed has no live deliveries, and none that a search finds.
+type onlyClosed struct{ *fakeDeliveries }
+
+func (f onlyClosed) List(ctx context.Context, q *codecs.LiveQuery) (codecs.LivePage, bool) {
+	page, ready := f.fakeDeliveries.List(ctx, q)
+	if !q.Closed || q.Search != "" {
+		page.Total, page.Deliveries = 0, nil
+	}
+	return page, ready
+}
+
+func TestTheValueOfAClosedDeliveryIsNotUnknown(t *testing.T) {
+	t.Parallel()
+	w := listWorld(t, 1)
+	w.options.Deliveries = onlyClosed{w.deliveries}
+	a := w.api(t)
+	for closed, want := range map[string]string{"true": "", "false": "attr.tracking_number"} {
+		body := get(t, a, "/v1/deliveries?attr.tracking_number=0034&search=other&closed="+closed).body
+		require.Equal(t, want, gjson.GetBytes(body, `warnings.#(type=="unknown_value").reason`).Str, closed)
+	}
+}
+
 func TestAttributeDifferencesHaveTheirOwnFigure(t *testing.T) {
 	t.Parallel()
 	for want, found := range map[string]*comparison.Attributes{

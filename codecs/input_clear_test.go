@@ -117,6 +117,15 @@ func TestAValueThatAChangeStreamDidNotSendClearsNothing(t *testing.T) {
 	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, `,"driver":null`)))
 }
 
+func TestANullInPlaceOfTheWholeRowClearsNothing(t *testing.T) {
+	d := namedSource(t, "event: {delivery_id: before.delivery_id, status: [after.status, before.status], occurred_at: before.occurred_at}\n"+
+		"attributes: {courier: {path: after.driver, null_clears: true}}")
+	update := `{"op":"u","source":{"connector":"postgresql"},"before":` + namedStart + `},"after":%s}`
+
+	require.Empty(t, describeNamed(t, d, fmt.Sprintf(update, "null")))
+	require.Equal(t, "courier cleared", describeNamed(t, d, fmt.Sprintf(update, namedStart+`,"driver":null}`)))
+}
+
 func TestANativeEventClearsAttributes(t *testing.T) {
 	d := namedSource(t, "")
 	for members, want := range map[string]struct {

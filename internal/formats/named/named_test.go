@@ -28,6 +28,13 @@ func TestANinthNameDisplacesTheOldest(t *testing.T) {
 	require.Empty(t, row.Get("n2"))
 }
 
+func TestAClearOfAnEarlierDeliveryIsLeftOut(t *testing.T) {
+	reason := named.Value{Name: "reason", Text: "rain", Stamp: named.Stamp{At: 5}}
+	row := named.Of(named.Value{Name: "courier", Stamp: named.Stamp{At: 1}}, reason)
+
+	require.Equal(t, named.Of(reason), row.Since(5))
+}
+
 // Whatever is read from damaged bytes can be stored again.
 func FuzzValues(f *testing.F) {
 	stored := string(named.Of(named.Value{Name: "courier", Text: "Kim", Stamp: named.Stamp{At: 1}}))
