@@ -31,11 +31,11 @@ func withdrawn(status string, at float64) fakeRecord {
 	return wire("a", status, at, "deliverystat_clear", "courier")
 }
 
-// repairing returns a repair that arrives at a second. Its stamp is above that of an ASSIGNED event at the same second.
-func repairing(id, name, text string, at float64) fakeRecord {
+// repairing returns a repair of the courier that arrives at a second. Its stamp is above that of an ASSIGNED event at the same second.
+func repairing(id, text string, at float64) fakeRecord {
 	assigned, _ := codecs.BuiltinLifecycle().Parse("ASSIGNED")
 	stamp := named.Above(named.Stamp{}, named.Stamp{At: sec(at), Rank: uint8(assigned)})
-	r := replacement.Repair{DeliveryID: id, Values: named.Of(named.Value{Name: name, Text: text, Stamp: stamp})}
+	r := replacement.Repair{DeliveryID: id, Values: named.Of(named.Value{Name: "courier", Text: text, Stamp: stamp})}
 	return fakeRecord{key: id, value: r.Encode()}.arriving(at)
 }
 
@@ -63,11 +63,11 @@ func TestTheCourierOfADelivery(t *testing.T) {
 		"stays cleared in a replacement": {
 			after: []fakeRecord{withdrawn("CREATED", 12), replacing([]float64{10}, carriedBy("Kim", "PICKED_UP", 10))},
 		},
-		"is repaired for good":        {after: []fakeRecord{repairing("a", "courier", "Ahn", 10), carriedBy("Kim", "ASSIGNED", 10)}, want: "Ahn"},
-		"is cleared by a repair":      {after: []fakeRecord{repairing("a", "courier", "", 10)}},
-		"ignores an overtaken repair": {after: []fakeRecord{carriedBy("Ahn", "ASSIGNED", 11), repairing("a", "courier", "Lee", 10)}, want: "Ahn"},
+		"is repaired for good":        {after: []fakeRecord{repairing("a", "Ahn", 10), carriedBy("Kim", "ASSIGNED", 10)}, want: "Ahn"},
+		"is cleared by a repair":      {after: []fakeRecord{repairing("a", "", 10)}},
+		"ignores an overtaken repair": {after: []fakeRecord{carriedBy("Ahn", "ASSIGNED", 11), repairing("a", "Lee", 10)}, want: "Ahn"},
 		"is not repaired once closed": {
-			after: []fakeRecord{wire("a", "DELIVERED", 11), repairing("a", "courier", "Lee", 11)}, want: "Kim", summarized: []string{"Kim"},
+			after: []fakeRecord{wire("a", "DELIVERED", 11), repairing("a", "Lee", 11)}, want: "Kim", summarized: []string{"Kim"},
 		},
 		"survives a correction": {after: []fakeRecord{closedByHand}, want: "Kim", summarized: []string{"Kim"}},
 		"renews the summary once": {
@@ -144,7 +144,7 @@ func TestPropertyNamedAttributesChangeNoCount(t *testing.T) {
 					applyWith(wire(id, status, at, "sequence", sequence, courierMember, courier, "deliverystat_clear", cleared)))
 			}
 			if s.HasEndings() && rapid.Bool().Draw(t, "repairs") {
-				repair := repairing(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "repaired"), "courier", couriers.Draw(t, "exported"), at)
+				repair := repairing(rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "repaired"), couriers.Draw(t, "exported"), at)
 				repair.timestamp = wire(id, status, at).timestamp // the record timestamps start the eviction
 				require.Equal(t, processors.Duplicate, applyWith(repair).Result)
 			}
@@ -194,7 +194,7 @@ func TestPropertyTheLatestCourierWinsInAnyOrder(t *testing.T) {
 			want = rapid.SampledFrom([]string{"", "Ahn", "Kim", "Lee"}).Draw(t, "courier")
 			switch {
 			case rapid.Bool().Draw(t, "repaired"):
-				records = append(records, carriedBy("Wrong", "ASSIGNED", at), repairing("a", "courier", want, at))
+				records = append(records, carriedBy("Wrong", "ASSIGNED", at), repairing("a", want, at))
 			case want == "":
 				records = append(records, withdrawn("CREATED", at))
 			default:
@@ -212,7 +212,7 @@ func TestPropertyTheLatestCourierWinsInAnyOrder(t *testing.T) {
 
 // A rebuild reads the former input as a source, and must send a repair to the partition of its delivery.
 func TestASourcePassesRepairsOn(t *testing.T) {
-	record := repairing("a", "courier", "Lee", 1)
+	record := repairing("a", "Lee", 1)
 	record.key = `"a"`
 	s := newSource(t, record)
 	s.cfg.Decoder = s.cfg.Decoder.Under(codecs.Rules4)

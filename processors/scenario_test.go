@@ -207,7 +207,7 @@ func (g generator) withClockErrors(s *processors.Settings, events []*codecs.Even
 	share := oneOf(g, 0, 20, 50)
 	for _, e := range events {
 		if g.percent(share) {
-			e.OccurredAt += int64(oneOf[time.Duration](g, -11, -3, -2, -1, 1, 2, 3, 11) * time.Hour)
+			e.OccurredAt += oneOf[int64](g, -11, -3, -2, -1, 1, 2, 3, 11) * int64(time.Hour)
 		}
 	}
 	return events

@@ -8,12 +8,12 @@ import (
 	"deliverystat/codecs"
 )
 
-// truncatedAfter returns a stage that has counted a rejected event and five deliveries, and whose input then keeps some records.
-func truncatedAfter(t *testing.T, kept int) *firstStage {
+// truncated returns a stage that has counted a rejected event and five deliveries, and whose input then keeps two records.
+func truncated(t *testing.T) *firstStage {
 	t.Helper()
 	f := run(t, shortSettings(), malformed("x"),
 		wire("a", "CREATED", 1), wire("b", "CREATED", 1), wire("c", "CREATED", 1), wire("d", "CREATED", 1), wire("e", "CREATED", 1))
-	f.input.records, f.replaced = f.input.records[:kept], true
+	f.input.records, f.replaced = f.input.records[:2], true
 	f.assign()
 	f.replaced = false
 	return f
@@ -34,7 +34,7 @@ func requireExcess(t *testing.T, f *firstStage, position, excess int64) {
 }
 
 func TestTheExcessSaysHowFarATruncatedInputIsCounted(t *testing.T) {
-	f := truncatedAfter(t, 2)
+	f := truncated(t)
 	f.step(0)
 	requireExcess(t, f, 6, 6)
 	f.step(2)
@@ -56,7 +56,7 @@ func TestTheExcessSaysHowFarATruncatedInputIsCounted(t *testing.T) {
 }
 
 func TestAPositionThatAnOlderReleaseHasLeftBeyondTheLogGetsItsExcess(t *testing.T) {
-	f := truncatedAfter(t, 2)
+	f := truncated(t)
 	f.step(2)
 	row := f.checkpointRow()
 	row.Excess, row.Processed = 0, 0
@@ -69,7 +69,7 @@ func TestAPositionThatAnOlderReleaseHasLeftBeyondTheLogGetsItsExcess(t *testing.
 }
 
 func TestATruncatedInputBooksEachRejectedEventOnce(t *testing.T) {
-	f := truncatedAfter(t, 2)
+	f := truncated(t)
 	f.step(0)
 	f.input.records = append(f.input.records, malformed("y"))
 	f.crash()
@@ -80,7 +80,7 @@ func TestATruncatedInputBooksEachRejectedEventOnce(t *testing.T) {
 }
 
 func TestOffsetsThatAreSkippedBelowThePositionOfATruncatedInputAreReported(t *testing.T) {
-	f := truncatedAfter(t, 2)
+	f := truncated(t)
 	f.drain()
 	f.input.records = append(f.input.records, wire("f", "CREATED", 2), wire("g", "CREATED", 2))
 

@@ -124,7 +124,8 @@ func trackingNumber(i int) string { return fmt.Sprintf("1Z%016d", i) }
 func parcel(i int) modelled {
 	m := closedDelivery(i)
 	m.attributes = []named.Value{
-		{Name: "courier", Text: fmt.Sprint("C-", i%3000)}, {Name: "reason", Text: fmt.Sprint("reason ", i%12)},
+		{Name: "courier", Text: fmt.Sprint("C-", i%3000)},
+		{Name: "reason", Text: fmt.Sprint("reason ", i%12)},
 		{Name: "tracking_number", Text: trackingNumber(i)},
 	}
 	return m
