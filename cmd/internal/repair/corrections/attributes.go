@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -177,29 +176,6 @@ func (a *Attributes) Of(row *Row, names []string) (values []named.Value) {
 		values = append(values, v)
 	}
 	return values
-}
-
-// Agrees reports whether the text of a row is the stored text, or what saving the file has made of that text.
-func (a *Attributes) Agrees(row *Row, text, stored string) bool {
-	switch {
-	case text == stored:
-		return true
-	case text == "" || stored == "":
-		return false
-	case a.unended == unendedValue{row.Line, text} && strings.HasPrefix(stored, text):
-		return true
-	case !strings.ContainsFunc(text+stored, unicode.IsLetter): // a spreadsheet drops zeros, and formats numbers
-		return string(appendFolded(nil, text)) == string(appendFolded(nil, stored))
-	}
-	return PlainValue(text) == PlainValue(stored) || text == strings.Map(asciiOrQuestionMark, stored)
-}
-
-// asciiOrQuestionMark is what a client makes of a character that its character set lacks.
-func asciiOrQuestionMark(r rune) rune {
-	if r > unicode.MaxASCII {
-		return '?'
-	}
-	return r
 }
 
 // Notes describes the columns and the values that were not read. names is the result of [Attributes.Names].

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/text/plural"
@@ -22,6 +23,12 @@ type attributePolicy struct {
 	toRepair int // deliveries
 }
 
+// damagedColumn is one kind of damage in the column of an attribute.
+type damagedColumn struct {
+	name   string
+	damage corrections.Damage
+}
+
 // decide completes the report as if no repair had been published yet.
 func (p *attributePolicy) decide(c *attributeComparer) {
 	r := p.report
@@ -30,14 +37,20 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			r.Columns[i].Disputed = false
 		}
 	}
-	unconfirmed := 0
+	unconfirmed, damaged := 0, map[damagedColumn]int{}
 	for d, findings := range c.all() {
 		if p.repairs(d, findings) != "" {
 			p.toRepair++
 		}
 		for i := range findings {
 			f := &findings[i]
-			if f.verdict == valueContradicted && !r.column(f).Disputed && !p.allows(d, f) {
+			if !f.verdict.differs() {
+				continue
+			}
+			switch column := r.column(f); {
+			case column.damageOf(f) != corrections.Undamaged:
+				damaged[damagedColumn{column.Name, column.damageOf(f)}]++
+			case f.verdict == valueContradicted && !column.Disputed && !p.allows(d, f):
 				r.keys = append(r.keys, f.key(d.id))
 				unconfirmed++
 			}
@@ -46,6 +59,11 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 	for _, column := range r.Columns {
 		if column.Disputed {
 			r.Advice = append(r.Advice, column.describeDispute())
+		}
+		for _, damage := range column.damages {
+			if n := damaged[damagedColumn{column.Name, damage}]; n > 0 {
+				r.Advice = append(r.Advice, damage.Describe(column.Name, n))
+			}
 		}
 	}
 	switch {
@@ -61,6 +79,8 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 func (p *attributePolicy) allows(d *delivery, f *finding) bool {
 	switch {
 	case !f.verdict.differs(), p.left != "", p.report.column(f).Disputed:
+		return false
+	case p.report.column(f).damageOf(f) != corrections.Undamaged:
 		return false
 	case !p.scheduled, f.verdict == valueMissing:
 		return true

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/health/comparison"
 	"deliverystat/internal/text/plural"
 )
@@ -39,6 +40,8 @@ type AttributeCount struct {
 	Disputed bool `json:"disputed"`
 	// Examples has the IDs of some deliveries that differ, beginning with the contradicted ones.
 	Examples []string `json:"examples"`
+
+	damages []corrections.Damage // that its equal values show
 }
 
 func (c *attributeComparer) report() *AttributeReport {
@@ -49,7 +52,7 @@ func (c *attributeComparer) report() *AttributeReport {
 	for d, findings := range c.all() {
 		differs := false
 		for i := range findings {
-			r.column(&findings[i]).add(d.id, findings[i].verdict)
+			r.column(&findings[i]).add(d.id, &findings[i])
 			differs = differs || findings[i].verdict.differs()
 		}
 		if differs {
@@ -67,10 +70,13 @@ func (r *AttributeReport) column(f *finding) *AttributeCount {
 	return &r.Columns[slices.IndexFunc(r.Columns, func(c AttributeCount) bool { return c.Name == f.exported.Name })]
 }
 
-func (c *AttributeCount) add(id string, v valueVerdict) {
-	switch v {
+func (c *AttributeCount) add(id string, f *finding) {
+	switch f.verdict {
 	case valueEqual:
 		c.Equal++
+		if f.damage != corrections.Undamaged && !slices.Contains(c.damages, f.damage) {
+			c.damages = append(c.damages, f.damage)
+		}
 	case valueTooRecent:
 		c.TooRecent++
 	case valueMissing:
@@ -81,6 +87,16 @@ func (c *AttributeCount) add(id string, v valueVerdict) {
 		c.Contradicted++
 	}
 	c.Examples = c.Examples[:min(len(c.Examples), maxExamples)]
+}
+
+// damageOf returns the damage of the column that may have changed an exported value too.
+func (c *AttributeCount) damageOf(f *finding) corrections.Damage {
+	for _, damage := range c.damages {
+		if damage.MayAffect(f.exported.Text) {
+			return damage
+		}
+	}
+	return corrections.Undamaged
 }
 
 func (c *AttributeCount) describeDispute() string {

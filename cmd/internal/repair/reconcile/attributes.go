@@ -50,8 +50,9 @@ func (v valueVerdict) differs() bool { return v >= valueMissing }
 // finding is an attribute of a delivery that has a value on at least one side.
 type finding struct {
 	verdict  valueVerdict
-	exported named.Value // with the stamp of its repair
-	stored   named.Value // zero if no event has carried the attribute
+	exported named.Value        // with the stamp of its repair
+	stored   named.Value        // zero if no event has carried the attribute
+	damage   corrections.Damage // without which the exported value would be the stored one
 }
 
 // key identifies a contradiction across runs.
@@ -92,7 +93,12 @@ func (c *attributeComparer) all() iter.Seq2[*delivery, []finding] {
 				if f.stored.Text == "" && exported.Text == "" {
 					continue
 				}
-				f.verdict = c.judge(&d, &f)
+				agrees, damage := c.named.Agrees(d.export, exported.Text, f.stored.Text)
+				if agrees {
+					f.verdict, f.damage = valueEqual, damage
+				} else {
+					f.verdict = c.judge(&d, &f)
+				}
 				f.exported.Stamp = named.Above(f.stored.Stamp, latestExported(&d, c.tableAttributes[i].openedAt))
 				findings = append(findings, f)
 			}
@@ -111,11 +117,10 @@ func (c *attributeComparer) liveOnBothSides(d *delivery) bool {
 	return !st.Forgotten && !st.Closed
 }
 
+// judge returns the verdict on two values that do not agree.
 func (c *attributeComparer) judge(d *delivery, f *finding) valueVerdict {
 	wasCarried := f.stored.Name != ""
 	switch {
-	case c.named.Agrees(d.export, f.exported.Text, f.stored.Text):
-		return valueEqual
 	case !wasCarried && d.opened > d.export.OccurredAt+c.tolerance() && !c.reflects(d, d.opened):
 		return valueTooRecent // the row may be that of an earlier delivery with this ID
 	case !wasCarried:

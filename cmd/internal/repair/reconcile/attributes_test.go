@@ -326,3 +326,45 @@ func TestAttributesOfAnOlderTableAreOnlyCompared(t *testing.T) {
 	require.Equal(t, "[1,0,[0,0,1,0]]", figures(report))
 	require.Contains(t, report.Get("attributes.advice.0").Str, "needs semantics version 4")
 }
+
+func TestAColumnThatAProgramHasDamagedWritesNoValueOfThatKind(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	for name, c := range map[string]struct{ stored, saved, right, damaged, advice string }{
+		"zeros":      {"00340434", "340434", "003701234567890123", "3701234567890123", "have lost their leading zeros"},
+		"separators": {"20417", `"20,417"`, "20418", `"20,418"`, "have another format"},
+		"characters": {"Zoë", "Zo?", "Müller", "M?ller", "export in UTF-8"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFleet(t, clitest.ServeFor(t, "1"))
+			clitest.Send(t, f.Address, f.event("lacking", "ASSIGNED", 1, ""), f.event("other", "ASSIGNED", 1, "Kim"),
+				f.event("text", "ASSIGNED", 1, ""), f.event("same", "ASSIGNED", 1, c.stored))
+			export := func(same, value string) string {
+				return fleetHeader + f.row("lacking", "ASSIGNED", 1, value) + f.row("other", "ASSIGNED", 1, value) +
+					f.row("text", "ASSIGNED", 1, "L-9") + f.row("same", "ASSIGNED", 1, same)
+			}
+
+			report := f.reconcile(export(c.saved, c.damaged), "--repair")
+
+			require.Equal(t, "[2,1,[1,2,1,0]]", figures(report))
+			require.Regexp(t, `^\["attr_courier is not written for 2 deliveries, [^"]*`+c.advice+`[^"]*"\]$`, report.Get("attributes.advice|@ugly").Raw)
+			f.awaitCouriers(map[string]string{"text": "L-9", "lacking": "", "other": "Kim", "same": c.stored})
+
+			f.reconcile(export(c.stored, c.right), "--repair")
+			f.awaitCouriers(map[string]string{"lacking": c.right, "other": c.right})
+		})
+	}
+}
+
+// No stored value shows that the first export has lost its zeros.
+func TestAnExportRestoresLeadingZeros(t *testing.T) {
+	testtier.Slow(t)
+	t.Parallel()
+	f := newFleet(t, clitest.ServeFor(t, "1"))
+	clitest.Send(t, f.Address, f.event("a", "ASSIGNED", 1, ""))
+	f.reconcile(fleetHeader+f.row("a", "ASSIGNED", 1, "340434"), "--repair")
+
+	require.Equal(t, "[0,1,[0,0,1,0]]", figures(f.reconcile(fleetHeader+f.row("a", "ASSIGNED", 1, "00340434"), "--repair")))
+	f.awaitCouriers(map[string]string{"a": "00340434"})
+}
