@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/health/comparison"
@@ -19,6 +20,8 @@ type attributePolicy struct {
 	comparedAt time.Time
 	scheduled  bool
 	left       string // why the run repairs nothing; "" if it may repair
+	// shortage has kept the run from finding out which stored values are newer than the export. It is usually nil.
+	shortage *memory.ExceededError
 
 	toRepair int // deliveries
 }
@@ -37,7 +40,7 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			r.Columns[i].Disputed = false
 		}
 	}
-	unconfirmed, damaged := 0, map[damagedColumn]int{}
+	unconfirmed, unchecked, damaged := 0, 0, map[damagedColumn]int{}
 	for d, findings := range c.all() {
 		if p.repairs(d, findings) != "" {
 			p.toRepair++
@@ -50,6 +53,8 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			switch column := r.column(f); {
 			case column.damageOf(f) != corrections.Undamaged:
 				damaged[damagedColumn{column.Name, column.damageOf(f)}]++
+			case p.isUnchecked(f):
+				unchecked++
 			case f.verdict == valueContradicted && !column.Disputed && !p.allows(d, f):
 				r.keys = append(r.keys, f.key(d.id))
 				unconfirmed++
@@ -66,6 +71,10 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			}
 		}
 	}
+	if unchecked > 0 {
+		r.Advice = append(r.Advice, fmt.Sprintf("left %s, because %v to check whether the stored ones are newer than the export: "+
+			"raise the limit, see %s", plural.Count(unchecked, "value"), p.shortage, memory.Guide))
+	}
 	switch {
 	case p.left != "" && r.Differences > 0:
 		r.Advice = append(r.Advice, p.left)
@@ -80,13 +89,18 @@ func (p *attributePolicy) allows(d *delivery, f *finding) bool {
 	switch {
 	case !f.verdict.differs(), p.left != "", p.report.column(f).Disputed:
 		return false
-	case p.report.column(f).damageOf(f) != corrections.Undamaged:
+	case p.report.column(f).damageOf(f) != corrections.Undamaged, p.isUnchecked(f):
 		return false
 	case !p.scheduled, f.verdict == valueMissing:
 		return true
 	}
 	since := time.Unix(0, max(f.stored.At, d.export.OccurredAt))
 	return p.previous.ConfirmsAttribute(p.comparedAt, f.exported.Name, f.key(d.id), since)
+}
+
+// isUnchecked reports whether a stored value may be newer than the export without the run having noticed.
+func (p *attributePolicy) isUnchecked(f *finding) bool {
+	return p.shortage != nil && f.stored.Name != ""
 }
 
 // repairs returns the stamped values that the run writes for a delivery.

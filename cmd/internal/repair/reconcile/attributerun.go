@@ -3,20 +3,24 @@ package reconcile
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"deliverystat/cmd/internal/base/memory"
 	"deliverystat/cmd/internal/repair/corrections"
 	"deliverystat/codecs"
 	"deliverystat/internal/formats/named"
 	"deliverystat/internal/formats/replacement"
+	"deliverystat/internal/text/plural"
 	"deliverystat/processors/kafka"
 )
 
 // reconcileAttributes adds the named attributes to a report, and repairs them with Apply or Repair. It follows the
-// corrections, so that a delivery which they have added gets its values in the same run.
+// corrections, so that a delivery which they have added gets its values in the same run. No count depends on an
+// attribute, so a lack of memory here must not cost the verdict on the counts.
 func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
 	columns := &r.ledger.named
 	names := columns.Names()
@@ -29,20 +33,26 @@ func (r *run) reconcileAttributes(ctx context.Context, report *Report) error {
 	}
 	c := &attributeComparer{comparer: r.comparer(), names: names}
 	found := c.report()
+	var shortage *memory.ExceededError
 	if found.Differences > 0 {
-		if err := r.awaitValues(ctx, c); err != nil {
+		if err := r.awaitValues(ctx, c); err != nil && !errors.As(err, &shortage) {
 			return err
 		}
 		found = c.report()
 	}
 	report.Attributes = found
 	policy := &attributePolicy{report: found, previous: r.Previous, comparedAt: report.asOf, scheduled: r.ledger.scheduled}
+	policy.shortage = shortage
 	policy.left = r.whyAttributesAreLeft(report)
 	policy.decide(c)
 	if policy.toRepair == 0 {
 		return nil
 	}
-	if err := r.repairAttributes(ctx, c, policy); err != nil {
+	switch err := r.repairAttributes(ctx, c, policy); {
+	case errors.As(err, &shortage):
+		found.Advice = append(found.Advice, fmt.Sprintf("the repairs of %s were published, but still count as differences, "+
+			"because %v to read them back; see %s", plural.Count(policy.toRepair, "delivery"), shortage, memory.Guide))
+	case err != nil:
 		return corrections.Unfinished(err)
 	}
 	return nil
@@ -78,7 +88,7 @@ func (r *run) awaitValues(ctx context.Context, c *attributeComparer) error {
 		}
 	}
 	if err := r.table.Memory.Reserve(len(ids) * bytesPerDifference); err != nil {
-		return fmt.Errorf("with other attributes in %d deliveries, %w", len(ids), err)
+		return err
 	}
 	r.Progress.Show("looking for attributes that have changed after the export")
 	return r.findLaterValues(ctx, c, ids)
