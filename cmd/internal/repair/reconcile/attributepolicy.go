@@ -24,6 +24,8 @@ type attributePolicy struct {
 	shortage *memory.ExceededError
 
 	toRepair int // deliveries
+	// vouched counts the values that a person's run replaces, by the attributes that the job would leave as disputed.
+	vouched map[string]int
 }
 
 // damagedColumn is one kind of damage in the column of an attribute.
@@ -36,8 +38,11 @@ type damagedColumn struct {
 func (p *attributePolicy) decide(c *attributeComparer) {
 	r := p.report
 	if p.left == "" && !p.scheduled { // a person vouches for the export
+		p.vouched = map[string]int{}
 		for i := range r.Columns {
-			r.Columns[i].Disputed = false
+			if r.Columns[i].Disputed {
+				p.vouched[r.Columns[i].Name], r.Columns[i].Disputed = 0, false
+			}
 		}
 	}
 	unconfirmed, unchecked, damaged := 0, 0, map[damagedColumn]int{}
@@ -49,6 +54,9 @@ func (p *attributePolicy) decide(c *attributeComparer) {
 			f := &findings[i]
 			if !f.verdict.differs() {
 				continue
+			}
+			if _, isVouched := p.vouched[f.exported.Name]; isVouched && f.verdict == valueContradicted && p.allows(d, f) {
+				p.vouched[f.exported.Name]++
 			}
 			switch column := r.column(f); {
 			case column.damageOf(f) != corrections.Undamaged:
@@ -112,6 +120,15 @@ func (p *attributePolicy) repairs(d *delivery, findings []finding) named.Values 
 		}
 	}
 	return named.Of(values...)
+}
+
+// cautionAboutVouched adds to the report which disputed values the published repairs replace.
+func (p *attributePolicy) cautionAboutVouched() {
+	for _, column := range p.report.Columns {
+		if n := p.vouched[column.Name]; n > 0 {
+			p.report.Advice = append(p.report.Advice, column.describeReplaced(n))
+		}
+	}
 }
 
 // recount updates the report after the table has processed the repairs.

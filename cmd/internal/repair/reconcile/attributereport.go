@@ -105,6 +105,12 @@ func (c *AttributeCount) describeDispute() string {
 		c.Contradicted, c.Equal+c.Contradicted, c.Name)
 }
 
+func (c *AttributeCount) describeReplaced(n int) string {
+	return fmt.Sprintf("this run has replaced %d of %d values of %s; check that attr_%[3]s has what the events have, such as a name and not an ID; "+
+		"if not, a correct export undoes the change: run --repair without --record on that export",
+		n, c.Equal+c.Contradicted, c.Name)
+}
+
 // verdict returns the figures to record. It returns nil for nil.
 func (r *AttributeReport) verdict() *comparison.Attributes {
 	if r == nil {

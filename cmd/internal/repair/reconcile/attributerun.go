@@ -142,6 +142,7 @@ func (r *run) repairAttributes(ctx context.Context, c *attributeComparer, policy
 	if err != nil {
 		return err
 	}
+	policy.cautionAboutVouched()
 	r.Progress.Show("waiting until the attributes are stored")
 	if err := r.table.AwaitCounted(ctx, at, r.ledger.visit); err != nil {
 		return err

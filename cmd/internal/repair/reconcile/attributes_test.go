@@ -203,6 +203,9 @@ func TestTheJobLeavesAColumnThatContradictsMostValues(t *testing.T) {
 	}
 	require.False(t, f.reconcile(contradicting(9)).Get("attributes.columns.0.disputed").Bool())
 
+	look := f.Reconcile(t, contradicting(10), f.profile, "--as-of=now")
+	require.Contains(t, look.Stdout, "the export contradicts 10 of 19 values of courier")
+
 	f.job(contradicting(10))
 	report := f.job(contradicting(10))
 	require.Equal(t, "[11,0,[9,1,10,0]]", figures(report))
@@ -212,8 +215,13 @@ func TestTheJobLeavesAColumnThatContradictsMostValues(t *testing.T) {
 	f.awaitCouriers(map[string]string{"d0": "Kim", "lacking": ""})
 	awaitWarnings(t, f.Served, "")
 
-	require.Equal(t, "[0,11,[9,1,10,0]]", figures(f.reconcile(contradicting(10), "--repair")))
+	report = f.reconcile(contradicting(10), "--repair")
+	require.Equal(t, "[0,11,[9,1,10,0]]", figures(report))
+	require.Regexp(t, "has replaced 10 of 19 values of courier.*a correct export undoes", report.Get("attributes.advice.0").Str)
 	f.awaitCouriers(map[string]string{"d0": "17", "d18": "Kim", "lacking": "17"})
+
+	f.reconcile(strings.ReplaceAll(contradicting(10), ",17\n", ",Kim\n"), "--repair")
+	f.awaitCouriers(map[string]string{"d0": "Kim", "d9": "Kim", "lacking": "Kim"})
 }
 
 func TestOnlyTheColumnsOfKnownAttributesAreRead(t *testing.T) {
