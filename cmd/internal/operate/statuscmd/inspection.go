@@ -218,6 +218,9 @@ func (in *inspection) checkComparison(facts *warnings.Facts) {
 		Differences: record.Differences(), Repaired: record.Repaired, LeftOut: record.LeftOut, NotProved: record.NotProved,
 		Overdue: record.Overdue(facts.Now), Stalled: record.Stall != nil,
 	}
+	if a := record.Attributes; a != nil {
+		in.report.Comparison.Attributes = &comparedAttributes{Differences: a.Differences, Repaired: a.Repaired}
+	}
 	if !record.ComparedAt.IsZero() {
 		in.report.Comparison.ComparedAt = new(record.ComparedAt.UTC())
 	}

@@ -134,6 +134,12 @@ func describeComparison(c *lastComparison, now time.Time) string {
 	if len(c.NotProved) > 0 {
 		verdict += "; not proved: " + strings.Join(c.NotProved, ", ")
 	}
+	if a := c.Attributes; a != nil && a.Differences > 0 {
+		verdict += "; attributes differ in " + plural.Count(a.Differences, "live delivery")
+	}
+	if a := c.Attributes; a != nil && a.Repaired > 0 {
+		verdict += "; attributes repaired in " + plural.Thousands(a.Repaired)
+	}
 	if c.Stalled {
 		verdict += "; the export is stalled"
 	}

@@ -136,6 +136,19 @@ func TestADoubtAboutMostDeliveriesIsAProblem(t *testing.T) {
 	}
 }
 
+func TestDifferencesOfAttributesAreShownButAreNoProblem(t *testing.T) {
+	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+	record := &comparison.Record{}
+	record.ComparedAt, record.Attributes = now.Add(-3*time.Minute), &comparison.Attributes{Differences: 251, Repaired: 4}
+	in := offlineInspection(t)
+
+	in.checkComparison(&warnings.Facts{Comparison: record, Now: now})
+
+	require.Equal(t, "compared 3 min ago: no differences; attributes differ in 251 live deliveries; attributes repaired in 4",
+		describeComparison(in.report.Comparison, now))
+	require.Empty(t, in.report.Problems)
+}
+
 func TestAComparisonClaimsNoMoreThanItProved(t *testing.T) {
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	result := comparison.Result{ComparedAt: now.Add(-3 * time.Minute), Repaired: 2, LeftOut: 39, NotProved: []string{"stuck", "overdue"}}

@@ -64,6 +64,14 @@ type lastComparison struct {
 	NotProved   []string   `json:"not_proved,omitempty"`
 	Overdue     bool       `json:"overdue"`
 	Stalled     bool       `json:"stalled,omitempty"`
+
+	Attributes *comparedAttributes `json:"attributes,omitempty"`
+}
+
+// comparedAttributes counts live deliveries. No count depends on a named attribute, so a difference is no problem.
+type comparedAttributes struct {
+	Differences int64 `json:"differences"`
+	Repaired    int64 `json:"repaired,omitempty"`
 }
 
 // problem is something that needs attention. The type is one of those below, or that of a warning.
