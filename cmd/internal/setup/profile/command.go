@@ -24,6 +24,7 @@ type Command struct {
 
 type checkCommand struct {
 	TopicSample
+	config.Sourcing
 
 	Last          int    `help:"Number of records to read from all of --topic; at least one of each partition." default:"10000"`
 	File          string `arg:"" help:"A YAML file, or the name of a built-in profile: ${profiles}." placeholder:"FILE|NAME"`
@@ -50,7 +51,7 @@ func (c *checkCommand) Run(ctx context.Context, p *command.Process) error {
 	for _, warning := range profile.Warnings() {
 		lines = append(lines, "Warning: "+warning+".")
 	}
-	if len(profile.Attributes()) > 0 { // this command does not know how serve reads the topic
+	if len(profile.Attributes()) > 0 && len(c.Sources) == 0 {
 		lines = append(lines, "Note: "+config.AttributesNeedSource+".")
 	}
 	if _, err := fmt.Fprintln(p.Stdout, strings.Join(lines, "\n")); err != nil {

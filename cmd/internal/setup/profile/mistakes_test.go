@@ -121,6 +121,14 @@ func TestProfileCheckSaysThatOnlySourcesMapAttributes(t *testing.T) {
 
 	require.Zero(t, got.Code)
 	require.Contains(t, got.Stdout, "attributes has no effect on a direct input")
+
+	settings := filepath.Join(t.TempDir(), "deliverystat.yaml")
+	clitest.WriteFile(t, settings, "sources: [my-events]\n")
+	withSource := clitest.Invoke(t, "profile", "check", profile, "--config="+settings)
+
+	require.Zero(t, withSource.Code, withSource.Stderr)
+	withoutNote, _, _ := strings.Cut(got.Stdout, "Note: attributes")
+	require.Equal(t, withoutNote, withSource.Stdout)
 }
 
 // proposeAfterExpiry proposes a profile for the topics created and delivered, of which one has lost its older records.
