@@ -20,6 +20,8 @@ var (
 	// driverIdentity matches the words of a driver's name or ID, but not those of a tip or a license.
 	driverIdentity = regexp.MustCompile(`_drivers?_?((info|details|profile|user)_)?((full|display|first|last|user|nick)_?)?` +
 		`(name|id|uuid|code|no|number|ref|key)_$`)
+	// driverHolder matches the name of an object whose member driver is a person, and no amount or note for that person.
+	driverHolder = regexp.MustCompile(`_(vehicle|car|cab|taxi|van|truck|trip|ride|assignment)_$`)
 )
 
 // couriers are the fields that may describe the courier. A rider is the courier of a food delivery, but the passenger of
@@ -60,7 +62,8 @@ func isOfRider(f *field) bool { return riderWord.MatchString(f.words()) }
 func isOfDriver(f *field) bool { return driverWord.MatchString(words(f.path)) && !isOfRider(f) }
 
 // namesDriver reports whether f is the name or the ID of a driver. A field that is only called driver must stand in the
-// same object as the rider or at the top, unlike tip.driver. So must one such as assigned_driver, which also needs texts.
+// same object as the rider, at the top, or in an object such as vehicle, unlike tip.driver. So must one such as
+// assigned_driver, which also needs texts.
 func namesDriver(f, rider *field) bool {
 	if driverIdentity.MatchString(words(f.path)) {
 		return true
@@ -72,7 +75,7 @@ func namesDriver(f, rider *field) bool {
 	if !riderWord.MatchString(rider.name) {
 		owner = parentOf(owner)
 	}
-	isBeside := parentPath(f) == owner || parentPath(f) == ""
+	isBeside := parentPath(f) == owner || parentPath(f) == "" || driverHolder.MatchString(f.parent)
 	isPerson := best(courierRule().hints, f.words()) > 0 // not note_for_driver
 	return isBeside && isPerson && (f.name == "_driver_" || f.numbers == 0)
 }

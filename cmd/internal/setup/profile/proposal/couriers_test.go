@@ -37,6 +37,8 @@ func TestARiderBesideADriverIsThePassenger(t *testing.T) {
 		{`"rider":{"name":"P #D"}`, `"driver":{"profile":{"name":"D #O"}}`, "driver.profile.name", "rider.name"},
 		{`"rider_name":"P #D"`, `"rider_name":"P #D","driver_username":"d#O"`, "driver_username", "rider_name"},
 		{`"rider":"P #O"`, `"rider":"P #O","driver":"D #O"`, "driver", "rider"},
+		{`"rider_name":"P #D"`, `"rider_name":"P #D","vehicle":{"driver":"D #O"}`, "vehicle.driver", "rider_name"},
+		{`"rider":{"id":#O}`, `"rider":{"id":#O},"assignment":{"driver":7#O}`, "assignment.driver", "rider.id"},
 		{`"rider_id":"p#O"`, `"rider_id":"p#O","assigned_driver":"D #O"`, "assigned_driver", "rider_id"},
 		{`"rider_id":"p#O"`, `"rider_id":"p#O","driver_id":#O,"tip":{"driver":200}`, "driver_id", "rider_id"},
 	} {
@@ -59,7 +61,7 @@ func TestThePhoneOfAPassengerIsNotThatOfTheCourier(t *testing.T) {
 func TestARiderWithoutADriverIsTheCourier(t *testing.T) {
 	for _, members := range []string{
 		`"weight":1`, `"tip":{"driver":200}`, `"tip":{"driver":"2.50"}`, `"tip_driver":200`, `"driver_tip":200`,
-		`"note_for_driver":"ring"`, `"driver_license_no":"L#O"`, `"driver":null`,
+		`"note_for_driver":"ring"`, `"driver_license_no":"L#O"`, `"driver":null`, `"notes":{"driver":"ring"}`,
 	} {
 		p := usable(t, trips(`"rider":{"id":#O,"driver_license":"L#O"},`+members))
 
