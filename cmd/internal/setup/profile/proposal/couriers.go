@@ -95,7 +95,12 @@ func (r *roles) occurTogether(s *Sample, a, b []*field) bool {
 
 // repeatsCourier reports whether the event after one with a courier clearly more often has that courier again than none.
 // Only then does a null mean that the courier was withdrawn, because some serializers write null for every unset field.
-func (r *roles) repeatsCourier(s *Sample, courier []*field) bool {
+// An event with a terminal status never clears, so its null is harmless.
+func (r *roles) repeatsCourier(s *Sample, courier []*field, statuses []*status) bool {
+	isTerminal := map[string]bool{}
+	for _, one := range statuses {
+		isTerminal[spellingOf(one.sent)] = one.terminal
+	}
 	repeated, lacking := 0, 0
 	for _, rows := range r.groups {
 		for n, i := range rows[1:] {
@@ -103,7 +108,7 @@ func (r *roles) repeatsCourier(s *Sample, courier []*field) bool {
 			isSameStep := one.text(r.status.field) == before.text(r.status.field) // such as a duplicate
 			switch was, is := before.firstText(courier), one.firstText(courier); {
 			case was == "":
-			case is == "" && !one.sparse:
+			case is == "" && !one.sparse && !isTerminal[spellingOf(one.text(r.sent))]:
 				lacking++
 			case is == was && !isSameStep:
 				repeated++

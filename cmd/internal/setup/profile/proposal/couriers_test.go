@@ -81,7 +81,7 @@ func TestANullClearsTheCourierOnlyIfTheEventsRepeatIt(t *testing.T) {
 		"only when assigned":      {trips(none, rider, none), false},
 		"also when delivered":     {trips(none, rider, none, rider), false},
 		"only in duplicates":      {strings.Repeat(trips(none, rider, none), 3), false},
-		"in two events of three":  {trips(none, rider, rider, none), false},
+		"except when delivered":   {trips(none, rider, rider, none), true},
 		"omitted, unless changed": {trips(`"a":1`, rider, `"a":1`), false},
 	} {
 		p := usable(t, c.file)

@@ -75,7 +75,7 @@ func (w *writer) offerAttributes() {
 	if len(found.passengers) > 0 {
 		w.line("# %s is not offered as the courier, because a rider beside a driver is usually the passenger.", oneLine(w.pathsOf(found.passengers)))
 	}
-	clears := w.roles.repeatsCourier(w.sample, found.named)
+	clears := w.roles.repeatsCourier(w.sample, found.named, w.all)
 	if clears {
 		w.line("# The events repeat the courier, so a null means that the delivery has none (null_clears).")
 	}
