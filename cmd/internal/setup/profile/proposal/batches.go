@@ -30,7 +30,7 @@ func (s *Sample) splitLists(r *roles) bool {
 			all.batch = path
 		}
 	} else {
-		all.batch = s.occasionalBatch(r)
+		all.batch = cmp.Or(s.occasionalBatch(r), s.keyedBatch(r))
 	}
 	if all.each == "" && all.batch == "" {
 		return false
@@ -73,6 +73,29 @@ func (s *Sample) occasionalBatch(r *roles) string {
 		}
 	}
 	return ""
+}
+
+// keyedBatch returns the path of the list that has the status, if the record key was taken for the delivery ID although
+// the elements name different deliveries. Otherwise it returns "". One element of each list cannot show that difference,
+// so keyedBatch collects all elements.
+func (s *Sample) keyedBatch(r *roles) string {
+	end := strings.LastIndex(r.status.path, ".-1.")
+	if end < 0 || !r.delivery.outer || r.delivery.given {
+		return ""
+	}
+	all := &Sample{origin: s.origin, batch: r.status.path[:end]}
+	for i := range s.examined {
+		all.Add(&s.examined[i])
+	}
+	split, key := all.findRoles(), all.byPath[r.delivery.path]
+	if !split.found() || key == nil || !all.isInElement(split.delivery.field) {
+		return ""
+	}
+	isID := split.delivery.score(vocabulary().delivery) >= 1 || split.behavesLikeID(all)
+	if !isID || all.determines(key, split.delivery.field) {
+		return ""
+	}
+	return all.batch
 }
 
 // rowsOfBatch returns a row for each event of an object. record has the values of the envelopes, and limit bounds

@@ -3,6 +3,7 @@ package proposal_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -202,4 +203,58 @@ func TestAListOfSeveralBatchesGetsAQuestion(t *testing.T) {
 		require.Contains(t, p.YAML, "  events: routes.-1.stops\n")
 		require.Equal(t, asks, strings.Contains(p.YAML, question), p.YAML)
 	}
+}
+
+func TestTheKeyOfABatchChangesNothing(t *testing.T) {
+	for _, id := range []string{"parcel", "parcel_id", "barcode"} {
+		for _, envelope := range []string{`{"uploaded_at":"#T","scans":[#L]}`, `[#L]`} {
+			records := batched(envelope, scans(strings.Replace(plainScan, "parcel_id", id, 1)))
+			keyless := proposeForTopics(t, records, nil)
+			for name, keyOf := range map[string]func(n int, parcels []string) string{
+				"scanner":      func(n int, _ []string) string { return fmt.Sprint("scanner-", n%4) },
+				"upload":       func(n int, _ []string) string { return fmt.Sprint("upload-", n) },
+				"first parcel": func(_ int, parcels []string) string { return parcels[0] },
+				"last parcel":  func(_ int, parcels []string) string { return parcels[len(parcels)-1] },
+			} {
+				t.Run(id+" "+envelope+" "+name, func(t *testing.T) {
+					for n := range records {
+						records[n].Key = []byte(keyOf(n, regexp.MustCompile(`P\d+`).FindAllString(string(records[n].Value), -1)))
+					}
+
+					p := proposeForTopics(t, records, nil)
+
+					require.False(t, p.InDoubt, p.YAML)
+					require.Contains(t, p.YAML, scanCounts)
+					require.Subset(t, p.Assumed, []string{"delivery_id: " + id, "occurred_at: scanned_at"})
+					require.Equal(t, keyless.YAML, p.YAML)
+				})
+			}
+		}
+	}
+}
+
+func TestAKeyedHistoryIsNoBatch(t *testing.T) {
+	histories := map[string][]string{}
+	var records []samples.Record
+	for n, event := range scans(`#D{"status":"#S","at":"#T","hub":"h#G","order_id":"O#D","id":"e#N"}`) {
+		parcel, scan := event.value[:3], strings.Replace(event.value[3:], "#N", fmt.Sprint(n), 1)
+		histories[parcel] = append(histories[parcel], strings.Replace(scan, "O"+parcel, "O"+parcel[:2], 1))
+		value := `{"scans":[` + strings.Join(histories[parcel], ",") + `]}`
+		records = append(records, samples.Record{Topic: "scans", Key: []byte("P" + parcel), Value: []byte(value)})
+	}
+
+	p := proposeForTopics(t, records, nil)
+
+	require.Subset(t, p.Assumed, []string{"delivery_id: $key", "status: scans.-1.status"})
+	require.Contains(t, p.YAML, "live: CREATED 1, PICKED_UP 2; closed: DELIVERED 40\n")
+}
+
+func TestTheTimeOfAnEventIsOfferedOnceAnAnswerShowsTheBatch(t *testing.T) {
+	records := batched(`{"batch_id":"B#N","uploaded_at":"#T","scans":[#L]}`, scans(strings.Replace(plainScan, "parcel_id", "barcode", 1)))
+	answered := edited(t, proposeForTopics(t, records, nil).YAML, "^  delivery_id: .*", "  delivery_id: scans.-1.barcode")
+	answered = edited(t, answered, "^  occurred_at: .*", "  occurred_at: uploaded_at")
+
+	p := proposeForTopics(t, records, givenProfile(t, answered))
+
+	require.Contains(t, p.YAML, "# ? Should occurred_at be scanned_at,")
 }

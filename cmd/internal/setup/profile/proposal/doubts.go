@@ -24,7 +24,9 @@ func (r *roles) keepPlausible(s *Sample) {
 // between such times, and a name such as timestamp fits the sending of a webhook as well as a scan. If the chosen time
 // is that of a batch, any other time of its events is an alternative.
 func (r *roles) addEarlierTimes(s *Sample) {
-	if r.time.field == nil || r.time.given || r.kind == deliveryTable {
+	precedesBatch := s.batch != "" && s.given.stopped && !s.given.has("events") // a guess for a list that seemed a history
+	isAnswered := r.time.given && !precedesBatch
+	if r.time.field == nil || isAnswered || r.kind == deliveryTable {
 		return
 	}
 	for _, c := range r.advancing {
@@ -102,6 +104,8 @@ func (r *roles) mayBeID(s *Sample, f *field) bool {
 	case f.n == 0 || chosenRepeats > 0 && repeats == 0:
 		return false
 	case f.score(vocabulary().store) > 0: // in a sample of a large market, few deliveries share a store
+		return false
+	case s.arrays && f.outer && !s.determines(f, r.delivery.field): // the key of a record with several deliveries
 		return false
 	case f.score(hints) > 0 || f.inList:
 		return true

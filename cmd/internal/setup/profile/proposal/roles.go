@@ -316,7 +316,8 @@ func (s *Sample) deliveries(status *field) (all []candidate) {
 			named = 0
 		}
 		isRare := max(2, 2*len(s.topics))*f.n < status.n
-		if f == status || !f.onlyTextsAndNumbers() || isRare {
+		isOfBatch := f.outer && s.batch != "" // such as the key, which all events of the record share
+		if f == status || !f.onlyTextsAndNumbers() || isRare || isOfBatch {
 			continue
 		}
 		isUnnamedTime := named == 0 && strings.Contains(f.order[0], ":") && holdsTimes(f)
