@@ -120,8 +120,34 @@ func (r *roles) repeatsCourier(s *Sample, courier []*field, statuses []*status) 
 
 // lostCourier returns a question if the records that f ignores give a delivery another courier, or "".
 func (s *Sample) lostCourier(r *roles, f *filter) string {
-	if best(vocabulary().kind, f.name) == 0 && f.score(vocabulary().table) > 0 { // the IDs of another table mean nothing
+	courier, changes := s.ignoredCourier(r, f)
+	if courier == nil {
 		return ""
+	}
+	advice := "Should the attribute follow those records?"
+	lacksStatus := func(i int) bool { return s.rows[i].text(r.status.field) == "" }
+	if f.field == r.status.field || slices.ContainsFunc(changes, lacksStatus) {
+		advice = "Can the producer send the delivery's current status in those records?"
+	}
+	return fmt.Sprintf("%s are ignored, but carry a new courier in %s, which the attribute courier then misses. "+
+		"%s If so, remove them from the filter.", s.recordsByKind(f.field, changes), courier.path, advice)
+}
+
+// courierAtStake returns a warning, with a trailing space, if a filter for the kinds of f would lose a courier.
+// Otherwise it returns "".
+func (s *Sample) courierAtStake(r *roles, f *field, kinds []string) string {
+	courier, changes := s.ignoredCourier(r, &filter{field: f, except: true, listed: kinds})
+	if courier == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s carry a new courier in %s, which the attribute courier misses if they are ignored. ",
+		s.recordsByKind(f, changes), courier.path)
+}
+
+// ignoredCourier returns the field in which records that f ignores name a new courier, or nil, and those rows.
+func (s *Sample) ignoredCourier(r *roles, f *filter) (*field, []int) {
+	if best(vocabulary().kind, f.name) == 0 && f.score(vocabulary().table) > 0 { // the IDs of another table mean nothing
+		return nil, nil
 	}
 	current := slices.DeleteFunc(slices.Clone(s.fields), func(c *field) bool {
 		return c.outer || c.previous || !c.onlyTextsAndNumbers()
@@ -131,10 +157,10 @@ func (s *Sample) lostCourier(r *roles, f *filter) string {
 	weaker := slices.DeleteFunc(slices.Clone(found.fields), func(c *field) bool { return best(courierRule().hints, c.words()) <= 0 })
 	for _, courier := range slices.Concat(found.named, weaker) {
 		if changes := s.ignoredChanges(r, f, courier); len(changes) > 0 {
-			return s.courierQuestion(r, f, courier, changes)
+			return courier, changes
 		}
 	}
-	return ""
+	return nil, nil
 }
 
 // ignoredChanges returns the rows that f ignores, and in which the courier has a new value. The first row of a delivery
@@ -148,16 +174,12 @@ func (s *Sample) ignoredChanges(r *roles, f *filter, courier *field) []int {
 	return slices.DeleteFunc(changes, func(i int) bool { return isFirst[i] })
 }
 
-func (s *Sample) courierQuestion(r *roles, f *filter, courier *field, changes []int) string {
+// recordsByKind names rows by their values of f, as the subject of a sentence.
+func (s *Sample) recordsByKind(f *field, rows []int) string {
 	var kinds []string
-	advice := "Should the attribute follow those records?"
-	for _, i := range changes {
-		kinds = append(kinds, cmp.Or(s.rows[i].text(f.field), "null"))
-		if f.field == r.status.field || s.rows[i].text(r.status.field) == "" {
-			advice = "Can the producer send the delivery's current status in those records?"
-		}
+	for _, i := range rows {
+		kinds = append(kinds, cmp.Or(s.rows[i].text(f), "null"))
 	}
 	slices.Sort(kinds)
-	return fmt.Sprintf("Records whose %s is %.120s are ignored, but carry a new courier in %s, which the attribute courier then misses. "+
-		"%s If so, remove them from the filter.", f.path, strings.Join(slices.Compact(kinds), " or "), courier.path, advice)
+	return fmt.Sprintf("Records whose %s is %.120s", f.path, strings.Join(slices.Compact(kinds), " or "))
 }

@@ -1,6 +1,7 @@
 package proposal_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -125,4 +126,20 @@ func TestAnIgnoredKindThatCarriesANewCourierIsNamed(t *testing.T) {
 
 	const ping = `{"parcel_id":#D,"type":"location","at":"#T","driver_id":"#P"}`
 	require.Empty(t, usable(t, journeys(repeat(10, "-/a ASSIGNED/a -/a DELIVERED/a"), ping, step, ping, step)).Questions)
+}
+
+func TestTheAdviceToIgnoreAKindSaysThatItCarriesTheCourier(t *testing.T) {
+	const step = `{"parcel_id":#D,"kind":"scan","status":"#S","at":"#T","courier":{"name":"#P"}}`
+	const loss = "Records whose kind is courier_changed carry a new courier in courier.name, which the attribute courier misses " +
+		"if they are ignored. Are they pings?"
+	for next, changes := range map[string]bool{"a": false, "b": true} {
+		steps := fmt.Sprintf("CREATED/a ASSIGNED/a ASSIGNED/%s PICKED_UP/%[1]s DELIVERED/%[1]s", next)
+		// A late record keeps the kind from being ignored at once.
+		file := journeys(repeat(20, steps, "CREATED/a ASSIGNED/a CREATED/a"), step, step, strings.Replace(step, "scan", "courier_changed", 1), step)
+
+		p := proposeForFile(t, file)
+
+		require.Contains(t, p, "Are they pings?")
+		require.Equal(t, changes, strings.Contains(p, loss), p)
+	}
 }

@@ -145,8 +145,8 @@ func (w *writer) doubtKinds() {
 		if len(suspects) == 0 {
 			continue
 		}
-		w.ask("Records of the kinds %.60q are counted, but rarely or never change the status. Are they pings? Then ignore them with %s",
-			suspects, w.exceptWith(f, suspects...))
+		w.ask("Records of the kinds %.60q are counted, but rarely or never change the status. %sAre they pings? Then ignore them with %s",
+			suspects, s.courierAtStake(r, f, suspects), w.exceptWith(f, suspects...))
 		w.askPath(keyStatus, "Does %s have the steps of a delivery, such as %s, instead of %s? If so, set status: %s.",
 			w.path(f.path), examples(f), w.path(r.status.path), w.paths(f.path))
 	}
