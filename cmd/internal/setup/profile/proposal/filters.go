@@ -163,22 +163,21 @@ func isUpdate(name string) bool { return vocabulary().update.MatchString(words(n
 // The filter uses except rather than only, so that a status which the sample lacks is not ignored silently.
 func (s *Sample) otherStatuses(r *roles) *filter {
 	found := &filter{field: r.status.field, except: true, unsure: true}
-	var ignored []string
-	var evidence string
+	var ignored, evidence []string
 	for _, one := range s.statusesOf(r) {
 		if one.isNoise() {
 			found.listed = append(found.listed, one.sent)
 			ignored = append(ignored, fmt.Sprintf("with the status %.60q", one.sent))
-			evidence += " " + one.occurrences()
+			evidence = append(evidence, one.occurrences())
 		}
 	}
 	if slices.ContainsFunc(s.rows, func(one row) bool { return one.text(r.status.field) == "" && !one.sparse }) {
 		found.listed = append(found.listed, "")
 		ignored = append(ignored, "without a status")
-		evidence += " null stands for those without a status."
+		evidence = append(evidence, "null stands for those without a status.")
 	}
 	found.why = "Is it right to ignore the records " + strings.Join(ignored, " or ") + ", as no steps of a delivery? " +
-		"If not, remove them from except, and add them to the lifecycle." + evidence
+		"If not, remove them from except, and add them to the lifecycle. " + strings.Join(evidence, " ")
 	return found
 }
 
