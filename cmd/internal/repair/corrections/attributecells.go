@@ -54,7 +54,8 @@ func (f *rowReader) readAttributes(r *samples.Record) named.Values {
 			cells = append(cells, attributeCell{name: name})
 		}
 	}
-	if f.columns.attributes = cells; len(cells) == 0 {
+	f.columns.attributes = cells
+	if len(cells) == 0 {
 		return ""
 	}
 	slices.SortStableFunc(cells, func(a, b attributeCell) int { return strings.Compare(a.name, b.name) })

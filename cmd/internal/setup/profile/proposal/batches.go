@@ -109,7 +109,8 @@ func (s *Sample) rowsOfBatch(object gjson.Result, record row, limit int) (rows [
 	}
 	name := s.batch[strings.LastIndexByte(s.batch, '.')+1:]
 	for _, element := range s.elements.Array() {
-		if element = unquoted(element); !element.IsObject() || len(rows) > limit {
+		element = unquoted(element)
+		if !element.IsObject() || len(rows) > limit {
 			continue
 		}
 		one := record
