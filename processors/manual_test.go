@@ -22,7 +22,7 @@ func TestExampleOfTheCountingPageIsTrue(t *testing.T) {
 	settings := processors.DefaultSettings()
 	replay := processors.NewReplay(settings)
 	arrived := int64(0)
-	rows := regexp.MustCompile(`(?m)^\| \d+ \|.*$`).FindAllString(string(page), -1)
+	rows := regexp.MustCompile(`(?m)^\| \d+ \| [A-Z] \|.*$`).FindAllString(string(page), -1)
 	require.Len(t, rows, 11)
 	for _, row := range rows {
 		cells := strings.Split(row, " |")

@@ -443,14 +443,14 @@ func TestPodsAreRestricted(t *testing.T) {
 			for _, v := range c.Env {
 				env[v.Name] = v.Value
 			}
-			require.Equal(t, tenths(t, c.Resources.Limits["memory"], 9), env["GOMEMLIMIT"])
+			require.Equal(t, heapLimit(t, c.Resources.Limits["memory"]), env["GOMEMLIMIT"])
 			require.Contains(t, c.Args, "--config="+env["DELIVERYSTAT_CONFIG"], "a command in the pod has the settings of serve")
 		}
 	})
 }
 
-// tenths returns so many tenths of a quantity as GOMEMLIMIT takes it.
-func tenths(t *testing.T, quantity string, n int) string {
+// heapLimit returns the GOMEMLIMIT of a replica: 90% of its limit, and from 2 GiB on at least 648 MiB less than the limit.
+func heapLimit(t *testing.T, quantity string) string {
 	t.Helper()
 	number, unit := quantity[:len(quantity)-2], quantity[len(quantity)-2:]
 	mib, err := strconv.Atoi(number)
@@ -458,7 +458,11 @@ func tenths(t *testing.T, quantity string, n int) string {
 	if unit == "Gi" {
 		mib *= 1024
 	}
-	return fmt.Sprintf("%dMiB", mib*n/10)
+	heap := mib * 9 / 10
+	if mib >= 2048 {
+		heap = min(heap, mib-648)
+	}
+	return fmt.Sprintf("%dMiB", heap)
 }
 
 // Everything that is mounted has a volume, and every file that a setting names
