@@ -40,6 +40,7 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 	names := []string{"ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "CREATED", "DELIVERED"}
 	for round := range 1000 {
 		s, version := eternalSettings(), referencemodel.DefaultRules()
+		version.Version = s.Rules // before version 4, the times alone date a status
 		if version.BySequence = round%3 == 0; version.BySequence {
 			s.OrderBy = counting.BySequence
 		}

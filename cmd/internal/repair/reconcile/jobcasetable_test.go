@@ -170,19 +170,10 @@ func lossOf(name string, b business, start, length time.Duration) jobCase {
 	return jobCase{name: name, business: b, from: from, until: from + 2*anHour, happen: func(m *mishap) { m.loseFrom(start, length) }}
 }
 
-// sharesTime reports whether several steps have the time of a step, and one of them has a status.
+// sharesTime reports whether several rows have the time of a step, and one of them has a status.
 func (m *mishap) sharesTime(lost companytest.Step, status string) bool {
-	var sharing, withStatus int
-	for _, d := range m.Deliveries {
-		step, _ := d.Steps.At(lost.At)
-		if step.At.Equal(lost.At) {
-			sharing++
-			if step.Status == status {
-				withStatus++
-			}
-		}
-	}
-	return sharing > 1 && withStatus > 0
+	rows := m.Database(lost.At).Where(func(r companytest.Row) bool { return r.UpdatedAt.Equal(lost.At) })
+	return len(rows) > 1 && rows.Counts()[status] > 0
 }
 
 // live returns the live rows of a status, or all of them, in a random order.
