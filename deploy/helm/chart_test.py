@@ -91,6 +91,9 @@ class ChartTest(unittest.TestCase):
         for values in examples:
             former = render(values, chart=released)
             pods(former)["Pod"]["spec"]["containers"][0]["args"].remove("--timeout=5m")  # too short for a large table
+            for variable in pods(former)["StatefulSet"]["spec"]["containers"][0]["env"]:
+                if variable == {"name": "GOMEMLIMIT", "value": "1843MiB"}:  # which left too little of 2 GiB for commands
+                    variable["value"] = "1400MiB"
             want = stable(former)
             for chart in (CHART, reused):
                 with self.subTest(values=values.name, chart=chart.name):
