@@ -4,7 +4,9 @@ package service_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -34,6 +36,18 @@ func TestATruncatedInputHidesNoLag(t *testing.T) {
 	require.NoError(t, processor.Resume())
 	s.AwaitCurrent(reader, counter)
 	harness.AwaitValue(t, reader, "/v1/counts", "warnings.#.reason", `["topic_replaced"]`)
+
+	t.Log("the advised repair reaches every partition")
+	rows := []string{"delivery_id,status,occurred_at\n"}
+	const lost = 40
+	for i := range lost {
+		rows = append(rows, fmt.Sprintf("LOST-%d,CREATED,%s\n", i, s.Created.Add(-time.Minute).Format(time.RFC3339)))
+	}
+	export := s.WriteFile("export.csv", strings.Join(rows, ""))
+	repair := s.Run([]string{"reconcile", export}, "--as-of=now", "--in-flight=0s", "--partial", "--repair")
+	require.Contains(t, repair.Stdout, "\n40 corrected, 0 remaining", repair.Stderr)
+	s.Live += lost
+	s.AwaitCurrent(reader, counter)
 
 	t.Log("the warning has ended")
 	s.MustRun([]string{"warnings", "acknowledge", "events_lost"})
