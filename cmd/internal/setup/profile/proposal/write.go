@@ -51,9 +51,7 @@ func (s *Sample) write() (*writer, error) {
 	if !s.given.has(keyID) && !s.given.has(keyStatus) && !s.given.has(keyTime) {
 		name, vendor = s.builtin(!r.found())
 		// The given base stays, even if it lacks some statuses of the sample.
-		readsNative := r.found() && s.batch == "" && isNative(r.delivery.field, keyID) && isNative(r.status.field, keyStatus) &&
-			r.time.field != nil && isNative(r.time.field, keyTime) && r.times.lines() == ""
-		if base, ok := codecs.BuiltinProfile(s.given.top.value("extends")); ok && (base.Maps() || readsNative) {
+		if base, ok := codecs.BuiltinProfile(s.given.top.value("extends")); ok && (base.Maps() || w.needsNoMapping()) {
 			name, vendor, plain = s.given.top.value("extends"), base.Maps(), !needsSettings
 		}
 	}
@@ -86,6 +84,16 @@ func (s *Sample) write() (*writer, error) {
 	w.rest += w.last
 	w.writeRest(w.offerAttributes)
 	return w, nil
+}
+
+// needsNoMapping reports whether each record is one event whose ID, status and time have the native names and formats.
+func (w *writer) needsNoMapping() bool {
+	r := w.roles
+	if !r.found() || r.time.field == nil || w.sample.batch != "" {
+		return false
+	}
+	hasNativeNames := isNative(r.delivery.field, keyID) && isNative(r.status.field, keyStatus) && isNative(r.time.field, keyTime)
+	return hasNativeNames && r.times.lines() == ""
 }
 
 // finish counts the sample with the written profile, and puts the results before the profile.
