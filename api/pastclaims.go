@@ -52,26 +52,18 @@ func (a *API) showDelivery(d *codecs.Delivery, view deskView, now int64) shownDe
 	if !latest.Released {
 		out.Owner = latest.By
 	}
-	if noteTakenOver(&latest) {
+	if latest.CopiesNoteOf(latest.Previous) {
 		latest.Note = ""
 	}
 	if out.Taken == nil && (!latest.Released || latest.Note != "") {
 		out.PastClaims = append(out.PastClaims, showPastClaim(&latest))
 	}
 	for past := latest.Previous; past != nil && !precedes(past, d); past = past.Previous {
-		if !noteTakenOver(past) { // release 0.9.0 stores such copies
+		if !past.CopiesNoteOf(past.Previous) { // release 0.9.0 stores such copies
 			out.PastClaims = append(out.PastClaims, showPastClaim(past))
 		}
 	}
 	return out
-}
-
-// noteTakenOver reports whether the note of a claim is by an earlier holder. A takeover copies the note and the delivery's status.
-func noteTakenOver(t *desk.Taken) bool {
-	if t.Previous == nil || t.Previous.Released {
-		return false
-	}
-	return t.Previous.Note == t.Note && t.Previous.Since.Equal(t.Since)
 }
 
 func showPastClaim(t *desk.Taken) pastClaim {
@@ -81,7 +73,7 @@ func showPastClaim(t *desk.Taken) pastClaim {
 // notesOf returns the notes about d. A note that takeovers have kept appears once, with its author.
 func notesOf(latest *desk.Taken, d *codecs.Delivery) (notes []pastClaim) {
 	for t := latest; t != nil && !precedes(t, d); t = t.Previous {
-		if t.Note != "" && !noteTakenOver(t) {
+		if t.Note != "" && !t.CopiesNoteOf(t.Previous) {
 			notes = append(notes, showPastClaim(t))
 		}
 	}

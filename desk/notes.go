@@ -54,7 +54,7 @@ func (claims earlierClaims) withoutReplacedNote(holder string) earlierClaims {
 // withOwnNotes returns the claims that have a note by their own author.
 func (claims earlierClaims) withOwnNotes() (kept earlierClaims) {
 	for i, t := range claims {
-		copied := i+1 < len(claims) && t.copiesNoteOf(&claims[i+1])
+		copied := i+1 < len(claims) && t.CopiesNoteOf(&claims[i+1])
 		if t.Note != "" && !copied {
 			kept = append(kept, t)
 		}
@@ -62,9 +62,10 @@ func (claims earlierClaims) withOwnNotes() (kept earlierClaims) {
 	return kept
 }
 
-// copiesNoteOf reports whether t has taken over an earlier claim, which copies the note and the delivery's status.
-func (t *Taken) copiesNoteOf(earlier *Taken) bool {
-	return !earlier.Released && earlier.Note == t.Note && earlier.Since.Equal(t.Since)
+// CopiesNoteOf reports whether the note of t is by the holder of an earlier claim, because t has taken that claim over.
+// A takeover copies the note and the delivery's status. earlier may be nil.
+func (t *Taken) CopiesNoteOf(earlier *Taken) bool {
+	return earlier != nil && !earlier.Released && earlier.Note == t.Note && earlier.Since.Equal(t.Since)
 }
 
 // linked returns the chain to store: at most maxPrevious claims, each with a note by its own author.
