@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -443,27 +442,15 @@ func TestPodsAreRestricted(t *testing.T) {
 			for _, v := range c.Env {
 				env[v.Name] = v.Value
 			}
-			require.Equal(t, heapLimit(t, c.Resources.Limits["memory"]), env["GOMEMLIMIT"])
+			require.Contains(t, heapLimits, c.Resources.Limits["memory"])
+			require.Equal(t, heapLimits[c.Resources.Limits["memory"]], env["GOMEMLIMIT"])
 			require.Contains(t, c.Args, "--config="+env["DELIVERYSTAT_CONFIG"], "a command in the pod has the settings of serve")
 		}
 	})
 }
 
-// heapLimit returns the GOMEMLIMIT of a replica: 90% of its limit, and from 2 GiB on at least 648 MiB less than the limit.
-func heapLimit(t *testing.T, quantity string) string {
-	t.Helper()
-	number, unit := quantity[:len(quantity)-2], quantity[len(quantity)-2:]
-	mib, err := strconv.Atoi(number)
-	require.NoError(t, err)
-	if unit == "Gi" {
-		mib *= 1024
-	}
-	heap := mib * 9 / 10
-	if mib >= 2048 {
-		heap = min(heap, mib-648)
-	}
-	return fmt.Sprintf("%dMiB", heap)
-}
+// heapLimits has the GOMEMLIMIT of a replica for each memory limit of the manifests.
+var heapLimits = map[string]string{"1536Mi": "1382MiB", "2Gi": "1400MiB"}
 
 // Everything that is mounted has a volume, and every file that a setting names
 // is in a secret or a ConfigMap that is mounted.

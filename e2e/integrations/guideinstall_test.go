@@ -3,11 +3,9 @@
 package integrations_test
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +15,7 @@ import (
 
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/replica"
+	"deliverystat/e2e/scenario"
 )
 
 // installed is a release of the chart. Its pods are processes on this machine,
@@ -66,28 +65,7 @@ func (d *desk) helm(verb, name string, args []string) {
 // render lets Helm make the manifests of a revision.
 func (d *desk) render(args []string) (r revision) {
 	d.t.Helper()
-	helm, err := filepath.Abs(filepath.Join("../..", ".ci", "helm"))
-	require.NoError(d.t, err)
-	cmd := exec.CommandContext(d.t.Context(), helm, append([]string{"template", "--kube-version=1.36.0"}, args...)...)
-	cmd.Dir = d.dir
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	rendered, err := cmd.Output()
-	require.NoError(d.t, err, "helm template %v\n%s", args, stderr.Bytes())
-	for manifest := range strings.SplitSeq(string(rendered), "\n---\n") {
-		var object struct {
-			Kind string
-			Data map[string]string
-			Spec struct {
-				Replicas int
-				Template struct {
-					Spec struct {
-						Containers []struct{ Args []string }
-					}
-				}
-			}
-		}
-		require.NoError(d.t, yaml.Unmarshal([]byte(manifest), &object))
+	for _, object := range scenario.RenderChart(d.t, d.dir, args...) {
 		switch object.Kind {
 		case "StatefulSet":
 			r.replicas, r.args = object.Spec.Replicas, object.Spec.Template.Spec.Containers[0].Args

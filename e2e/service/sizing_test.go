@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"gopkg.in/yaml.v3"
 
 	"deliverystat/e2e/harness"
 	"deliverystat/e2e/kafka"
@@ -31,7 +30,7 @@ func TestASmallShopFitsItsChartValues(t *testing.T) {
 		statuses: []string{"CREATED", "ASSIGNED", "PICKUP_REQUESTED", "PICKED_UP", "DELIVERING", "DELIVERED"},
 	}
 	shop.install(harness.NewDeployment(t))
-	p := newPod(shop.d, readPodValues(t, "examples/small-shop.yaml"), "--stuck-after=5m")
+	p := newPod(shop.d, renderPod(t, "--values=examples/small-shop.yaml"), "--stuck-after=5m")
 
 	p.start()
 	peak := p.requireFits("a backlog of five weeks", shop.live())
@@ -48,8 +47,10 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 	t.Parallel()
 	harness.AllowLongWaits(t) // the input is large
 	const share, parcelsPerDay = 4, 1_000_000
-	values, defaults := readPodValues(t, "examples/carrier.yaml"), readPodValues(t, "deliverystat/values.yaml")
-	values.memory, values.disk = min(values.memory/share, defaults.memory), min(values.disk/share, defaults.disk)
+	carrier, defaults := renderPod(t, "--values=examples/carrier.yaml"), renderPod(t)
+	values := renderPod(t,
+		fmt.Sprintf("--set=resources.limits.memory=%dMi", min(carrier.memory/share, defaults.memory)>>20),
+		fmt.Sprintf("--set=persistence.size=%dMi", min(carrier.disk/share, defaults.disk)>>20))
 	sample := parcelSample()
 	sample.install(harness.NewDeployment(t))
 	p := newPod(sample.d, values, "--stuck-after=72h") // 4% of the live parcels are stuck
@@ -68,40 +69,38 @@ func TestACarrierFitsItsChartValues(t *testing.T) {
 	p.requireRoomFor(peak, []string{"verify"}, []string{"explain", trafficID(sample.deliveries() - 1)})
 }
 
-// podValues are the chart's values that decide the size of a pod.
+// podValues are what the chart sets for the size of a replica's pod.
 type podValues struct {
-	memory, disk int64    // the limits, in bytes
-	env          []string // of extraEnv
+	memory, disk int64  // the limits, in bytes
+	heapLimit    string // GOMEMLIMIT
 }
 
-// heapLimit is the chart's GOMEMLIMIT for a replica, which chart_test.py checks.
-func (v podValues) heapLimit() int64 {
-	limit := v.memory * 9 / 10
-	if v.memory >= 2<<30 {
-		limit = min(limit, v.memory-648<<20)
-	}
-	return limit
-}
-
-func readPodValues(t *testing.T, file string) podValues {
+// renderPod runs Helm with further arguments, whose paths are relative to deploy/helm.
+func renderPod(t *testing.T, args ...string) (values podValues) {
 	t.Helper()
-	var chart struct {
-		Resources   struct{ Limits struct{ Memory string } }
-		Persistence struct{ Size string }
-		ExtraEnv    []struct{ Name, Value string } `yaml:"extraEnv"`
+	args = append([]string{"deliverystat", "--set=config.kafka-brokers=unused:9092"}, args...)
+	manifests := scenario.RenderChart(t, "../../deploy/helm", args...)
+	replicas := slices.IndexFunc(manifests, func(m scenario.Manifest) bool { return m.Kind == "StatefulSet" })
+	require.NotEqual(t, -1, replicas)
+	spec := manifests[replicas].Spec
+	container := spec.Template.Spec.Containers[0]
+	for _, variable := range container.Env {
+		if variable.Name == "GOMEMLIMIT" {
+			values.heapLimit = variable.Value
+		}
 	}
-	require.NoError(t, yaml.Unmarshal([]byte(scenario.DeployedFile(t, "helm/"+file)), &chart))
-	bytesOf := func(quantity string) int64 {
-		digits := strings.TrimRight(quantity, "MGi")
-		n, err := strconv.ParseInt(digits, 10, 64)
-		require.NoError(t, err)
-		return n * map[string]int64{"Mi": 1 << 20, "Gi": 1 << 30}[quantity[len(digits):]]
-	}
-	values := podValues{memory: bytesOf(chart.Resources.Limits.Memory), disk: bytesOf(chart.Persistence.Size)}
-	for _, variable := range chart.ExtraEnv {
-		values.env = append(values.env, variable.Name+"="+variable.Value)
-	}
+	require.NotEmpty(t, values.heapLimit)
+	values.memory = bytesOf(t, container.Resources.Limits["memory"])
+	values.disk = bytesOf(t, spec.Volumes[0].Spec.Resources.Requests["storage"])
 	return values
+}
+
+func bytesOf(t *testing.T, quantity string) int64 {
+	t.Helper()
+	digits := strings.TrimRight(quantity, "MGi")
+	n, err := strconv.ParseInt(digits, 10, 64)
+	require.NoError(t, err)
+	return n * map[string]int64{"Mi": 1 << 20, "Gi": 1 << 30}[quantity[len(digits):]]
 }
 
 // pod is a replica with the GOMEMLIMIT that the chart sets for some values. The commands of its deployment get the
@@ -113,10 +112,10 @@ type pod struct {
 }
 
 func newPod(d *harness.Deployment, values podValues, flags ...string) *pod {
-	d.Env = append([]string{
+	d.Env = []string{
 		"DELIVERYSTAT_NOTIFY=true", "DELIVERYSTAT_DIMENSIONS=region", "DELIVERYSTAT_ALLOW_UNSAFE=true",
-		fmt.Sprintf("GOMEMLIMIT=%dMiB", values.heapLimit()>>20),
-	}, values.env...) // the last value of a name applies
+		"GOMEMLIMIT=" + values.heapLimit,
+	}
 	return &pod{d.NewReplicaWith(replica.Options{Name: "one", Flags: slices.Concat(d.Flags, flags)}), values, d}
 }
 

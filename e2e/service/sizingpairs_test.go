@@ -48,9 +48,9 @@ func TestTheMemoryOfLiveParcels(t *testing.T) {
 func measureParcels(t *testing.T, factor int) {
 	t.Helper()
 	harness.AllowLongWaits(t)
-	values, sample := readPodValues(t, "deliverystat/values.yaml"), parcelSample()
+	defaults, sample := renderPod(t), parcelSample()
 	sample.install(harness.NewDeployment(t))
-	first := newPod(sample.d, values, "--stuck-after=72h")
+	first := newPod(sample.d, defaults, "--stuck-after=72h")
 	first.start()
 	first.awaitLive(sample.live())
 	first.stopAndWipe()
@@ -59,9 +59,9 @@ func measureParcels(t *testing.T, factor int) {
 
 	earlier := replica.Binary(*memoryBeside)
 	for _, binary := range []replica.Binary{earlier, harness.Binary, harness.Binary, earlier} {
-		values.env = nil
+		values := defaults
 		if binary == earlier {
-			values.env = []string{"GOMEMLIMIT=1843MiB"}
+			values.heapLimit = "1843MiB"
 		}
 		sample.d.Binary = binary
 		p := newPod(sample.d, values, "--stuck-after=72h")
