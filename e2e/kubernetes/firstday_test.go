@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"deliverystat/e2e/external/s3"
 )
 
 const (
@@ -37,7 +39,8 @@ func TestFromTheFirstDayToPrometheus(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, psql)
 	r := newReader(l, "my-kafka:9092", loginAddress, "registry.example", registry, "deploy/helm/deliverystat", chartPath,
-		"postgres:17-alpine", l.pushClient(psql[0]), "orders-db.shop", nodeIP, "=…", "=secret",
+		"postgres:17-alpine", l.pushClient(psql[0]), "orders-db.shop", nodeIP,
+		"KEY_ID=…", "KEY_ID="+s3.Key, "ACCESS_KEY=…", "ACCESS_KEY="+s3.Secret, "=…", "=secret",
 		"\n  enabled: true\n", "\n  enabled: true\n  cluster: production\n") // as the manual says for a central ruler
 	t.Cleanup(func() { l.removeNamespace(namespace) })
 
@@ -70,6 +73,7 @@ func TestFromTheFirstDayToPrometheus(t *testing.T) {
 	}
 	requireRepairs(r, p, s)
 	requireRepairsByHand(r, p, s)
+	archiveAsPrinted(r, s)
 	requirePendingPodsAreMissed(p)
 }
 

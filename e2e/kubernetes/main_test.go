@@ -36,6 +36,9 @@ func enter(ctx context.Context) (err error) {
 	if _, err := broker.Jars(ctx); err != nil {
 		return err
 	}
+	if _, err := output(ctx, installS3); err != nil {
+		return err
+	}
 	programs, err := output(ctx, "./build")
 	if err != nil {
 		return err
