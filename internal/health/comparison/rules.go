@@ -14,7 +14,8 @@ const (
 	minLargeShare     = 10
 	largeSharePercent = 5
 
-	// calmRuns without a lasting difference show that the new ones are merely late, and no steady loss.
+	// calmRuns without a lasting difference show that the new ones are merely late, and no steady loss. With fewer runs,
+	// the warning of a steady loss would return about daily or more often, as steadyloss_test.go simulates.
 	calmRuns = 4
 
 	// maxSample bounds a record to about 44 kB.
