@@ -157,8 +157,11 @@ export class Batch {
     const progress = this.progress = { action, saved: 0, of: ids.length };
     this.sending = true;
     this.failures.clear();
-    this.replaced.clear();
-    this.note = action === "releasedSome" ? "" : field("batch-note").value.trim();
+    const undoing = action === "undoneSome";
+    if (!undoing) {
+      this.replaced.clear();
+      this.note = action === "releasedSome" ? "" : field("batch-note").value.trim();
+    }
     const before = new Map(ids.map((id) => [id, queue.lineup.find(id)?.delivery]));
     if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
     queue.focus();
@@ -169,10 +172,13 @@ export class Batch {
         await this.attempt(changes(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
       if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
       else progress.saved++;
-      const undoable = action === "releasedSome" ? Boolean(before.get(id)?.taken) : !["undoneSome", "tookOverSome"].includes(action);
+      const undoable = action === "releasedSome" ? Boolean(before.get(id)?.taken) : !undoing && action !== "tookOverSome";
       if (!why && undoable) this.replaced.set(id, before.get(id));
-      if (!why || status === 404 || status === 409) selection.ids.delete(id);
+      const settled = !why || status === 404 || status === 409;
+      if (settled) selection.ids.delete(id);
       else stopped = true; // it stays selected, for another attempt
+      // An Undo that fails midway has withdrawn notes which only this page still has.
+      if (undoing && settled) this.replaced.delete(id);
       selection.show();
     });
     this.sending = false;

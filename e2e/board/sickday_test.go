@@ -42,6 +42,21 @@ func takeOverAll(t *testing.T, page *browser.Page, colleague string) {
 	click(t, page, "#batch-close")
 }
 
+// undoWithOneFailure undoes a batch of three, while the first request that saves a note fails. It then undoes the rest.
+func undoWithOneFailure(t *testing.T, page *browser.Page, note string) {
+	t.Helper()
+	do(t, page, fmt.Sprintf(`const send = fetch;
+		window.fetch = (path, options) => {
+			if (!options?.body?.includes(%q)) return send(path, options);
+			window.fetch = send;
+			return Promise.reject(new TypeError("Failed to fetch"));
+		};`, note))
+	click(t, page, "#batch-undo")
+	waitText(t, page, "batch-done", "Restored 2 of 3.")
+	click(t, page, "#batch-undo")
+	waitText(t, page, "batch-done", "Restored 1 of 1.")
+}
+
 // The steps are those of "how-to/work-the-desk.md".
 func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 	t.Parallel()
@@ -83,8 +98,7 @@ func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 			}
 			claimAll("courier is sick")
 			claimAll("wrong list")
-			click(t, early, "#batch-undo")
-			waitText(t, early, "batch-done", "Restored 3 of 3.")
+			undoWithOneFailure(t, early, "refund promised") // by then, the first request has withdrawn both notes of P-2
 			click(t, early, "#batch-close")
 			click(t, early, "#list [data-id=P-2] button")
 			panel := withoutTimes("#taken, #past-claims li")
