@@ -26,6 +26,7 @@ type Progress struct {
 	// Described is not part of the settings: [FormerInput], the [Decoder.Reading] of each topic, without which reread only adds
 	// events, and in the rows of release 0.3.0, outlines of the settings "lifecycle" and "mapping", which are hashes.
 	// The entry "placed-by-id" says that each row is in the partition to which its plain ID hashes.
+	// The entry "truncated-input" says that the input partition has lost counted records.
 	Described []Setting
 	Rejected  []Series
 	// Rows is the number of other rows in the table partition, so that a restore can prove that it

@@ -56,9 +56,9 @@ func (d *deliveryState) Recover(a *exactlyonce.Assignment) error {
 	d.ctx.group, d.ctx.assignment, d.ctx.output = goka.Group(d.cfg.Topics.DeliveryGroup), a, d.summaries
 	d.endings = goka.Table(d.cfg.Topics.Endings)
 	d.ctx.joined = d.endings
-	d.describe(checkpointRow, in)
 	start := chooseInputStart(checkpointRow, *in)
 	d.startAt(start, checkpointRow, in)
+	d.describe(checkpointRow, in)
 	d.recordSettings(checkpointRow, start)
 	var missingRows int64
 	if checkpointRow != nil && checkpointRow.Rows > d.rowCount() {
@@ -110,6 +110,9 @@ func (d *deliveryState) describe(row *codecs.Progress, in *exactlyonce.Input) {
 		d.described = slices.DeleteFunc(slices.Clone(row.Described), func(s codecs.Setting) bool { return s.Name != counting.BegunAt })
 		if row.TopicID != in.TopicID || counting.ValueOf(row.Described, codecs.FormerInput) != "" {
 			d.described = append(d.described, codecs.Setting{Name: codecs.FormerInput, Value: "true"})
+		}
+		if d.truncation.happened || counting.WasTruncated(row) {
+			d.described = append(d.described, codecs.Setting{Name: counting.TruncatedInput, Value: "true"})
 		}
 	}
 }

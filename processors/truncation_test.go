@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
+	"deliverystat/internal/counting"
 )
 
 // truncated returns a stage that has counted a rejected event and five deliveries, and whose input then keeps two records.
@@ -106,4 +107,22 @@ func TestNewEventsOfATruncatedInputAreNoDrift(t *testing.T) {
 	require.EqualValues(t, 7, checkpoint.Partitions[0].Excess)
 	require.True(t, checkpoint.Partitions[0].ExcessKnown)
 	require.Empty(t, checkpoint.Partitions[0].Audit.Table)
+}
+
+func TestCheckpointRowsRememberATruncatedInput(t *testing.T) {
+	whole := run(t, shortSettings(), wire("a", "CREATED", 1))
+	whole.crash()
+	whole.drain()
+	require.False(t, counting.WasTruncated(whole.checkpointRow()))
+
+	f := truncated(t)
+	for _, id := range []string{"f", "g", "h", "i", "j"} {
+		f.input.records = append(f.input.records, wire(id, "CREATED", 2))
+	}
+	for range 2 { // the second assignment finds a log that has outgrown the position
+		f.drain()
+		requireExcess(t, f, 7, 0)
+		require.True(t, counting.WasTruncated(f.checkpointRow()))
+		f.crash()
+	}
 }

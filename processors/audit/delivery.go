@@ -85,6 +85,8 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	switch {
 	case recreated:
 		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
+	case x.Difference != "" && counting.WasTruncated(checkpoint):
+		x.NotCompared, x.Difference = "the input was truncated, so the row may reflect events that are no longer in it: "+x.Difference, ""
 	case x.Difference != "" && from > 0:
 		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed %s, so their results may differ: %s", from, how, x.Difference), ""
 	case len(x.Steps) > 0 && x.Steps[0].Offset < from:

@@ -103,12 +103,14 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 			return err
 		}
 	}
-	in.start, in.target = start, max(start, min(rows.snapshot.Target, end))
+	in.start, in.target = start, max(start, min(rows.Progress().Counted(), end))
 	switch {
 	case rows.Progress().TopicID != topicID:
 		in.target, in.incomplete = start, "was recreated and not read since"
 	case rows.snapshot.InputRecreated():
 		in.incomplete = "was recreated"
+	case counting.WasTruncated(rows.Progress()):
+		in.incomplete = "was truncated"
 	case start > 0:
 		in.incomplete = fmt.Sprintf("starts at offset %d", start)
 	default:

@@ -186,12 +186,16 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 		if errors.Is(err, errMissed) && ctx.Err() == nil {
 			continue
 		}
-		if err == nil && fromEvents {
-			recount, err = s.compareLogs(ctx, recount, sources, logs)
-			logs.Recounted = s.compared(sources)
-		}
 		if err != nil {
 			return nil, err
+		}
+		// The position of a truncated partition stands still, so the recount may have events that the response lacks.
+		standing := slices.IndexFunc(recount.tables, func(t *DeliveryTable) bool { return t.Progress().Excess > 0 })
+		if fromEvents {
+			if recount, err = s.compareLogs(ctx, recount, sources, logs); err != nil {
+				return nil, err
+			}
+			logs.Recounted = s.compared(sources)
 		}
 		r.Position = response.Position
 		want := recount.closedSince(response.ClosedSince)
@@ -199,7 +203,12 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 			dimension, _, _ := strings.Cut(scope, "=") // "" for all deliveries, like by
 			return dimension != by
 		})
-		r.add("response of "+replica.String(), Compare(response.Counts, want))
+		differences := Compare(response.Counts, want)
+		if len(differences) > 0 && standing >= 0 {
+			return nil, unusable("partition %d of %s was truncated, so the response of %s may differ from the rows only because events "+
+				"have arrived in between: a difference is real only if it remains while no events arrive", standing, s.Topics.Events, replica)
+		}
+		r.add("response of "+replica.String(), differences)
 		return recount, nil
 	}
 }
