@@ -60,13 +60,14 @@ func TestAPositionThatAnOlderReleaseHasLeftBeyondTheLogGetsItsExcess(t *testing.
 	f := truncated(t)
 	f.step(2)
 	row := f.checkpointRow()
-	row.Excess, row.Processed = 0, 0
+	row.Excess, row.Processed, row.Described = 0, 0, nil
 	f.table[codecs.ProgressKey] = codecs.AppendProgress(nil, row)
 
 	f.assign()
 	f.step(0)
 
 	requireExcess(t, f, 6, 4)
+	require.True(t, counting.WasTruncated(f.checkpointRow()))
 }
 
 func TestATruncatedInputBooksEachRejectedEventOnce(t *testing.T) {
