@@ -59,27 +59,30 @@ func TestErasingACourierFromAnArchiveWithoutAttributes(t *testing.T) {
 func TestACourierIsErasedFromDimensionsAndReasons(t *testing.T) {
 	const (
 		// Only an earlier step of V3-1 has a correction, and not its closing.
-		correctStep = `SET VARIABLE called = (SELECT struct_update(any_value(correction), reason := 'Kim has called') FROM 'archive/dt=2026-12-02/*.parquet');
+		correctStep = `SET VARIABLE called = (SELECT struct_update(any_value(correction), reason := 'O''Brien has called') FROM 'archive/dt=2026-12-02/*.parquet');
 			COPY (SELECT * REPLACE ([struct_update(s, correction := getvariable('called')) FOR s IN timeline] AS timeline)
 			FROM read_parquet('archive/dt=2026-12-03/*.parquet', hive_partitioning = false) WHERE delivery_id = 'V3-1')
 			TO 'archive/dt=2026-12-03/corrected.parquet' (KV_METADATA {topic: 'delivery-summaries'});`
 		rowsOfEach = "SELECT delivery_id, count(*) FROM read_parquet('archive/dt=*/*.parquet', union_by_name = true) GROUP BY ALL ORDER BY ALL;"
 	)
-	for courier, erased := range map[string][]string{
-		"courier-a": {"early", "D-1", "D-2", "D-6"}, // a service; the summary that reopens D-1 has none
-		"on paper":  {"V2-1"},
-		"Kim":       {"V3-1"},
-		"Park":      nil,
+	for _, c := range []struct {
+		example, courier string
+		erased           []string
+	}{
+		{"courier-as-dimension", "courier-a", []string{"early", "D-1", "D-2", "D-6"}}, // the summary that reopens D-1 has no service
+		{"courier-in-reason", "on paper", []string{"V2-1"}},
+		{"courier-in-reason", "O''Brien", []string{"V3-1"}},
+		{"courier-in-reason", "Park", nil},
 	} {
-		t.Run(courier, func(t *testing.T) {
+		t.Run(c.courier, func(t *testing.T) {
 			folder := goldenArchive(t, "v1", "v2", "v3", "v4")
 			before := strings.Split(run(t, folder, correctStep+rowsOfEach), "\n")
 			want := slices.DeleteFunc(slices.Clone(before), func(line string) bool {
 				id, _, _ := strings.Cut(line, ",")
-				return slices.Contains(erased, id)
+				return slices.Contains(c.erased, id)
 			})
-			require.Len(t, want, len(before)-len(erased))
-			condition := strings.ReplaceAll(example(t, "courier-elsewhere"), "Kim", courier)
+			require.Len(t, want, len(before)-len(c.erased))
+			condition := strings.ReplaceAll(example(t, c.example), "Kim", c.courier)
 
 			run(t, folder, strings.Replace(example(t, "erase"), "order_id IN ('O-1')", condition, 1))
 
