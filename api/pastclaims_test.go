@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"deliverystat/codecs"
+	"deliverystat/desk"
 )
 
 func TestEndedClaimsStayInTheDelivery(t *testing.T) {
@@ -120,6 +121,23 @@ func TestANoteHasItsAuthorAfterAHandoverAndBack(t *testing.T) {
 	row.Closed, row.ClosedAt = true, row.Since
 	w.deliveries.set(at(-1, -1, 19), row)
 	require.Equal(t, `[`+notes+`]`, shown("notes"))
+}
+
+// Release 0.9.0 stores the note again with each takeover.
+func TestAStoredCopyOfANoteIsNotShown(t *testing.T) {
+	t.Parallel()
+	w, d := deskWorld(t)
+	w.deliveries.set(at(-1, -1, 17), rowOf("D"))
+	a := w.api(t)
+	require.Equal(t, http.StatusOK, send(t, a, http.MethodPut, "/v1/deliveries/D/taken", `{"by":"early","note":"paid"}`).StatusCode)
+	for _, by := range []string{"late", "night"} {
+		earlier := d.state.Taken["D"]
+		next := earlier
+		next.By, next.Previous = by, &earlier
+		d.state = &desk.State{Taken: map[string]desk.Taken{"D": next}}
+	}
+
+	require.JSONEq(t, `[["early","paid"]]`, gjson.GetBytes(get(t, a, "/v1/deliveries/D").body, "past_claims.#.[by,note]").Raw)
 }
 
 func TestEqualNotesOfSeveralPeopleKeepTheirAuthors(t *testing.T) {

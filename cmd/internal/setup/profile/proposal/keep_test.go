@@ -212,6 +212,15 @@ func TestAnswersForNativeEventsAreKept(t *testing.T) {
 	require.Contains(t, again, "live: NEU 1; closed: FERTIG 4\n")
 }
 
+func TestAGivenBaseDoesNotHideThatTheTimesNeedAZone(t *testing.T) {
+	file := journeys(repeat(4, "CREATED DELIVERED", "CREATED"), `{"delivery_id":"#D","status":"#S","occurred_at":"#T"}`)
+
+	again := proposeAgain(t, strings.ReplaceAll(file, `Z"`, `"`), "extends: built-in")
+
+	require.Contains(t, again, "\n  zone: ")
+	require.Contains(t, again, "live: CREATED 1; closed: DELIVERED 4\n")
+}
+
 func TestAGivenPathMayNameAnyElementOfAList(t *testing.T) {
 	file := journeys(repeat(4, "CREATED DELIVERED", "CREATED"), `{"status":"#S","at":"#T","included":[{"no":#D},{"id":"P#D"},{"id":"shop"}]}`)
 	for _, path := range []string{"included.0.no", "included.1.id", "included.-2.id"} {
