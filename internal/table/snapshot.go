@@ -41,6 +41,9 @@ type Snapshot struct {
 	Excess     int64 // if it is not 0, it selects among the epochs of a truncated input, which all have one position
 	Rows       map[string][]byte
 	Checkpoint *codecs.Progress // nil if there is none up to the target
+	// Standing means that the position has stood still at the target, because the input was truncated. The target
+	// alone does not identify the rows then.
+	Standing bool
 
 	pending     Epoch
 	beyond      bool   // there was a checkpoint row beyond the target
@@ -122,6 +125,7 @@ func (s *Snapshot) endEpoch(checkpoint *codecs.Progress) {
 		s.beyond = true // the pending rows belong to that position
 		return
 	}
+	s.Standing = s.Standing || checkpoint.Position == s.Target && checkpoint.Excess > 0
 	if s.Excess != 0 && s.Reached() && checkpoint.Excess != s.Excess {
 		return // the rows stay pending, because a second truncation can lead to the same excess again
 	}

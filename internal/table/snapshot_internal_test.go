@@ -45,6 +45,17 @@ func TestASnapshotOfATruncatedInputStaysAtItsExcess(t *testing.T) {
 	}
 }
 
+func TestASnapshotKnowsWhetherItsPositionHasStoodStill(t *testing.T) {
+	for target, want := range map[int64]bool{99: false, 100: true, 101: false} {
+		s := NewSnapshot(target)
+		// The last event before 101 has brought the truncated log back to the position.
+		for _, checkpoint := range []*codecs.Progress{{Position: 99}, {Position: 100, Excess: 1}, {Position: 100}, {Position: 101}} {
+			s.endEpoch(checkpoint)
+		}
+		require.Equal(t, want, s.Standing, target)
+	}
+}
+
 func FuzzUpToPosition(f *testing.F) {
 	f.Add("topic", int64(7))
 	f.Add("\xff", int64(0))

@@ -75,9 +75,12 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if err := s.explain(ctx, x, &replayInput{n, checkpoint, recorded, rules}); err != nil {
 		return x, err
 	}
-	recreated := false
+	var recreated, shorter bool
 	if x.Difference != "" {
 		if recreated, err = s.inputRecreated(ctx, partition); err != nil {
+			return x, err
+		}
+		if shorter, err = s.endsBefore(checkpoint, partition); err != nil {
 			return x, err
 		}
 	}
@@ -85,7 +88,7 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	switch {
 	case recreated:
 		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
-	case x.Difference != "" && counting.WasTruncated(checkpoint):
+	case shorter, x.Difference != "" && counting.WasTruncated(checkpoint):
 		x.NotCompared, x.Difference = "the input was truncated, so the row may reflect events that are no longer in it: "+x.Difference, ""
 	case x.Difference != "" && from > 0:
 		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed %s, so their results may differ: %s", from, how, x.Difference), ""

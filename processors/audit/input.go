@@ -103,10 +103,16 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 			return err
 		}
 	}
+	shorter, err := s.endsBefore(rows.Progress(), in.id)
+	if err != nil {
+		return err
+	}
 	in.start, in.target = start, max(start, min(rows.Progress().Counted(), end))
 	switch {
 	case rows.Progress().TopicID != topicID:
 		in.target, in.incomplete = start, "was recreated and not read since"
+	case shorter:
+		in.target, in.incomplete = start, "was truncated to an unknown offset"
 	case rows.snapshot.InputRecreated():
 		in.incomplete = "was recreated"
 	case counting.WasTruncated(rows.Progress()):
@@ -143,6 +149,13 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		}
 	}
 	return nil
+}
+
+// endsBefore reports whether a partition of the input lacks offsets that a checkpoint row has counted. No processor has
+// recorded that truncation yet, or the processor is of an older release.
+func (s *Source) endsBefore(checkpoint *codecs.Progress, partition int32) (bool, error) {
+	end, err := s.log(s.Topics.Events, partition).End()
+	return end < checkpoint.Counted(), err
 }
 
 func (x *effects) addPending(events ...codecs.Event) {

@@ -127,7 +127,7 @@ func (s *Source) recount(ctx context.Context, at codecs.Position, keepRows bool)
 			return nil, err
 		}
 		if !keepRows {
-			t.snapshot = table.Snapshot{Target: target, Checkpoint: t.Progress()}
+			t.snapshot = table.Snapshot{Target: target, Checkpoint: t.Progress(), Standing: t.snapshot.Standing}
 		}
 	}
 	return r, nil

@@ -189,8 +189,7 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 		if err != nil {
 			return nil, err
 		}
-		// The position of a truncated partition stands still, so the recount may have events that the response lacks.
-		standing := slices.IndexFunc(recount.tables, func(t *DeliveryTable) bool { return t.Progress().Excess > 0 })
+		standing := slices.IndexFunc(recount.tables, func(t *DeliveryTable) bool { return t.snapshot.Standing })
 		if fromEvents {
 			if recount, err = s.compareLogs(ctx, recount, sources, logs); err != nil {
 				return nil, err
@@ -204,9 +203,10 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 			return dimension != by
 		})
 		differences := Compare(response.Counts, want)
-		if len(differences) > 0 && standing >= 0 {
-			return nil, unusable("partition %d of %s was truncated, so the response of %s may differ from the rows only because events "+
-				"have arrived in between: a difference is real only if it remains while no events arrive", standing, s.Topics.Events, replica)
+		if len(differences) > 0 && standing >= 0 { // the recount may have events that the response lacks
+			r.Notes = append(r.Notes, fmt.Sprintf("not compared: the response of %s differs (%s), but %s/%d was truncated, and its position stands still. "+
+				"The difference is real only if it remains while no events arrive", replica, differences[0], s.Topics.Events, standing))
+			return recount, nil
 		}
 		r.add("response of "+replica.String(), differences)
 		return recount, nil
