@@ -43,9 +43,10 @@ func archiveAsPrinted(r *reader, s *shop) {
 	require.NoError(r.t, s.kafka.CreateTopics(r.t.Context(), kafka.Topic{Name: topic, Partitions: 1}))
 	_, err := s.kafka.Produce(r.t.Context(), kafka.Record{Topic: topic, Timestamp: closed, Key: []byte("D-1"), Value: []byte(summary)})
 	require.NoError(r.t, err)
-	r.helm("upgrade", release, chart, "--reuse-values", "--set", "archive.to=s3://"+bucket+"/older,archive.flags.topic-prefix=older-")
 
-	r.kubectl("create", "job", "--from=cronjob/"+release+"-summaries-archive", "later-archive")
+	r.run("bash", r.terminal(`kubectl --namespace=delivery create job later-archive --from=cronjob/deliverystat-summaries-archive --dry-run=client --output=json |
+		jq '.spec.template.spec.containers[0].args |= map(sub("/deliveries$"; "/older")) + ["--topic-prefix=older-"]' |
+		kubectl --namespace=delivery create --filename=-`)...)
 	r.kubectl("wait", "--for=condition=complete", "job/later-archive", "--timeout=3m")
 
 	name := "older/dt=" + closed.Format(time.DateOnly) + "/delivery-summaries.parquet"
