@@ -105,8 +105,10 @@ func (c *AttributeCount) describeDispute() string {
 		c.Contradicted, c.Equal+c.Contradicted, c.Name)
 }
 
+// describeReplaced does not claim that the values have changed, because a replica of release 0.9.0 ignores repairs.
 func (c *AttributeCount) describeReplaced(n int) string {
-	return fmt.Sprintf("this run has replaced %d of %d values of %s; check that attr_%[3]s has what the events have, such as a name and not an ID; "+
+	return fmt.Sprintf("this run has published repairs for %d of %d values of %s; "+
+		"check that attr_%[3]s has what the events have, such as a name and not an ID; "+
 		"if not, a correct export undoes the change: run --repair without --record on that export",
 		n, c.Equal+c.Contradicted, c.Name)
 }

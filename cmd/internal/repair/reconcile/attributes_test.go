@@ -217,7 +217,7 @@ func TestTheJobLeavesAColumnThatContradictsMostValues(t *testing.T) {
 
 	report = f.reconcile(contradicting(10), "--repair")
 	require.Equal(t, "[0,11,[9,1,10,0]]", figures(report))
-	require.Regexp(t, "has replaced 10 of 19 values of courier.*a correct export undoes", report.Get("attributes.advice.0").Str)
+	require.Regexp(t, "has published repairs for 10 of 19 values of courier.*a correct export undoes", report.Get("attributes.advice.0").Str)
 	f.awaitCouriers(map[string]string{"d0": "17", "d18": "Kim", "lacking": "17"})
 
 	f.reconcile(strings.ReplaceAll(contradicting(10), ",17\n", ",Kim\n"), "--repair")
