@@ -119,7 +119,7 @@ func describeComparison(c *lastComparison, now time.Time) string {
 		return "unknown"
 	}
 	if c.ComparedAt == nil {
-		return "never compared"
+		return "no comparison recorded"
 	}
 	verdict := "no differences"
 	if c.Differences > 0 {
