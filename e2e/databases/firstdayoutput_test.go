@@ -71,7 +71,7 @@ func (n *newcomer) example(names ...string) string { return scenario.FirstDayExa
 
 // fill replaces the placeholders of the page.
 func (n *newcomer) fill(text string) string {
-	return strings.ReplaceAll(n.Fill(text), "127.0.0.1:8080", n.address)
+	return strings.NewReplacer("127.0.0.1:8080", n.address, "localhost:8080", n.address).Replace(n.Fill(text))
 }
 
 // read returns a file of the newcomer's folder.
