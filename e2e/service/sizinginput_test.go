@@ -147,7 +147,15 @@ func (f *traffic) produceHistory() {
 	}
 	// The broker would stamp all records with the present time.
 	require.NoError(d.T, d.Client.Configure(d.T.Context(), topic, map[string]string{"message.timestamp.type": "CreateTime"}))
-	f.produce(records)
+	// The controller confirms a setting before the broker applies it.
+	harness.Eventually(d.T, "the broker keeps the timestamp of a record", func() (string, bool) {
+		d.Produce(records[0])
+		stored, err := d.Client.ReadAll(d.T.Context(), topic)
+		require.NoError(d.T, err)
+		stamped := stored[0][len(stored[0])-1].Timestamp
+		return stamped.String(), stamped.Unix() == records[0].Timestamp.Unix()
+	})
+	f.produce(records[1:])
 	require.NoError(d.T, d.Client.Configure(d.T.Context(), topic, map[string]string{"message.timestamp.type": "LogAppendTime"}))
 }
 
