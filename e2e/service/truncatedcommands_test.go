@@ -50,7 +50,8 @@ func TestCommandsRaiseNoFalseAlarmAfterATruncation(t *testing.T) {
 	response := countsBody(t, one)
 	s.Send(scenario.Shortened, 1)
 	s.AwaitCurrent(one)
-	requireOutput(s, verifyResponse(t, response), 0, "note: not compared: the response of ")
+	undecided := fmt.Sprintf("all CREATED: live %d, recounted %d; closed 0, recounted 0; %s/0 was truncated", s.Live-1, s.Live, s.Events())
+	requireOutput(s, verifyResponse(t, response), 0, undecided)
 
 	t.Log("unprocessed events below the position are not skipped events")
 	stop()

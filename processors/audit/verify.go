@@ -202,13 +202,14 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 			dimension, _, _ := strings.Cut(scope, "=") // "" for all deliveries, like by
 			return dimension != by
 		})
-		differences := Compare(response.Counts, want)
-		if len(differences) > 0 && standing >= 0 { // the recount may have events that the response lacks
-			r.Notes = append(r.Notes, fmt.Sprintf("not compared: the response of %s differs (%s), but %s/%d was truncated, and its position stands still. "+
-				"The difference is real only if it remains while no events arrive", replica, differences[0], s.Topics.Events, standing))
+		var compared Report
+		compared.add("response of "+replica.String(), Compare(response.Counts, want))
+		if len(compared.Findings) > 0 && standing >= 0 { // the recount may have events that the response lacks
+			r.Notes = append(r.Notes, fmt.Sprintf("not compared: %s; %s/%d was truncated, and its position stands still, "+
+				"so the difference is real only if it remains while no events arrive", compared.Findings[0], s.Topics.Events, standing))
 			return recount, nil
 		}
-		r.add("response of "+replica.String(), differences)
+		r.Findings = append(r.Findings, compared.Findings...)
 		return recount, nil
 	}
 }
