@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -324,9 +325,9 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, stores.Close()) })
 		start(t, replica.Run)
-		require.Eventually(t, func() bool {
-			ready, _ := replica.Ready()
-			return ready
+		require.EventuallyWithT(t, func(c *assert.CollectT) {
+			ready, reasons := replica.Ready()
+			assert.True(c, ready, reasons)
 		}, timeout, 5*time.Millisecond)
 		return replica
 	}
@@ -344,25 +345,31 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 		require.Equal(t, status(t, "CREATED"), d.Status)
 		require.Equal(t, int64(1), at.Next[home])
 
+		// The input must have the event: a position beyond its end means lost records, and is never fresh.
+		k.commit(t, "in", home, event("D")) // offset 2, and a marker at 3
+		positions[home] = 3
+
 		// An epoch that is open, or aborted, is never seen; the next one is.
 		w := k.writer(t, "owner")
 		put(t, w, topics.CountsTable, 0, total("", live("CREATED", 99)), countsCheckpoint(id, 9, 9))
 		end(t, w, kgo.TryAbort)
-		k.commit(t, topics.CountsTable, 0, total("", live("ASSIGNED", 1)), countsCheckpoint(id, 2, 2))
-		counts, err := replica.Counts.Wait(t.Context(), codecs.Position{Next: []int64{2, 2}})
+		k.commit(t, topics.CountsTable, 0, total("", live("ASSIGNED", 1)), countsCheckpoint(id, positions...))
+		counts, err := replica.Counts.Wait(t.Context(), codecs.Position{Next: positions})
 		require.NoError(t, err)
 		require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
 
-		k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "ASSIGNED", now+1), checkpointRow(id, 2, now+1))
+		k.commit(t, topics.DeliveryTable, home, rowIn(t, "D", "ASSIGNED", now+1), checkpointRow(id, 3, now+1))
 		wanted := codecs.Position{Next: []int64{-1, -1}}
-		wanted.Next[home] = 2
+		wanted.Next[home] = 3
 		require.NoError(t, replica.Deliveries.Wait(t.Context(), wanted))
 		d, _, _, _ = replica.Deliveries.Get("D")
 		require.Equal(t, status(t, "ASSIGNED"), d.Status)
 	})
 	t.Run("from its disk", func(t *testing.T) {
 		replica := run(t)
-		require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1)}, replica.Counts.Snapshot().All.Counts)
+		counts := replica.Counts.Snapshot()
+		require.Equal(t, codecs.Position{TopicID: id, Next: positions}, counts.Position)
+		require.Equal(t, []codecs.StatusCount{live("ASSIGNED", 1)}, counts.All.Counts)
 		d, _, _, _ := replica.Deliveries.Get("D")
 		require.Equal(t, status(t, "ASSIGNED"), d.Status)
 		stuck, ready := replica.Deliveries.Stuck(time.Now().Add(time.Hour), &codecs.Limits{Status: map[codecs.Status]time.Duration{status(t, "ASSIGNED"): time.Minute}})
