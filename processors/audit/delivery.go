@@ -75,21 +75,16 @@ func (s *Source) Explain(ctx context.Context, id string, partition int32) (*Deli
 	if err := s.explain(ctx, x, &replayInput{n, checkpoint, recorded, rules}); err != nil {
 		return x, err
 	}
-	var recreated, shorter bool
+	var loss inputLoss
 	if x.Difference != "" {
-		if recreated, err = s.inputRecreated(ctx, partition); err != nil {
-			return x, err
-		}
-		if shorter, err = s.endsBefore(checkpoint, partition); err != nil {
+		if loss, err = s.findLoss(checkpoint, partition, func() (bool, error) { return s.inputRecreated(ctx, partition) }); err != nil {
 			return x, err
 		}
 	}
 	from, how := unknownBefore(recorded, checkpoint)
 	switch {
-	case recreated:
-		x.NotCompared, x.Difference = "the input was recreated, so the row may reflect events that are no longer in it: "+x.Difference, ""
-	case shorter, x.Difference != "" && counting.WasTruncated(checkpoint):
-		x.NotCompared, x.Difference = "the input was truncated, so the row may reflect events that are no longer in it: "+x.Difference, ""
+	case loss.how != "":
+		x.NotCompared, x.Difference = fmt.Sprintf("the input %s, so the row may reflect events that are no longer in it: %s", loss.how, x.Difference), ""
 	case x.Difference != "" && from > 0:
 		x.NotCompared, x.Difference = fmt.Sprintf("offsets before %d were processed %s, so their results may differ: %s", from, how, x.Difference), ""
 	case len(x.Steps) > 0 && x.Steps[0].Offset < from:

@@ -103,7 +103,7 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 			return err
 		}
 	}
-	shorter, err := s.endsBefore(rows.Progress(), in.id)
+	loss, err := s.findLoss(rows.Progress(), in.id, func() (bool, error) { return rows.snapshot.InputRecreated(), nil })
 	if err != nil {
 		return err
 	}
@@ -111,12 +111,10 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 	switch {
 	case rows.Progress().TopicID != topicID:
 		in.target, in.incomplete = start, "was recreated and not read since"
-	case shorter:
-		in.target, in.incomplete = start, "was truncated to an unknown offset"
-	case rows.snapshot.InputRecreated():
-		in.incomplete = "was recreated"
-	case counting.WasTruncated(rows.Progress()):
-		in.incomplete = "was truncated"
+	case loss.unrecorded:
+		in.target, in.incomplete = start, loss.how
+	case loss.how != "":
+		in.incomplete = loss.how
 	case start > 0:
 		in.incomplete = fmt.Sprintf("starts at offset %d", start)
 	default:
@@ -149,13 +147,6 @@ func (s *Source) survey(ctx context.Context, x *effects, in *inputPartition, top
 		}
 	}
 	return nil
-}
-
-// endsBefore reports whether a partition of the input lacks offsets that a checkpoint row has counted. No processor has
-// recorded that truncation yet, or the processor is of an older release.
-func (s *Source) endsBefore(checkpoint *codecs.Progress, partition int32) (bool, error) {
-	end, err := s.log(s.Topics.Events, partition).End()
-	return end < checkpoint.Counted(), err
 }
 
 func (x *effects) addPending(events ...codecs.Event) {
