@@ -51,7 +51,9 @@ func TestCommandsRaiseNoFalseAlarmAfterATruncation(t *testing.T) {
 	s.Send(scenario.Shortened, 1)
 	s.AwaitCurrent(one)
 	undecided := fmt.Sprintf("all CREATED: live %d, recounted %d; closed 0, recounted 0; %s/0 was truncated", s.Live-1, s.Live, s.Events())
-	requireOutput(s, verifyResponse(t, response), 0, undecided)
+	verifyOld := verifyResponse(t, response)
+	requireOutput(s, verifyOld, 0, undecided)
+	require.Regexp(t, `\nundecided: a response differs from the rows of .*\n$`, s.Run(verifyOld).Stdout)
 
 	t.Log("unprocessed events below the position are not skipped events")
 	stop()

@@ -40,6 +40,8 @@ type Report struct {
 	Faults []string
 	// Notes describe rejected events, and what could not be compared.
 	Notes []string
+	// Undecided means that a response differs from the recount, but newer events may be the cause. Notes has the difference.
+	Undecided bool
 }
 
 // add adds findings. The time buckets of closed deliveries differ whenever their counts do, so they give
@@ -205,8 +207,9 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 		var compared Report
 		compared.add("response of "+replica.String(), Compare(response.Counts, want))
 		if len(compared.Findings) > 0 && standing >= 0 { // the recount may have events that the response lacks
-			r.Notes = append(r.Notes, fmt.Sprintf("not compared: %s; %s/%d was truncated, and its position stands still, "+
-				"so the difference is real only if it remains while no events arrive", compared.Findings[0], s.Topics.Events, standing))
+			r.Notes = append(r.Notes, fmt.Sprintf("not compared: %s; %s/%d was truncated, and its position stands still",
+				compared.Findings[0], s.Topics.Events, standing))
+			r.Undecided = true
 			return recount, nil
 		}
 		r.Findings = append(r.Findings, compared.Findings...)
