@@ -7,6 +7,16 @@ import { inTurns } from "./pool.js";
 
 /** @typedef {[method: string, path: string, body: object]} Change */
 /** @typedef {import("./reasons.js").Delivery} Listed */
+/**
+ * A change of several deliveries.
+ * @typedef {object} Action
+ * @property {string} name of the result's text
+ * @property {(path: string, me: string, id: string) => Change[]} changes the requests for one delivery
+ * @property {string[]} [ids] by default, the selected deliveries
+ * @property {string} [note] that the changes write
+ * @property {(before: Listed | undefined) => boolean} [undoable] whether Undo restores a delivery; by default, none
+ * @property {boolean} [undoes] whether the changes are the Undo of the last batch
+ */
 
 /**
  * @param {string} path of a delivery's claim
@@ -101,8 +111,13 @@ export class Batch {
   /** @param {string} [end] of the snooze */
   claim(end = field("batch-until").value) {
     const note = field("batch-note").value.trim();
-    // Naming the reader as the holder keeps their own note and snooze where none is given, and takes over from nobody else.
-    return this.send(end.trim() ? "snoozedSome" : "claimedSome", (path, from) => [["PUT", path, { from, ...note && { note }, ...until(end) }]]);
+    return this.send({
+      name: end.trim() ? "snoozedSome" : "claimedSome",
+      // Naming the reader as the holder keeps their own note and snooze where none is given, and takes over from nobody else.
+      changes: (path, from) => [["PUT", path, { from, ...note && { note }, ...until(end) }]],
+      note,
+      undoable: () => true,
+    });
   }
 
   /**
@@ -111,15 +126,26 @@ export class Batch {
    */
   takeOver(owners) {
     const note = field("batch-note").value.trim(), terms = { ...note && { note }, ...until(field("batch-until").value) };
-    return this.send("tookOverSome", (path, me, id) => [["PUT", path, { from: owners.get(id) ?? me, ...terms }]], [...owners.keys()]);
+    return this.send({
+      name: "tookOverSome",
+      changes: (path, me, id) => [["PUT", path, { from: owners.get(id) ?? me, ...terms }]],
+      ids: [...owners.keys()],
+    });
   }
 
-  release() { return this.send("releasedSome", (path, from) => [releasing(path, from)]); }
+  release() {
+    return this.send({
+      name: "releasedSome",
+      changes: (path, from) => [releasing(path, from)],
+      undoable: (before) => Boolean(before?.taken),
+    });
+  }
 
   /** Gives the deliveries of the last batch the claims that they had before, with their notes and snoozes. */
   undo() {
     const before = new Map(this.replaced), written = this.note;
-    return this.send("undoneSome", (path, from, id) => {
+    /** @type {Action["changes"]} */
+    const changes = (path, from, id) => {
       /** @type {(note: string, more?: object) => Change} */
       const saving = (note, more) => ["PUT", path, { from, note, ...more }];
       const delivery = before.get(id), claim = delivery?.taken;
@@ -128,7 +154,8 @@ export class Batch {
       const earlier = written && written !== claim.note ? notesToRestore(delivery).map((note) => saving(note)) : [];
       if (Date.parse(claim.until ?? "") < this.board.serverNow()) return [...earlier, saving(claim.note), releasing(path, from)];
       return [...earlier, saving(claim.note, { until: claim.until ?? "" })];
-    }, [...before.keys()]);
+    };
+    return this.send({ name: "undoneSome", changes, ids: [...before.keys()], undoes: true });
   }
 
   /** The IDs of the selected deliveries, in their order. */
@@ -146,21 +173,16 @@ export class Batch {
     return { why: "", status: 0 };
   }
 
-  /**
-   * @param {string} action the name of the result's text
-   * @param {(path: string, name: string, id: string) => Change[]} changes
-   * @param {string[]} [ids]
-   */
-  async send(action, changes, ids = this.selected) {
+  /** @param {Action} action */
+  async send({ name, changes, ids = this.selected, note = "", undoable, undoes }) {
     const { board } = this, { desk, selection, queue } = board;
     if (this.sending || ids.length === 0 || !board.list.answered || !await desk.me()) return;
-    const progress = this.progress = { action, saved: 0, of: ids.length };
+    const progress = this.progress = { action: name, saved: 0, of: ids.length };
     this.sending = true;
     this.failures.clear();
-    const undoing = action === "undoneSome";
-    if (!undoing) {
+    if (!undoes) {
       this.replaced.clear();
-      this.note = action === "releasedSome" ? "" : field("batch-note").value.trim();
+      this.note = note;
     }
     const before = new Map(ids.map((id) => [id, queue.lineup.find(id)?.delivery]));
     if (!ids.includes(queue.place ?? "") && queue.lineup.find(ids[0])) queue.goTo(ids[0], true); // or else the page would jump to an earlier place
@@ -172,13 +194,12 @@ export class Batch {
         await this.attempt(changes(`v1/deliveries/${encodeURIComponent(id)}/taken`, desk.name, id));
       if (why) this.failures.set(id, status === 404 ? board.words?.text("notLive") : why);
       else progress.saved++;
-      const undoable = action === "releasedSome" ? Boolean(before.get(id)?.taken) : !undoing && action !== "tookOverSome";
-      if (!why && undoable) this.replaced.set(id, before.get(id));
+      if (!why && undoable?.(before.get(id))) this.replaced.set(id, before.get(id));
       const settled = !why || status === 404 || status === 409;
       if (settled) selection.ids.delete(id);
       else stopped = true; // it stays selected, for another attempt
       // An Undo that fails midway has withdrawn notes which only this page still has.
-      if (undoing && settled) this.replaced.delete(id);
+      if (undoes && settled) this.replaced.delete(id);
       selection.show();
     });
     this.sending = false;

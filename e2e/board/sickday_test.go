@@ -43,14 +43,16 @@ func takeOverAll(t *testing.T, page *browser.Page, colleague string) {
 }
 
 // undoWithOneFailure undoes a batch of three, while the first request that saves a note fails. It then undoes the rest.
-func undoWithOneFailure(t *testing.T, page *browser.Page, note string) {
+// If arrives is true, the service gets that request, and only the response is lost.
+func undoWithOneFailure(t *testing.T, page *browser.Page, note string, arrives bool) {
 	t.Helper()
 	do(t, page, fmt.Sprintf(`const send = fetch;
-		window.fetch = (path, options) => {
+		window.fetch = async (path, options) => {
 			if (!options?.body?.includes(%q)) return send(path, options);
 			window.fetch = send;
-			return Promise.reject(new TypeError("Failed to fetch"));
-		};`, note))
+			if (%t) await send(path, options);
+			throw new TypeError("Failed to fetch");
+		};`, note, arrives))
 	click(t, page, "#batch-undo")
 	waitText(t, page, "batch-done", "Restored 2 of 3.")
 	click(t, page, "#batch-undo")
@@ -97,9 +99,12 @@ func TestASickCourierAHandoverAndBackAndACall(t *testing.T) {
 				waitValue(t, early, texts("#list td.taken"), fmt.Sprintf("you %[1]s|you %[1]s|you %[1]s", note))
 			}
 			claimAll("courier is sick")
-			claimAll("wrong list")
-			undoWithOneFailure(t, early, "refund promised") // by then, the first request has withdrawn both notes of P-2
-			click(t, early, "#batch-close")
+			for _, arrives := range []bool{false, true} {
+				claimAll("wrong list")
+				undoWithOneFailure(t, early, "refund promised", arrives) // by then, the first request has withdrawn both notes of P-2
+				click(t, early, "#batch-close")
+				waitValue(t, early, texts("#list td.taken"), "you courier is sick|you courier is sick|you courier is sick")
+			}
 			click(t, early, "#list [data-id=P-2] button")
 			panel := withoutTimes("#taken, #past-claims li")
 			waitValue(t, early, panel, "Claimed by you since TIME · courier is sick|early shift, TIME: refund promised")
