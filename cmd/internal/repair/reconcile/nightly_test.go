@@ -46,3 +46,22 @@ func TestANightlyRunKeepsDeliveriesLiveUntilTheNext(t *testing.T) {
 		})
 	}
 }
+
+// The period is that of "reference/corrections.md#deliveries-without-recent-events".
+func TestOneRunKeepsASilentDeliveryLiveForSixDays(t *testing.T) {
+	testtier.Check(t, func(t *rapid.T) {
+		p := emptyShop(t, epoch+40*day)
+		x := &export{at: p.now}
+		x.add(codecs.Event{DeliveryID: "silent", Status: 1, OccurredAt: p.now - rapid.Int64Range(6*day, 30*day).Draw(t, "silence")})
+		x.add(codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+		p.reconcile(t, x)
+		statusAfter := func(period int64) string {
+			p.now = x.at + period
+			p.publish(t, &codecs.Event{DeliveryID: "traffic", Status: 1, OccurredAt: p.now})
+			return p.liveStatus("silent")
+		}
+
+		require.Equal(t, "CREATED", statusAfter(6*day-hour))
+		require.Empty(t, statusAfter(6*day+hour))
+	})
+}
