@@ -282,6 +282,12 @@ func TestSelectingOnTheBoard(t *testing.T) {
 		mouseClick(t, page, "#batch-release", false)
 		waitText(t, page, "batch-done", "Released 4 of 5.")
 	})
+	t.Run("a release of an unclaimed delivery has nothing to undo", func(t *testing.T) {
+		mouseClick(t, page, box("S-06"), false)
+		mouseClick(t, page, "#batch-release", false)
+		waitText(t, page, "batch-done", "Released 1 of 1.")
+		waitValue(t, page, `document.getElementById("batch-undo").hidden`, "true")
+	})
 	t.Run("an invalid time saves nothing, and keeps the selection and the note", func(t *testing.T) {
 		mouseClick(t, page, box("S-06"), false)
 		mouseClick(t, page, box("S-10"), true)

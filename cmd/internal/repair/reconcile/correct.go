@@ -200,7 +200,7 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	return []codecs.Event{c.repeat(e)}
 }
 
-// keptFor is how long after the export a repeat must keep a delivery live: until the next night's run, even if that run is
+// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that run is
 // six hours late. A short --abandon-after limits the period, because a repeat must be older than the events that are
 // still on their way to Kafka.
 //
@@ -229,11 +229,6 @@ func (c *comparer) repeat(e codecs.Event) codecs.Event {
 	}
 	e.OccurredAt = max(e.OccurredAt, c.repeatTime())
 	return e
-}
-
-// isRepeat reports whether a correction of this run keeps a delivery live by its time.
-func (c *comparer) isRepeat(e *codecs.Event) bool {
-	return !c.repairs && c.settings.AbandonAfter > 0 && !c.settings.Lifecycle.Terminal(e.Status) && e.OccurredAt == c.repeatTime()
 }
 
 // stateLastEvent records in the correction e that the delivery's last real event was at the time at. The time without

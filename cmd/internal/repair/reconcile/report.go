@@ -50,7 +50,6 @@ type Report struct {
 
 	asOf         time.Time
 	newestRow    time.Time
-	keptUntil    int64 // when a delivery can be abandoned whose last event is a repeat
 	stall        *comparison.Stall
 	undated      int // the rows in NotCompared that could be compared if they had a closing time
 	exportedLive int
@@ -88,7 +87,6 @@ type Difference struct {
 	intended                  bool // caused on purpose, by an operator, --abandon-after or a final status
 	live                      bool // in the table
 	uncounted                 bool // a closing that is too old for the served counts on both sides
-	repeated                  bool // its correction includes a repeat
 	line                      int32
 	left                      reason
 	exportStatus, tableStatus string

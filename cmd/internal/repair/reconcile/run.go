@@ -242,7 +242,6 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 				report.KeptLive++
 			} else {
 				published = append(published, difference)
-				difference.repeated = difference.repeated || c.isRepeat(&e)
 			}
 			if !yield(record) {
 				return
@@ -266,7 +265,6 @@ func (r *run) apply(ctx context.Context, report *Report) error {
 		difference.Corrected = !v.differs()
 	}
 	report.Applied, report.endsMissing = true, r.CloseMissing != nil || r.RemoveMissing
-	report.keptUntil = c.repeatTime() + int64(c.settings.AbandonAfter)
 	return nil
 }
 

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"deliverystat/codecs"
 	"deliverystat/internal/text/plural"
@@ -171,10 +170,6 @@ func (r *Report) printCorrections(b *strings.Builder) {
 		fmt.Fprintf(b, "left %d (%s): %s\n", left[why], why, why.advice())
 	}
 	printCount(b, "%d kept live, which were about to be abandoned\n", r.KeptLive)
-	if silent := r.KeptLive + r.having(func(d *Difference) bool { return d.Corrected && d.repeated }); silent > 0 {
-		fmt.Fprintf(b, "%d without recent events are counted now, but can be abandoned after %s unless an event arrives\n",
-			silent, time.Unix(0, r.keptUntil).UTC().Format(time.RFC3339))
-	}
 	corrected := r.having(func(d *Difference) bool { return d.Corrected })
 	older := r.having(func(d *Difference) bool { return d.Corrected && d.uncounted })
 	printCount(b, "%d of the older closings corrected\n", older)
