@@ -207,8 +207,8 @@ func (s *Source) compareResponse(ctx context.Context, replica Replica, by string
 		var compared Report
 		compared.add("response of "+replica.String(), Compare(response.Counts, want))
 		if len(compared.Findings) > 0 && standing >= 0 { // the recount may have events that the response lacks
-			r.Notes = append(r.Notes, fmt.Sprintf("not compared: %s; %s/%d was truncated, and its position stands still",
-				compared.Findings[0], s.Topics.Events, standing))
+			r.Notes = append(r.Notes, fmt.Sprintf("not compared: %s; %s/%d was truncated, and its position stands still, "+
+				"so the difference is real only if it remains while no events arrive", compared.Findings[0], s.Topics.Events, standing))
 			r.Undecided = true
 			return recount, nil
 		}

@@ -176,8 +176,7 @@ func Conclude(w io.Writer, r *audit.Report, losses []string, whyEmpty string) (f
 	case len(r.Faults) > 0:
 		failure = fmt.Errorf("events are missing from the table at position %s, or a source does not exist: see docs/reference/verify.md#all-counts", r.Position)
 	case r.Undecided:
-		fmt.Fprintf(&b, "undecided: a response differs from the %s at position %s; "+
-			"the difference is real only if it remains while no events arrive\n", r.Recounted, r.Position)
+		fmt.Fprintf(&b, "undecided: a response differs from the %s at position %s, as noted above\n", r.Recounted, r.Position)
 	case whyEmpty != "":
 		fmt.Fprintf(&b, "no delivery is counted at position %s: %s\n", r.Position, whyEmpty)
 	default:
