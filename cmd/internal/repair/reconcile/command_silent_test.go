@@ -1,32 +1,48 @@
 package reconcile_test
 
 import (
-	"regexp"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/clitest"
+	"deliverystat/internal/testtier"
 )
 
-// The periods are those of "reference/corrections.md#deliveries-without-recent-events".
-func TestApplySaysWhenSilentDeliveriesCanBeAbandoned(t *testing.T) {
+// The period is that of "reference/corrections.md#deliveries-without-recent-events".
+func TestApplySaysThatSilentDeliveriesAreAbandonedLater(t *testing.T) {
+	testtier.Slow(t)
+	const (
+		nearlyAWeek = 7*clitest.Day - time.Hour
+		later       = "silent deliveries stay live for at least 30h0m0s after the export; without an event, they are abandoned later\n"
+	)
 	s := clitest.ServeFor(t, "2")
-	const nearlyAWeek = 7*clitest.Day - time.Hour
-	clitest.Send(t, s.Address, clitest.OldEvent("nearly", "PICKED_UP", nearlyAWeek), clitest.Event("active", "CREATED", time.Hour))
-	export := clitest.ExportHeader + clitest.ExportRow("nearly", "PICKED_UP", nearlyAWeek) + clitest.ExportRow("active", "CREATED", time.Hour) +
-		clitest.ExportRow("ancient", "ASSIGNED", 10*clitest.Day) + clitest.ExportRow("before-topic", "ASSIGNED", 5*clitest.Day)
-	line := regexp.MustCompile(`\n(\d+) without recent events are counted now, but can be abandoned after (\S+) `)
+	clitest.Send(t, s.Address, clitest.Event("active", "CREATED", time.Hour))
+	export := clitest.ExportHeader + clitest.ExportRow("active", "CREATED", time.Hour)
+	apply := func() string {
+		got := s.Reconcile(t, export, "--as-of=now", "--apply")
+		require.Zero(t, got.Code, got.Stderr)
+		return got.Stdout
+	}
 
-	got := s.Reconcile(t, export, "--as-of=now", "--apply")
+	export += clitest.ExportRow("ancient", "ASSIGNED", 10*clitest.Day)
+	require.Contains(t, apply(), "\n"+later+"1 corrected, 0 remaining\n")
 
-	require.Zero(t, got.Code, got.Stderr)
-	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 2, "PICKED_UP": 1})
-	printed := line.FindStringSubmatch(got.Stdout)
-	require.NotNil(t, printed, got.Stdout)
-	require.Equal(t, "2", printed[1], "nearly and ancient")
-	until, err := time.Parse(time.RFC3339, printed[2])
-	require.NoError(t, err)
-	require.WithinDuration(t, time.Now().Add(6*clitest.Day), until, 10*time.Minute)
+	clitest.Send(t, s.Address, clitest.OldEvent("nearly", "PICKED_UP", nearlyAWeek))
+	s.AwaitCounts(t, map[string]int{"CREATED": 1, "ASSIGNED": 1, "PICKED_UP": 1})
+	export += clitest.ExportRow("nearly", "PICKED_UP", nearlyAWeek)
+	require.Contains(t, apply(), "\n1 kept live, which were about to be abandoned\n"+later+"0 corrected, 0 remaining\n")
+}
+
+func TestAnExportThatIsTooOldForAShortAbandonAfterNamesThatSetting(t *testing.T) {
+	testtier.Slow(t)
+	s := clitest.ServeFor(t, "2", "--abandon-after=12h")
+	clitest.Send(t, s.Address, clitest.Event("active", "CREATED", time.Minute))
+	s.AwaitCounts(t, map[string]int{"CREATED": 1})
+
+	got := s.Reconcile(t, clitest.ExportHeader+clitest.ExportRow("silent", "ASSIGNED", 13*time.Hour), "--as-of=12h", "--apply")
+
+	require.NotZero(t, got.Code)
+	require.Contains(t, got.Stderr, "deliveries are abandoned after 12h0m0s (--abandon-after)")
 }

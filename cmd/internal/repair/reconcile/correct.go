@@ -200,7 +200,7 @@ func (c *comparer) keepLive(d *delivery, mark *codecs.Correction) []codecs.Event
 	return []codecs.Event{c.repeat(e)}
 }
 
-// keptFor is how long after the export a repeat keeps a delivery live: until the next night's run, even if that run is
+// keptFor is how long after the export a repeat must keep a delivery live: until the next night's run, even if that run is
 // six hours late. A short --abandon-after limits the period, because a repeat must be older than the events that are
 // still on their way to Kafka.
 //

@@ -50,6 +50,7 @@ type Report struct {
 
 	asOf         time.Time
 	newestRow    time.Time
+	keptFor      time.Duration // see [comparer.keptFor]; 0 if the run keeps no delivery live
 	stall        *comparison.Stall
 	undated      int // the rows in NotCompared that could be compared if they had a closing time
 	exportedLive int
@@ -161,6 +162,9 @@ func (c *comparer) report(at codecs.Position) *Report {
 	r := &Report{AsOf: corrections.Instant(c.asOf), Position: at.String(), Counts: make([]Count, lifecycle.Len()), Aliases: c.aliases(), asOf: time.Unix(0, c.asOf)}
 	r.repairs = c.repairs
 	r.newestRow = c.newestRow()
+	if !c.repairs && c.settings.AbandonAfter > 0 {
+		r.keptFor = c.keptFor()
+	}
 	unproved, unseen := newGaps(c), int64(codecs.None)
 	for d := range c.all() {
 		v, st := c.compare(&d)
@@ -236,8 +240,8 @@ func (c *comparer) addNotes(r *Report, unseen int64) {
 		r.Notes = append(r.Notes, fmt.Sprintf("the export has changes until %s, but the newest event is from %s: check that the producers are running",
 			corrections.Instant(unseen), corrections.Instant(c.eventTime)))
 	}
-	if !c.repairs && c.settings.AbandonAfter > 0 && c.keptFor() <= 24*time.Hour {
-		r.Notes = append(r.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", c.keptFor()))
+	if r.keptFor > 0 && r.keptFor <= 24*time.Hour {
+		r.Notes = append(r.Notes, fmt.Sprintf("--apply keeps silent deliveries live for only %v: run it that often, or raise --abandon-after", r.keptFor))
 	}
 	if ignored := r.ignoredAmong(func(*Difference) bool { return true }); len(ignored) > 0 {
 		r.Notes = append(r.Notes, c.describeIgnored(ignored))

@@ -170,6 +170,10 @@ func (r *Report) printCorrections(b *strings.Builder) {
 		fmt.Fprintf(b, "left %d (%s): %s\n", left[why], why, why.advice())
 	}
 	printCount(b, "%d kept live, which were about to be abandoned\n", r.KeptLive)
+	revived := r.having(func(d *Difference) bool { return d.Corrected && d.Cause == causeAbandoned })
+	if r.keptFor > 0 && r.KeptLive+revived > 0 {
+		fmt.Fprintf(b, "silent deliveries stay live for at least %v after the export; without an event, they are abandoned later\n", r.keptFor)
+	}
 	corrected := r.having(func(d *Difference) bool { return d.Corrected })
 	older := r.having(func(d *Difference) bool { return d.Corrected && d.uncounted })
 	printCount(b, "%d of the older closings corrected\n", older)
