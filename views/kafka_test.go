@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -325,9 +324,14 @@ func TestReplicaFollowsTablesOnKafka(t *testing.T) {
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, stores.Close()) })
 		start(t, replica.Run)
-		require.EventuallyWithT(t, func(c *assert.CollectT) {
-			ready, reasons := replica.Ready()
-			assert.True(c, ready, reasons)
+		defer func() {
+			if ready, reasons := replica.Ready(); !ready {
+				t.Log(reasons)
+			}
+		}()
+		require.Eventually(t, func() bool {
+			ready, _ := replica.Ready()
+			return ready
 		}, timeout, 5*time.Millisecond)
 		return replica
 	}
