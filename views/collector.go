@@ -177,7 +177,8 @@ func (c *Collector) Collect(ch chan<- prometheus.Metric) {
 	if r.Deliveries != nil {
 		c.collectStuck(ch, r.Deliveries, labelled)
 	}
-	if counts.Audited != codecs.None {
+	// A finding restarts the schedule of audits, so a recurring one can keep another partition from ever being audited.
+	if counts.Audited != codecs.None || len(counts.Drift) > 0 {
 		for i := range c.cfg.Lifecycle.Len() {
 			status := c.cfg.Lifecycle.Name(codecs.Status(i))
 			gauge(ch, c.drift, float64(counts.Drift[status]), status)

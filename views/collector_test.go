@@ -222,6 +222,39 @@ deliverystat_successful_status{status="DELIVERED"} 1
 	})
 }
 
+// A finding restarts the processor and its schedule of audits, so another partition may never get its turn.
+func TestADriftIsExportedAlthoughAPartitionWasNeverAudited(t *testing.T) {
+	for name, c := range map[string]struct {
+		found []codecs.StatusCount
+		want  map[string]float64
+	}{
+		"a finding":  {[]codecs.StatusCount{live("CREATED", -3)}, map[string]float64{"CREATED": -3}},
+		"no finding": {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newScene(t, func(*views.CollectorConfig) {})
+				s.audit = func(p *codecs.PartitionCounts) {
+					p.Audit = codecs.Audit{At: codecs.None}
+					if p.Partition == 0 {
+						p.Audit = codecs.Audit{At: int64(time.Second), Rows: c.found}
+					}
+				}
+				start(t, s.replica.Run)
+				s.recover(t)
+
+				family, exported := s.families(t)["deliverystat_count_drift"]
+
+				require.Equal(t, c.want != nil, exported, "zeros would claim that all partitions are right")
+				for _, m := range family.GetMetric() {
+					status := m.GetLabel()[0].GetValue()
+					require.InDelta(t, c.want[status], m.GetGauge().GetValue(), 0, status)
+				}
+			})
+		})
+	}
+}
+
 func TestCollectorHidesGlobalGaugesBeyondMaxStaleness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newScene(t, func(*views.CollectorConfig) {})
