@@ -65,5 +65,6 @@ func TestAClaimInAnotherRegionReloadsNoList(t *testing.T) {
 	require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en&region=jeju&delivery=D-2"))
 	waitShown(t, page, "that it is current", isCurrent)
 
+	requireRequestsOfATakeover(t, r, page, "D-1", "list", "true,false")
 	requireRequestsOfATakeover(t, r, page, "D-2", "delivery", "false,false") // the open delivery follows every claim
 }

@@ -2,6 +2,7 @@ package reconcile
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,4 +65,28 @@ func TestOneRunKeepsASilentDeliveryLiveForSixDays(t *testing.T) {
 		require.Equal(t, "CREATED", statusAfter(6*day-hour))
 		require.Empty(t, statusAfter(6*day+hour))
 	})
+}
+
+func TestOnlyARunThatKeepsADeliveryLiveSaysForHowLong(t *testing.T) {
+	const period = "silent deliveries stay live for at least 30h0m0s after the export; without an event, they are abandoned later\n"
+	for name, test := range map[string]struct {
+		change    func(*comparer)
+		corrected bool
+		want      string
+	}{
+		"--apply":           {func(*comparer) {}, true, period + "1 corrected, 0 remaining\n"},
+		"a failed revival":  {func(*comparer) {}, false, "0 corrected, 1 remaining\n"},
+		"--repair":          {func(c *comparer) { c.repairs = true }, true, "1 corrected, 0 remaining\n"},
+		"--abandon-after=0": {func(c *comparer) { c.settings.AbandonAfter = 0 }, true, "1 corrected, 0 remaining\n"},
+	} {
+		c := emptyShop(t, epoch+40*day).comparer(&export{at: epoch + 40*day})
+		test.change(c)
+		report := c.report(codecs.Position{})
+		report.Applied, report.Differences = true, []Difference{{Cause: causeAbandoned, Corrected: test.corrected}}
+		var printed strings.Builder
+
+		report.printCorrections(&printed)
+
+		require.Equal(t, test.want, printed.String(), name)
+	}
 }
