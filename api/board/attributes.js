@@ -31,11 +31,8 @@ const own = (object, name) => object && Object.hasOwn(object, name) ? object[nam
 /** @param {string[]} names */
 const inOrder = (names) => [...new Set([...leading.filter((name) => names.includes(name)), ...[...names].sort()])];
 
-/**
- * Leaves out a cleared attribute, which a replica of release 0.9.0 sends as an empty value.
- * @param {Delivery[]} deliveries
- */
-const namesIn = (deliveries) => inOrder(deliveries.flatMap((d) => Object.keys(d.attributes ?? {}).filter((name) => own(d.attributes, name))));
+/** @param {Delivery[]} deliveries */
+const namesIn = (deliveries) => inOrder(deliveries.flatMap((d) => Object.keys(d.attributes ?? {})));
 
 export class Attributes {
   /** @param {import("./board.js").Board} board */
@@ -43,7 +40,7 @@ export class Attributes {
     this.board = board;
     /** @type {string[]} It never shrinks, because columns that come and go would move what the pointer is on. */
     this.names = [];
-    /** @type {string[]} Those of closed deliveries. A replica of release 0.9.0 sends none, and cannot filter by them. */
+    /** @type {string[]} Those of closed deliveries. */
     this.closedNames = [];
     /** @type {Record<string, Record<string, string>>} By name and language. */
     this.labels = {};

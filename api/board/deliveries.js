@@ -24,16 +24,13 @@ export function question({ filter, attributes, status, find, whose, attention, s
   return "v1/deliveries?" + query;
 }
 
-/** forOlderRelease returns a question without the parameters that release 0.5.0 rejects. */
-export const forOlderRelease = (path) => path.replace(/(?<=[?&])order=priority\b/, "order=urgency").replace(/(?<=[?&])owner=/, "taken_by=");
-
 /** row is a delivery as a list shows it: for how many seconds it is in its status, when it is stuck
  * (null: never), whether it is stuck by now, and for how many seconds it has had no event, if that
  * exceeds its silence threshold. */
 export function row(delivery, now) {
   const since = Date.parse(delivery.since), limit = delivery.stuck_after_seconds ?? null;
-  const byStatus = limit === null ? null : since + 1000 * limit; // a replica of an older release sends no stuck_at
-  const stuckAt = delivery.closed || delivery.stuck_at === null ? null : delivery.stuck_at ? Date.parse(delivery.stuck_at) : byStatus;
+  const byStatus = limit === null ? null : since + 1000 * limit;
+  const stuckAt = delivery.stuck_at ? Date.parse(delivery.stuck_at) : null;
   const silence = !delivery.closed && Date.parse(delivery.silent_at) < now ? (now - Date.parse(delivery.last_event_at)) / 1000 : null;
   return {
     delivery, seconds: (now - since) / 1000, limit, stuckAt, shifted: stuckAt !== byStatus, over: stuckAt !== null && stuckAt < now,
@@ -44,20 +41,12 @@ export function row(delivery, now) {
 /** legs are the stays of a delivery in their order, with how long each took in seconds; that of the last
  * is until now, or null if it is closed. A correction is shown at the last stay in its status. */
 export function legs(delivery, now) {
-  const stays = delivery.stays ?? firstStays(delivery);
+  const { stays } = delivery;
   return stays.map(({ status, since, seconds }, i) => ({
     status, at: Date.parse(since),
     seconds: i + 1 < stays.length ? seconds ?? null : delivery.closed ? null : (now - Date.parse(since)) / 1000,
     correction: i === stays.findLastIndex((s) => s.status === status) ? delivery.timeline.find((t) => t.status === status)?.correction : undefined,
   }));
-}
-
-/** firstStays stands in for the stays that a replica of an older release does not send: the first one in
- * each status, and the current one. */
-function firstStays({ timeline, status, since }) {
-  const earlier = timeline.filter((t) => Date.parse(t.first) < Date.parse(since)).sort((a, b) => Date.parse(a.first) - Date.parse(b.first));
-  return [...earlier.map((t) => ({ status: t.status, since: t.first })), { status, since }]
-    .map((stay, i, all) => ({ ...stay, seconds: (Date.parse(all[i + 1]?.since) - Date.parse(stay.since)) / 1000 }));
 }
 
 /** link fills a profile's delivery_url for a delivery; null if it lacks a value, or the result is no web address. */

@@ -8,7 +8,7 @@ export const until = (typed) => typed.trim() ? { until: typed.trim(), zone: Intl
 export class Desk {
   constructor(board) {
     this.board = board;
-    this.rules = null; // the answer of /v1/rules; null: there is no such thing
+    this.rules = null; // the answer of /v1/rules; null before the first one
     this.versions = {};
   }
 
@@ -53,11 +53,7 @@ export class Desk {
 
   /** look asks for the limits, and for who the reader is. */
   async look() {
-    try {
-      this.rules = await this.board.get("v1/rules");
-    } catch (error) {
-      if (error.status === 404) this.rules = null; // a server of an older release
-    }
+    this.rules = await this.board.get("v1/rules").catch(() => this.rules); // the header reports the failure
   }
 
   /** heard takes in that limits or taken deliveries have changed, or, with the versions of

@@ -57,10 +57,9 @@ export class Limits {
     return this.fill(line(of) ?? { ...line({}), where: of, until: null });
   }
 
-  /** rules are those that the service knows, and the deployment has a use for. */
+  /** rules are those that the deployment has a use for. */
   get rules() {
     const { desk, promises } = this.board;
-    if (!desk.rules.working_days) return ["stuck-after"];
     return ["stuck-after", "silent-after", ...promises.used || desk.rules.at_risk_within.changes.length > 0 ? ["at-risk-within"] : [], "working-days"];
   }
 
@@ -117,7 +116,6 @@ export class Limits {
     const { words: w, desk } = this.board, now = this.board.serverNow();
     if (!at("limits").open || !desk.rules) return;
     const { ofCalendars, rules } = this, { calendars } = this.board;
-    at("limits-rule").hidden = rules.length < 2;
     put(at("limits-rule"), ...rules.map((value) => make("button", { type: "button", value, "aria-pressed": String(value === this.rule) }, w.text(value))));
     put(at("limits-why"), w.text("why-" + this.rule) + " " + w.text("limitsWhy"));
     at("limits-table").hidden = ofCalendars;

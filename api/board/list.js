@@ -1,11 +1,8 @@
 // The list of deliveries: those that need attention, unless the reader chose others.
 
-import { forOlderRelease, most, page, question, row } from "./deliveries.js";
+import { most, page, question, row } from "./deliveries.js";
 import { at, reveal } from "./dom.js";
 import { Rows } from "./rows.js";
-
-/** retryAfter is how long the list does without attention=true after a replica has rejected it, in milliseconds. */
-const retryAfter = 300_000;
 
 /** longID is the length above which an ID, such as a UUID, takes the room of other columns. */
 const longID = 24;
@@ -24,7 +21,6 @@ export class List {
     this.seen = null;    // how current all of it was: {at, asOf}
     this.hasLastEvents = false; // a listed delivery has had an event after entering its status, or has a silence threshold
     this.hasLongIDs = false; // it stays true, because columns that come and go would move what the pointer is on
-    this.rejectedAt = null; // when a replica could not list those that need attention
     this.turn = 0;
     this.drawing = new Rows(board, this);
   }
@@ -89,13 +85,12 @@ export class List {
   }
 
   /** kind is which live deliveries are listed: "attention", "stuck", "overdue", "at_risk" or "all". Who asks for a status, a
-   * part of an ID, a value or somebody's deliveries wants all of them. Links of older releases name the stuck ones only by their order. */
+   * part of an ID, a value or somebody's deliveries wants all of them. A bookmark may name the stuck ones only by their order. */
   get kind() {
     const { address } = this.board, usual = ["recent", "excess"].includes(address.get("order")) ? "stuck" : "attention";
     const narrowed = this.status || this.find || this.mine === "mine" || this.colleague || this.board.attributes.filtering;
     const kind = this.closed ? "all" : address.get("show") || (narrowed ? "all" : usual);
-    if (kind === "attention") return this.rejectedAt === null ? kind : "stuck";
-    return ["stuck", "overdue", "at_risk"].includes(kind) ? kind : "all";
+    return ["attention", "stuck", "overdue", "at_risk"].includes(kind) ? kind : "all";
   }
 
   get attention() { return this.kind === "attention"; }
@@ -138,25 +133,11 @@ export class List {
     return [this.question(limit), ...all ? [this.question(limit, { closed: true, order: "closed_at" })] : []];
   }
 
-  /** get asks a question. If a replica rejects it during an upgrade, get asks the nearest one that release 0.5.0 knows. */
-  async get(path) {
-    try {
-      return await this.board.get(path);
-    } catch (error) {
-      const older = forOlderRelease(path);
-      if (error.status !== 400 || older === path) throw error;
-      return this.board.get(older);
-    }
-  }
-
-  /** answer asks for the list. During an upgrade, a replica of an older release rejects
-   * snoozed, closed and the order recent; the live deliveries are still worth showing. */
+  /** answer asks for the list. */
   async answer() {
     const { board } = this, [first, second] = this.questions(this.many);
-    const otherwise = (answer) => (error) => error.status === 400 ? answer() : Promise.reject(error);
-    const older = this.order === "recent" && this.onlyStuck ? this.question(this.many, { order: "excess" }) : first;
-    const listed = await (this.closed ? board.get(first) : this.get(first + "&snoozed=last").catch(otherwise(() => this.get(older))));
-    const closed = second && await board.get(second).catch(otherwise(() => null));
+    const listed = await board.get(this.closed ? first : first + "&snoozed=last");
+    const closed = second && await board.get(second);
     if (!closed) return listed;
     const ended = new Set(closed.deliveries.map((d) => d.delivery_id)), live = listed.deliveries.filter((d) => !ended.has(d.delivery_id));
     return { ...listed, deliveries: [...live, ...closed.deliveries].slice(0, this.many), total: listed.total + closed.total - (listed.deliveries.length - live.length) };
@@ -219,11 +200,10 @@ export class List {
 
   /** ask ends when the list is answered, also if a later look has overtaken it. */
   async ask() {
-    if (this.rejectedAt !== null && this.board.now() - this.rejectedAt > retryAfter && !this.board.queue.held) this.rejectedAt = null;
     const { board } = this, asked = this.question(0), turn = ++this.turn;
     if (!board.statuses.length) return;
     const { shared, name } = board.desk;
-    const count = async (whose, possible) => possible && !this.closed ? (await this.get(this.question(1, { whose, order: "since" }))).total : undefined;
+    const count = async (whose, possible) => possible && !this.closed ? (await board.get(this.question(1, { whose, order: "since" }))).total : undefined;
     this.counting ??= board.get(this.plain(1));
     try {
       const [listed, all, nobody, mine] = await Promise.all([this.answer(), this.counting, count("", shared), count(name, shared && name)]);
@@ -241,10 +221,6 @@ export class List {
       if (listed.deliveries.some((d) => d.promised_by && !d.closed)) board.promises.noticed();
     } catch (error) {
       this.counting = null;
-      if (turn === this.turn && this.attention && unsupported(error)) {
-        this.rejectedAt = board.now();
-        return this.look();
-      }
       if (turn !== this.turn || asked === this.asked) return; // it stays, and grows old
       board.queue.take({ deliveries: [], total: 0 }, false);
       Object.assign(this, { asked, listed: null, why: board.whyNot(error) });
@@ -260,6 +236,3 @@ export class List {
 
   show() { this.drawing.show(); }
 }
-
-/** unsupported says whether a replica is of a release without attention=true, or its table of one without promises. */
-const unsupported = ({ problem }) => problem?.type === "/problems/promises-unavailable" || problem?.errors?.some((e) => e.parameter === "attention");

@@ -68,7 +68,7 @@ export class Overview {
     });
   }
 
-  /** The list needs the space, unless the address asks for the overview. Links of older releases name only its choices. */
+  /** The list needs the space, unless the address asks for the overview. A bookmark may name only its choices. */
   get open() {
     const { address, wall } = this.board, chosen = address.get("overview");
     return chosen ? chosen === "1" : !wall.on && ["by", "view", "sort"].some((name) => address.has(name));
@@ -142,9 +142,7 @@ export class Overview {
     const turn = ++this.turn;
     this.wanted = path;
     try {
-      const answer = await board.get(path).catch((error) => { // a replica of an older release rejects min_live
-        return error.status === 400 && path.includes("&min_live=") ? board.get(path.replace(/&min_live=\d+/, "")) : Promise.reject(error);
-      });
+      const answer = await board.get(path);
       const seen = { at: board.now(), asOf: answer.as_of };
       if (by?.startsWith(prefix) && turn === this.turn && !this.search) await this.judgeValues(by, answer);
       if (turn !== this.turn || !this.open) return;

@@ -5,10 +5,7 @@
  * Returns when the server has sent a response of /v1/statuses, in Unix milliseconds, or NaN.
  * @param {Headers} headers
  */
-export function serverTime(headers) {
-  // An older release has only Date, which has whole seconds.
-  return Date.parse(headers.get("Deliverystat-Time") ?? "") || Date.parse(headers.get("Date") ?? "") + 500;
-}
+export const serverTime = (headers) => Date.parse(headers.get("Deliverystat-Time") ?? "");
 
 /**
  * Returns a fraction from 0 to 1 that differs widely between similar texts.

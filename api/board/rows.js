@@ -73,12 +73,12 @@ export class Rows {
 
   /** buttons choose which deliveries are listed, and whose. */
   buttons() {
-    const { words: w, desk } = this.board, { kind, closed, rejectedAt, mine, whose } = this.list;
+    const { words: w, desk } = this.board, { kind, closed, mine, whose } = this.list;
     const button = (value, pressed, text, n) => {
       const count = n === undefined ? [] : [" ", make("b", {}, w.number(n))];
       return make("button", { type: "button", value, "aria-pressed": String(pressed) }, w.text(text), ...count);
     };
-    const kinds = [...rejectedAt === null ? ["attention"] : [], "stuck", ...this.board.promises.used ? ["overdue", "at_risk"] : []];
+    const kinds = ["attention", "stuck", ...this.board.promises.used ? ["overdue", "at_risk"] : []];
     put(at("which"), ...kinds.map((name) => button(name, kind === name, name)), button("all", kind === "all" && !closed, "allLive"));
     at("whose").hidden = !desk.shared;
     put(at("whose"), button("nobody", mine === "nobody", "nobodys", whose.nobody), button("mine", mine === "mine", "mine", whose.mine));

@@ -6,7 +6,7 @@ export const place = (where) => JSON.stringify(where).toLowerCase();
 /** thresholdsOf returns a rule of the answer of /v1/rules, in the form that the answer has for stuck-after. */
 export function thresholdsOf(rules, rule) {
   if (rule === "stuck-after") return rules;
-  const { thresholds = [], defaults = [], changes = [] } = rules[rule.replaceAll("-", "_")] ?? {};
+  const { thresholds, defaults, changes } = rules[rule.replaceAll("-", "_")];
   return { stuck_after: thresholds, defaults, changes };
 }
 

@@ -528,7 +528,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return [line(5, 10, 0), line(100, 101), line(0, 0), line(7)];`, `["0.0,12.0 50.0,1.0 100.0,23.0","0.0,1.2 100.0,1.0","0.0,23.0 100.0,23.0",""]`},
 		"what was before the page was opened": {`const {Series} = await import("/board/series.js"); const s = new Series(60_000, 600_000);
 			s.add(300_000, 5); s.precede([60_000, 120_000, 300_500, 360_000].map((at) => ({at, value: at / 60_000}))); return s.samples.map((x) => x.value);`, `[1,2,5]`},
-		"the rate of events leaves out a backlog, a restarted counter and an older release": {
+		"the rate of events leaves out a backlog, a restarted counter and a missing one": {
 			`const {Rate} = await import("/board/rate.js"); const r = new Rate();
 			const take = (s, events_read, stale) => { r.take(1000 * s, {events_read, stale}); return r.perMinute; };
 			return [take(0, 10, true), take(10, 9000), take(40, 9060), take(100, 9075), take(110, 3), take(120), take(130)];`,
@@ -582,7 +582,7 @@ func TestModulesOfTheBoard(t *testing.T) {
 			b.numbers.take({counts: {A: 0}, live: 0, closed: {}, as_of});
 			b.get = async (path) => {
 				if (now > 0) throw new Error("gone");
-				if (path === "v1/deliveries/D-1") return {delivery_id: "D-1", status: "A", since: 0, timeline: [], dimensions: {}, as_of};
+				if (path === "v1/deliveries/D-1") return {delivery_id: "D-1", status: "A", since: 0, timeline: [], stays: [], dimensions: {}, as_of};
 				return {deliveries: [], total: 0, stuck: {A: 0}, as_of};
 			};
 			b.address.choices.set("delivery", "D-1");
@@ -674,11 +674,6 @@ func TestModulesOfTheBoard(t *testing.T) {
 			return ["COURIER_FOUND", "DONE", "OUT", "배달_중"].map((name) => b.label(name));`,
 			`["Courier found","Done","Out for delivery","배달 중"]`,
 		},
-		"beyond its limit": {
-			`const {row} = await import("/board/deliveries.js"); const d = (stuck_after_seconds, closed = false) => row({since: new Date(0).toISOString(), stuck_after_seconds, closed}, 60_000);
-			return [d(59), d(60), d(null), d(59, true)].map((r) => [r.seconds, r.limit, r.over].join());`,
-			`["60,59,true","60,60,false","60,,false","60,59,false"]`,
-		},
 		"text stays text in a spreadsheet": {
 			`const {cell, csv} = await import("/board/csv.js");
 			return [["D-20261224-000046", "000123", "=1+1", "-5", "+82 10", "@x", "1-2", "1E5", "Mar-1", "true", " a", "서울", "a \"b\", c", "called; again", "a\nb", "", undefined, 7, new Date(2026, 11, 24, 9, 5), "=" + "9".repeat(300)].map(cell).map((c) => c.slice(0, 20)),
@@ -743,9 +738,6 @@ func TestModulesOfTheBoard(t *testing.T) {
 		},
 		"times that the service reads again": {`const {Words} = await import("/board/words.js"); const w = new Words("en"), at = (...t) => new Date(2026, 11, ...t).getTime();
 			return [w.typed(at(24, 22, 5), at(24, 21, 0)), w.typed(at(25, 1, 0), at(24, 21, 0)), w.typed(at(27, 1, 0), at(24, 21, 0)), w.span(5430)];`, `["22:05","01:00","2026-12-27 01:00","5430 s"]`},
-		"a timeline without stays ends with the current status": {`const {legs} = await import("/board/deliveries.js"); const t = (s) => new Date(s * 1000).toISOString();
-			const timeline = [{status: "B", first: t(60)}, {status: "A", first: t(0)}];
-			return [false, true].map((closed) => legs({timeline, status: "A", since: t(70), closed}, 100_000).map((l) => l.status + l.seconds));`, `[["A60","B10","A30"],["A60","B10","Anull"]]`},
 		"a partial timeline says so": {`const {Board} = await import("/board/board.js"); const b = new Board(); b.address.choices.set("delivery", "D");
 			return [true, undefined].map((stays_partial) => { b.delivery.found = {status: "A", dimensions: {}, timeline: [], stays: [], stays_partial}; b.delivery.show();
 				return document.getElementById("timeline-partial").hidden; });`, `[false,true]`},

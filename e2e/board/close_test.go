@@ -18,7 +18,7 @@ import (
 	"deliverystat/e2e/kafka"
 )
 
-// A deployment with the ACLs of an older release counts as before. Once it has those of
+// A deployment without the ACLs of corrections counts as usual. Once it has those of
 // corrections, the board closes a delivery without a restart, and settlement can tell.
 func TestClosingByHand(t *testing.T) {
 	t.Parallel()

@@ -4,8 +4,6 @@ package board_test
 
 import (
 	"fmt"
-	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -83,20 +81,6 @@ func TestTroubleComesFirstOnTheBoard(t *testing.T) {
 		require.NoError(t, page.Go("http://"+r.HTTP+"/?lang=en"))
 		click(t, page, "#read-only")
 		waitValue(t, page, visibleText("#read-only-why"), readOnlyText+"“this token is read-only: its line in the token file must be TOKEN NAME write”.")
-	})
-	t.Run("a replica of release 0.5.0 lists by urgency, and the current claims as Mine", func(t *testing.T) {
-		ingress := behindIngress(t, r, func(w http.ResponseWriter, q *http.Request, service http.Handler) {
-			if query := q.URL.Query(); query.Has("owner") || query.Get("order") == "priority" {
-				http.Error(w, `{"type":"/problems/invalid-parameters"}`, http.StatusBadRequest)
-				return
-			}
-			service.ServeHTTP(w, q)
-		})
-		t.Cleanup(func() { _ = page.Go("http://" + r.HTTP) }) // the proxy waits for its streams
-		require.NoError(t, page.Before(`sessionStorage.setItem("token", "of-kim");`))
-		require.NoError(t, page.Go(ingress+"/?lang=en"))
-		waitValue(t, page, listedIDs+".slice(-2)", strings.TrimPrefix(trouble, withoutCourier+","))
-		waitText(t, page, "whose", "Mine 1")
 	})
 	require.Empty(t, page.Problems())
 }

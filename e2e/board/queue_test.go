@@ -451,29 +451,3 @@ func TestAShiftByKeyboard(t *testing.T) {
 	})
 	require.Empty(t, append(kim.Problems(), park.Problems()...))
 }
-
-// During an upgrade, a replica of an older release rejects attention=true. So does one whose table ignores promises.
-func TestTheBoardFallsBackToTheStuckDeliveries(t *testing.T) {
-	t.Parallel()
-	d := harness.Install(t)
-	r := d.Serve("one", "--stuck-after=5h")
-	harness.AwaitReady(t, r)
-	produceStuck(d, 2)
-	page := openBoard(t, r, "")
-	for problem, status := range map[string]int{
-		`{"type":"/problems/invalid-parameters","errors":[{"parameter":"attention"}]}`: http.StatusBadRequest,
-		`{"type":"/problems/promises-unavailable"}`:                                    http.StatusConflict,
-	} {
-		ingress := behindIngress(t, r, func(w http.ResponseWriter, q *http.Request, service http.Handler) {
-			if q.URL.Query().Has("attention") {
-				http.Error(w, problem, status)
-				return
-			}
-			service.ServeHTTP(w, q)
-		})
-		t.Cleanup(func() { _ = page.Go("about:blank") }) // the proxy waits for its streams
-		require.NoError(t, page.Go(ingress+"/?lang=en"))
-		waitValue(t, page, texts("#list-title, #which button, #list td button"), "Stuck deliveries 2|Stuck|All live|S-01|S-02")
-	}
-	require.Empty(t, page.Problems())
-}
