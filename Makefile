@@ -62,13 +62,13 @@ WAITING := -p 3 -parallel 4
 
 FUZZTIME ?= 30s
 CHECKS   ?= 2000
-PREVIOUS ?= 262f2090
+PREVIOUS ?= eb8c7ad2
 
 # The last release that stores no endings.
 WITHOUT_ENDINGS := 3375c1c
 
 # The binaries that e2e/upgrade runs: those of all releases since 0.2.0.
-RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640 55f95daa 61c17bc6 262f2090)
+RELEASES := $(addprefix bin/,02ee008 3375c1c 5e38299 63e04dbb 302ac640 55f95daa 61c17bc6 262f2090 eb8c7ad2)
 
 # Further flags of go test, such as -v.
 TESTFLAGS ?=
@@ -180,8 +180,9 @@ REVISION_0.6.0 := 302ac640
 REVISION_0.7.0 := 55f95daa
 REVISION_0.8.0 := 61c17bc6
 REVISION_0.9.0 := 262f2090
+REVISION_0.10.0 := eb8c7ad2
 
-bin/0.4.0 bin/0.5.0 bin/0.6.0 bin/0.7.0 bin/0.8.0 bin/0.9.0:
+bin/0.4.0 bin/0.5.0 bin/0.6.0 bin/0.7.0 bin/0.8.0 bin/0.9.0 bin/0.10.0:
 	tree=$$(mktemp -d); trap 'rm -rf "$$tree"' EXIT; \
 		git archive $(REVISION_$(@F)) | tar -x -C "$$tree"; \
 		go -C "$$tree" build -trimpath -pgo cmd/deliverystat/release.pgo -o $(abspath $@) ./cmd/deliverystat

@@ -7,9 +7,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
 spec:
   maxUnavailable: 1
   # An unready pod must not block a node drain.
@@ -29,9 +29,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/serviceaccount.yaml
@@ -42,9 +42,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
 automountServiceAccountToken: false
 ---
 # Source: deliverystat/templates/config.yaml
@@ -55,9 +55,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
 data:
   deliverystat.yaml: |
     admin-address: :8081
@@ -79,9 +79,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
 spec:
   type: ClusterIP
   selector:
@@ -100,9 +100,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
     app.kubernetes.io/component: pods
 spec:
   clusterIP: None
@@ -122,9 +122,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
 spec:
   replicas: 2
   serviceName: deliverystat-pods
@@ -141,7 +141,7 @@ spec:
       labels:
         app.kubernetes.io/name: deliverystat
         app.kubernetes.io/instance: deliverystat
-        app.kubernetes.io/version: "0.10.0-dev"
+        app.kubernetes.io/version: "0.11.0-dev"
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
@@ -180,7 +180,7 @@ spec:
               app.kubernetes.io/component: processors
       containers:
         - name: deliverystat
-          image: "deliverystat:0.10.0-dev"
+          image: "deliverystat:0.11.0-dev"
           imagePullPolicy: IfNotPresent
           args:
             - serve
@@ -250,9 +250,9 @@ metadata:
   labels:
     app.kubernetes.io/name: deliverystat
     app.kubernetes.io/instance: deliverystat
-    app.kubernetes.io/version: "0.10.0-dev"
+    app.kubernetes.io/version: "0.11.0-dev"
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: deliverystat-0.10.0-dev
+    helm.sh/chart: deliverystat-0.11.0-dev
   annotations:
     argocd.argoproj.io/ignore-healthcheck: "true"
 spec:
@@ -289,7 +289,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: archive
-              image: "deliverystat:0.10.0-dev"
+              image: "deliverystat:0.11.0-dev"
               imagePullPolicy: IfNotPresent
               args:
                 - archive

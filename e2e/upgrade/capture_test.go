@@ -164,12 +164,20 @@ func TestCapture(t *testing.T) {
 
 			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
 		},
+		{
+			Prefix: "rider-", Partitions: 2,
+			Paths: []string{"counts", "deliveries?limit=500", "deliveries?attr.courier=Lee", "deliveries?closed=true&attr.courier=Kim"},
+			IDs:   []string{"cleared", "filled", "replaced", "emptied"},
+
+			start: time.Now().UTC().Truncate(time.Hour).Add(-6 * time.Hour),
+		},
 	}
 	folders := []string{broker.DataDir(dir)}
 	var replicas []*replica.Replica
 	var logs []map[string][][]logged
 	for i, work := range []func(*harness.Deployment, *installation, *replica.Replica){
 		workOfAShop, workOfUber, applyCorrections, leaveEndings, rereadAndNotify, reportAndCompare, repairAndDoubt,
+		clearAndRepairAttributes,
 	} {
 		in := all[i]
 		d := in.deployment(t, cluster, dir)

@@ -15,20 +15,22 @@ import (
 
 // The releases, by their revisions.
 const (
-	release010 = "0b679f4"
-	release020 = "02ee008"
-	release030 = "3375c1c"
-	release040 = "5e38299"
-	release050 = "63e04dbb"
-	release060 = "302ac640"
-	release070 = "55f95daa"
-	release080 = "61c17bc6"
-	release090 = "262f2090"
+	release010  = "0b679f4"
+	release020  = "02ee008"
+	release030  = "3375c1c"
+	release040  = "5e38299"
+	release050  = "63e04dbb"
+	release060  = "302ac640"
+	release070  = "55f95daa"
+	release080  = "61c17bc6"
+	release090  = "262f2090"
+	release0100 = "eb8c7ad2"
 )
 
 // allReleases begins with the oldest release.
 var allReleases = []string{
 	release010, release020, release030, release040, release050, release060, release070, release080, release090,
+	release0100,
 }
 
 // A release that is missing from allReleases would be left out of the upgrade tests.
