@@ -26,7 +26,8 @@ type Token struct {
 
 // Tokens are the bearer tokens of a file, one per line; blank lines and comments after # are
 // ignored. A changed file is reloaded within seconds. A file with only comments denies every
-// request. While the file is unreadable, invalid or empty, the previous tokens stay valid.
+// request. While the file is unreadable or empty, the previous tokens stay valid. An invalid line of
+// a reloaded file grants nothing, and does not keep a removed token valid.
 type Tokens struct{ known *reload.Value[[]knownToken] }
 
 // knownToken is a Token without its secret.
@@ -39,22 +40,28 @@ type knownToken struct {
 // NewTokens reads the tokens of the file at path. An unreadable or empty file and an invalid
 // line are errors.
 func NewTokens(path string, logger *slog.Logger) (*Tokens, error) {
+	started := false
 	known, err := reload.New(reload.Periodic, logger, func(contents [][]byte) ([]knownToken, error) {
 		tokens, err := apiaccess.ParseTokens(contents[0])
-		if errors.Is(err, apiaccess.ErrNoTokens) {
+		switch {
+		case errors.Is(err, apiaccess.ErrNoTokens):
 			logger.Warn("token file has no tokens; denying all requests", "file", path)
-			return nil, nil
+		case started && errors.Is(err, apiaccess.ErrInvalidLine):
+			logger.Warn("token file has an invalid line; only the valid lines apply", "file", path, "valid_lines", len(tokens), "err", err)
+		case err != nil:
+			return nil, err
 		}
 		known := make([]knownToken, 0, len(tokens))
 		for _, token := range tokens {
 			holder := Identity{Name: token.Name, Read: true, Write: token.Write, Close: token.Close}
 			known = append(known, knownToken{sha256.Sum256([]byte(token.Secret)), sessionOf(token.Secret), holder})
 		}
-		return known, err
+		return known, nil
 	}, path)
 	if err != nil {
 		return nil, fmt.Errorf("reading token file: %w", err)
 	}
+	started = true
 	return &Tokens{known}, nil
 }
 

@@ -6,12 +6,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 
 	"deliverystat/api"
 	"deliverystat/e2e/guide"
@@ -90,7 +92,6 @@ func TestTokenFileIsReadAgainWhenItChanged(t *testing.T) {
 		for _, breakIt := range []func() error{
 			func() error { return os.WriteFile(path, nil, 0o600) },
 			func() error { return os.WriteFile(path, []byte("\ufeff \r\n\t\n"), 0o600) },
-			func() error { return os.WriteFile(path, []byte("two words\n"), 0o600) },
 			func() error { return os.Remove(path) },
 		} {
 			log.Reset()
@@ -98,14 +99,52 @@ func TestTokenFileIsReadAgainWhenItChanged(t *testing.T) {
 			pass()
 			require.True(t, tokens.Valid("third."))
 			require.False(t, tokens.Valid(""))
-			require.False(t, tokens.Valid("two words"))
 			require.Contains(t, log.String(), "keeping previous value")
-			require.NotContains(t, log.String(), "two words")
 		}
 		require.NoError(t, os.WriteFile(path, []byte("fourth\n"), 0o600))
 		pass()
 		require.True(t, tokens.Valid("fourth"))
 	})
+}
+
+// inUTF16 returns text as Windows PowerShell saves it.
+func inUTF16(t *testing.T, text string) string {
+	t.Helper()
+	encoded, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(text)
+	require.NoError(t, err)
+	return encoded
+}
+
+func TestARemovedTokenStopsWorkingBesideAnInvalidLine(t *testing.T) {
+	for name, tt := range map[string]struct {
+		content string
+		valid   []string
+	}{
+		"a mistyped permission": {"stays\nmistyped Park wirte\nadded\n", []string{"stays", "added"}},
+		"its own line":          {"stays\nleaves Kim\n", []string{"stays"}},
+		"no valid line":         {"mistyped Park\n", nil},
+		"a very long line":      {"mistyped " + strings.Repeat("x", 100_000) + "\nstays\n", []string{"stays"}},
+		"UTF-16":                {inUTF16(t, "stays\r\nmistyped Park\r\n"), []string{"stays"}},
+		"binary":                {"s\x00t\x00a\x00y\x00s\x00", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := tokenFile(t, "stays\nleaves Kim write\n")
+			synctest.Test(t, func(t *testing.T) {
+				var log bytes.Buffer
+				tokens, err := api.NewTokens(path, slog.New(slog.NewTextHandler(&log, nil)))
+				require.NoError(t, err)
+
+				require.NoError(t, os.WriteFile(path, []byte(tt.content), 0o600))
+				<-time.After(5 * time.Second)
+
+				for _, token := range []string{"stays", "leaves", "mistyped", "added", ""} {
+					require.Equal(t, slices.Contains(tt.valid, token), tokens.Valid(token), token)
+				}
+				require.Regexp(t, `level=WARN .*invalid line \d`, log.String())
+				require.NotRegexp(t, "mistyped Park|leaves", log.String(), "the log has no secret")
+			})
+		})
+	}
 }
 
 func TestATokenFileOfCommentsDeniesEverybody(t *testing.T) {
@@ -156,7 +195,7 @@ func TestATokenFileOfCommentsDeniesEverybody(t *testing.T) {
 
 func TestInvalidTokenFilesAreRejected(t *testing.T) {
 	t.Parallel()
-	for content, want := range map[string]string{"": "is empty", " \n\n": "is empty", "good\na b\n": "line 2", "a kim may\n": "line 1: want TOKEN", "\xff\xfea\x00\n\x00": "save it as UTF-8", "a " + strings.Repeat("x", 65) + " read": "want a name"} {
+	for content, want := range map[string]string{"": "is empty", " \n\n": "is empty", "good\na b\n": "line 2", "a kim may\n": "line 1: want TOKEN", "a\x00\n\x00": "save it as UTF-8", "a " + strings.Repeat("x", 65) + " read": "want a name"} {
 		_, err := api.NewTokens(tokenFile(t, content), slog.New(slog.DiscardHandler))
 		require.ErrorContains(t, err, want)
 	}
@@ -182,6 +221,7 @@ func TestLinesOfATokenFile(t *testing.T) {
 	want := []api.Token{{Secret: "plain"}, {Secret: "t1", Name: "Wall Seoul"}, {Secret: "t2", Name: "김민수", Write: true}}
 	for _, content := range []string{
 		"plain\nt1 Wall Seoul read\nt2 김민수 write\n", "\ufeff# who\r\n\r\nplain\r\nt1\tWall  Seoul  Read\r\n t2 김민수 WRITE ", "plain\rt1 Wall Seoul read\rt2 김민수 write",
+		inUTF16(t, "plain\r\nt1 Wall Seoul read\r\nt2 김민수 write\r\n"),
 	} {
 		tokens, err := api.ReadTokens(tokenFile(t, content))
 		require.NoError(t, err)

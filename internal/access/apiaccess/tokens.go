@@ -1,14 +1,15 @@
 package apiaccess
 
 import (
-	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"deliverystat/codecs"
 )
@@ -28,6 +29,9 @@ var ErrNoTokens = errors.New("the file has no tokens, only comments")
 // comment matches from a # at the start of a line or after white space.
 var comment = regexp.MustCompile(`(^|\s)#.*$`)
 
+// ErrInvalidLine is part of the error of a token file that has an invalid line.
+var ErrInvalidLine = errors.New("invalid line")
+
 // ReadTokens returns the tokens of the file at path: at least one, or an error.
 func ReadTokens(path string) ([]Token, error) {
 	content, err := os.ReadFile(path) //nolint:gosec // G304: the operator names the file
@@ -37,41 +41,40 @@ func ReadTokens(path string) ([]Token, error) {
 	return ParseTokens(content)
 }
 
-// ParseTokens is [ReadTokens] for the content of a file. A blank file, as seen during a write
-// that is not atomic, is an error other than [ErrNoTokens].
-func ParseTokens(content []byte) ([]Token, error) {
-	if bytes.IndexByte(content, 0) >= 0 {
-		return nil, errors.New("the file is binary or UTF-16: save it as UTF-8")
+// ParseTokens is [ReadTokens] for the content of a file. A blank file, as seen during a write that is not atomic,
+// is an error other than [ErrNoTokens]. With [ErrInvalidLine], which names the first such line, ParseTokens still
+// returns the tokens of all valid lines.
+func ParseTokens(content []byte) (tokens []Token, err error) {
+	decoded, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), content)
+	if err != nil {
+		return nil, fmt.Errorf("decoding the file: %w", err)
 	}
-	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(content), "\ufeff"))
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(decoded))
 	if strings.TrimSpace(text) == "" {
 		return nil, errors.New("the file is empty: add a token, or a # comment to deny all requests")
 	}
-	var tokens []Token
-	lines := bufio.NewScanner(strings.NewReader(text))
-	for n := 1; lines.Scan(); n++ {
-		line := strings.TrimSpace(comment.ReplaceAllString(lines.Text(), ""))
-		if line == "" {
+	for i, line := range strings.Split(text, "\n") {
+		if line = strings.TrimSpace(comment.ReplaceAllString(line, "")); line == "" {
 			continue
 		}
-		token, err := parseToken(line)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
+		if token, problem := parseToken(line); problem == nil {
+			tokens = append(tokens, token)
+		} else if err == nil {
+			err = fmt.Errorf("%w %d: %w", ErrInvalidLine, i+1, problem)
 		}
-		tokens = append(tokens, token)
 	}
-	if err := lines.Err(); err != nil {
-		return nil, err
-	}
-	if len(tokens) == 0 {
+	if err == nil && len(tokens) == 0 {
 		return nil, ErrNoTokens
 	}
-	return tokens, nil
+	return tokens, err
 }
 
 // parseToken parses a line: a token alone, which may read, or with a name and a permission.
 // Errors do not quote the line, which contains a secret.
 func parseToken(line string) (Token, error) {
+	if strings.Contains(line, "\x00") {
+		return Token{}, errors.New("the file is binary, or has an unknown encoding: save it as UTF-8")
+	}
 	words := strings.Fields(line)
 	if len(words) == 1 {
 		return Token{Secret: line}, nil

@@ -1,6 +1,7 @@
 package apiaccess_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -16,7 +17,9 @@ func FuzzParseTokens(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, content []byte) {
 		tokens, err := apiaccess.ParseTokens(content)
-		require.Equal(t, err != nil, len(tokens) == 0)
+		if !errors.Is(err, apiaccess.ErrInvalidLine) {
+			require.Equal(t, err != nil, len(tokens) == 0)
+		}
 		for _, token := range tokens {
 			require.Equal(t, []string{token.Secret}, strings.Fields(token.Secret))
 			require.False(t, token.Write && token.Name == "")
