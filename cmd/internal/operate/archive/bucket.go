@@ -166,7 +166,7 @@ func (b *bucket) Extent(ctx context.Context, d Day) (*Extent, error) {
 // Create implements [Store]. An object is written to a temporary file first, since S3 asks for its size and
 // checksum before the first byte.
 func (b *bucket) Create(d Day) (Draft, error) {
-	file, err := createDraft(os.TempDir(), d)
+	file, err := createDraft(os.TempDir(), d, 0o600) // all users share that folder
 	return &upload{file, b, b.prefix + pathOf(d)}, err
 }
 

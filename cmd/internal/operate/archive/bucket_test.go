@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/johannesboyne/gofakes3"
@@ -77,6 +79,29 @@ func TestABucketHasTheSameObjects(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, content, string(got), day)
 	}
+}
+
+// All users of a machine share the folder of temporary files.
+func TestOnlyItsOwnerCanReadTheDraftOfAnUpload(t *testing.T) {
+	credentials(t, "id", "secret")
+	shared := t.TempDir()
+	t.Setenv("TMPDIR", shared)
+	defer syscall.Umask(syscall.Umask(0o022))
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	var run archive.Archive
+	inBucket(t, server.URL, "s3://books")(&run)
+
+	draft, err := run.Store.Create(0)
+
+	require.NoError(t, err)
+	defer draft.Discard()
+	staged, err := os.ReadDir(shared)
+	require.NoError(t, err)
+	require.Len(t, staged, 1)
+	info, err := staged[0].Info()
+	require.NoError(t, err)
+	require.Equal(t, "-rw-------", info.Mode().String())
 }
 
 // Amazon rejects an upload without a checksum if the bucket has a default Object Lock retention.

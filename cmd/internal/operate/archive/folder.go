@@ -69,7 +69,7 @@ func (f *folder) Extent(_ context.Context, d Day) (*Extent, error) {
 
 // Create implements [Store]. The draft is on the folder's file system, so that publishing is atomic.
 func (f *folder) Create(d Day) (Draft, error) {
-	file, err := createDraft(f.path, d)
+	file, err := createDraft(f.path, d, 0o666) // the draft becomes the day's file, whose readers the umask decides
 	return &fileDraft{file, f.Name(d)}, err
 }
 

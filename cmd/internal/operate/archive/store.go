@@ -66,8 +66,8 @@ const (
 // draftFile is an object that is being written to a disk.
 type draftFile struct{ *os.File }
 
-// createDraft creates a draft in a folder, and removes abandoned drafts.
-func createDraft(folder string, d Day) (draftFile, error) {
+// createDraft creates a draft with the given permissions in a folder, and removes abandoned drafts.
+func createDraft(folder string, d Day, permissions os.FileMode) (draftFile, error) {
 	left, _ := filepath.Glob(filepath.Join(folder, draftPrefix+"*"+draftSuffix)) // finds nothing if the folder's name is itself a pattern
 	for _, name := range left {
 		if info, err := os.Stat(name); err == nil && time.Since(info.ModTime()) > draftAge {
@@ -75,8 +75,7 @@ func createDraft(folder string, d Day) (draftFile, error) {
 		}
 	}
 	name := fmt.Sprintf("%s%s-%d-%d%s", draftPrefix, d, os.Getpid(), time.Now().UnixNano(), draftSuffix)
-	// The user's umask decides who may read the archive.
-	file, err := os.OpenFile(filepath.Join(folder, name), os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o666) //nolint:gosec // G302, G304: as above
+	file, err := os.OpenFile(filepath.Join(folder, name), os.O_CREATE|os.O_EXCL|os.O_RDWR, permissions) //nolint:gosec // G304: the operator names the folder
 	if err != nil {
 		return draftFile{}, explainDiskError(folder, err)
 	}
