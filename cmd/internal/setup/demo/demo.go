@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kfake"
 	"golang.org/x/sync/errgroup"
 
 	"deliverystat/cmd/internal/base/brokers"
@@ -51,12 +50,11 @@ func Run(ctx context.Context, o Options) (err error) {
 		return fmt.Errorf("creating a temporary directory for the demo: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1))
+	broker, client, err := o.startBroker()
 	if err != nil {
-		return fmt.Errorf("starting the embedded broker: %w", err)
+		return err
 	}
 	defer broker.Close()
-	client := kafka.ClientConfig{Brokers: broker.ListenAddrs(), ClientID: instance, Hasher: o.Hasher()}
 	cluster, err := brokers.Connect(ctx, client, o.Logger)
 	if err != nil {
 		return err
