@@ -97,7 +97,7 @@ func (s *Service) warnings() []codecs.Warning {
 func warningsCheck(name string, all []codecs.Warning) api.Check {
 	var details []string
 	for _, w := range all {
-		details = append(details, w.Detail)
+		details = append(details, withoutDeliveryIDs(&w))
 	}
 	return api.Check{Name: name, OK: len(details) == 0, Detail: strings.Join(details, "; "), Warning: true}
 }
@@ -136,7 +136,7 @@ func (s *Service) logWarning(w *codecs.Warning, topic string) {
 		s.log.Warn("dimension has too many values", "type", w.Type, "reason", w.Reason, "detail", w.Detail)
 		return
 	}
-	s.log.Warn("counts may be wrong", "type", w.Type, "topic", topic, "reason", w.Reason, "detail", warnings.ForLog(w))
+	s.log.Warn("counts may be wrong", "type", w.Type, "topic", topic, "reason", w.Reason, "detail", withoutDeliveryIDs(w))
 }
 
 // warningMetrics registers the gauges of the warnings.
