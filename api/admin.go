@@ -39,7 +39,7 @@ type AdminOptions struct {
 }
 
 // NewAdmin returns the handler of the admin address: probes, metrics, diagnostics and pprof. It has no
-// authentication, so serve it only on an internal address.
+// authentication. Other machines get only the probes, the metrics and /partitions.
 func NewAdmin(options AdminOptions) http.Handler {
 	options.Logger = cmp.Or(options.Logger, slog.New(slog.DiscardHandler))
 	r := chi.NewRouter()
@@ -56,12 +56,13 @@ func NewAdmin(options AdminOptions) http.Handler {
 	if options.Metrics != nil {
 		r.Method(http.MethodGet, "/metrics", options.Metrics)
 	}
-	r.Get("/config", describe(func() any { return options.Config }))
+	r.With(requireLocal).Get("/config", describe(func() any { return options.Config }))
 	if options.Partitions == nil {
 		options.Partitions = func() any { return map[string]any{"partitions": []any{}} }
 	}
 	r.Get("/partitions", describe(options.Partitions))
 	r.Route("/debug/pprof", func(r chi.Router) {
+		r.Use(requireLocal)
 		r.HandleFunc("/", pprof.Index)
 		r.HandleFunc("/cmdline", pprof.Cmdline)
 		r.HandleFunc("/profile", pprof.Profile)

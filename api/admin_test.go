@@ -18,7 +18,7 @@ import (
 func admin(t *testing.T, h http.Handler, method, path string) *httptest.ResponseRecorder {
 	t.Helper()
 	recorder := httptest.NewRecorder()
-	h.ServeHTTP(recorder, httptest.NewRequestWithContext(t.Context(), method, path, nil))
+	h.ServeHTTP(recorder, adminRequest(t, method, path, "127.0.0.1:40000", "127.0.0.1:8081", "127.0.0.1:8081"))
 	return recorder
 }
 

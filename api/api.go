@@ -97,7 +97,7 @@ func (a *API) routes() (*chi.Mux, error) {
 		return nil, err
 	}
 	r := chi.NewRouter()
-	r.Use(a.measure, setHeaders, a.recoverPanics, a.allowCORS, routeEscaped, a.shed, middleware.GetHead)
+	r.Use(a.measure, setHeaders, a.recoverPanics, a.rejectForeignHosts, a.allowCORS, routeEscaped, a.shed, middleware.GetHead)
 	r.NotFound(notFound().respond)
 	r.MethodNotAllowed(handle(a.methodNotAllowed))
 

@@ -84,6 +84,8 @@ type Options struct {
 	AllowedOrigins []string
 	// PublicOrigin is the origin of the board as browsers see it; "" if the Host header has it.
 	PublicOrigin string
+	// LoopbackOnly rejects a request unless its Host header has a loopback name, or the name in PublicOrigin.
+	LoopbackOnly bool
 
 	// Without Tokens and SignIn there is no authentication.
 	Tokens       *Tokens

@@ -71,7 +71,7 @@ func TestRequestsOfTheManualSucceed(t *testing.T) {
 		if strings.Contains(line, "$CONNECT") {
 			continue // a request to Kafka Connect
 		}
-		line = strings.ReplaceAll(line, "$(date -u +%Y%m%d)", day)
+		line = strings.NewReplacer("$(date -u +%Y%m%d)", day, "//replica-0:", "//127.0.0.1:").Replace(line)
 		target := regexp.MustCompile(`http://127[^'" ]*`).FindString(line)
 		require.NotEmpty(t, target, line)
 		target = strings.NewReplacer("127.0.0.1:8080", httpAddress, "127.0.0.1:8081", admin, "CURSOR", "").Replace(target)

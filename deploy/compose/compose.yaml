@@ -6,6 +6,9 @@ x-deliverystat: &deliverystat
   environment:
     DELIVERYSTAT_KAFKA_BROKERS: kafka:19092
     DELIVERYSTAT_ALLOW_UNSAFE: "true" # there is only one broker
+    # The published ports and Prometheus reach a container from outside its loopback interface.
+    DELIVERYSTAT_API_ALLOW_ANONYMOUS: "true"
+    DELIVERYSTAT_ADMIN_ADDRESS: ":8081"
     DELIVERYSTAT_DIMENSIONS: region,service
   depends_on:
     topics: {condition: service_completed_successfully}

@@ -17,13 +17,19 @@ CHART = HERE / "deliverystat"
 DEFAULT, EVERYTHING, PLATFORM = (HERE / "examples" / f"{name}.yaml" for name in ("default", "everything", "platform"))
 POSTGRES = HERE / "examples" / "compare-postgres.yaml"
 COMPARISON = "deliverystat-database-comparison"
+TOKENS = {"tokenSecret": "deliverystat-tokens"}
 IDS = {"runAsUser", "runAsGroup", "fsGroup"}
 
 
 def render(*files, chart=CHART, kinds=(), **values):
-    """Returns the objects by kind and name. The cluster has these kinds besides the built-in ones."""
+    """Returns the objects by kind and name. The cluster has these kinds besides the built-in ones.
+
+    Without a file of values, the API has a token Secret unless values has "api".
+    """
     command = [HERE / "../../.ci/helm", "template", "deliverystat", chart, "--kube-version=1.36.0"]
     command += [f"--values={file}" for file in (*files, "-")]
+    if not files and chart == CHART:
+        values = {"api": TOKENS} | values
     command += [f"--api-versions={kind}" for kind in kinds]
     try:
         text = subprocess.run(command, input=json.dumps(values), capture_output=True, text=True, check=True).stdout
@@ -89,7 +95,7 @@ class ChartTest(unittest.TestCase):
         examples = sorted(self.work.glob("examples/*.yaml"))
         self.assertEqual(3, len(examples))
         for values in examples:
-            former = render(values, chart=released)
+            former = render(values, chart=released, api=TOKENS)
             pods(former)["Pod"]["spec"]["containers"][0]["args"].remove("--timeout=5m")  # too short for a large table
             for variable in pods(former)["StatefulSet"]["spec"]["containers"][0]["env"]:
                 if variable == {"name": "GOMEMLIMIT", "value": "1843MiB"}:  # which left too little of 2 GiB for commands
@@ -97,7 +103,7 @@ class ChartTest(unittest.TestCase):
             want = stable(former)
             for chart in (CHART, reused):
                 with self.subTest(values=values.name, chart=chart.name):
-                    self.assertEqual(want, stable(render(values, chart=chart)))
+                    self.assertEqual(want, stable(render(values, chart=chart, api=TOKENS)))
 
     def notes(self, *files, **values):
         """Returns what helm install would print. helm template leaves that out, so a ConfigMap takes its place."""
@@ -106,6 +112,7 @@ class ChartTest(unittest.TestCase):
         (chart / "templates/notes.yaml").write_text(
             'kind: ConfigMap\nmetadata: {name: notes}\ndata: {text: {{ tpl (.Files.Get "files/NOTES.txt") . | toJson }} }\n'
         )
+        values = {"api": TOKENS} | values
         return render(*files, chart=chart, **values)["ConfigMap", "notes"]["data"]["text"]
 
     def test_only_an_input_with_the_default_name_is_managed_unasked(self):
@@ -238,7 +245,7 @@ class ChartTest(unittest.TestCase):
         }.items():
             with self.subTest(file):
                 with self.assertRaises(subprocess.CalledProcessError) as refusal:
-                    render(configFile=file)
+                    render(configFile=file, api={})
                 self.assertIn(fix, refusal.exception.stderr)
 
     def test_the_type_of_the_data_source_can_be_chosen(self):
@@ -333,15 +340,57 @@ class ChartTest(unittest.TestCase):
 
     def test_the_command_of_the_readme_gives_three_replicas_and_needs_its_brokers(self):
         root = HERE / "../.."
-        line = (root / "README.md").read_text().split("<!-- example: helm -->\n")[1].splitlines()[1]
-        command = [root / ".ci/helm", "template", "--kube-version=1.36.0", *line.removeprefix("helm install").split()]
+        example = (root / "README.md").read_text().split("<!-- example: helm -->\n")[1].split("```")[1].replace("\\\n", "")
+        secret, install = re.search(r"create secret generic (\S+) --from-file=tokens\nhelm install (.*)", example).groups()
+        command = [root / ".ci/helm", "template", "--kube-version=1.36.0", *install.split()]
         printed = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True).stdout
         objects = {(o["kind"], o["metadata"]["name"]): o for o in yaml.safe_load_all(printed) if o}
         self.assertEqual(3, objects["StatefulSet", "deliverystat"]["spec"]["replicas"])
         self.assertEqual("my-kafka:9092", settings(objects)["kafka-brokers"])
+        self.assertEqual(secret, pods(objects)["StatefulSet"]["spec"]["volumes"][-1]["secret"]["secretName"])
 
         refusal = subprocess.run(command[:-2], cwd=root, capture_output=True, text=True, check=False)
         self.assertIn("config.kafka-brokers is required", refusal.stderr)
+
+    def test_an_api_without_a_credential_is_refused_with_the_ways_out(self):
+        ways = "set api.tokenSecret or config.api-jwt-issuer, or accept anonymous readers with config.api-allow-anonymous=true"
+        for name, (values, fix) in {
+            "the defaults": ({}, ways),
+            "a load balancer": ({"service": {"type": "LoadBalancer"}}, ways),
+            "a network policy": ({"networkPolicy": {"from": [{"podSelector": {}}]}}, ways),
+            "the flag is off": ({"config": {"api-allow-anonymous": False}, "configFile": "api-allow-anonymous: true"}, ways),
+            "the flag is the text false": ({"configFile": 'api-allow-anonymous: "false"'}, ways),
+            "the flag is mistyped": ({"configFile": "api-allow-anonymous: flase"}, ways),
+            "an empty issuer": ({"configFile": "api-jwt-issuer:"}, ways),
+            "an empty variable": ({"extraEnv": [{"name": "DELIVERYSTAT_API_JWT_ISSUER", "value": ""}]}, ways),
+            "unknown variables": ({"extraEnvFrom": [{"secretRef": {"name": "sign-in"}}]}, "DELIVERYSTAT_API_JWT_ISSUER in extraEnv"),
+        }.items():
+            with self.subTest(name):
+                with self.assertRaises(subprocess.CalledProcessError) as refusal:
+                    render(DEFAULT, api={"tokenSecret": ""}, **values)
+                self.assertIn(fix, refusal.exception.stderr)
+
+    def test_a_credential_counts_wherever_the_chart_can_see_it(self):
+        for values in (
+            {"config": {"api-jwt-issuer": "https://id.example"}},
+            {"configFile": "api-jwt-issuer: https://id.example"},
+            {"configFile": "api-token-file: /vault/tokens"},
+            {"extraEnv": [{"name": "DELIVERYSTAT_API_TOKEN_FILE", "value": "/vault/tokens"}]},
+            {"extraEnv": [{"name": "DELIVERYSTAT_API_JWT_ISSUER", "valueFrom": {"secretKeyRef": {"name": "sign-in", "key": "issuer"}}}]},
+        ):
+            with self.subTest(values):
+                args = pods(render(DEFAULT, api={"tokenSecret": ""}, **values))["StatefulSet"]["spec"]["containers"][0]["args"]
+                self.assertEqual("--instance-id=$(POD_NAME)", args[-1])
+
+    def test_anonymous_readers_are_accepted_by_an_argument_of_every_replica(self):
+        api = {"tokenSecret": "", "separate": True}
+        for values in ({"config": {"api-allow-anonymous": True}}, {"configFile": "api-allow-anonymous: true"}):
+            with self.subTest(values):
+                objects = render(DEFAULT, api=api, counts={"replicas": 1}, **values)
+                replicas = [o["spec"]["template"]["spec"] for (kind, _), o in objects.items() if kind in ("StatefulSet", "Deployment")]
+                self.assertEqual(3 * ["--api-allow-anonymous"], [spec["containers"][0]["args"][-1] for spec in replicas])
+                self.assertNotIn("api-allow-anonymous", settings(objects))
+                self.assertIn("can read every delivery", self.notes(DEFAULT, api=api, **values))
 
     def test_the_sizes_of_the_manual_reach_the_replicas(self):
         for example, memory, gomemlimit, disk in (
@@ -350,7 +399,7 @@ class ChartTest(unittest.TestCase):
             ("carrier", "8Gi", "7372MiB", "8Gi"),
         ):
             with self.subTest(example):
-                objects = render(HERE / "examples" / f"{example}.yaml", configFile="kafka-brokers: mine:9092")
+                objects = render(HERE / "examples" / f"{example}.yaml", configFile="kafka-brokers: mine:9092", api=TOKENS)
                 if example != "default":
                     self.assertEqual("mine:9092", settings(objects)["kafka-brokers"])
                 spec = objects["StatefulSet", "deliverystat"]["spec"]

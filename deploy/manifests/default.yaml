@@ -73,6 +73,7 @@ metadata:
 data:
   deliverystat.yaml: |
     admin-address: :8081
+    api-token-file: /etc/deliverystat/secrets/api-tokens/tokens
     drain-delay: 5s
     http-address: :8080
     kafka-brokers: kafka-bootstrap:9092
@@ -155,7 +156,7 @@ spec:
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
       annotations:
-        checksum/config: fc6d64ad4e0e8960790ba7088366199d31a306e823166ada0abe53b5c74ff5c8
+        checksum/config: cb859263ff363b8f179a9a6984a4146a232480fad889ad81a3539f0fa9924f60
     spec:
       serviceAccountName: deliverystat
       terminationGracePeriodSeconds: 30
@@ -239,11 +240,14 @@ spec:
             - {name: state, mountPath: /var/lib/deliverystat}
             - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: api-tokens, mountPath: /etc/deliverystat/secrets/api-tokens, readOnly: true}
       volumes:
         - name: config
           configMap: {name: deliverystat}
         - name: tmp
           emptyDir: {}
+        - name: api-tokens
+          secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
   # State stores can be restored from Kafka, so losing a volume only costs recovery time.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Delete, whenScaled: Delete}
   volumeClaimTemplates:

@@ -61,6 +61,7 @@ metadata:
 data:
   deliverystat.yaml: |
     admin-address: :8081
+    api-token-file: /etc/deliverystat/secrets/api-tokens/tokens
     drain-delay: 5s
     http-address: :8080
     kafka-brokers: kafka-bootstrap:9092
@@ -146,7 +147,7 @@ spec:
         app.kubernetes.io/component: processors
         deliverystat/api: "true"
       annotations:
-        checksum/config: b8a861194bd519e13b4c330a4cd331f9cc60dca893c43f292b7b16c3003d1198
+        checksum/config: f9b596a7b98f1f9fed965f0600235dfeb2e8124bc5f7966fa305a6a084baaccc
     spec:
       serviceAccountName: deliverystat
       terminationGracePeriodSeconds: 30
@@ -230,6 +231,7 @@ spec:
             - {name: state, mountPath: /var/lib/deliverystat}
             - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            - {name: api-tokens, mountPath: /etc/deliverystat/secrets/api-tokens, readOnly: true}
             - {name: kafka-sasl, mountPath: /etc/deliverystat/secrets/kafka-sasl, readOnly: true}
       volumes:
         - emptyDir:
@@ -239,6 +241,8 @@ spec:
           configMap: {name: deliverystat}
         - name: tmp
           emptyDir: {}
+        - name: api-tokens
+          secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
         - name: kafka-sasl
           secret: {secretName: "deliverystat-token", defaultMode: 0440}
 ---
@@ -313,6 +317,7 @@ spec:
               volumeMounts:
                 - {name: config, mountPath: /etc/deliverystat/config, readOnly: true}
                 - {name: tmp, mountPath: /tmp}
+                - {name: api-tokens, mountPath: /etc/deliverystat/secrets/api-tokens, readOnly: true}
                 - {name: kafka-sasl, mountPath: /etc/deliverystat/secrets/kafka-sasl, readOnly: true}
                 - {name: archive, mountPath: /archive}
           volumes:
@@ -320,6 +325,8 @@ spec:
               configMap: {name: deliverystat}
             - name: tmp
               emptyDir: {}
+            - name: api-tokens
+              secret: {secretName: "deliverystat-tokens", defaultMode: 0440}
             - name: kafka-sasl
               secret: {secretName: "deliverystat-token", defaultMode: 0440}
             - name: archive

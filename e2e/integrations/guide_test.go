@@ -132,7 +132,7 @@ func newDesk(t *testing.T) *desk {
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "acme.yaml"), []byte("name: acme\naliases: {SHIPPED: DELIVERING}\n"), 0o600))
 	d.env = []string{"DELIVERYSTAT_CONFIG=" + filepath.Join(dir, "deliverystat.yaml"), "DELIVERYSTAT_PROFILE=" + filepath.Join(dir, "acme.yaml")}
 	// Processes have no Secrets. e2e/kubernetes follows those steps.
-	d.change("deliverystat.yaml", "api-token-file:", "#")
+	d.change("deliverystat.yaml", "api-token-file:", "api-allow-anonymous: true #")
 	for _, value := range []string{"api:", "  tokenSecret:", "kafka:", "  sasl:", "  tls:"} {
 		d.change("values.yaml", "\n"+value, "\n#")
 	}

@@ -5,8 +5,9 @@
 // One test follows First day and the Kubernetes page as they are printed, against a broker that requires
 // SASL. It ends with the counts of a PostgreSQL table in a real Prometheus, which also scrapes a second cluster,
 // with a CronJob that repairs lost events, and with a CronJob that writes the archive to S3.
-// Another installs the previous release under the "restricted" Pod Security Standard, upgrades it to
-// the real image, performs routine operations on it, and requires exact counts after each.
+// A second follows the Helm example of the README. A third installs the previous release under the "restricted"
+// Pod Security Standard, upgrades it to the real image, performs routine operations on it, and requires exact counts
+// after each.
 //
 // It needs root, Java, Maven, conda or micromamba, and the Debian packages containerd, runc,
 // containernetworking-plugins, iproute2, postgresql, prometheus, curl and openssl.
@@ -14,5 +15,5 @@
 // With E2E_BINARY, the pods run that binary, and the release image is not built.
 //
 // The cluster has one node and no kube-proxy, DNS or network policies, so these are not tested.
-// Neither are the operators of Prometheus and Strimzi, for which the tests stand in.
+// Neither is Strimzi, or the operator of Prometheus, for which the tests stand in.
 package kubernetes

@@ -25,7 +25,7 @@ aliases: {IN_TRANSIT: DELIVERING}
 
 // A day of an install, while events flow and a client asks all the time.
 func TestADayInKubernetes(t *testing.T) {
-	l := newLab(t)
+	l := newLab(t, "day")
 	t.Run("the manifests are accepted", func(t *testing.T) { requireManifests(t) })
 	endOfInput := l.produce()
 
@@ -61,12 +61,14 @@ func TestADayInKubernetes(t *testing.T) {
 		l.installPrevious()
 		require.Equal(t, slices.Repeat([]string{previousImage}, 3), images())
 	})
+	day("an upgrade without a credential is refused", 3, func(*testing.T) { l.requireUpgradeRefused() })
 	day("upgrade from it", 3, func(t *testing.T) {
 		claims := func() string { return l.kubectl("get", "pvc", "--output", "jsonpath={.items[*].metadata.uid}") }
 		before := claims()
 		l.deliverystat("topics", "create", "--replication-factor=1", "--allow-unsafe")
 		// --reuse-values also keeps the old chart's defaults, which lack every newer value.
-		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest, "--wait", "--timeout", "5m")
+		l.helm("upgrade", release, chart, "--reuse-values", "--set", "image.digest="+l.digest, "--set", "config.api-allow-anonymous=true",
+			"--wait", "--timeout", "5m")
 		require.Equal(t, slices.Repeat([]string{registry + "/deliverystat@" + l.digest}, 3), images())
 		require.Equal(t, before, claims(), "the state stores are kept")
 		l.install()
@@ -125,9 +127,7 @@ func TestADayInKubernetes(t *testing.T) {
 	day("upgrade to other values", 3, func(t *testing.T) {
 		require.NoError(t, json.Unmarshal([]byte(l.helm("get", "metadata", release, "--output", "json")), &before))
 		unmoved(t, func() { l.install("config.stale-after=20s") })
-		var config struct{ Settings map[string]string }
-		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
-		require.Equal(t, "20s", config.Settings["stale-after"])
+		require.Equal(t, "20s", l.settings(pod(0))["stale-after"])
 	})
 	day("scale from 3 to 2, and leave", 2, func(*testing.T) {
 		l.install("config.stale-after=20s", "replicas=2")
@@ -150,11 +150,9 @@ func TestADayInKubernetes(t *testing.T) {
 		})
 	})
 	day("scale from 2 to 3", 3, func(*testing.T) { l.install("config.stale-after=20s", "replicas=3") })
-	day("roll back", 3, func(t *testing.T) {
+	day("return to the earlier values", 3, func(t *testing.T) {
 		unmoved(t, func() { l.helm("rollback", release, strconv.Itoa(before.Revision), "--wait", "--timeout", "5m") })
-		var config struct{ Settings map[string]string }
-		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
-		require.Equal(t, "30s", config.Settings["stale-after"])
+		require.Equal(t, "30s", l.settings(pod(0))["stale-after"])
 	})
 
 	day("add a status and a dimension", 3, func(t *testing.T) {
@@ -217,9 +215,7 @@ func TestADayInKubernetes(t *testing.T) {
 			sidecar+"name=sidecar", sidecar+"image="+registry+"/pause:1", sidecar+"restartPolicy=Always",
 			sidecar+"securityContext.allowPrivilegeEscalation=false", sidecar+"securityContext.capabilities.drop={ALL}")
 		l.waitReady(5)
-		var config struct{ Settings map[string]string }
-		l.get("http://"+l.ip(pod(0))+":8081/config", &config)
-		require.Equal(t, "25s", config.Settings["stale-after"])
+		require.Equal(t, "25s", l.settings(pod(0))["stale-after"])
 		require.Len(t, l.servingPods(), 2, "the processors get no requests")
 		require.Contains(t, l.helm("test", release, "--timeout", "3m"), "Phase:          Succeeded")
 	})

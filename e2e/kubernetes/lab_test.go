@@ -47,12 +47,14 @@ type lab struct {
 	client  *client
 }
 
-// newLab fills the registry, starts Kafka, creates topics and namespace.
-func newLab(t *testing.T) *lab {
+// newLab fills the registry, starts Kafka, creates topics and namespace. name is that of Kafka's folder.
+func newLab(t *testing.T, name string) *lab {
 	t.Helper()
 	l := &lab{t: t, dir: os.Getenv(envDir)}
 	l.pushImages()
-	cluster, err := broker.StartAt(t.Context(), l.dir, nodeIP)
+	kafkaDir := filepath.Join(l.dir, name)
+	require.NoError(t, os.Mkdir(kafkaDir, 0o750))
+	cluster, err := broker.StartAt(t.Context(), kafkaDir, nodeIP)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, cluster.Close()) })
 	l.brokers = cluster.Addresses()
@@ -137,16 +139,16 @@ func (l *lab) deliverystat(args ...string) {
 	l.run("deliverystat", append(args, "--kafka-brokers="+l.brokers)...)
 }
 
-// install installs or upgrades the release, and waits until all pods are ready.
+// install installs or upgrades the release with an API for anonymous readers, and waits until all pods are ready.
 func (l *lab) install(values ...string) {
 	l.t.Helper()
-	l.installChart(chart, append([]string{"image.digest=" + l.digest}, values...)...)
+	l.installChart(chart, append([]string{"image.digest=" + l.digest, "config.api-allow-anonymous=true"}, values...)...)
 }
 
-// installPrevious is install with the chart and image of the previous release.
-func (l *lab) installPrevious() {
+// installPrevious installs the chart and image of the previous release.
+func (l *lab) installPrevious(values ...string) {
 	l.t.Helper()
-	l.installChart(filepath.Join(l.dir, "previous", "deploy", "helm", "deliverystat"), "image.tag=previous")
+	l.installChart(filepath.Join(l.dir, "previous", "deploy", "helm", "deliverystat"), append(values, "image.tag=previous")...)
 }
 
 func (l *lab) installChart(chart string, values ...string) {

@@ -111,7 +111,7 @@ func keepLogs(from string) error {
 	if err := os.MkdirAll(to, 0o750); err != nil {
 		return fmt.Errorf("keeping the logs of the cluster: %w", err)
 	}
-	for _, pattern := range []string{"*.log", "kafka-1/log", "shop/kafka-1/log", "podlogs/*/*/*.log"} {
+	for _, pattern := range []string{"*.log", "*/kafka-1/log", "podlogs/*/*/*.log"} {
 		logs, _ := filepath.Glob(filepath.Join(from, pattern))
 		for _, log := range logs {
 			text, err := os.ReadFile(log)

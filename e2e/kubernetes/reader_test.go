@@ -18,7 +18,6 @@ const (
 	firstDayPage   = "../../docs/start/first-day.md"
 	kubernetesPage = "../../deploy/README.md"
 	runbooksPage   = "../../deploy/runbooks/README.md"
-	upgradePage    = "../../docs/reference/upgrade-notes.md"
 )
 
 // reader follows pages of the manual in a folder of its own.

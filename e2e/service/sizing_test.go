@@ -78,7 +78,7 @@ type podValues struct {
 // renderPod runs Helm with further arguments, whose paths are relative to deploy/helm.
 func renderPod(t *testing.T, args ...string) (values podValues) {
 	t.Helper()
-	args = append([]string{"deliverystat", "--set=config.kafka-brokers=unused:9092"}, args...)
+	args = append([]string{"deliverystat", "--set=config.kafka-brokers=unused:9092,api.tokenSecret=unused"}, args...)
 	manifests := scenario.RenderChart(t, "../../deploy/helm", args...)
 	replicas := slices.IndexFunc(manifests, func(m scenario.Manifest) bool { return m.Kind == "StatefulSet" })
 	require.NotEqual(t, -1, replicas)

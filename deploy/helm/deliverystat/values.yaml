@@ -84,7 +84,8 @@ api:
   # -- Number of separate API pods.
   replicas: 2
   # -- Secret whose `tokens` key lists bearer tokens, one per line: `TOKEN` to read, or `TOKEN NAME write` to also change
-  # thresholds and claims. Without it and `config.api-jwt-issuer`, reads are unauthenticated (keep the Service internal) and writes are denied.
+  # thresholds and claims. The chart requires this Secret, `config.api-jwt-issuer`, or `config.api-allow-anonymous: true`.
+  # With only the last, everybody who reaches the Service can read, and nobody can write.
   tokenSecret: ""
   # -- Secret with the CA certificates of `config.api-jwt-issuer`, for sign-in through a proxy. The other settings are
   # `config.api-jwt-*`; see `examples/sign-in.yaml`.
@@ -181,7 +182,7 @@ networkPolicy:
   enabled: true
   # -- Peers allowed to reach the API, besides `helm test`. Empty allows all.
   from: []
-  # -- Peers allowed to reach the admin port (metrics, probes), which has no authentication or TLS.
+  # -- Peers allowed to reach the admin port (metrics, probes, `/partitions`), which has no authentication or TLS.
   adminFrom:
     - podSelector: {}
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}

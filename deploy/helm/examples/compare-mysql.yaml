@@ -4,6 +4,8 @@
 #   kubectl --namespace=delivery create secret generic orders-database --from-file=my.cnf
 config:
   kafka-brokers: my-kafka:9092
+api:
+  tokenSecret: board-tokens
 comparison:
   interval: 15m
   repair: true

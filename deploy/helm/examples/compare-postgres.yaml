@@ -3,6 +3,8 @@
 #   kubectl --namespace=delivery create secret generic orders-database --from-literal=PGUSER=deliverystat --from-literal=PGPASSWORD=…
 config:
   kafka-brokers: my-kafka:9092
+api:
+  tokenSecret: board-tokens
 comparison:
   interval: 15m
   repair: true

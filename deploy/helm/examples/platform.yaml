@@ -2,9 +2,12 @@
 # Amazon MSK, OpenShift's user IDs, Istio ambient, sidecars and a Gateway.
 #
 #   kubectl create secret generic kafka-client --from-file=client.properties --from-file=truststore.jks
+#   kubectl create secret generic deliverystat-tokens --from-file=tokens
 kafka:
   configSecret: kafka-client
   configMountPath: /etc/kafka # the file says ssl.truststore.location=/etc/kafka/truststore.jks
+api:
+  tokenSecret: deliverystat-tokens
 serviceAccount:
   annotations: {eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/deliverystat}
 archive:

@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/alecthomas/kong"
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/cmd/internal/base/config"
@@ -25,8 +24,7 @@ func offlineInspection(t *testing.T) *inspection {
 			List struct{} `cmd:""`
 		} `cmd:""`
 	}
-	parsed, err := config.Parse(&grammar, config.Invocation{Args: []string{"status"}, Env: []string{"DELIVERYSTAT_KAFKA_BROKERS=a:1"}},
-		kong.Vars{"http_address": ":8080", "admin_address": ":8081"})
+	parsed, err := config.Parse(&grammar, config.Invocation{Args: []string{"status"}, Env: []string{"DELIVERYSTAT_KAFKA_BROKERS=a:1"}})
 	require.NoError(t, err)
 	return &inspection{settings: &grammar.Status, topics: grammar.Status.Topics(), parsed: parsed, report: newReport()}
 }
@@ -37,7 +35,7 @@ func TestAShrinkingBacklogIsAProblemOnlyIfTheCountsAreStale(t *testing.T) {
 		Detail: "topic orders has 40 unprocessed records, so the counts are stale: let the processors catch up",
 	}}
 	stalled := []problem{{
-		Type: "behind", Command: "curl http://localhost:8081/readyz",
+		Type: "behind", Command: "curl http://127.0.0.1:8081/readyz",
 		Detail: "topic orders has 40 unprocessed records, and the processors do not advance: check that the replicas are running and ready; " +
 			"the partitions of a stopped replica move after --session-timeout",
 	}}

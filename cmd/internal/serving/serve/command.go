@@ -28,7 +28,10 @@ func (c *Command) Check(problems *config.Problems) {
 	c.Serve.Check(problems)
 	c.CheckDirect(problems)
 	c.Instance.Check(problems)
-	c.Listen.Check(problems)
+	if c.HTTPAddress == "" && !c.LoopbackOnly() {
+		c.HTTPAddress = ":8080"
+	}
+	c.CheckFor(&c.Serve, problems)
 }
 
 // Run implements command.Command.

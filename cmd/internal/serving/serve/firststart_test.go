@@ -20,7 +20,7 @@ func TestTheAdviceForOneBrokerLeadsToTheBoard(t *testing.T) {
 	t.Parallel()
 	broker := "--kafka-brokers=" + clitest.StartBroker(t)
 	flags := []string{
-		broker, "--instance-id=one", "--state-dir=" + t.TempDir(), "--http-address=:0", "--admin-address=127.0.0.1:0",
+		broker, "--instance-id=one", "--state-dir=" + t.TempDir(), "--http-address=:0", "--api-allow-anonymous", "--admin-address=127.0.0.1:0",
 	}
 	serve := slices.Concat([]string{"serve"}, flags)
 

@@ -8,6 +8,8 @@ import (
 	"syscall"
 
 	"deliverystat/api"
+	"deliverystat/cmd/internal/base/config"
+	"deliverystat/internal/access/apiaccess"
 )
 
 // reserve takes the addresses and the state directory. It tries all of them, so that one start reports every conflict.
@@ -48,9 +50,6 @@ func (s *Service) newServers() (err error) {
 			return fmt.Errorf("--http-tls-cert-file, --http-tls-key-file: %w", err)
 		}
 	}
-	if s.unprotected(s.httpListener.Addr()) {
-		s.log.Warn("API authentication is disabled; set --api-token-file or --api-jwt-issuer to enable it", "address", s.HTTPAddress())
-	}
 	return nil
 }
 
@@ -67,10 +66,28 @@ func adviceFor(flag string, err error) string {
 	return ""
 }
 
-// unprotected reports whether other machines can use the API at a without authentication.
-func (s *Service) unprotected(a net.Addr) bool {
-	tcp, ok := a.(*net.TCPAddr)
-	return s.o.APITokenFile == "" && s.o.APIJWTIssuer == "" && (!ok || !tcp.IP.IsLoopback())
+// logAddresses says who can reach each server, and which flags change that.
+func (s *Service) logAddresses() {
+	switch address := s.HTTPAddress(); {
+	case address == "":
+	case s.o.LoopbackOnly():
+		s.logLoopback("--http-address", address, config.WaysToOpenTheAPI)
+	case apiaccess.IsLoopback(address):
+		s.logLoopback("--http-address", address, "set --http-address=:8080")
+	case s.o.HasCredential():
+		s.log.Info("listening for other machines", "flag", "--http-address", "address", address)
+	default:
+		s.log.Warn("listening for other machines without authentication", "flag", "--http-address", "address", address)
+	}
+	if admin := s.AdminAddress(); apiaccess.IsLoopback(admin) {
+		s.logLoopback("--admin-address", admin, "set --admin-address=:8081")
+	} else {
+		s.log.Info("listening for other machines", "flag", "--admin-address", "address", admin)
+	}
+}
+
+func (s *Service) logLoopback(flag, address, advice string) {
+	s.log.Info("listening on loopback only", "flag", flag, "address", address, "for_other_machines", advice)
 }
 
 // close releases the listeners and the state directory of a service that never ran.

@@ -54,6 +54,7 @@ func (s *Service) Run(ctx context.Context) error {
 	defer s.unlockInstance()
 	s.log.Info("starting", "instance", s.o.Name(), "roles", s.o.Roles, "settings", s.o.Given,
 		"http_address", s.HTTPAddress(), "admin_address", s.AdminAddress())
+	s.logAddresses()
 	ctx, fail := context.WithCancel(ctx)
 	defer fail()
 	defer s.followIssuer(ctx)()

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"net"
 	"reflect"
 	"testing"
 	"time"
@@ -15,25 +14,6 @@ import (
 	"deliverystat/processors/tablestore"
 	"deliverystat/views"
 )
-
-func TestTheAPIIsUnprotectedOnlyWithoutTokensSignInAndLoopback(t *testing.T) {
-	everywhere, local := &net.TCPAddr{IP: net.IPv6unspecified}, &net.TCPAddr{IP: net.IPv6loopback}
-	for name, test := range map[string]struct {
-		tokenFile, issuer string
-		address           net.Addr
-		want              bool
-	}{
-		"no authentication": {"", "", everywhere, true},
-		"loopback":          {"", "", local, false},
-		"tokens":            {"tokens.txt", "", everywhere, false},
-		"sign-in":           {"", "https://id.example", everywhere, false},
-	} {
-		var s Service
-		s.o.APITokenFile, s.o.APIJWTIssuer = test.tokenFile, test.issuer
-
-		require.Equal(t, test.want, s.unprotected(test.address), name)
-	}
-}
 
 func TestRequestsWaitForSmallCommitsOnlyWithoutAnExplicitCommitInterval(t *testing.T) {
 	var s Service

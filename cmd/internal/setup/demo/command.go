@@ -50,7 +50,7 @@ func (c *Command) Check(problems *config.Problems) {
 		c.Serve.Check(problems)
 		c.CheckSimulated(problems)
 	}
-	c.Listen.Check(problems)
+	c.CheckFor(&c.Serve, problems)
 	if !c.Has(config.RoleAPI) || !c.Has(config.RoleProcessors) {
 		problems.Add("roles", "the demo requires the roles processors and api")
 	}

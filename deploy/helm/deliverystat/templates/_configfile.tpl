@@ -16,7 +16,7 @@ The letters are then removed from the result.
 {{- $untagged := regexReplaceAll `(?m)^%YAML .*|\B!!(int|float|bool)\b` $file "" -}}
 {{- $marked := regexReplaceAll $typedWord $untagged (print "${1}" $letters "${2}") -}}
 {{- $texts := fromYaml $marked | toJson | replace $letters "" | fromJson -}}
-{{- $switches := list "accept-new-meaning" "allow-unsafe" "kafka-tls-enable" "notify" "standby" -}}
+{{- $switches := list "accept-new-meaning" "allow-unsafe" "api-allow-anonymous" "kafka-tls-enable" "notify" "standby" -}}
 {{- $topicSettings := list "topic-prefix" "events-topic" "desk-topic" "history-topic" "sources" -}}
 {{- range $name, $value := $settings }}
 {{- if kindIs "map" $value }}

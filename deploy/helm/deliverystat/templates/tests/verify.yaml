@@ -24,7 +24,7 @@ spec:
         - verify
         - --config=/etc/deliverystat/config/deliverystat.yaml
         {{- /* With sign-in and no tokens, it cannot call the API, and checks the counts table. */}}
-        {{- if or .Values.api.tokenSecret (not (get (include "deliverystat.settings" . | fromYaml) "api-jwt-issuer")) }}
+        {{- if or (include "deliverystat.hasTokens" .) (not (include "deliverystat.hasIssuer" .)) }}
         - --url={{ .Values.tests.url | default (printf "%s://%s:%v" (include "deliverystat.scheme" .) (include "deliverystat.name" .) .Values.service.port) }}
         {{- if .Values.api.tlsSecret }}
         - --api-ca-file=/etc/deliverystat/secrets/api-tls/tls.crt
