@@ -3,6 +3,7 @@ package codecs_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -46,12 +47,28 @@ func TestChangeEventsOfAnOutbox(t *testing.T) {
 		"occurred_at before timestamp":  change("c", "null", `{`+outboxColumns+`,"orderId":"O-7","occurred_at":1773453702123456,"timestamp":1,"payload":`+quoteJSON(bare)+`}`),
 		"a status of the row":           change("c", "null", `{"delivery_id":"D-1","status":"SENT","occurred_at":1,`+outboxColumns+`,"payload":`+quoteJSON(payload)+`}`),
 		"other spelling":                change("c", "null", `{"id":"e-1","aggregate_id":"D-1","payload":`+quoteJSON(payload)+`}`),
-		"in a CloudEvent":               cloudOfDebezium("c", `{"before":null,"after":`+outboxRow(quoteJSON(payload))+`}`),
-		"in a CloudEvent with schema":   cloudOfDebezium("r", withSchema(`{"before":null,"after":`+outboxRow(quoteJSON(payload))+`}`)),
 	} {
 		out := decode(t, codecs.FormatAuto, "D-1", []byte(value))
 		require.Equal(t, codecs.Decoded{Event: outboxEvent(nil)}, out, name)
 	}
+}
+
+func TestAnOutboxRowInACloudEventHasItsLogPositionAsSequence(t *testing.T) {
+	data := `{"before":null,"after":` + outboxRow(quoteJSON(payload)) + `}`
+	want := outboxEvent(func(e *codecs.Event) { e.Sequence, e.Sequenced = 99275, true })
+	for _, data := range []string{data, withSchema(data)} {
+		require.Equal(t, codecs.Decoded{Event: want}, decode(t, codecs.FormatAuto, "D-1", []byte(cloudOfDebezium("c", data))), data)
+	}
+
+	snapshot := decode(t, codecs.FormatAuto, "D-1", []byte(cloudOfDebezium("r", withSchema(data)))).Event
+	require.Less(t, snapshot.Sequence, want.Sequence, "a snapshot reads what was inserted earlier")
+	require.Equal(t, outboxEvent(func(e *codecs.Event) { e.Sequence, e.Sequenced = snapshot.Sequence, true }), snapshot)
+}
+
+// datedByUpdatedAt changes an event to that of a row which has only updated_at, and was committed much later. The
+// event time moves a minute towards the commit time. The record has no log position, so the row's time is the sequence.
+func datedByUpdatedAt(e *codecs.Event) {
+	e.OccurredAt, e.Sequence, e.Sequenced = payloadTime+int64(time.Minute), payloadTime, true
 }
 
 func TestIntegerColumnsOfAnOutboxAreIDs(t *testing.T) {
@@ -65,11 +82,13 @@ func TestIntegerColumnsOfAnOutboxAreIDs(t *testing.T) {
 func TestIntegerColumnsOfADeliveryAreItsAttributes(t *testing.T) {
 	row := `{"delivery_id":"D-1","event_id":5,"order_id":77,"store_id":9223372036854775808,"status":"ASSIGNED","updated_at":1773453702123456}`
 	want := outboxEvent(func(e *codecs.Event) {
+		datedByUpdatedAt(e)
 		e.EventID = "5"
 		e.Attributes[codecs.OrderID], e.Attributes[codecs.StoreID] = "77", "9223372036854775808"
 	})
 	require.Equal(t, codecs.Decoded{Event: want}, decode(t, codecs.FormatAuto, "D-1", []byte(change("u", "null", row))))
-	require.Equal(t, codecs.WrongType, decode(t, codecs.FormatAuto, "D-1", []byte(row[:len(row)-1]+`,"occurred_at":1773453702}`)).Reason, "a native event")
+	native := decode(t, codecs.FormatAuto, "D-1", []byte(row[:len(row)-1]+`,"occurred_at":1773453702}`))
+	require.Equal(t, want.Attributes, native.Event.Attributes, "a native event")
 }
 
 func TestChangeEventsOfATableOfDeliveries(t *testing.T) {
@@ -80,13 +99,43 @@ func TestChangeEventsOfATableOfDeliveries(t *testing.T) {
 		"updated":            change("u", `{"delivery_id":"D-1","status":"CREATED"}`, deliveryRow),
 		"updated, no before": change("u", "null", deliveryRow),
 		"with schema":        withSchema(change("u", "null", deliveryRow)),
-		"updated_at alone":   change("u", "null", `{"deliveryId":"D-1","status":"ASSIGNED","orderId":"O-7","updated_at":1773453702123456}`),
-		"with zone":          change("u", "null", `{"deliveryId":"D-1","status":"ASSIGNED","orderId":"O-7","occurred_at":null,"updatedAt":"2026-03-14T02:01:42.123456Z"}`),
-		"in a CloudEvent":    cloudOfDebezium("u", `{"before":null,"after":`+deliveryRow+`}`),
 		"from MongoDB":       change("u", "null", quoteJSON(" "+deliveryRow)),
 	} {
 		out := decode(t, codecs.FormatAuto, "D-1", []byte(value))
 		require.Equal(t, codecs.Decoded{Event: want}, out, name)
+	}
+
+	want = outboxEvent(func(e *codecs.Event) { e.EventID, e.Sequence, e.Sequenced = "", 99275, true })
+	inCloudEvent := cloudOfDebezium("u", `{"before":null,"after":`+deliveryRow+`}`)
+	require.Equal(t, codecs.Decoded{Event: want}, decode(t, codecs.FormatAuto, "D-1", []byte(inCloudEvent)))
+}
+
+func TestARowWithoutOccurredAtIsDatedByUpdatedAtOrItsCommit(t *testing.T) {
+	want := outboxEvent(func(e *codecs.Event) {
+		datedByUpdatedAt(e)
+		e.EventID = ""
+	})
+	for _, times := range []string{`"updated_at":1773453702123456`, `"occurred_at":null,"updatedAt":"2026-03-14T02:01:42.123456Z"`} {
+		value := change("u", "null", `{"deliveryId":"D-1","status":"ASSIGNED","orderId":"O-7",`+times+`}`)
+		require.Equal(t, codecs.Decoded{Event: want}, decode(t, codecs.FormatAuto, "D-1", []byte(value)), times)
+	}
+
+	const undated = `{"delivery_id":"D-1","status":"CREATED"}`
+	require.Equal(t, time.UnixMilli(1796073884000).UnixNano(), accepted(t, "D-1", change("u", "null", undated)).OccurredAt)
+	inCloudEvent := cloudOfDebezium("u", `{"before":null,"after":`+undated+`}`)
+	require.Equal(t, time.Date(2026, 11, 30, 21, 24, 51, 0, time.UTC).UnixNano(), accepted(t, "D-1", inCloudEvent).OccurredAt)
+}
+
+func TestADeliveryIDOfARowMayBeAnInteger(t *testing.T) {
+	require.Equal(t, "1", accepted(t, "1", change("u", "null", `{"delivery_id":1,"status":"CREATED","occurred_at":1773453702}`)).DeliveryID)
+}
+
+func TestSchemaChangesAndHeartbeatsAreIgnored(t *testing.T) {
+	for _, value := range []string{
+		`{"source":{"connector":"mysql"},"ts_ms":1,"databaseName":"orders","ddl":"CREATE TABLE t (a INT)","tableChanges":[]}`,
+		`{"ts_ms":1796073884791}`,
+	} {
+		require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, decode(t, codecs.FormatAuto, "D-1", []byte(value)), value)
 	}
 }
 
@@ -167,23 +216,18 @@ func TestRejectedChangeEvents(t *testing.T) {
 		value string
 		want  codecs.Reason
 	}{
-		"unknown op":             {change("x", "null", deliveryRow), codecs.Unreadable},
-		"no row":                 {change("c", "null", "null"), codecs.Unreadable},
-		"row is no object":       {change("u", "{}", `["D-1"]`), codecs.Unreadable},
-		"row is cut off":         {change("u", "null", quoteJSON(deliveryRow[:40])), codecs.Unreadable},
-		"payload cut off":        {change("c", "null", outboxRow(quoteJSON(payload[:40]))), codecs.Unreadable},
-		"payload is a number":    {change("c", "null", outboxRow("7")), codecs.Unreadable},
-		"payload of base64":      {change("c", "null", outboxRow(`"eyJzdGF0dXMiOiJBIn0="`)), codecs.Unreadable},
-		"no event time":          {change("c", "null", outboxRow(quoteJSON(`{"deliveryId":"D-1","status":"CREATED"}`))), codecs.MissingField},
-		"no event time in a row": {change("u", "null", `{"delivery_id":"D-1","status":"CREATED"}`), codecs.MissingField},
-		"no time in CloudEvents": {cloudOfDebezium("u", `{"before":null,"after":{"delivery_id":"D-1","status":"CREATED"}}`), codecs.MissingField},
-		"integer delivery ID":    {change("u", "null", `{"delivery_id":1,"status":"CREATED","occurred_at":1773453702}`), codecs.WrongType},
-		"no delivery ID":         {change("u", "null", `{"id":1,"status":"CREATED","occurred_at":1773453702}`), codecs.MissingField},
-		"empty row":              {change("c", "null", `{}`), codecs.MissingField},
-		"a status of the row":    {change("c", "null", `{"status":"SENT","occurred_at":1773453702,`+outboxColumns+`,"payload":{}}`), codecs.MissingField},
-		"no status":              {change("c", "null", outboxRow(`"{}"`)), codecs.MissingField},
-		"schema change":          {`{"source":{"connector":"mysql"},"ts_ms":1,"databaseName":"orders","ddl":"CREATE TABLE t (a INT)","tableChanges":[]}`, codecs.MissingField},
-		"heartbeat":              {`{"ts_ms":1796073884791}`, codecs.MissingField},
+		"unknown op":          {change("x", "null", deliveryRow), codecs.Unreadable},
+		"no row":              {change("c", "null", "null"), codecs.Unreadable},
+		"row is no object":    {change("u", "{}", `["D-1"]`), codecs.Unreadable},
+		"row is cut off":      {change("u", "null", quoteJSON(deliveryRow[:40])), codecs.Unreadable},
+		"payload cut off":     {change("c", "null", outboxRow(quoteJSON(payload[:40]))), codecs.Unreadable},
+		"payload is a number": {change("c", "null", outboxRow("7")), codecs.Unreadable},
+		"payload of base64":   {change("c", "null", outboxRow(`"eyJzdGF0dXMiOiJBIn0="`)), codecs.Unreadable},
+		"no event time":       {change("c", "null", outboxRow(quoteJSON(`{"deliveryId":"D-1","status":"CREATED"}`))), codecs.MissingField},
+		"no delivery ID":      {change("u", "null", `{"id":1,"status":"CREATED","occurred_at":1773453702}`), codecs.MissingField},
+		"empty row":           {change("c", "null", `{}`), codecs.MissingField},
+		"a status of the row": {change("c", "null", `{"status":"SENT","occurred_at":1773453702,`+outboxColumns+`,"payload":{}}`), codecs.MissingField},
+		"no status":           {change("c", "null", outboxRow(`"{}"`)), codecs.MissingField},
 	} {
 		out := decode(t, codecs.FormatAuto, "D-1", []byte(c.value))
 		require.Equal(t, codecs.IsRefused, out.Outcome, name)

@@ -78,7 +78,9 @@ func TestBinaryCloudEvents(t *testing.T) {
 	out = decode(t, codecs.FormatAuto, "D-1", []byte(fromData), "ce_specversion", "0.3", "ce_id", "e-1", "ce_time", at)
 	require.Equal(t, codecs.MissingField, out.Reason, "another version")
 	out = decode(t, codecs.FormatAuto, "D-1", []byte(fromData), with("ce_id", "e-1", "ce_time", "1773453702")...)
-	require.Equal(t, codecs.InvalidTime, out.Reason, "time is RFC 3339")
+	require.Equal(t, int64(1773453702_000_000_000), out.Event.OccurredAt, "Unix seconds")
+	out = decode(t, codecs.FormatAuto, "D-1", []byte(fromData), with("ce_id", "e-1", "ce_time", "yesterday")...)
+	require.Equal(t, codecs.InvalidTime, out.Reason)
 	for _, made := range []string{"ce_iodebeziumop", "ce_iodebeziumname"} {
 		out = decode(t, codecs.FormatAuto, "D-1", []byte(fromData), with("ce_id", "e-1", "ce_time", at, made, "c")...)
 		require.Equal(t, codecs.MissingField, out.Reason, "processing time")
@@ -123,8 +125,6 @@ func TestRejectedAndIgnoredCloudEvents(t *testing.T) {
 		"empty base64":         {cloud(`"data_base64":""`), codecs.Unreadable},
 		"text that is no JSON": {cloud(`"data":"<xml/>"`), codecs.Unreadable},
 		"data is a number":     {cloud(`"data":7`), codecs.Unreadable},
-		"data is an array":     {cloud(`"data":[` + payload + `]`), codecs.Unreadable},
-		"batch":                {`[` + cloud(`"data":`+payload) + `]`, codecs.Unreadable},
 		"no status":            {cloud(`"data":{"deliveryId":"D-1"}`), codecs.MissingField},
 		"no time":              {`{"specversion":"1.0","id":"e","source":"/s","type":"t","data":` + fromData + `}`, codecs.MissingField},
 		"time is a number":     {`{"specversion":"1.0","id":"e","source":"/s","type":"t","time":1773453702,"data":` + fromData + `}`, codecs.MissingField},
@@ -139,4 +139,10 @@ func TestRejectedAndIgnoredCloudEvents(t *testing.T) {
 	out := decode(t, codecs.FormatCloudEvents, "D-1", []byte(payload), "id", "e-1")
 	require.Equal(t, codecs.Unreadable, out.Reason)
 	require.Contains(t, out.Detail, "CloudEvent")
+}
+
+func TestACloudEventMayBeInAnArrayOrHoldOne(t *testing.T) {
+	for _, value := range []string{cloud(`"data":[` + payload + `]`), `[` + cloud(`"data":`+payload) + `]`} {
+		require.Equal(t, codecs.Decoded{Event: outboxEvent(nil)}, decode(t, codecs.FormatAuto, "D-1", []byte(value)), value)
+	}
 }

@@ -43,6 +43,11 @@ func decoderOf(t testing.TB, format string, f *codecstest.Fixture) *codecs.Decod
 	return d
 }
 
+// hasLogPositions reports whether a capture has Debezium's envelopes, whose log position replaces a missing sequence.
+func hasLogPositions(f *codecstest.Fixture) bool {
+	return f.Format != codecs.FormatOutbox && f.WantBySequence == nil
+}
+
 func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 	lifecycle := codecs.BuiltinLifecycle()
 	fixtures := codecstest.Fixtures()
@@ -55,7 +60,7 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 				bySequence := map[string]codecs.Event{}
 				var ignored, rejected int
 				for i := range f.Records {
-					out := decodeOld(t, decoder, inputOf(&f.Records[i]))
+					out := decodeRecord(decoder, inputOf(&f.Records[i]))
 					switch out.Outcome {
 					case codecs.IsIgnored:
 						ignored++
@@ -68,12 +73,18 @@ func TestCapturedRecordsEndInTheStatedStatuses(t *testing.T) {
 					}
 					e := out.Event
 					require.Empty(t, e.RawStatus)
-					require.Equal(t, f.WantBySequence != nil, e.Sequenced)
+					require.Equal(t, f.WantBySequence != nil || hasLogPositions(&f), e.Sequenced)
 					if best, ok := byTime[e.DeliveryID]; !ok || later(&e, &best) {
 						byTime[e.DeliveryID] = e
 					}
 					if best, ok := bySequence[e.DeliveryID]; !ok || e.Sequence > best.Sequence || e.Sequence == best.Sequence && later(&e, &best) {
 						bySequence[e.DeliveryID] = e
+					}
+				}
+				for id, e := range byTime {
+					if hasLogPositions(&f) { // the capture states only the sequences of the application
+						e.Sequence = 0
+						byTime[id] = e
 					}
 				}
 				require.Equal(t, f.Winners, latestEvents(lifecycle, byTime))
@@ -110,15 +121,20 @@ func TestCapturedEventsAreTheSameInEveryShape(t *testing.T) {
 	for _, f := range codecstest.Fixtures() {
 		decoder := decoderOf(t, codecs.FormatAuto, &f)
 		for i := range f.Records {
-			out := decodeOld(t, decoder, inputOf(&f.Records[i]))
+			out := decodeRecord(decoder, inputOf(&f.Records[i]))
 			if out.Outcome != codecs.IsEvent || f.Name == "mariadb-f-resnapshot.subset" && i == updatedRow(t, &f) {
 				continue
 			}
-			if first, ok := seen[out.Event.EventID]; ok {
-				require.Equal(t, first, out.Event, f.Name)
+			e := out.Event
+			if hasLogPositions(&f) { // the other shapes do not have the position
+				e.Sequence, e.Sequenced = 0, false
+				e.Hash = decoder.Lifecycle().HashEvent(&e)
+			}
+			if first, ok := seen[e.EventID]; ok {
+				require.Equal(t, first, e, f.Name)
 				compared++
 			}
-			seen[out.Event.EventID] = out.Event
+			seen[e.EventID] = e
 		}
 	}
 	require.Greater(t, compared, 400)

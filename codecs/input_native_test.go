@@ -70,7 +70,20 @@ func TestEventTime(t *testing.T) {
 		`1796032800.1234567899`:                 second + 123_456_789,
 		`9223372035.999999999`:                  9223372035_999999999,
 		`9223372036.0`:                          0, // as below
-		`1796032800123.5`:                       0, // a fraction of milliseconds
+		`1796032800123.5`:                       second + 123_500_000,
+		`1796032800.5e0`:                        second + 500_000_000,
+		`1.7960328e9`:                           second,
+		`"1796032800"`:                          second,
+		`"2026-11-30 10:00:00Z"`:                second,
+		`"2026-11-30T1:00:00Z"`:                 second - int64(9*time.Hour),
+		`"2026-11-30T10:00:00,5Z"`:              second + 500_000_000,
+		`"2026-11-30T10:00Z"`:                   second,
+		`"2026-11-30T19:00:00+0900"`:            second,
+		`"2026-11-30T19:00:00+09"`:              second,
+		`"2026/11/30T10:00:00Z"`:                second,
+		`"2026-11-30T10.00.00Z"`:                second,
+		`"2026-11-30T24:00:00Z"`:                second + int64(14*time.Hour),
+		`"20261130T100000Z"`:                    second,
 		`1420070400`:                            codecs.MinEventTime,
 		`"2015-01-01T00:00:00Z"`:                codecs.MinEventTime,
 		`99999999999`:                           0, // 5138, but not in an int64 of nanoseconds
@@ -120,9 +133,8 @@ func TestRejectionReasons(t *testing.T) {
 	}{
 		{"delivery_id", ``, codecs.MissingField},
 		{"delivery_id", `null`, codecs.MissingField},
-		{"delivery_id", `7`, codecs.WrongType},
+		{"delivery_id", `7`, codecs.KeyMismatch},
 		{"delivery_id", `{"id":"D-1"}`, codecs.WrongType},
-		{"delivery_id", `["D-1"]`, codecs.WrongType},
 		{"delivery_id", `true`, codecs.WrongType},
 		{"delivery_id", `""`, codecs.InvalidID},
 		{"delivery_id", `"` + long + `"`, codecs.InvalidID},
@@ -145,20 +157,13 @@ func TestRejectionReasons(t *testing.T) {
 		{"occurred_at", ``, codecs.MissingField},
 		{"occurred_at", `null`, codecs.MissingField},
 		{"occurred_at", `true`, codecs.WrongType},
-		{"occurred_at", `{}`, codecs.WrongType},
-		{"occurred_at", `1796032800.5e0`, codecs.WrongType},
+		{"occurred_at", `{}`, codecs.InvalidTime},
 		{"occurred_at", `1420070399.999999999`, codecs.InvalidTime},
 		{"occurred_at", `-1796032800.5`, codecs.InvalidTime},
 		{"occurred_at", `-9223372036854775808.5`, codecs.InvalidTime},
-		{"occurred_at", `1.7960328e9`, codecs.WrongType},
-		{"occurred_at", `1e3`, codecs.WrongType},
+		{"occurred_at", `1e3`, codecs.InvalidTime},
 		{"occurred_at", `""`, codecs.InvalidTime},
-		{"occurred_at", `"1796032800"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:00"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30 10:00:00Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T1:00:00Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T10:00:00,5Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T10:00Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:00.Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:60:00Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:60Z"`, codecs.InvalidTime},
@@ -166,18 +171,12 @@ func TestRejectionReasons(t *testing.T) {
 		{"occurred_at", `"2026-00-30T10:00:00Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-02-29T10:00:00Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-00T10:00:00Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T10:00:00+0900"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T10:00:00+09"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:00+09:60"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:00*09:00"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:00ZZ"`, codecs.InvalidTime},
 		{"occurred_at", `"+026-11-30T10:00:00Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00: 0Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026/11/30T10:00:00Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T10.00.00Z"`, codecs.InvalidTime},
-		{"occurred_at", `"20261130T100000Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-31T10:00:00Z"`, codecs.InvalidTime},
-		{"occurred_at", `"2026-11-30T24:00:00Z"`, codecs.InvalidTime},
 		{"occurred_at", `"2026-11-30T10:00:00+25:00"`, codecs.InvalidTime},
 		{"occurred_at", `"` + long + `"`, codecs.InvalidTime},
 		{"occurred_at", `"2014-12-31T23:59:59.999999999Z"`, codecs.InvalidTime},
@@ -189,23 +188,9 @@ func TestRejectionReasons(t *testing.T) {
 		{"occurred_at", `9223372036854775808`, codecs.InvalidTime},
 		{"occurred_at", `100000000000000000000000000000`, codecs.InvalidTime},
 
-		{"sequence", `"4"`, codecs.WrongType},
-		{"sequence", `4.0`, codecs.WrongType},
-		{"sequence", `4e0`, codecs.WrongType},
 		{"sequence", `[4]`, codecs.WrongType},
 		{"sequence", `9223372036854775808`, codecs.WrongType},
 		{"sequence", `-9223372036854775809`, codecs.WrongType},
-
-		{"event_id", `7`, codecs.WrongType},
-		{"event_id", `"a\u0000b"`, codecs.WrongType},
-		{"event_id", `"` + long + `"`, codecs.AttributeTooLong},
-		{"region", `7`, codecs.WrongType},
-		{"region", `"seo\rul"`, codecs.WrongType},
-		{"region", `"` + long + `"`, codecs.AttributeTooLong},
-		{"region", `"` + strings.Repeat("x", 400_000) + `"`, codecs.AttributeTooLong},
-		{"service", `["a"]`, codecs.WrongType},
-		{"order_id", `1.5`, codecs.WrongType},
-		{"store_id", `"` + long + `"`, codecs.AttributeTooLong},
 	} {
 		value := minimal(c.name, c.raw)
 		for _, format := range []string{codecs.FormatNative, codecs.FormatAuto} {
@@ -215,6 +200,31 @@ func TestRejectionReasons(t *testing.T) {
 			require.NotEmpty(t, out.Detail)
 			require.Less(t, len(out.Detail), 2000)
 			require.Equal(t, codecs.Event{}, out.Event)
+		}
+	}
+}
+
+func TestAnInvalidOptionalFieldIsTrimmedOrDropped(t *testing.T) {
+	long := strings.Repeat("x", 257)
+	for _, c := range []struct{ name, raw, want string }{
+		{"event_id", `"a\u0000b"`, "a b"},
+		{"event_id", `"` + long + `"`, long[:256]},
+		{"region", `"seo\rul"`, "seo ul"},
+		{"region", `"` + long + `"`, long[:256]},
+		{"region", `"` + strings.Repeat("x", 400_000) + `"`, long[:256]},
+		{"store_id", `"` + long + `"`, long[:256]},
+		{"service", `["a"]`, ""},
+		{"order_id", `1.5`, ""},
+	} {
+		for _, format := range []string{codecs.FormatNative, codecs.FormatAuto} {
+			out := decode(t, format, "D-1", minimal(c.name, c.raw))
+			require.Equal(t, codecs.IsEvent, out.Outcome, "%s %.80s", c.name, c.raw)
+			require.NotZero(t, out.Repairs, "%s %.80s", c.name, c.raw)
+			got := out.Event.EventID
+			if attribute, ok := codecs.ParseAttribute(c.name); ok {
+				got = out.Event.Attributes[attribute]
+			}
+			require.Equal(t, c.want, got, "%s %.80s", c.name, c.raw)
 		}
 	}
 }
@@ -231,6 +241,12 @@ func TestAcceptedOddities(t *testing.T) {
 		{"sequence", `9223372036854775807`, func(e *codecs.Event) { e.Sequence, e.Sequenced = math.MaxInt64, true }},
 		{"sequence", `-9223372036854775808`, func(e *codecs.Event) { e.Sequence, e.Sequenced = math.MinInt64, true }},
 		{"sequence", `9007199254740993`, func(e *codecs.Event) { e.Sequence, e.Sequenced = 9007199254740993, true }},
+		{"sequence", `"4"`, func(e *codecs.Event) { e.Sequence, e.Sequenced = 4, true }},
+		{"sequence", `4.0`, func(e *codecs.Event) { e.Sequence, e.Sequenced = 4, true }},
+		{"sequence", `4e0`, func(e *codecs.Event) { e.Sequence, e.Sequenced = 4, true }},
+		{"delivery_id", `["D-1"]`, func(*codecs.Event) {}},
+		{"event_id", `7`, func(e *codecs.Event) { e.EventID = "7" }},
+		{"region", `7`, func(e *codecs.Event) { e.Attributes[codecs.Region] = "7" }},
 		{"event_id", `null`, func(*codecs.Event) {}},
 		{"event_id", `""`, func(*codecs.Event) {}},
 		{"region", `null`, func(*codecs.Event) {}},
@@ -243,8 +259,8 @@ func TestAcceptedOddities(t *testing.T) {
 		{"payload", `{"status":"DELIVERED"}`, func(*codecs.Event) {}},
 		{"status", `"IN_TRANSIT"`, func(e *codecs.Event) { e.Status, e.RawStatus = 5, "IN_TRANSIT" }},
 		{"status", `"DELIVERING"`, func(e *codecs.Event) { e.Status = 5 }},
-		{"status", `"picked_up"`, func(e *codecs.Event) { e.Status, e.RawStatus = codecs.Unknown, "picked_up" }},
-		{"status", `" CREATED"`, func(e *codecs.Event) { e.Status, e.RawStatus = codecs.Unknown, " CREATED" }},
+		{"status", `"picked_up"`, func(e *codecs.Event) { e.Status = 4 }},
+		{"status", `" CREATED"`, func(*codecs.Event) {}},
 		{"status", `"UNKNOWN"`, func(e *codecs.Event) { e.Status = codecs.Unknown }},
 		{"status", `"ABANDONED"`, func(e *codecs.Event) { e.Status, e.RawStatus = codecs.Unknown, "ABANDONED" }},
 		{"status", `"` + long + `"`, func(e *codecs.Event) { e.Status, e.RawStatus = codecs.Unknown, long }},
@@ -292,12 +308,13 @@ func TestNativeFormatRejectsEnvelopes(t *testing.T) {
 	for value, want := range map[string]codecs.Reason{
 		quoteJSON(nativeEvent):                          codecs.Unreadable,
 		`{"payload":` + nativeEvent + `}`:               codecs.MissingField,
-		`[` + nativeEvent + `]`:                         codecs.Unreadable,
 		`{"status":"CREATED","occurred_at":1796032800}`: codecs.MissingField,
 	} {
 		out := decode(t, codecs.FormatNative, "D-20261130-000042", []byte(value), "id", "e-1", "__debezium.context.taskId", "0")
 		require.Equal(t, want, out.Reason, value)
 	}
+	inArray := decode(t, codecs.FormatNative, "D-20261130-000042", []byte(`[`+nativeEvent+`]`))
+	require.Equal(t, codecs.IsEvent, inArray.Outcome, "an array is no envelope")
 	out := decode(t, codecs.FormatNative, "D-1", minimal("event_id", ""), "id", "e-1", "sequence", "4")
 	require.Empty(t, out.Event.EventID)
 	require.False(t, out.Event.Sequenced)

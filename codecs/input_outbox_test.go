@@ -193,10 +193,10 @@ func TestNullValuesAreIgnored(t *testing.T) {
 
 func TestUnreadable(t *testing.T) {
 	for _, value := range []string{
-		``, ` `, `""`, `"\""`, `{`, `{}}`, `{"status":"CREATED"`, payload[:len(payload)-3], `nul`, `7`, `true`, `[]`, `["a"]`, `"7"`, `"[]"`,
+		``, ` `, `""`, `"\""`, `{`, `{}}`, `{"status":"CREATED"`, payload[:len(payload)-3], `nul`, `7`, `true`, `["a"]`, `"7"`,
 		`plain text`, `"plain text"`, `{"payload":7}`, `{"payload":true}`, `{"payload":[1]}`, `{"payload":"not JSON"}`, `{"payload":""}`,
 		quoteJSON(payload[:20]), withSchema(quoteJSON(payload[:20])), quoteJSON(quoteJSON(quoteJSON(quoteJSON(quoteJSON(payload))))),
-		"{\"deliveryId\":\"D-1\xff\",\"status\":\"CREATED\",\"occurredAt\":1796032800}", "\ufeff" + payload, payload + "\x00",
+		"{\"deliveryId\":\"D-1\xff\",\"status\":\"CREATED\",\"occurredAt\":1796032800}", payload + "\x00",
 		"{\"a\":\"tab\t\"}", `{'a':1}`, `{"a":01}`, `{"a":NaN}`, `{"a":"\x"}`, `{"a":"\u12"}`, "\x00\x01\x02",
 	} {
 		out := decode(t, codecs.FormatAuto, "D-1", []byte(value), "id", "e-1")
@@ -283,4 +283,14 @@ func TestHeadersAreReadOnlyIfNeeded(t *testing.T) {
 	}
 	d.Decode(r, &out)
 	require.Equal(t, codecs.IsEvent, out.Outcome, out.Detail)
+}
+
+func TestAnEmptyArrayHasNoEvent(t *testing.T) {
+	for _, value := range []string{`[]`, `"[]"`} {
+		require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, decode(t, codecs.FormatAuto, "D-1", []byte(value)), value)
+	}
+}
+
+func TestAByteOrderMarkIsSkipped(t *testing.T) {
+	require.Equal(t, codecs.Decoded{Event: outboxEvent(nil)}, decode(t, codecs.FormatAuto, "D-1", []byte("\ufeff"+payload)))
 }

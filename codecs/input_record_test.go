@@ -27,10 +27,10 @@ func decode(t testing.TB, format, key string, value []byte, headers ...string) c
 	return decodeBy(t, d, key, value, headers...)
 }
 
-// decodeBy decodes a record with the semantics version of old tables.
+// decodeBy decodes a record into a value that is in use, as a processor does.
 func decodeBy(t testing.TB, d *codecs.Decoder, key string, value []byte, headers ...string) codecs.Decoded {
 	t.Helper()
-	return decodeOld(t, d, record(key, value, headers...))
+	return decodeRecord(d, record(key, value, headers...))
 }
 
 // record makes a record with pairs of header names and values.

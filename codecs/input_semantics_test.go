@@ -1,40 +1,18 @@
 package codecs_test
 
 import (
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"deliverystat/codecs"
 )
 
-// decodeOld decodes a record with Rules1, and checks that later semantics versions accept the same
-// events and only add information to them.
-func decodeOld(t testing.TB, d *codecs.Decoder, r *codecs.Record) codecs.Decoded {
-	t.Helper()
-	was := codecs.Decoded{Reason: "left over", Detail: "left over", Event: codecs.Event{DeliveryID: "left over", RawStatus: "left over", Sequence: 7}}
-	is := was
-	d.Under(codecs.Rules1).Decode(r, &was)
-	d.Under(codecs.LatestRules).Decode(r, &is)
-	if was.Outcome == codecs.IsRefused {
-		return was
-	}
-	before, now := was.Event, is.Event
-	require.Equal(t, was.Outcome, is.Outcome, "%.300s: %s", r.Value, is.Detail)
-	if !before.Sequenced { // a change event has its position in the log
-		before.Sequence, before.Sequenced = now.Sequence, now.Sequenced
-	}
-	if before.Status == codecs.Unknown { // other spellings of a status are known
-		before.Status, before.RawStatus = now.Status, now.RawStatus
-	}
-	if late := now.OccurredAt - before.OccurredAt; strings.Contains(strings.ToLower(string(r.Value)), "updated") && late > 0 && late <= int64(time.Minute) {
-		before.OccurredAt = now.OccurredAt // updated_at yields to the commit time
-	}
-	before.Hash = now.Hash
-	require.Equal(t, before, now, "%.300s", r.Value)
-	return was
+// decodeRecord decodes a record into a value that has been used, so that a field which is not overwritten shows.
+func decodeRecord(d *codecs.Decoder, r *codecs.Record) codecs.Decoded {
+	out := codecs.Decoded{Reason: "left over", Detail: "left over", Event: codecs.Event{DeliveryID: "left over", RawStatus: "left over", Sequence: 7}}
+	d.Decode(r, &out)
+	return out
 }
 
 // latest decodes one record with the latest semantics version, with headers given as pairs of key

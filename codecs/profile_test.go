@@ -215,38 +215,48 @@ func TestMappedFields(t *testing.T) {
 }
 
 func TestRejectedMappedEvents(t *testing.T) {
+	const noID = `delivery_id is missing: the profile expects it at data.id; if the record key is the delivery ID, ` +
+		`set "delivery_id: $key" under "event" in the profile`
 	p := profile(t, acme)
 	for _, test := range []struct {
-		name, value string
-		reason      codecs.Reason
-		detail      string
+		name, members string // beside the wanted type
+		reason        codecs.Reason
+		detail        string
 	}{
-		{"no ID", `{"data":{"state":"NEW","at":1796000400}}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
-		{"nothing", `{}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
-		{"a native event", nativeEvent, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
-		{"no number of an ID", `{"data":{"id":7.0,"state":"NEW","at":1796000400}}`, codecs.WrongType, "delivery_id is a number, not a string"},
-		{"a truth as an ID", `{"data":{"id":true,"state":"NEW","at":1796000400}}`, codecs.WrongType, "delivery_id is a boolean, not a string"},
-		{"an object as a status", `{"data":{"id":"7","state":{},"at":1796000400}}`, codecs.WrongType, "status is an object, not a string"},
-		{"another key", `{"data":{"id":"8","state":"NEW","at":1796000400}}`, codecs.KeyMismatch, `record key "7" is not the delivery_id "8": ` +
+		{"no ID", `"data":{"state":"NEW","at":1796000400}`, codecs.MissingField, noID},
+		{"nothing", `"data":{}`, codecs.MissingField, noID},
+		{"a native event", strings.Trim(nativeEvent, "{}"), codecs.MissingField, noID},
+		{"an empty object in a text", `"data":"{}"`, codecs.MissingField, noID},
+		{"a fraction as an ID", `"data":{"id":7.5,"state":"NEW","at":1796000400}`, codecs.WrongType, "delivery_id is a number, not a string"},
+		{"a truth as an ID", `"data":{"id":true,"state":"NEW","at":1796000400}`, codecs.WrongType, "delivery_id is a boolean, not a string"},
+		{"an object as a status", `"data":{"id":"7","state":{},"at":1796000400}`, codecs.WrongType, "status is an object, not a string"},
+		{"another key", `"data":{"id":"8","state":"NEW","at":1796000400}`, codecs.KeyMismatch, `record key "7" is not the delivery_id "8": ` +
 			"have the producer use the delivery ID as the record key (console producer: parse.key=true)"},
+		{"a word as a sequence", `"data":{"id":"7","state":"NEW","at":1796000400,"version":"four"}`, codecs.WrongType, `sequence "four" is not an integer`},
 		{
-			"a time as text", `{"data":{"id":"7","state":"NEW","at":"1796000400"}}`, codecs.InvalidTime,
-			`occurred_at "1796000400" is not an RFC 3339 timestamp with a time zone or an integer Unix time`,
+			"half an event beside a payload", `"data":{"id":"7","at":1796000400},"payload":{"data":{"id":"7","state":"GONE"}}`,
+			codecs.MissingField, "status is missing: the profile expects it at data.state, else state",
 		},
-		{"a sequence as text", `{"data":{"id":"7","state":"NEW","at":1796000400,"version":"4"}}`, codecs.WrongType, "sequence is a string, not an integer"},
-		{"a path through a text", `{"data":"{}"}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
-		{"a broken event of the wanted type", `{"type":"changed","data":{}}`, codecs.MissingField, "delivery_id is missing: the profile expects it at data.id"},
-		{"half an event beside a payload", `{"data":{"id":"7","at":1796000400},"payload":{"data":{"id":"7","state":"GONE"}}}`, codecs.MissingField, "status is missing: the profile expects it at data.state, else state"},
-		{"an array", `[]`, codecs.Unreadable, "value is an array, not an object"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if strings.HasPrefix(test.detail, "delivery_id is missing") {
-				test.detail += `; if the record key is the delivery ID, set "delivery_id: $key" under "event" in the profile`
-			}
 			require.Equal(t, codecs.Decoded{Outcome: codecs.IsRefused, Reason: test.reason, Detail: test.detail},
-				decodeAs(t, p, codecs.FormatAuto, "7", test.value))
+				decodeAs(t, p, codecs.FormatAuto, "7", `{"type":"changed",`+test.members+`}`))
 		})
 	}
+}
+
+func TestARecordThatIsNoEventAndLacksTheFieldOfOnlyIsIgnored(t *testing.T) {
+	p := profile(t, acme)
+	for _, value := range []string{`{"data":{"state":"NEW","at":1796000400}}`, `{}`, nativeEvent, `{"data":"{}"}`, `[]`} {
+		require.Equal(t, codecs.Decoded{Outcome: codecs.IsIgnored}, decodeAs(t, p, codecs.FormatAuto, "7", value), value)
+	}
+}
+
+func TestMappedNumbersMayBeQuotedOrHaveAZeroFraction(t *testing.T) {
+	out := decodeAs(t, profile(t, acme), codecs.FormatAuto, "7", `{"data":{"id":7.0,"state":"NEW","at":"1796000400","version":"4"}}`)
+	require.Equal(t, "7", out.Event.DeliveryID, out.Detail)
+	require.Equal(t, int64(1796000400_000_000_000), out.Event.OccurredAt)
+	require.Equal(t, int64(4), out.Event.Sequence)
 }
 
 // A filtered record is ignored, even if it has a payload like an outbox record.

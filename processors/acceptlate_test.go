@@ -30,12 +30,12 @@ func TestALateEventIsAppliedOnDemand(t *testing.T) {
 
 	require.Equal(t, map[string]string{"a": "PICKED_UP", "b": "CREATED"}, f.statuses(), "counted once")
 	require.Equal(t, sec(2), mustRow(t, f, "a").Horizon)
-	require.Len(t, f.letters(), 2, "what is not marked stays late, though its delivery is known now")
+	require.Len(t, f.letters(), 1, "the delivery has a row now, so none of its events is late")
 
 	f.produce(wire("a", "CREATED", 0).arriving(10), wire("a", "DELIVERED", 11))
 	f.drain()
-	require.Len(t, f.letters(), 3, "an older event of the old life stays late")
-	require.Equal(t, map[string]string{"a": "DELIVERED", "b": "CREATED"}, f.statuses(), "the new life goes on")
+	require.Len(t, f.letters(), 1)
+	require.Equal(t, map[string]string{"a": "DELIVERED", "b": "CREATED"}, f.statuses(), "the delivery goes on")
 }
 
 // A mark that says anything else is none, and a mark changes nothing for an event
@@ -56,12 +56,15 @@ func TestAcceptLateAffectsOnlyLateEvents(t *testing.T) {
 	require.Equal(t, []string{string(codecs.TooLate), string(codecs.Unreadable), string(codecs.Future)}, reasons)
 }
 
-// The event closes its delivery further back than closed deliveries are kept.
-// It is applied, and nothing of it stays but its summary.
-func TestAnAcceptedLateClosingIsEvictedAtOnce(t *testing.T) {
+// The event closes its delivery further back than closed deliveries are kept. Like any old event that changes
+// a summary, it keeps the row for half of the allowed lateness.
+func TestAnAcceptedLateClosingIsEvictedSoon(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "CREATED", 0), wire("a", "DELIVERED", 2), wire("b", "CREATED", 10),
-		wire("a", "FAILED", 1).arriving(10).marked())
+		wire("a", "FAILED", 1).arriving(10).marked(), wire("b", "CREATED", 12.5))
+	require.Equal(t, map[string]string{"a": "FAILED", "b": "CREATED"}, f.statuses())
 
+	f.produce(wire("b", "CREATED", 12.6))
+	f.drain()
 	require.Equal(t, map[string]string{"b": "CREATED"}, f.statuses())
 	require.Empty(t, f.letters())
 	require.Equal(t, sec(2), f.checkpointRow().Horizon)

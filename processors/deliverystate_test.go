@@ -48,6 +48,7 @@ func TestFirstEpochHasAFullTally(t *testing.T) {
 		Partitions: 1,
 		TopicID:    "events-1", Clock: codecs.None, Horizon: codecs.None, FirstRecord: codecs.None, LastRecord: codecs.None,
 		Settings: shortSettings().Values(), SettingsLog: firstSettings(), Described: usualEntries(),
+		Endings: codecs.Endings{Reach: codecs.None, Until: codecs.None, InputStart: codecs.None, Generation: 1, Epochs: 1},
 	}, f.checkpointRow()))
 	require.False(t, f.endEpoch(), "nothing more to say")
 }
@@ -117,6 +118,7 @@ func TestCheckpointRowIsWrittenLast(t *testing.T) {
 		Partitions: 1,
 		TopicID:    "events-1", Next: 3, Position: 3, Clock: sec(9), Horizon: sec(2), FirstRecord: sec(1), LastRecord: sec(9),
 		Settings: shortSettings().Values(), Rows: 2, SettingsLog: firstSettings(), Described: usualEntries(),
+		Endings: codecs.Endings{Reach: sec(2), Until: sec(7), InputStart: codecs.None, Generation: 1, Epochs: 1, Swept: sec(2)},
 	}, f.checkpointRow()))
 }
 
@@ -326,7 +328,7 @@ func TestARecreatedInputRestartsTheRecordTimes(t *testing.T) {
 
 func TestAStreamTimeJumpWritesTombstonesInBoundedBatches(t *testing.T) {
 	f := newFirstStage(t, shortSettings())
-	for i := range 10 {
+	for i := 9; i >= 0; i-- {
 		f.produce(wire(fmt.Sprintf("d%d", i), "DELIVERED", 10-float64(i)).arriving(10))
 	}
 	f.produce(wire("x", "CREATED", 100))

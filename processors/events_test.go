@@ -27,6 +27,7 @@ func shortSettings() *processors.Settings {
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
 		Dimensions:   []codecs.Attribute{codecs.Region},
+		Rules:        codecs.Rules4,
 	}
 }
 

@@ -208,9 +208,9 @@ func TestSpecNoOldEventRevivesAnEvictedDelivery(t *testing.T) {
 func TestSpecAnEventNewerThanTheWatermarkCreatesANewRow(t *testing.T) {
 	f := run(t, shortSettings(), wire("a", "DELIVERED", 2), wire("x", "CREATED", 9), wire("a", "CREATED", 2.001))
 	f.check(map[string]string{"a": "CREATED", "x": "CREATED"}, map[string]int64{"live CREATED": 2})
-	f.produce(wire("a", "DELIVERED", 2)) // belongs to the old life
+	f.produce(wire("a", "DELIVERED", 2)) // older than the new row
 	f.drain()
-	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())
+	require.Empty(t, f.reasons(), "no event of a known delivery is late")
 	require.Equal(t, "CREATED", f.statuses()["a"])
 }
 
@@ -227,7 +227,8 @@ func TestSpecNothingIsEvictedDuringAFirstLoad(t *testing.T) {
 	// A snapshot in random order: all records arrive within the lateness.
 	f := run(t, shortSettings(),
 		wire("a", "DELIVERED", -1000).arriving(0), wire("b", "CREATED", 0).arriving(1),
-		wire("a", "CREATED", -1010).arriving(2), wire("c", "CREATED", -5).arriving(4.9))
+		wire("a", "CREATED", -1010).arriving(2), wire("c", "CREATED", -5).arriving(4.5),
+		wire("b", "CREATED", 3).arriving(4.9)) // the old event has kept the row of a until 2.5
 	f.check(map[string]string{"a": "DELIVERED", "b": "CREATED", "c": "CREATED"}, map[string]int64{"closed DELIVERED": 1, "live CREATED": 2})
 	require.Empty(t, f.reasons())
 	// The next record shows that it is over; any record does.
@@ -247,10 +248,14 @@ func TestSpecExpiryComesBeforeTheEventThatCausesIt(t *testing.T) {
 	require.Empty(t, row.Attributes[codecs.Region].Value)
 }
 
-func TestSpecTheEventsOwnRowIsCheckedAgain(t *testing.T) {
+func TestSpecAnOldClosingKeepsItsRowForHalfTheLateness(t *testing.T) {
 	f := run(t, shortSettings(), wire("x", "CREATED", 0), wire("x", "CREATED", 10),
 		wire("a", "DELIVERED", 4), // closed and past its lateness already
-		wire("b", "CREATED", 3))   // so b, of order time 3, is late now
+		wire("x", "CREATED", 12.5))
+	f.check(map[string]string{"a": "DELIVERED", "x": "CREATED"}, map[string]int64{"closed DELIVERED": 1, "live CREATED": 1})
+
+	f.produce(wire("x", "CREATED", 12.6), wire("b", "CREATED", 3)) // so b, of order time 3, is late now
+	f.drain()
 	f.check(map[string]string{"x": "CREATED"}, map[string]int64{"live CREATED": 1})
 	require.Equal(t, sec(4), f.checkpointRow().Horizon)
 	require.Equal(t, []codecs.Reason{codecs.TooLate}, f.reasons())

@@ -19,7 +19,8 @@ func TestRowState(t *testing.T) {
 	bySequence := shortSettings()
 	bySequence.OrderBy = counting.BySequence
 	behind := fold(bySequence, event("ASSIGNED", 9, sequence(1)), event("PICKED_UP", 2, sequence(2)))
-	backdated := fold(bySequence, event("ASSIGNED", 9, sequence(1)), event("DELIVERED", 2, sequence(2)))
+	backdated := fold(bySequence, event("ASSIGNED", 6, sequence(1)), event("DELIVERED", 2, sequence(2)))
+	reused := fold(bySequence, event("ASSIGNED", 9, sequence(1)), event("DELIVERED", 2, sequence(2)))
 	type standing = counting.RowState
 	tests := []struct {
 		name       string
@@ -38,7 +39,8 @@ func TestRowState(t *testing.T) {
 		{"closed at the last moment", closed, 8, true, standing{status("DELIVERED"), true, sec(3), sec(8), false, false}},
 		{"evicted beyond it", closed, 8.001, true, standing{status("DELIVERED"), true, sec(3), sec(8), true, false}},
 		{"not while the gate is shut", closed, 100, false, standing{status("DELIVERED"), true, sec(3), sec(8), false, false}},
-		{"evicted beyond the greatest merged time", backdated, 14, true, standing{status("DELIVERED"), true, sec(2), sec(14), false, false}},
+		{"evicted beyond the greatest merged time", backdated, 11, true, standing{status("DELIVERED"), true, sec(2), sec(11), false, false}},
+		{"a clock error beyond the lateness starts a new delivery", reused, 14, true, standing{status("ASSIGNED"), false, codecs.None, sec(29), false, false}},
 		{"the greatest merged time counts", behind, 28, true, standing{status("PICKED_UP"), false, codecs.None, sec(29), false, false}},
 	}
 	for _, tt := range tests {

@@ -20,7 +20,6 @@ func TestCompareByEachComponent(t *testing.T) {
 	bySequence.OrderBy = counting.BySequence
 	skewed := shortSettings()
 	skewed.TerminalSkew = 3 * time.Second
-	latest, latestBySequence := byTime.Under(codecs.LatestRules), bySequence.Under(codecs.LatestRules)
 	tests := []struct {
 		name           string
 		settings       *counting.Settings
@@ -28,10 +27,8 @@ func TestCompareByEachComponent(t *testing.T) {
 	}{
 		{"time before rank", byTime, event("DELIVERED", 1), event("CREATED", 2)},
 		{"time before sequence", byTime, event("CREATED", 1, sequence(9)), event("CREATED", 2, sequence(1))},
-		{"rank at equal time", byTime, event("CREATED", 1, sequence(9)), event("ASSIGNED", 1, sequence(1))},
 		{"unknown has the lowest rank", byTime, event("UNKNOWN", 1), event("CREATED", 1)},
 		{"sequence at equal rank", byTime, event("CREATED", 1, sequence(1), eventID("z")), event("CREATED", 1, sequence(2), eventID("a"))},
-		{"missing sequence is 0", byTime, event("CREATED", 1), event("CREATED", 1, sequence(1))},
 		{"event ID at equal sequence", byTime, event("CREATED", 1, eventID("a"), hash(9)), event("CREATED", 1, eventID("b"), hash(1))},
 		{"content at equal event ID", byTime, event("CREATED", 1, hash(1)), event("CREATED", 1, hash(1<<63))},
 		{"skew lifts a terminal status", skewed, event("ASSIGNED", 3), event("DELIVERED", 1)},
@@ -41,13 +38,12 @@ func TestCompareByEachComponent(t *testing.T) {
 		{"time at equal sequence", bySequence, event("DELIVERED", 1, sequence(1)), event("CREATED", 2, sequence(1))},
 		{"rank at equal sequence and time", bySequence, event("CREATED", 1, sequence(1)), event("ASSIGNED", 1, sequence(1))},
 		{"event ID last but one", bySequence, event("CREATED", 1, sequence(1), eventID("a")), event("CREATED", 1, sequence(1), eventID("b"))},
-		{"time before sequence, latest rules", latest, event("CREATED", 1, sequence(9)), event("CREATED", 2, sequence(1))},
-		{"sequence at equal time, latest rules", latest, event("ASSIGNED", 1, sequence(1)), event("CREATED", 1, sequence(2))},
-		{"no sequence is below 0, latest rules", latest, event("DELIVERED", 1), event("CREATED", 1, sequence(0))},
-		{"no sequence is below all, latest rules", latest, event("DELIVERED", 1), event("CREATED", 1, sequence(-5))},
-		{"rank without sequences, latest rules", latest, event("CREATED", 1), event("ASSIGNED", 1)},
-		{"rank at equal sequence, latest rules", latest, event("CREATED", 1, sequence(1)), event("ASSIGNED", 1, sequence(1))},
-		{"sequence before time, latest rules", latestBySequence, event("DELIVERED", 9), event("CREATED", 1, sequence(-5))},
+		{"sequence at equal time", byTime, event("ASSIGNED", 1, sequence(1)), event("CREATED", 1, sequence(2))},
+		{"no sequence is below 0", byTime, event("DELIVERED", 1), event("CREATED", 1, sequence(0))},
+		{"no sequence is below all", byTime, event("DELIVERED", 1), event("CREATED", 1, sequence(-5))},
+		{"rank without sequences", byTime, event("CREATED", 1), event("ASSIGNED", 1)},
+		{"rank at equal sequence", byTime, event("CREATED", 1, sequence(1)), event("ASSIGNED", 1, sequence(1))},
+		{"sequence before time, also without one", bySequence, event("DELIVERED", 9), event("CREATED", 1, sequence(-5))},
 		{"content last", bySequence, event("CREATED", 1, sequence(1), hash(1)), event("CREATED", 1, sequence(1), hash(2))},
 	}
 	for _, tt := range tests {

@@ -2,6 +2,7 @@ package counting_test
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -39,31 +40,46 @@ func TestSinceDependsOnNeitherArrivalOrderNorDuplicates(t *testing.T) {
 	random := rand.New(rand.NewPCG(6, 6))
 	names := []string{"ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "ASSIGNED", "CREATED", "DELIVERED"}
 	for round := range 1000 {
-		s, version := eternalSettings(), referencemodel.DefaultRules()
-		version.Version = s.Rules // before version 4, the times alone date a status
-		if version.BySequence = round%3 == 0; version.BySequence {
+		s, rules := eternalSettings(), referencemodel.DefaultRules()
+		if rules.BySequence = round%3 == 0; rules.BySequence {
 			s.OrderBy = counting.BySequence
 		}
-		model := referencemodel.New(version)
+		model := referencemodel.New(rules)
 		var events []*codecs.Event
-		for i := range 1 + random.IntN(17) {
-			e := event(names[random.IntN(len(names))], float64(random.IntN(30)), sequence(int64(i+1)))
+		times := make([]float64, 1+random.IntN(17))
+		for i := range times {
+			times[i] = float64(random.IntN(30))
+		}
+		// If sequences decide and contradict the times, only the status is independent of the arrival:
+		// see docs/reference/limits.md#order-by-sequence.
+		contradicts := rules.BySequence && round%2 == 1
+		if rules.BySequence && !contradicts {
+			slices.Sort(times)
+		}
+		for i, at := range times {
+			e := event(names[random.IntN(len(names))], at, sequence(int64(i+1)))
 			model.Apply(referencemodel.Entry{Timestamp: sec(30), Event: e})
 			events = append(events, e)
 		}
 		row := fold(s, events...)
-		require.Equal(t, model.Rows()[events[0].DeliveryID].Since, row.StatusSince(), "round %d", round)
+		want := model.Rows()[events[0].DeliveryID]
 
 		events = append(events, events[:len(events)/2]...)
 		random.Shuffle(len(events), func(i, j int) { events[i], events[j] = events[j], events[i] })
-		require.Equal(t, row, fold(s, events...), "round %d", round)
+		shuffled := fold(s, events...)
+		require.Equal(t, row.Winner, shuffled.Winner, "round %d", round)
+		require.Equal(t, row.Timeline, shuffled.Timeline, "round %d", round)
+		if !contradicts {
+			require.Equal(t, want.Since, row.StatusSince(), "round %d", round)
+			require.Equal(t, want.Since, shuffled.StatusSince(), "round %d", round)
+		}
 	}
 }
 
-func TestARowOfAnOlderReleaseKeepsTheSinceThatItShowed(t *testing.T) {
+func TestAStoredRowWithoutRepeatsKeepsTheSinceThatItShowed(t *testing.T) {
 	s := eternalSettings()
 	row := fold(s, event("ASSIGNED", 1), event("CREATED", 2), event("ASSIGNED", 3), event("ASSIGNED", 4))
-	row.Repeats = nil
+	row.Repeats, row.History, row.Since = nil, "", 0
 	require.Equal(t, sec(4), row.StatusSince())
 	require.Equal(t, sec(4), s.Apply(row, event("ASSIGNED", 5), counting.NewStreamTime()).Row.StatusSince())
 }

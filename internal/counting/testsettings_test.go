@@ -32,6 +32,7 @@ func shortSettings() *counting.Settings {
 		AbandonAfter: 20 * time.Second,
 		MaxFuture:    time.Hour,
 		Dimensions:   []codecs.Attribute{codecs.Region},
+		Rules:        codecs.Rules4,
 	}
 }
 

@@ -100,11 +100,11 @@ func orEmpty(row *codecs.Row) *codecs.Row {
 	return row
 }
 
-func TestApplyRejectsEventsBehindTheWatermark(t *testing.T) {
-	s := shortSettings()
+func TestApplyRejectsOldEventsOfUnknownDeliveries(t *testing.T) {
+	s := shortSettings() // no ending is remembered
 	s.TerminalSkew = 2 * time.Second
 	at := counting.NewStreamTime()
-	at.Horizon = sec(10)
+	at.Clock, at.Horizon = sec(20), sec(10)
 	observe := func(row *codecs.Row, e *codecs.Event) counting.Result {
 		got := s.Apply(row, e, at)
 		if got.Result == counting.Late {
@@ -112,15 +112,17 @@ func TestApplyRejectsEventsBehindTheWatermark(t *testing.T) {
 		}
 		return got.Result
 	}
-	require.Equal(t, counting.Late, observe(nil, event("CREATED", 10)), "an unknown delivery at the horizon")
+	require.Equal(t, counting.Late, observe(nil, event("CREATED", 10)), "an unknown delivery at the eviction watermark")
 	require.Equal(t, counting.Applied, observe(nil, event("CREATED", 10.001)), "after it")
 	require.Equal(t, counting.Late, observe(nil, event("DELIVERED", 8)), "by order time")
 	require.Equal(t, counting.Applied, observe(nil, event("DELIVERED", 8.001)), "by order time")
 
 	old := fold(s, event("CREATED", 5)) // made when nothing was evicted
-	require.Equal(t, counting.Stale, observe(old, event("CREATED", 1)), "a known delivery has its own horizon")
+	require.Equal(t, counting.Stale, observe(old, event("CREATED", 1)), "no event of a known delivery is late")
 	young := s.Apply(nil, event("CREATED", 11), at).Row
-	require.Equal(t, counting.Late, observe(young, event("CREATED", 10)))
-	at.Horizon = sec(20)
-	require.Equal(t, counting.Stale, observe(young, event("CREATED", 10.5)), "that of its creation")
+	require.Equal(t, counting.Stale, observe(young, event("CREATED", 10)), "whenever its row was made")
+
+	s.RememberEndings = 15 * time.Second
+	require.Equal(t, counting.Late, observe(nil, event("CREATED", 5)), "as old as the remembered endings")
+	require.Equal(t, counting.Applied, observe(nil, event("CREATED", 5.001)), "an ending would be known")
 }
